@@ -1,1 +1,1 @@
-"""The lab: clusters of real nodes (systemd, sshd, corosync in namespaces of their own) that built scripts run on."""
+"""The lab: clusters of booted nodes (systemd, sshd and corosync in their own namespaces) that run built scripts."""

@@ -1,4 +1,4 @@
-"""The lab by hand: `python -m lab up`, and see `--help`; the Makefile has the usual calls."""
+"""The lab's command line: `python -m lab up`; see `--help`. The Makefile has targets for the usual commands."""
 
 import os
 import shlex
@@ -19,11 +19,11 @@ EXAMPLE = workdir.PROJECT / "examples" / "depot.toml"
 
 
 class Commands(click.Group):
-    """Turns what cannot be done into one clear message and status 1."""
+    """A command group that reports a failure as one clear message and exit status 1."""
 
     def invoke(self, ctx: click.Context) -> Any:
         try:
-            reason = None if ctx.params.get("help") else requirements.missing_programs()
+            reason = None if ctx.params.get("help") else requirements.find_missing_programs()
             if reason:
                 raise service.NoLab(reason)
             return super().invoke(ctx)
@@ -55,7 +55,7 @@ def up(file: Path, formed: bool) -> None:
         click.echo("Making the nodes' system, once: some minutes")
     service.start(file, formed=formed)
     show_nodes()
-    name = service.tell("list")["nodes"][0]["name"]
+    name = service.send_request("list")["nodes"][0]["name"]
     make = "make" if Path.cwd() == workdir.PROJECT else f"make -sC {shlex.quote(str(workdir.PROJECT))}"
     click.echo(f"""
 Enter a node:        {make} lab-enter NODE={name}
@@ -74,15 +74,15 @@ def read_description(file: Path) -> str:
 
 
 def show_nodes() -> None:
-    for node in service.tell("list")["nodes"]:
+    for node in service.send_request("list")["nodes"]:
         state = f"on, its first process is {node['pid']} here" if node["on"] else "off"
         click.echo(f"{node['name']:12} {state}; {', '.join(node['nics'])}")
 
 
 @main.command(name="list")
 def list_nodes() -> None:
-    """List the nodes, and what labs that were killed have left behind."""
-    if service.runs():
+    """List the nodes, and the leftovers of killed labs."""
+    if service.is_running():
         show_nodes()
     else:
         click.echo("no lab is up")
@@ -92,15 +92,15 @@ def list_nodes() -> None:
 
 @main.command()
 def clean() -> None:
-    """Remove what labs that were killed have left behind."""
+    """Remove the leftovers of killed labs."""
     for path in leftovers.clean():
         click.echo(f"removed: {path}")
 
 
 @main.command()
 def down() -> None:
-    """End the lab; the nodes' disks go with it."""
-    service.tell("down")
+    """Stop the lab and delete the nodes' disks."""
+    service.send_request("down")
 
 
 @main.command(context_settings={"ignore_unknown_options": True})
@@ -108,9 +108,9 @@ def down() -> None:
 @click.argument("command", nargs=-1, type=click.UNPROCESSED)
 def enter(node: str, command: tuple[str, ...]) -> None:
     """Run a shell, or COMMAND, in NODE."""
-    words = service.tell("enter", node=node)["words"]
+    words = service.send_request("enter", node=node)["words"]
     sys.stdout.flush()
-    # Whoever leaves the shell after a command that found something to do has no error of make to read.
+    # Exit with 0, so that make reports no error if the user's last command in the shell returned non-zero.
     os.execvp(words[0], [*words, *(command or ("sh", "-c", "cd && bash -l; exit 0"))])
 
 
@@ -118,9 +118,9 @@ def enter(node: str, command: tuple[str, ...]) -> None:
 @click.argument("files", nargs=-1, required=True, type=click.Path(exists=True, dir_okay=False, path_type=Path))
 def put(files: tuple[Path, ...]) -> None:
     """Copy FILES to /root on every node that is on."""
-    for node in service.tell("list")["nodes"]:
+    for node in service.send_request("list")["nodes"]:
         for file in files if node["on"] else ():
-            # What the script there is called is nothing to guess from: the name is an argument.
+            # The file name is passed as an argument, so the shell does not interpret it.
             into = ["sh", "-c", 'cat >"/root/$1"', "put", file.name]
             _run(node["name"], into, stdin=file.open("rb"))
 
@@ -129,25 +129,27 @@ def put(files: tuple[Path, ...]) -> None:
 @click.argument("node")
 @click.argument("files", nargs=-1, required=True)
 def get(node: str, files: tuple[str, ...]) -> None:
-    """Copy FILES of NODE to where the lab's description is."""
-    folder = Path(service.tell("list")["folder"])
+    """Copy FILES from NODE to the folder of the lab's description."""
+    folder = Path(service.send_request("list")["folder"])
     for file in files:
         (folder / Path(file).name).write_bytes(_run(node, ["cat", "--", file], stdout=subprocess.PIPE).stdout)
 
 
 def _run(node: str, words: list[str], **streams: Any) -> subprocess.CompletedProcess[bytes]:
-    """Runs a command in a node; NoLab where it fails."""
-    done = subprocess.run([*service.tell("enter", node=node)["words"], *words], stderr=subprocess.PIPE, **streams)
+    """Runs a command in a node. Raises NoLab if it fails."""
+    done = subprocess.run(
+        [*service.send_request("enter", node=node)["words"], *words], stderr=subprocess.PIPE, **streams
+    )
     if done.returncode:
         raise service.NoLab(f"{node}: {done.stderr.decode(errors='replace').strip()}")
     return done
 
 
-def _add(what: str, text: str) -> None:
+def _add_node_command(what: str, text: str) -> None:
     @main.command(name=what, help=text)
     @click.argument("node")
     def act(node: str) -> None:
-        service.tell(what, node=node)
+        service.send_request(what, node=node)
 
 
 for _what, _text in {
@@ -157,26 +159,26 @@ for _what, _text in {
     "install": "Put a new machine in NODE's place, or add one, by the description as it is now.",
     "cut": "Cut NODE's power.",
 }.items():
-    _add(_what, _text)
+    _add_node_command(_what, _text)
 
 
-def _add_cable(what: str, text: str) -> None:
+def _add_cable_command(what: str, text: str) -> None:
     @main.command(name=what, help=text)
     @click.argument("node")
     @click.argument("nic", default="eth0")
     def act(node: str, nic: str) -> None:
-        service.tell(what, node=node, nic=nic)
+        service.send_request(what, node=node, nic=nic)
 
 
-_add_cable("unplug", "Pull the cable of NODE's NIC (eth0).")
-_add_cable("plug", "Put the cable of NODE's NIC (eth0) back.")
+_add_cable_command("unplug", "Pull the cable of NODE's NIC (eth0).")
+_add_cable_command("plug", "Put the cable of NODE's NIC (eth0) back.")
 
 
 @main.command(hidden=True)
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option("--formed", is_flag=True)
 def serve(file: Path, formed: bool) -> None:
-    """Keep the nodes of FILE until told otherwise."""
+    """Run the nodes of FILE until the `down` command arrives."""
     service.serve(file, formed=formed)
 
 

@@ -1,4 +1,4 @@
-"""What a script advises, taken out of what it printed and done to the letter."""
+"""Extracts the commands that a script advises from its output, and runs them verbatim."""
 
 import re
 
@@ -7,18 +7,18 @@ from scripts.support import Run
 
 from .node import Node
 
-# Where a command ends within a sentence: what people are told besides.
+# Matches the end of a command within a sentence, where the prose continues.
 _END = re.compile(r"(?:; then run apply again|; then (?:run )?apply| -- |\. (?=[A-Z])|\.?$)")
 
 
-def advice(run: Run) -> str:
-    """All that the failed points of RUN say is to be done."""
+def collect_advice(run: Run) -> str:
+    """Returns the help texts of all failed test points of RUN."""
     return "\n".join(str(point.yaml["help"]) for point in run.tap.failures() if "help" in point.yaml)
 
 
-def command(run: Run, begins: str) -> str:
-    """The command in the advice of RUN that begins so, up to the end of its sentence."""
-    for line in advice(run).splitlines():
+def extract_command(run: Run, begins: str) -> str:
+    """Returns the command in the advice of RUN that starts with BEGINS, up to the end of its sentence."""
+    for line in collect_advice(run).splitlines():
         if begins in line:
             found = line[line.index(begins) :]
             end = _END.search(found)
@@ -27,6 +27,6 @@ def command(run: Run, begins: str) -> str:
     raise AssertionError(f"nothing that begins with {begins!r} is advised:\n{run}")
 
 
-def follow(node: Node, run: Run, begins: str) -> Result:
-    """Runs on NODE the command that RUN advises, by root's shell."""
-    return node.run(command(run, begins), shell="dash", cwd="/root").check()
+def follow_advice(node: Node, run: Run, begins: str) -> Result:
+    """Runs the command that RUN advises on NODE, in root's shell."""
+    return node.run(extract_command(run, begins), shell="dash", cwd="/root").check()

@@ -1,9 +1,9 @@
 #!/usr/bin/python3 -ISB
-"""Stands in for apt-get, apt-cache, apt-repo, update-kernel and rpm of ALT Linux, by the name that it is called by.
+"""Mocks apt-get, apt-cache, apt-repo, update-kernel and rpm of ALT Linux, depending on the name it is called by.
 
-A branch is a folder of /srv/branches: "packages" has a line for each, as /var/lib/standin/packages has for those that are
-installed; "files" is what they bring. Followed are apt-rpm 0.5.15 (imz/apt-rpm_next), apt-repo 1.4.4, update-kernel's
-description, and output of them that people have published.
+A branch is a folder in /srv/branches. Its file "packages" has one line per package, like /var/lib/standin/packages
+for the installed ones; "files" holds the files that they install. The mock follows apt-rpm 0.5.15
+(imz/apt-rpm_next), apt-repo 1.4.4, update-kernel's documentation, and published output of these programs.
 """
 
 import json
@@ -20,20 +20,22 @@ INSTALLED = STANDIN / "packages"
 MAIN, PARTS = "/etc/apt/sources.list", "/etc/apt/sources.list.d"
 OFFICIAL = "http://official.invalid/pub/distributions/ALTLinux"
 PRIORITY = Path("/etc/rpm/macros.d/priority_distbranch")
-# What the new one of a package requires, and an older system does not have.
+# Dependencies of a package's new version that an older system lacks.
 REQUIRES = {"pve-manager": "ifupdown2"}
 
 
-def rows(path: Path) -> list[tuple[str, str]]:
+def read_packages(path: Path) -> list[tuple[str, str]]:
     return [(name, version) for name, _, version in (line.partition(" ") for line in path.read_text().splitlines())]
 
 
-def order(version: str) -> list[int]:
+def parse_version(version: str) -> list[int]:
     return [int(part) for part in re.findall(r"\d+", version)]
 
 
-def options(words: list[str]) -> tuple[dict[str, str], list[str]]:
-    """{its name: its value} of each -o, and of the file that APT_CONFIG names (pkgInitConfig); with the other words."""
+def parse_options(words: list[str]) -> tuple[dict[str, str], list[str]]:
+    """Returns {name: value} of each -o and of the file that APT_CONFIG names (pkgInitConfig), and the other
+    arguments.
+    """
     found, left = {}, []
     if (path := Path(os.environ.get("APT_CONFIG") or "/none")).exists():
         found = dict(re.findall(r'^(\S+) "(.*)";$', path.read_text(), re.M))
@@ -47,8 +49,8 @@ def options(words: list[str]) -> tuple[dict[str, str], list[str]]:
     return found, left
 
 
-def sources(config: dict[str, str]) -> list[str]:
-    """All active lines."""
+def list_sources(config: dict[str, str]) -> list[str]:
+    """Returns all active repository lines."""
     parts = Path(config.get("Dir::Etc::SourceParts", PARTS))
     files = [Path(config.get("Dir::Etc::SourceList", MAIN)), *sorted(parts.glob("*.list"))]
     return [
@@ -56,30 +58,30 @@ def sources(config: dict[str, str]) -> list[str]:
     ]
 
 
-def branch(line: str) -> str:
+def get_branch(line: str) -> str:
     return line.split()[3].partition("/")[0]
 
 
-def offered(config: dict[str, str]) -> dict[str, tuple[str, str]]:
-    """{name: (version, branch)} of what was fetched of these sources."""
+def list_available(config: dict[str, str]) -> dict[str, tuple[str, str]]:
+    """Returns {name: (version, branch)} from the downloaded indexes of the configured repositories."""
     found = {}
-    for name in dict.fromkeys(branch(line) for line in sources(config)):
+    for name in dict.fromkeys(get_branch(line) for line in list_sources(config)):
         if (LISTS / name).exists():
-            found |= {package: (version, name) for package, version in rows(LISTS / name)}
+            found |= {package: (version, name) for package, version in read_packages(LISTS / name)}
     return found
 
 
 def update(config: dict[str, str]) -> None:
-    """DoUpdate: what cannot be fetched makes it fail."""
+    """Follows DoUpdate: fails if an index cannot be downloaded."""
     LISTS.mkdir(parents=True, exist_ok=True)
     if config.get("APT::Get::List-Cleanup") != "0":
         for path in LISTS.iterdir():
             path.unlink()
     failed = False
-    for line in sources(config):
-        place = BRANCHES / branch(line) / "packages"
+    for line in list_sources(config):
+        place = BRANCHES / get_branch(line) / "packages"
         if "//mirror.office/" in line and place.exists():
-            shutil.copy(place, LISTS / branch(line))
+            shutil.copy(place, LISTS / get_branch(line))
         else:
             print(f"Failed to fetch {line.split()[2]}  Could not connect", file=sys.stderr)
             failed = True
@@ -91,7 +93,7 @@ def update(config: dict[str, str]) -> None:
 
 
 def confirm(words: list[str]) -> None:
-    """InstallPackages."""
+    """Asks for confirmation, like InstallPackages."""
     if "-y" not in words and input("Do you want to continue? [Y/n] ") not in ("", "y", "Y"):
         print("Abort.")
         sys.exit(1)
@@ -105,12 +107,16 @@ def list_held(names: list[str]) -> list[str]:
 
 
 def upgrade(config: dict[str, str], words: list[str], only: list[str]) -> None:
-    """DoDistUpgrade and pkgSimulate::Describe. Kernels stand side by side, and are not upgraded (RPM::Allow-Duplicated)."""
-    here, there = dict(rows(INSTALLED)), offered(config)
+    """Follows DoDistUpgrade and pkgSimulate::Describe. Kernels are installed side by side and are not upgraded
+    (RPM::Allow-Duplicated).
+    """
+    here, there = dict(read_packages(INSTALLED)), list_available(config)
     names = [
         name
         for name in here
-        if name in there and not name.startswith("kernel-") and order(there[name][0]) > order(here[name])
+        if name in there
+        and not name.startswith("kernel-")
+        and parse_version(there[name][0]) > parse_version(here[name])
     ]
     held = [] if only else list_held(names)
     if held:  # ShowKept
@@ -131,7 +137,7 @@ def upgrade(config: dict[str, str], words: list[str], only: list[str]) -> None:
 
 
 def install(name: str, version: str, suite: str) -> None:
-    """As rpm does it: the new package is there, then the old one goes. A test may hold it between the two."""
+    """Adds the new package and then removes the old one, as rpm does. A test can pause it between the two."""
     old = [line for line in INSTALLED.read_text().splitlines() if line.startswith(f"{name} ")]
     with open(INSTALLED, "a") as file:
         file.write(f"{name} {version}\n")
@@ -156,7 +162,7 @@ def install(name: str, version: str, suite: str) -> None:
 
 
 def apt_get(words: list[str]) -> None:
-    config, words = options(words)
+    config, words = parse_options(words)
     what = next(word for word in words if not word.startswith("-"))
     if what == "update":
         update(config)
@@ -167,9 +173,11 @@ def apt_get(words: list[str]) -> None:
 
 
 def apt_cache(words: list[str]) -> None:
-    """pkgnames PREFIX: of what may be there in several versions each has its name with its version (rpmListParser::Package)."""
-    config, words = options(words)
-    for name, (version, suite) in offered(config).items():
+    """Implements `pkgnames PREFIX`. A package that allows several versions is listed with its version
+    (rpmListParser::Package).
+    """
+    config, words = parse_options(words)
+    for name, (version, suite) in list_available(config).items():
         if name.startswith(words[-1]):
             print(f"{name}#2:{version}:{suite}+1.1.1.1@1" if name.startswith("kernel-") else name)
 
@@ -177,7 +185,7 @@ def apt_cache(words: list[str]) -> None:
 def update_kernel(words: list[str]) -> None:
     """Installs the newest kernel of a flavour beside the others."""
     flavour = words[words.index("-t") + 1]
-    found = offered(options([])[0]).get(f"kernel-image-{flavour}")
+    found = list_available(parse_options([])[0]).get(f"kernel-image-{flavour}")
     if found is None:
         sys.exit(f"update-kernel: There are no available kernels with kernel flavour {flavour}")
     confirm(["-y"] if "-f" in words else [])
@@ -221,7 +229,7 @@ def add_repository(files: list[Path], line: str) -> None:
 
 def apt_repo(words: list[str]) -> None:
     """Edits the files that APT's configuration names, so APT_CONFIG redirects it. Follows get_repos, rm_repo, set_repo."""
-    config = options([])[0]
+    config = parse_options([])[0]
     main = Path(config.get("Dir::Etc::SourceList", MAIN))
     files = [main, *sorted(Path(config.get("Dir::Etc::SourceParts", PARTS)).glob("*.list"))]
     is_active = re.compile(r"\s*[^\s#]").match
@@ -241,13 +249,13 @@ def apt_repo(words: list[str]) -> None:
 
 
 def rpm(words: list[str]) -> None:
-    """What the stand-in of the sandbox does not know; the lines of its file are in the order of installation."""
+    """Implements the options that the sandbox's rpm mock lacks. The package file is in installation order."""
     if "-e" in words:
         gone = words[-1]
-        left = [(name, version) for name, version in rows(INSTALLED) if f"{name}-{version}" != gone]
+        left = [(name, version) for name, version in read_packages(INSTALLED) if f"{name}-{version}" != gone]
         INSTALLED.write_text("".join(f"{name} {version}\n" for name, version in left))
     elif "%{INSTALLTIME}" in " ".join(words):
-        for number, (name, version) in enumerate(rows(INSTALLED)):
+        for number, (name, version) in enumerate(read_packages(INSTALLED)):
             print(number, name, version)
     else:
         os.execv("/usr/bin/rpm.plain", ["rpm", *words])

@@ -34,7 +34,7 @@ devices {{ global_filter = [ "a|^{device}$|", "r|.*|" ] obtain_device_list_from_
 Files = dict[str, tuple[bytes, int]]
 
 
-def disk_of(node: str) -> str:
+def get_disk_path(node: str) -> str:
     """Returns the path of a node's disk, for `ceph_disks`."""
     return f"/dev/disk/by-id/lab-{node}"
 
@@ -49,7 +49,7 @@ class CephLab(Lab):
         self._disks: dict[str, disks.Disk] = {}
 
     def install(self, name: str, **more: Any) -> Node:
-        """Makes a node. One that is installed again keeps its disk."""
+        """Creates a node. A reinstalled node keeps its disk."""
         if name not in self._disks:
             self._disks[name] = self._stack.enter_context(disks.make_disk(self.folder / f"{name}.disk"))
         node = super().install(name, **more)
@@ -118,7 +118,7 @@ class CephLab(Lab):
 def describe_ceph(monitors: Sequence[str] = NODES, osds: Sequence[str] = NODES, count: int = len(NODES)) -> str:
     """Returns a description of COUNT nodes with the pool `guests`. Only pve1 has a manager."""
     own = [
-        f'ceph_disks = ["{disk_of(f"pve{number}")}"]' if f"pve{number}" in osds else ""
+        f'ceph_disks = ["{get_disk_path(f"pve{number}")}"]' if f"pve{number}" in osds else ""
         for number in range(1, count + 1)
     ]
     table = f'[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = {list(monitors)}\nmanagers = ["pve1"]\npools = ["guests"]\n'
@@ -161,12 +161,12 @@ def _adapt_to_loop_devices(layers: Sequence[Path], name: str, disk: disks.Disk) 
     real = next(path for layer in layers if (path := layer / "usr/sbin/ceph-volume").exists())
     files = _read_mocks("loop-disks") | {
         "/usr/sbin/ceph-volume.real": (real.read_bytes(), 0o755),
-        "/etc/lab-disk": (f"{Path(disk_of(name)).name} {disk.whole} {disk.volume}\n".encode(), 0o644),
-        "/etc/lvm/lvmlocal.conf": (LVM_CONFIG.format(device=disk.whole).encode(), 0o644),
+        "/etc/lab-disk": (f"{Path(get_disk_path(name)).name} {disk.device} {disk.volume}\n".encode(), 0o644),
+        "/etc/lvm/lvmlocal.conf": (LVM_CONFIG.format(device=disk.device).encode(), 0o644),
     }
     if (module := layers[-1] / DISKMANAGE).exists():
         # get_disks lists only known device names; get_sysdir_info wants a hardware device behind each.
-        changes = {r"\(h\|s\|x\?v\)d\[a-z\]\+": Path(disk.whole).name, r'"\$sysdir/device";': '"$sysdir";'}
+        changes = {r"\(h\|s\|x\?v\)d\[a-z\]\+": Path(disk.device).name, r'"\$sysdir/device";': '"$sysdir";'}
         files[f"/{DISKMANAGE}"] = (_replace_all(module.read_text(), changes).encode(), 0o644)
     return files
 

@@ -1,4 +1,4 @@
-"""The nodes of one description on their switches, each with its built script: what a scenario works with."""
+"""The lab that a scenario works with: the nodes of one description, their switches and their built scripts."""
 
 import contextlib
 import os
@@ -9,11 +9,10 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any, ClassVar
 
-from sandbox import Switch, keys, workdir
+from sandbox import Switch, keys, waiting, workdir
 from sandbox import network as installer
 from sandbox.harness import encrypted
 from sandbox.systems import System, load_system
-from sandbox.waiting import until
 from scripts import support
 from scripts.nodes import PASSWORD, Nodes, in_quorum, members, root_key
 
@@ -32,15 +31,18 @@ ff02::2 ip6-allrouters
 """
 
 
-class Installed:
-    """A node as its installer leaves it: system, host name, NICs with their addresses, the default route."""
+class FreshInstallation:
+    """A freshly installed node: system, host name, NICs with their addresses, and the default route."""
 
     def __init__(self, name: str, system: System, nics: Mapping[str, Sequence[str]], gateway: str | None) -> None:
         self.hostname, self.system, self.nics, self.gateway = name, system, nics, gateway
 
     def files(self) -> dict[str, tuple[bytes, int]]:
-        """{path: (content, mode)} of what no two nodes have in common."""
-        files = {"/etc/hostname": (f"{self.hostname}\n".encode(), 0o644), "/etc/machine-id": (_random_id(), 0o444)}
+        """Returns {path: (content, mode)} of the files that are unique to this node."""
+        files = {
+            "/etc/hostname": (f"{self.hostname}\n".encode(), 0o644),
+            "/etc/machine-id": (_generate_machine_id(), 0o444),
+        }
         files |= {path: (text.encode(), 0o644) for path, text in installer.files(self).items()}
         made = keys.make(2048).files
         return files | {f"{self.system.settings['ssh-dir']}/{name}": file for name, file in made.items()}
@@ -60,7 +62,7 @@ def make_base_layers(name: str) -> list[Path]:
     """Returns the two layers that all nodes of a system share: the lab's own, and the root file system below it."""
     root = real.find_root()
     if root is None:
-        return [system.layer(name), rootfs.root()]
+        return [system.make_layer(name), rootfs.root()]
     if name.partition(":")[0] != root.target:
         raise real.BadRoot(f"ROOT={root.path} has {root.target}, not {name}. Mark the test with its target.")
     return [container.make_layer(), root.path]
@@ -72,19 +74,19 @@ def _list_saved_layers(saved: Path) -> list[Path]:
     return [saved / "upper", *(_list_saved_layers(base.resolve()) if base.is_symlink() else [saved / "own"])]
 
 
-def _random_id() -> bytes:
+def _generate_machine_id() -> bytes:
     return f"{os.urandom(16).hex()}\n".encode()
 
 
 class Lab(Nodes):
-    """Nodes of one description, switched on as they are freshly installed, or in the state of a saved cluster.
+    """The running nodes of one description, either freshly installed or in the state of a saved cluster.
 
-    text: the description; names: which of its nodes to make, all by default; state: {node: the layer with all that it
-    has become}, see `states`; systems: {node: system} of those that run another one than the target's own.
-    Root's password is PASSWORD on all of them. living: the labs that are there, for whoever keeps logs.
+    text: the description. names: the nodes to create, all by default. state: {node: its saved layer}, see `states`.
+    systems: {node: system} for nodes that run a system other than the target's. Root's password is PASSWORD on all
+    nodes. active: the labs that currently exist, for saving their logs.
     """
 
-    living: ClassVar[list["Lab"]] = []
+    active: ClassVar[list["Lab"]] = []
 
     def __init__(
         self,
@@ -108,25 +110,25 @@ class Lab(Nodes):
             self._stack = stack
             self.folder = Path(tempfile.mkdtemp(prefix=f"{os.getpid()}-", dir=workdir.get_folder("nodes")))
             stack.callback(shutil.rmtree, self.folder, ignore_errors=True)
-            self.living.append(self)
-            stack.callback(self.living.remove, self)
-            self.switch = self._network(0)
+            self.active.append(self)
+            stack.callback(self.active.remove, self)
+            self.switch = self._get_switch(0)
             for name in self._names:
                 self.install(name)
             self.start(*self._names)
             self._stack = stack.pop_all()
         return self
 
-    # Making -----------------------------------------------------------------------------------------------------
+    # Set-up -----------------------------------------------------------------------------------------------------
 
-    def _network(self, number: int) -> Switch:
-        """The switch of that number; the first has the gateways."""
+    def _get_switch(self, number: int) -> Switch:
+        """Returns the switch with that number. The first switch has the gateways."""
         if number not in self._networks:
-            gateways = self._gateways() if number == 0 else []
+            gateways = self._list_gateways() if number == 0 else []
             self._networks[number] = self._stack.enter_context(Switch(*gateways))
         return self._networks[number]
 
-    def _gateways(self) -> list[str]:
+    def _list_gateways(self) -> list[str]:
         found = {}
         for node in self._view.nodes:
             for one in node.interfaces:
@@ -136,7 +138,7 @@ class Lab(Nodes):
         return list(found)
 
     def install(self, name: str, **more: Any) -> Node:
-        """Makes a node, switched off; MORE: further lower layers or another group of NICs, for tests of the lab."""
+        """Creates a node, powered off. MORE is for tests of the lab: further lower layers or another group of NICs."""
         view = self.view_of(name)
         here = load_system(self._systems.get(name, self.system))
         nics: dict[str, list[str]] = {}
@@ -146,7 +148,7 @@ class Lab(Nodes):
         for one in sorted(lower, key=lambda one: one.name not in main.lowers):
             first = one.name in main.lowers
             number = 0 if first else 1 + sum(1 for nic in switches if switches[nic] is not self.switch)
-            switches[one.name] = self._network(number)
+            switches[one.name] = self._get_switch(number)
             carrier = main if first else one
             nics[one.name] = [str(a) for a in (carrier.address, carrier.address6) if a] if first else []
         gateway = str(main.gateway) if main.gateway else None
@@ -156,7 +158,7 @@ class Lab(Nodes):
         disk = _list_saved_layers(self._state[name]) if name in self._state else [own]
         node = Node(name, folder, [*disk, *base], switches, f"{self.folder.name}-{name}")
         if name not in self._state:
-            files = Installed(name, here, nics, gateway).files() | self._account(name, base[-1])
+            files = FreshInstallation(name, here, nics, gateway).files() | self._render_root_account(name, base[-1])
             if here.name.startswith("pve-"):
                 servers = self._view.description.network.nameservers or [main.gateway or main.gateway6 or "127.0.0.1"]
                 files |= _render_name_files(view, servers)
@@ -165,8 +167,8 @@ class Lab(Nodes):
         self._stack.callback(node.discard)
         return node
 
-    def _account(self, name: str, root: Path) -> dict[str, tuple[bytes, int]]:
-        """Root's key pair and password, the latter on the accounts of the shared root file system."""
+    def _render_root_account(self, name: str, root: Path) -> dict[str, tuple[bytes, int]]:
+        """Returns root's key pair, and the shared root file system's /etc/shadow with root's password set."""
         lines = (root / "etc/shadow").read_text().splitlines(keepends=True)
         rest = "".join(line for line in lines if not line.startswith("root:"))
         found = {"/etc/shadow": (f"root:{encrypted(PASSWORD)}:17000:0:99999:7:::\n{rest}".encode(), 0o640)}
@@ -181,11 +183,11 @@ class Lab(Nodes):
         return self._view
 
     def view_of(self, name: str) -> Any:
-        """The node of that name, with all that is derived."""
+        """Returns the named node of the description, with all derived values."""
         return next(node for node in self._view.nodes if node.name == name)
 
     def member(self, name: str) -> str:
-        """The node that the node of that name joins."""
+        """Returns the cluster member that the named node joins."""
         found: str = self.view_of(name).member
         return found
 
@@ -194,7 +196,7 @@ class Lab(Nodes):
         self._view = support.view(text)
 
     def start(self, *names: str) -> None:
-        """Switches nodes on, all at once; waits until they are up, and carries their scripts to them."""
+        """Powers nodes on in parallel, waits until they are up, and copies their scripts to them."""
         for name in names:
             self.node[name].start(wait=False)
         for name in names:
@@ -202,26 +204,26 @@ class Lab(Nodes):
             self.carry(name)
 
     def stop(self, *names: str) -> None:
-        """Shuts nodes down in order, one after the other."""
+        """Shuts nodes down cleanly, one after the other."""
         for name in names:
             self.node[name].stop()
 
     def carry(self, name: str) -> None:
-        """Puts the node's script to /root/NAME.sh."""
+        """Copies the node's script to /root/NAME.sh."""
         self.node[name].put(f"/root/{name}.sh", self.scripts[name])
 
     def call(self, name: str, *words: str, **options: Any) -> support.Run:
-        """Runs a node's script there, with time for what truly takes long; OPTIONS are those of support.run."""
+        """Runs a node's script on it, with a timeout that suits real services. OPTIONS are those of support.run."""
         return super().call(name, *words, **{"timeout": 400, **options})
 
     def add(self, name: str, **options: Any) -> Node:
-        """One more node of the description, switched on."""
+        """Creates and starts one more node of the description."""
         node = self.install(name)
         self.start(name)
         return node
 
-    def install_anew(self, name: str, text: str) -> None:
-        """Puts a new machine in the place of a node, or beside them all: as its installer leaves it, by this description."""
+    def reinstall(self, name: str, text: str) -> None:
+        """Replaces a node with a freshly installed one, or adds a new node, according to this description."""
         view = support.view(text)
         if name not in [node.name for node in view.nodes]:
             raise ValueError(f"the description has no node {name}")
@@ -231,20 +233,20 @@ class Lab(Nodes):
         self._state = {other: layer for other, layer in self._state.items() if other != name}
         self.add(name)
 
-    # Looking ----------------------------------------------------------------------------------------------------
+    # Status -----------------------------------------------------------------------------------------------------
 
-    def whole(self, *names: str) -> bool:
-        """Whether each of the nodes (all by default) sees all of them online and is in the quorum."""
+    def is_healthy(self, *names: str) -> bool:
+        """Returns whether each of the nodes (all by default) has quorum and sees all of them online."""
         wanted = {name: True for name in names or self.node}
-        return all(self._sees(self.node[name], wanted) for name in wanted)
+        return all(self._sees_online(self.node[name], wanted) for name in wanted)
 
-    def _sees(self, node: Node, wanted: Mapping[str, bool]) -> bool:
+    def _sees_online(self, node: Node, wanted: Mapping[str, bool]) -> bool:
         with contextlib.suppress(OSError):
             seen = members(node)
             return in_quorum(node) and all(seen.get(name) for name in wanted)
         return False
 
-    until = staticmethod(until)
+    until = staticmethod(waiting.until)
 
     def until_whole(self, *names: str, limit: float = 90) -> None:
-        until(lambda: self.whole(*names), "the cluster is whole", limit)
+        waiting.until(lambda: self.is_healthy(*names), "the cluster is healthy", limit)

@@ -1,4 +1,4 @@
-"""Labs for scenarios, the record of a run, and the logs of nodes for a scenario that failed."""
+"""The `lab` fixture, the record of a test run, and the node logs of failed scenarios."""
 
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
@@ -10,23 +10,23 @@ from faults import sample
 from . import leftovers, real, record, states
 from .cluster import Lab
 from .descriptions import TARGETS
-from .requirements import missing_programs, require_lab
+from .requirements import find_missing_programs, require_lab
 
 MakeLab = Callable[..., Lab]
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """What goes wrong on all targets is tried on one of them, by the seed, unless every point or a test is asked for."""
+    """Runs each fault scenario on one target, chosen by the seed, unless all cases or specific tests are requested."""
     if sample.EVERY or real.is_real() or config.option.keyword or any("::" in word for word in config.args):
         return
-    left = [item for item in items if _is_left(item)]
+    left = [item for item in items if _is_deselected(item)]
     if left:
         items[:] = [item for item in items if item not in left]
         config.hook.pytest_deselected(items=left)
 
 
-def _is_left(item: pytest.Item) -> bool:
-    """Whether the scenario is tried on another target only."""
+def _is_deselected(item: pytest.Item) -> bool:
+    """Returns whether the scenario runs only on another target."""
     target = getattr(item, "callspec", None) and item.callspec.params.get("target")  # type: ignore[attr-defined]
     if target is None or not item.path.name.startswith("test_wrong_") or item.get_closest_marker("both_targets"):
         return False
@@ -35,24 +35,25 @@ def _is_left(item: pytest.Item) -> bool:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    """What needs the lab says in plain words why it is skipped, before any fixture makes one."""
+    """Skips a lab test with a clear reason if the lab cannot run, before any fixture creates one."""
     if item.get_closest_marker("lab"):
         require_lab()
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_finish(session: pytest.Session) -> None:
-    """What labs that were killed have left behind goes before the first scenario of any worker: one of them kills labs."""
-    if missing_programs() is None and not session.config.option.collectonly:
+    """Removes the leftovers of killed labs before any worker starts a scenario, because one scenario kills labs."""
+    if find_missing_programs() is None and not session.config.option.collectonly:
         leftovers.clean()
 
 
 @pytest.fixture
 def lab(request: pytest.FixtureRequest) -> Iterator[MakeLab]:
-    """lab(text, form=states.fresh, names=(), only=(), **options): a Lab that lasts as long as the test.
+    """Provides lab(text, form=states.fresh, names=(), only=(), **options), which returns a Lab that lasts for the
+    test.
 
-    FORM is the state that its nodes start in (states.fresh, prepared, formed, formed_by_pvecm); a state that is kept is not made again.
-    ONLY: those of the state's nodes that are there, all by default.
+    FORM is the initial state of the nodes (states.fresh, prepared, formed, formed_by_pvecm). A saved state is
+    reused. ONLY selects the nodes of the state that are started, all by default.
     """
     with ExitStack() as stack:
 
@@ -65,12 +66,12 @@ def lab(request: pytest.FixtureRequest) -> Iterator[MakeLab]:
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
-    """Keeps the nodes' logs of a scenario that failed, while the nodes are still there."""
+    """Saves the node logs of a failed scenario while its nodes still exist."""
     outcome = yield
     report = outcome.get_result()  # type: ignore[attr-defined]
     if item.get_closest_marker("lab") is None:
         return
     if report.when == "call":
-        report.user_properties += record.properties(item)
-    if report.when == "call" and report.failed and Lab.living:
-        report.sections.append(("lab", f"the logs of the nodes are in {record.keep_logs(item.name, Lab.living)}"))
+        report.user_properties += record.build_properties(item)
+    if report.when == "call" and report.failed and Lab.active:
+        report.sections.append(("lab", f"the logs of the nodes are in {record.keep_logs(item.name, Lab.active)}"))

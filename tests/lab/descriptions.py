@@ -13,9 +13,9 @@ TARGETS = (*nodes.TARGETS, PVE) if real.is_real() else nodes.TARGETS
 
 
 def description(target: str, count: int | Sequence[str] = 3, **more: str) -> str:
-    """Nodes pve1, pve2, ... of one NIC at 10.0.0.11, .12, ..., with the limits that users have.
+    """Returns a description of nodes pve1, pve2, ... with one NIC at 10.0.0.11, .12, ... and the default limits.
 
-    COUNT and MORE as in scripts.nodes.description.
+    COUNT and MORE are as in scripts.nodes.description.
     """
     own = [""] * count if isinstance(count, int) else count
     text = nodes.description(

@@ -14,11 +14,11 @@ FIRST_EXTENT = 1 << 20  # LVM's default data alignment
 class Disk(NamedTuple):
     """Two loop devices on one file.
 
-    whole: the disk. volume: the disk from LVM's first extent on. It replaces the disk's only logical volume, because
+    device: the disk. volume: the disk from LVM's first extent on. It replaces the disk's only logical volume, because
     the machine's kernel may lack device-mapper, and because device-mapper's devices would outlive the lab.
     """
 
-    whole: str
+    device: str
     volume: str
 
 
@@ -27,8 +27,8 @@ def make_disk(file: Path) -> Iterator[Disk]:
     """Creates an empty disk in FILE."""
     with file.open("xb") as opened:
         opened.truncate(SIZE)
-    with _attach(file, 0) as whole, _attach(file, FIRST_EXTENT) as volume:
-        yield Disk(whole, volume)
+    with _attach(file, 0) as device, _attach(file, FIRST_EXTENT) as volume:
+        yield Disk(device, volume)
 
 
 @contextmanager

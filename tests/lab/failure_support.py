@@ -1,6 +1,6 @@
-"""What scenarios of clusters that go wrong share: a run that goes on meanwhile, and doing what a message says.
+"""Helpers for cluster failure scenarios: a background run, and following the advice in a message.
 
-What a message says is done literally: the commands are taken out of what the script printed. See `ADVICE`.
+Advice is followed verbatim: the commands are extracted from the script's output. See `ADVICE`.
 """
 
 import re
@@ -25,27 +25,27 @@ from lab.states import prepared
 JOIN_LIMIT = 300
 
 
-def hasty(lab: Lab, quorum: int = 15) -> None:
-    """Carries scripts that wait less long for the quorum, to nodes of a description that has no limits."""
+def shorten_quorum_timeout(lab: Lab, quorum: int = 15) -> None:
+    """Rebuilds the scripts with a shorter quorum timeout. The description must not have a [limits] table."""
     lab.rebuild(lab.text.replace("[network]", f"[limits]\nquorum = {quorum}\n[network]", 1))
 
 
-def three(target: str) -> str:
-    """The description that all these scenarios share, so that its states are made once."""
+def describe_three_nodes(target: str) -> str:
+    """Returns the description that all these scenarios share, so that its saved states are created only once."""
     return description(target, 3)
 
 
-def ready(make: MakeLab, target: str, *only: str, admit: bool = True) -> Lab:
-    """The state `prepared`, with its nodes ONLY: pve1 in its quorum, and open to others' passwords if ADMIT."""
-    lab = make(three(target), prepared, only=only)
+def start_prepared_lab(make: MakeLab, target: str, *only: str, admit: bool = True) -> Lab:
+    """Starts the nodes ONLY in the state `prepared`. pve1 has quorum and, with ADMIT, accepts password logins."""
+    lab = make(describe_three_nodes(target), prepared, only=only)
     lab.until_whole("pve1")
     if admit:
         lab.call("pve1", "admit").expect(0)
     return lab
 
 
-class Going:
-    """A run of a node's script that goes on while the test does other things."""
+class BackgroundApply:
+    """An apply of a node's script that runs in the background while the test continues."""
 
     def __init__(self, lab: Lab, name: str, **options: object) -> None:
         options = {"answers": ANSWERS, "timeout": JOIN_LIMIT, **options}
@@ -53,44 +53,44 @@ class Going:
         self._future: Future[Run] = pool.submit(lambda: lab.apply(name, **options))
         pool.shutdown(wait=False)
 
-    def goes(self) -> bool:
+    def is_running(self) -> bool:
         return not self._future.done()
 
     def wait(self, seconds: float) -> None:
-        """Waits until it has ended, no longer than that."""
+        """Waits until the run has ended, for at most SECONDS."""
         wait([self._future], seconds)
 
-    def ended(self) -> Run:
-        """How it ended, when it has."""
+    def wait_for_result(self) -> Run:
+        """Waits until the run has ended, and returns its result."""
         return self._future.result(JOIN_LIMIT * LONGEST)
 
-    def cut(self) -> None:
-        """Waits until it is over on a node that has lost its power: what it was then is no matter."""
+    def wait_until_aborted(self) -> None:
+        """Waits until the run is over on a node that has lost power, and ignores its result."""
         self._future.exception(60 * LONGEST)
 
 
-def help_of(run: Run) -> str:
-    """The help of the first failure of a run, printed on a terminal or not."""
+def extract_help(run: Run) -> str:
+    """Returns the help text of a run's first failure, whether or not it was printed on a terminal."""
     found = re.search(r"^ *help: \|2?\n +(.*)", run.stdout, re.MULTILINE)
     assert found is not None, str(run)
     return found[1]
 
 
-# Doing what a message says ------------------------------------------------------------------------------------------
+# Following advice ---------------------------------------------------------------------------------------------------
 
 
 @dataclass
 class Advice:
-    """Commands in a help text; where: the group that names the node, none for the node of the run itself.
+    """A pattern for a command in a help text. The group `there` runs on the named node, `here` on the script's node.
 
-    holds: whether the text's own "if" is so, for (the node of the run, the node named).
+    applies: whether the condition in the text is true, given (the script's node, the named node).
     """
 
     pattern: str
-    holds: Callable[[Node, Node], bool] = field(default=lambda _here, _there: True)
+    applies: Callable[[Node, Node], bool] = field(default=lambda _here, _there: True)
 
 
-def _waits(_here: Node, there: Node) -> bool:
+def _lacks_quorum(_here: Node, there: Node) -> bool:
     return "Quorate:          Yes" not in there.run("pvecm status").stdout
 
 
@@ -100,7 +100,7 @@ def _is_listed(here: Node, there: Node) -> bool:
     )
 
 
-def _is_gone(here: Node, there: Node) -> bool:
+def _is_removed(here: Node, there: Node) -> bool:
     return not _is_listed(here, there)
 
 
@@ -108,9 +108,12 @@ CLEAN = r"then reset this node: (?P<here>systemctl stop .+?); then run apply aga
 ADVICE = (
     Advice(r"on (?P<node>\w+): (?P<there>sh \S+ admit)"),
     Advice(r"on (?P<node>\w+): (?P<there>pvecm delnode \w+); then run apply here again"),
-    Advice(r"on (?P<node>\w+): pvecm status\. If it is waiting .*?: (?P<there>pvecm expected 1; .*); then run", _waits),
+    Advice(
+        r"on (?P<node>\w+): pvecm status\. If it is waiting .*?: (?P<there>pvecm expected 1; .*); then run",
+        _lacks_quorum,
+    ),
     Advice(r"If \w+ is listed, run there: (?P<there>pvecm delnode \w+)\.", _is_listed),
-    Advice(r"If \w+ was removed .*" + CLEAN, _is_gone),
+    Advice(r"If \w+ was removed .*" + CLEAN, _is_removed),
     Advice(r"Then move the remaining files away here: (?P<here>systemctl .+)$"),
     Advice(r"or on (?P<node>\w+): (?P<there>rm -r \S+)"),
     Advice(r"here: (?P<here>ssh-keygen -R \S+)"),
@@ -118,8 +121,8 @@ ADVICE = (
 )
 
 
-def follow(lab: Lab, name: str, text: str) -> list[str]:
-    """Does what a help text says that the script of the node NAME has printed; gives the commands."""
+def follow_advice(lab: Lab, name: str, text: str) -> list[str]:
+    """Runs the commands in a help text that the script of node NAME has printed, and returns them."""
     done = []
     for advice in ADVICE:
         found = re.search(advice.pattern, text)
@@ -127,26 +130,26 @@ def follow(lab: Lab, name: str, text: str) -> list[str]:
             continue
         groups = found.groupdict()
         member = groups.get("node") or lab.member(name)
-        if not advice.holds(lab[name], lab[member]):
+        if not advice.applies(lab[name], lab[member]):
             continue
         node = lab[name] if "here" in groups else lab[member]
         command = groups.get("here") or groups["there"]
-        said(node, command)
+        run_advised_command(node, command)
         done.append(f"{node.name}: {command}")
     return done
 
 
-def said(node: Node, command: str) -> Result:
-    """Runs a command as it was printed; pvecm's exit statuses mean nothing."""
+def run_advised_command(node: Node, command: str) -> Result:
+    """Runs a command as it was printed. The exit status of pvecm is unreliable and is ignored."""
     result = node.run(command, cwd="/root", timeout=120)
     return result if command.startswith("pvecm") else result.check()
 
 
-def mend(lab: Lab, name: str, rounds: int = 6, patience: float = 60 * LONGEST) -> list[str]:
-    """Applies a node's script, doing what it says to do, until it ends well; gives what had to be done.
+def apply_until_repaired(lab: Lab, name: str, rounds: int = 6, patience: float = 60 * LONGEST) -> list[str]:
+    """Applies a node's script and follows its advice until it succeeds. Returns the commands that were needed.
 
-    rounds: in how many something may have to be done; patience: seconds for what was done to show, such as pmxcfs
-    that hears of its quorum later than corosync has it.
+    rounds: how many times advice may be followed. patience: seconds for a repair to take effect; pmxcfs, for
+    example, learns of the quorum later than corosync.
     """
     done: list[str] = []
     end = time.monotonic() + patience
@@ -155,32 +158,32 @@ def mend(lab: Lab, name: str, rounds: int = 6, patience: float = 60 * LONGEST) -
         if run.status == 0:
             return done
         assert run.status in (1, 78), str(run)
-        if now := follow(lab, name, help_of(run)):
+        if now := follow_advice(lab, name, extract_help(run)):
             rounds -= 1
             done += now
             end = time.monotonic() + patience
         else:
             time.sleep(1)
-    raise AssertionError(f"{name} is not mended after {done}\n{run}")
+    raise AssertionError(f"{name} is not repaired after {done}\n{run}")
 
 
 @contextmanager
-def untouched(node: Node) -> Iterator[None]:
-    """Nothing on the node's disk that a script may change is another thing at the end of the with statement."""
-    before = _disk(node)
+def assert_unchanged(node: Node) -> Iterator[None]:
+    """Asserts that the with block changes none of the node's files that a script may change."""
+    before = _snapshot_disk(node)
     yield
-    assert diff_trees(before, _disk(node)) == []
+    assert diff_trees(before, _snapshot_disk(node)) == []
 
 
-def _disk(node: Node) -> Tree:
+def _snapshot_disk(node: Node) -> Tree:
     return node.tree("/etc", "/root", "/var/lib/pvegen", "/var/lib/pve-cluster/config.db", skip=["/etc/pve"])
 
 
-# Looking ------------------------------------------------------------------------------------------------------------
+# Assertions ---------------------------------------------------------------------------------------------------------
 
 
-def both_in(lab: Lab, *names: str) -> None:
-    """The nodes are a whole cluster, and their scripts say so."""
+def assert_cluster_is_healthy(lab: Lab, *names: str) -> None:
+    """Asserts that the nodes form a healthy cluster and that verify passes on each."""
     lab.until_whole(*names)
     for name in names:
         lab.verify(name).expect(0)

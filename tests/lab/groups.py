@@ -1,4 +1,4 @@
-"""Control groups: each node has one of its own in every hierarchy that systemd uses, else its units die (219/CGROUP).
+"""Control groups. Each node needs its own in every hierarchy that systemd uses, or its units fail (219/CGROUP).
 
 (facts: "a cgroup of its own for each node in both hierarchies")
 """
@@ -14,8 +14,8 @@ from sandbox.patience import LONGEST
 PREFIX = "pvegen-lab-"
 
 
-def hierarchies() -> list[Path]:
-    """Where the hierarchies of systemd are mounted: the unified one, and systemd's own beside it on a hybrid system."""
+def list_hierarchies() -> list[Path]:
+    """Returns the mount points of systemd's hierarchies: the unified one and, on a hybrid system, systemd's own."""
     found = []
     with open("/proc/mounts") as file:
         for line in file:
@@ -29,17 +29,17 @@ class Group:
     """The control group of one node."""
 
     def __init__(self, name: str) -> None:
-        self._paths = [top / f"{PREFIX}{name}" for top in hierarchies()]
+        self._paths = [top / f"{PREFIX}{name}" for top in list_hierarchies()]
 
     def make(self) -> list[str]:
-        """Makes it, empty; gives the files that a process writes itself into to be in it."""
+        """Creates the empty group. Returns the cgroup.procs files through which a process joins it."""
         self.remove()
         for path in self._paths:
             path.mkdir()
         return [str(path / "cgroup.procs") for path in self._paths]
 
-    def doors(self) -> list[str]:
-        """The files by which a process from outside comes in beside the node's own units."""
+    def make_entry_files(self) -> list[str]:
+        """Returns the cgroup.procs files through which an outside process joins, next to the node's own units."""
         found = []
         for path in self._paths:
             inside = path / "payload" / "console"
@@ -49,13 +49,13 @@ class Group:
         return found
 
     def remove(self) -> None:
-        """Ends whatever still runs in it, and takes it away."""
+        """Kills all processes in the group and removes it."""
         for path in self._paths:
             remove_tree(path)
 
 
 def remove_tree(path: Path, limit: float = 10 * LONGEST) -> None:
-    """Kills what runs in the group at PATH or below, and removes it; RuntimeError where that fails within LIMIT s."""
+    """Kills all processes in the group at PATH and below, and removes it. Raises RuntimeError after LIMIT seconds."""
     end = time.monotonic() + limit
     while path.exists():
         for top, _, _ in os.walk(path, topdown=False):
@@ -70,6 +70,6 @@ def remove_tree(path: Path, limit: float = 10 * LONGEST) -> None:
             time.sleep(0.02)
 
 
-def leftovers() -> list[Path]:
-    """The groups of all labs that are there."""
-    return [path for top in hierarchies() for path in top.glob(f"{PREFIX}*")]
+def list_lab_groups() -> list[Path]:
+    """Returns the control groups of all labs on this machine."""
+    return [path for top in list_hierarchies() for path in top.glob(f"{PREFIX}*")]

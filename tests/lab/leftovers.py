@@ -1,7 +1,7 @@
-"""What a lab that was killed has left behind, and its removal.
+"""Finds and removes the leftovers of killed labs.
 
-Namespaces, mounts and processes end with the process that made them; folders of nodes and control groups stay, named
-after the number of that process.
+Namespaces, mounts and processes end with the process that created them. Node folders and control groups remain, and
+their names contain the ID of that process.
 """
 
 import os
@@ -14,12 +14,12 @@ from sandbox import workdir
 from . import groups
 
 
-def _owner(path: Path) -> int:
+def _parse_owner_pid(path: Path) -> int:
     found = re.match(rf"(?:{groups.PREFIX})?(\d+)-", path.name)
     return int(found[1]) if found else 0
 
 
-def _lives(pid: int) -> bool:
+def _is_alive(pid: int) -> bool:
     try:
         with open(f"/proc/{pid}/cmdline", "rb") as file:
             return b"python" in file.read() or pid == os.getpid()
@@ -28,13 +28,13 @@ def _lives(pid: int) -> bool:
 
 
 def find() -> list[Path]:
-    """The folders and control groups whose process is no more."""
-    found = [*workdir.get_folder("nodes").iterdir(), *groups.leftovers()]
-    return [path for path in found if not _lives(_owner(path))]
+    """Returns the folders and control groups whose process no longer exists."""
+    found = [*workdir.get_folder("nodes").iterdir(), *groups.list_lab_groups()]
+    return [path for path in found if not _is_alive(_parse_owner_pid(path))]
 
 
 def clean() -> list[Path]:
-    """Removes them; gives what was there."""
+    """Removes the leftovers and returns their paths."""
     found = find()
     for path in found:
         if path.parent == workdir.get_folder("nodes"):

@@ -63,7 +63,7 @@ def start_nfs_server(lab: Lab) -> Iterator[Node]:
         (folder / "own/etc/systemd/system").mkdir(parents=True)
         (folder / "own/etc/systemd/system/nfs-ganesha.service").symlink_to("/dev/null")
         server.start()
-        server.run(["sh", "-ec", _START, "start", disk.whole], timeout=120).check()
+        server.run(["sh", "-ec", _START, "start", disk.device], timeout=120).check()
 
         def lists_exports() -> bool:
             assert server.run("pgrep -x ganesha.nfsd").status == 0, server.read("/var/log/ganesha.log")

@@ -1,7 +1,7 @@
-"""One node of the lab: a booted system in namespaces and a control group of its own, over layers of files.
+"""One lab node: a booted system on layered files, with its own namespaces and control group.
 
-(facts: "systemd-nspawn --boot works: systemd 252 is PID 1 in each node"; the four settings found by a failure are
-below.) A node lives as long as the process that started it: its namespaces are held by a Holder.
+(facts: "systemd-nspawn --boot works: systemd 252 is PID 1 in each node"; the four settings that failures showed to
+be necessary are below.) A node lasts as long as the process that started it, because a Holder keeps its namespaces.
 """
 
 import os
@@ -22,7 +22,7 @@ from sandbox.waiting import until
 from . import real
 from .groups import Group
 
-# $1 the node's folder, $2 its lower layers. An overlay that has just been let go may take a moment to be free.
+# $1 the node's folder, $2 its lower layers. An overlay that was just unmounted may stay busy for a moment.
 _HOLD = """
 i=0
 until mount -t overlay -o "lowerdir=$2,upperdir=$1/upper,workdir=$1/work" lab "$1/root" 2>"$1/error"; do
@@ -36,17 +36,17 @@ exec env --ignore-signal=CHLD cat >/dev/null
 """
 # systemd 256 and later, and Proxmox VE 9, need pure cgroup v2. On a hybrid machine, nspawn must see only that hierarchy.
 _UNIFIED = "[ ! -d /sys/fs/cgroup/unified ] || mount --bind /sys/fs/cgroup/unified /sys/fs/cgroup || exit"
-# Writes itself into the control groups named before "--", and becomes the command behind it.
+# Joins the control groups named before "--", then executes the command after it.
 _ENTER = 'while [ "$1" != -- ]; do echo $$ >"$1" || exit; shift; done; shift; exec "$@"'
 _POWER_OFF, _REBOOT = signal.SIGRTMIN + 4, signal.SIGRTMIN + 5
 
 
 class NodeFailed(AssertionError):
-    """A node did not start, stop or answer within its time; the text has the end of its console."""
+    """A node did not start, stop or respond in time. The message includes the end of its console output."""
 
 
 class Node(Machine):
-    """One node. folder: its own, with all that it keeps; lowers: its layers, the uppermost first.
+    """One node. folder: the directory with all of its data. lowers: its layers, the uppermost first.
 
     nics: {name: the switch that it is plugged into}.
     """
@@ -73,11 +73,11 @@ class Node(Machine):
 
     @property
     def ended(self) -> bool:
-        """Whether it has shut itself down, and nobody has waited for that yet."""
+        """Whether the node has shut itself down and has not been waited for yet."""
         return self._process is not None and self._process.poll() is not None
 
     def start(self, *, wait: bool = True) -> None:
-        """Switches the node on; without WAIT not until its units have started, see `until_up`."""
+        """Powers the node on. With WAIT, it also waits until the units have started; see `until_up`."""
         assert not self.on, f"{self.name} is on already"
         self.boots += 1
         lowers = ":".join(str(path) for path in self.lowers)
@@ -102,7 +102,7 @@ class Node(Machine):
                 start_new_session=True,
                 env={**os.environ, **settings},
             )
-        self._find_first()
+        self._wait_for_systemd()
         if wait:
             self.until_up()
 
@@ -116,7 +116,7 @@ class Node(Machine):
             f"--machine={self.name}",
             "--bind=/dev/fuse",
             "--capability=all",
-            # The machine's clock and kernel are no node's to change.
+            # The machine's clock and kernel must not be changed by a node.
             "--drop-capability=CAP_SYS_TIME,CAP_SYS_MODULE",
             "--link-journal=no",
             "--console=pipe",
@@ -125,71 +125,71 @@ class Node(Machine):
             "--settings=no",
         ]
 
-    def _find_first(self, limit: float = 20 * LONGEST) -> None:
-        """Waits until systemd runs as the first process of the node, and gets hold of it."""
+    def _wait_for_systemd(self, limit: float = 20 * LONGEST) -> None:
+        """Waits until systemd runs as the node's first process, and records its PID and root directory."""
         assert self._process is not None
         end = time.monotonic() + limit
         while True:
-            for pid in _descendants(self._process.pid):
-                if _runs(pid, "systemd"):
+            for pid in _list_descendants(self._process.pid):
+                if _is_running(pid, "systemd"):
                     self.pid = pid
                     self.root = Root(f"/proc/{pid}/root")
                     return
             if self._process.poll() is not None or time.monotonic() > end:
-                raise self._failed("systemd did not start")
+                raise self._make_error("systemd did not start")
             time.sleep(0.02)
 
     def until_up(self, limit: float = 90 * LONGEST) -> None:
         """Waits until all units that start at boot have started or failed."""
         end = time.monotonic() + limit
         while True:
-            said = self.run(["systemctl", "is-system-running"]).stdout.strip()
-            if said in ("running", "degraded"):
+            state = self.run(["systemctl", "is-system-running"]).stdout.strip()
+            if state in ("running", "degraded"):
                 return
             if time.monotonic() > end:
-                raise self._failed(f"still {said} {limit:g} s after it was switched on")
+                raise self._make_error(f"still {state} {limit:g} s after it was switched on")
             time.sleep(0.1)
 
     def until_settled(self, limit: float = 60) -> None:
-        """Waits until no unit starts or stops, or is to be started again, and nobody has asked systemd for either."""
+        """Waits until no unit is starting, stopping or about to restart, and systemd has no queued jobs."""
         still = "systemctl list-units --all --plain --no-legend --state=activating,deactivating,reloading"
         still += "; systemctl list-jobs --no-legend"
         until(lambda: self.run(still).check().stdout == "", "no unit starts or stops", limit)
 
     def stop(self, limit: float = 60 * LONGEST) -> None:
-        """Shuts the node down in order (facts: "Poweroff: RTMIN+4 to PID 1")."""
-        self._end_by(_POWER_OFF, limit)
+        """Shuts the node down cleanly (facts: "Poweroff: RTMIN+4 to PID 1")."""
+        self._shut_down_by_signal(_POWER_OFF, limit)
 
     def reboot(self, *, wait: bool = True, limit: float = 60 * LONGEST) -> None:
-        """Shuts the node down in order and starts it again, its network as after a real reboot."""
-        self._end_by(_REBOOT, limit)
+        """Shuts the node down cleanly and starts it again. Its network is reset, as by a real reboot."""
+        self._shut_down_by_signal(_REBOOT, limit)
         self.start(wait=wait)
 
-    def _end_by(self, number: int, limit: float) -> None:
+    def _shut_down_by_signal(self, number: int, limit: float) -> None:
         assert self._process is not None, f"{self.name} is off"
         os.kill(self.pid, number)
         self.until_down(limit)
 
     def until_down(self, limit: float = 60 * LONGEST) -> None:
-        """Waits until the node is off, which somebody has told it to be."""
+        """Waits until a shutdown that was already requested has finished."""
         assert self._process is not None, f"{self.name} is off"
         try:
             self._process.wait(limit)
         except subprocess.TimeoutExpired:
-            raise self._failed(f"did not go down within {limit:g} s") from None
-        self._let_go()
+            raise self._make_error(f"did not go down within {limit:g} s") from None
+        self._release()
 
-    def notice_end(self) -> None:
-        """Counts the node as off where somebody in it has shut it down."""
+    def detect_shutdown(self) -> None:
+        """Marks the node as off if it was shut down from inside."""
         if self._process is not None and self._process.poll() is not None:
-            self._let_go()
+            self._release()
 
     def cut_power(self) -> None:
         """Ends every process of the node at once (facts: "Power cut: kill -9 of the node's PID 1")."""
         if self._holder is not None:
-            self._let_go()
+            self._release()
 
-    def _let_go(self) -> None:
+    def _release(self) -> None:
         assert self._holder is not None
         if self.pid:
             self.root.close()
@@ -218,7 +218,7 @@ class Node(Machine):
         """Puts the cable of a NIC back."""
         self.nics[nic].cable(self.name, nic, plugged=True)
 
-    # Looking ----------------------------------------------------------------------------------------------------
+    # Access -----------------------------------------------------------------------------------------------------
 
     def _enter(self) -> list[str]:
         assert self.pid, f"{self.name} is off"
@@ -229,7 +229,7 @@ class Node(Machine):
             "-c",
             _ENTER,
             "enter",
-            *self._group.doors(),
+            *self._group.make_entry_files(),
             "--",
             *confined,
             "nsenter",
@@ -243,20 +243,20 @@ class Node(Machine):
         return ["setsid", "--ctty", "--wait"] if real.is_real() else []
 
     def enter(self) -> list[str]:
-        """The words before those of a command that run it in the node from anywhere, with a login's environment."""
+        """Returns the command prefix that runs a command in the node from anywhere, with a login environment."""
         return [*self._enter(), "env", "-i", f"PATH={PATH}", "HOME=/root", "TERM=xterm", "USER=root", "LANG=C.UTF-8"]
 
-    def _failed(self, why: str) -> NodeFailed:
+    def _make_error(self, why: str) -> NodeFailed:
         return NodeFailed(f"{self.name}: {why}\n{self.console()}")
 
     def console(self, count: int = 40) -> str:
-        """The last lines of the console."""
+        """Returns the last lines of the console output."""
         text = (self.folder / "console").read_text(errors="replace")
         return "\n".join(text.splitlines()[-count:])
 
 
-def _descendants(pid: int) -> list[int]:
-    """The processes below PID, as numbered here."""
+def _list_descendants(pid: int) -> list[int]:
+    """Returns the processes below PID, with their IDs in this PID namespace."""
     found, left = [], [pid]
     while left:
         one = left.pop()
@@ -270,7 +270,7 @@ def _descendants(pid: int) -> list[int]:
     return found
 
 
-def _runs(pid: int, program: str) -> bool:
+def _is_running(pid: int, program: str) -> bool:
     try:
         with open(f"/proc/{pid}/comm") as file:
             return file.read().strip() == program and os.readlink(f"/proc/{pid}/exe").endswith("/systemd/systemd")

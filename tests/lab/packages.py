@@ -1,4 +1,4 @@
-"""Small packages as apt and dpkg take them, and a mirror of them: what an update of a node installs in the lab."""
+"""Builds small Debian packages and a mirror of them, which node updates install in the lab."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def build(
     depends: str = "",
     kept: Sequence[str] = (),
 ) -> Path:
-    """A package of its own. files: {path: text}; scripts: {"postinst": shell}; kept: files that are dpkg's conffiles."""
+    """Builds a package. files: {path: text}. scripts: {"postinst": shell code}. kept: dpkg's conffiles."""
     top = folder / f"{name}_{version}"
     for path, text in files.items():
         (top / path.lstrip("/")).parent.mkdir(parents=True, exist_ok=True)
@@ -31,7 +31,9 @@ def build(
 
 
 def rebuild(folder: Path, root: Path, name: str, version: str, changes: Mapping[str, str]) -> Path:
-    """A package that ROOT has installed, in another VERSION: its files, but for CHANGES, and its own maintainer scripts."""
+    """Repacks a package that is installed in ROOT as another VERSION, with CHANGES and its original maintainer
+    scripts.
+    """
     top, info = folder / f"{name}_{version}", root / "var/lib/dpkg/info"
     for path in (info / f"{name}.list").read_text().splitlines():
         here, new = root / path.lstrip("/"), top / path.lstrip("/")
@@ -75,7 +77,7 @@ def _pack(top: Path, name: str, version: str, scripts: dict[str, str], depends: 
 
 
 def mirror(suites: Mapping[str, Sequence[Path]]) -> bytes:
-    """A mirror as a tar archive: {suite: its packages}, each in the component main. Nothing is signed."""
+    """Returns an unsigned mirror as a tar archive. SUITES is {suite: its packages}, all in the component main."""
     made = io.BytesIO()
     with tarfile.open(fileobj=made, mode="w") as archive:
 

@@ -1,4 +1,4 @@
-"""The record of a run of the lab: a table of scenarios as JSON and Markdown, and the logs where one failed."""
+"""The record of a lab run: a table of scenarios as JSON and Markdown, and the logs of failed scenarios."""
 
 import contextlib
 import json
@@ -16,7 +16,7 @@ from . import real
 if TYPE_CHECKING:
     from .cluster import Lab
 
-# What stands behind the nodes of a target; see docs/lab.md.
+# The mocked and the real programs on the nodes of each target; see docs/lab.md.
 MOCKS = {
     "alt-p8": "etcnet, pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
     "alt-p11": "pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
@@ -30,18 +30,18 @@ REAL = {
 LOGS = "journalctl --no-pager -b; echo; systemctl --failed --no-pager; ip address; ip route; cat /etc/pve/.members"
 
 
-def properties(item: pytest.Item) -> list[tuple[str, object]]:
-    """What the record has of a scenario, as user properties of its report.
+def build_properties(item: pytest.Item) -> list[tuple[str, object]]:
+    """Returns a scenario's row of the record, as user properties of its report.
 
-    The scenario is the first sentence of the test's docstring; its target the parameter of that name, or what
-    @pytest.mark.target says; @pytest.mark.standin adds a stand-in of its own.
+    The scenario's name is the first paragraph of the test's docstring. Its target is the parameter `target`, or else
+    the argument of @pytest.mark.target. @pytest.mark.standin adds a mock that is specific to the test.
     """
     parameters: dict[str, Any] = getattr(getattr(item, "callspec", None), "params", {})
     target = real.get_scenario_target(item)
     more = [f"{name} {value}" for name, value in parameters.items() if name != "target"]
     own = [word for mark in item.iter_markers("standin") for word in mark.args]
     row = {
-        "scenario": name_of(item.function.__doc__ or item.name),  # type: ignore[attr-defined]
+        "scenario": extract_scenario_name(item.function.__doc__ or item.name),  # type: ignore[attr-defined]
         "case": ", ".join(more),
         "target": target,
         "real": REAL.get(target, ""),
@@ -52,13 +52,13 @@ def properties(item: pytest.Item) -> list[tuple[str, object]]:
     return [("lab", json.dumps(row))]
 
 
-def name_of(docstring: str) -> str:
-    """What a scenario is called: the first paragraph of its test's docstring."""
+def extract_scenario_name(docstring: str) -> str:
+    """Returns a scenario's name: the first paragraph of its test's docstring."""
     return re.sub(r"\s+", " ", docstring.strip().split("\n\n")[0]).rstrip(".")
 
 
 def keep_logs(name: str, labs: "Sequence[Lab]") -> Path:
-    """Writes down what the nodes of LABS say of themselves; gives the folder."""
+    """Saves the console output and logs of the nodes of LABS, and returns the folder."""
     folder = workdir.get_folder("logs") / re.sub(r"[^\w.-]+", "_", name)
     shutil.rmtree(folder, ignore_errors=True)
     for lab in labs:
@@ -74,11 +74,11 @@ def keep_logs(name: str, labs: "Sequence[Lab]") -> Path:
 
 
 class Collector:
-    """Puts the record together, on the controller alone."""
+    """Assembles the record. It runs only on the xdist controller."""
 
     def __init__(self) -> None:
         self.rows: list[dict[str, Any]] = []
-        self.said: list[str] = []
+        self.messages: list[str] = []
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         for name, value in report.user_properties:
@@ -92,17 +92,17 @@ class Collector:
         self.rows.sort(key=lambda row: (row["scenario"], row["target"], row["case"]))
         folder = workdir.get_folder("record")
         (folder / "lab.json").write_text(json.dumps(self.rows, indent=1, ensure_ascii=False) + "\n")
-        (folder / "lab.md").write_text(drawn(self.rows))
+        (folder / "lab.md").write_text(format_table(self.rows))
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
         if self.rows:
             terminalreporter.section("lab")
-            terminalreporter.write_line(drawn(self.rows))
+            terminalreporter.write_line(format_table(self.rows))
             terminalreporter.write_line(f"also in {workdir.get_folder('record')}")
 
 
-def drawn(rows: Sequence[dict[str, Any]]) -> str:
-    """The record as a Markdown table."""
+def format_table(rows: Sequence[dict[str, Any]]) -> str:
+    """Returns the record as a Markdown table."""
     lines = ["| Scenario | Target | Result | Seconds | Real | Stand-ins |", "|---|---|---|---|---|---|"]
     for row in rows:
         scenario = f"{row['scenario']} ({row['case']})" if row["case"] else row["scenario"]

@@ -1,4 +1,4 @@
-"""Whether this machine can hold the lab, and what is said where it cannot."""
+"""Checks whether this machine can run the lab, and explains why not."""
 
 import functools
 import os
@@ -28,8 +28,8 @@ ip link add try2 type bridge
 """
 
 
-def missing_programs() -> str | None:
-    """What is missing for the lab of root's rights, programs and devices, in plain words; None where nothing is."""
+def find_missing_programs() -> str | None:
+    """Returns a message if the lab lacks root permissions, programs or devices, or else None."""
     if os.geteuid() != 0:
         return "the lab needs root"
     path = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
@@ -40,15 +40,15 @@ def missing_programs() -> str | None:
         return f"the lab needs the Debian packages: {', '.join(sorted(lacking))}"
     if not os.path.exists("/dev/fuse"):
         return "the lab needs /dev/fuse"
-    if not groups.hierarchies():
+    if not groups.list_hierarchies():
         return "the lab needs control groups: neither cgroup2 nor systemd's own hierarchy is mounted"
     return None
 
 
 @functools.cache
-def missing_requirement() -> str | None:
-    """What is missing for the lab, in plain words, after having tried it; None where nothing is."""
-    reason = missing_programs()
+def find_missing_requirement() -> str | None:
+    """Tries out the features that the lab needs. Returns a message about the first missing one, or else None."""
+    reason = find_missing_programs()
     if reason is not None:
         return reason
     folder = Path(tempfile.mkdtemp(prefix="try-", dir=workdir.get_folder()))  # several workers try at the same time
@@ -70,5 +70,5 @@ def missing_requirement() -> str | None:
 
 
 def require_lab() -> None:
-    """Skips the test where there can be no lab; in CI that is a failure instead."""
-    require("the lab", missing_requirement())
+    """Skips the test if the lab cannot run. In CI it fails the test instead."""
+    require("the lab", find_missing_requirement())

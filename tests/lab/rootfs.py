@@ -11,14 +11,14 @@ PACKAGES = (
     "procps", "psmisc", "attr", "acl", "e2fsprogs", "dash", "bash", "busybox", "fuse3", "curl", "less", "nano", "tzdata",
     "diffutils", "strace", "libfaketime",
 )  # fmt: skip
-# What Debian starts by itself; which units a node has is said by its system.
+# Units that Debian starts by default. A node's system defines which units it has.
 MASKED = (
     "systemd-networkd.service", "systemd-networkd.socket", "systemd-networkd-wait-online.service",
     "systemd-firstboot.service", "systemd-resolved.service", "systemd-timesyncd.service", "apt-daily.timer",
     "apt-daily-upgrade.timer", "dpkg-db-backup.timer", "fstrim.timer", "e2scrub_all.timer", "e2scrub_reap.service",
     "getty@.service", "console-getty.service", "systemd-logind.service", "systemd-update-utmp.service",
 )  # fmt: skip
-# A node has its own of these, or none.
+# Files that nodes must not share.
 EMPTIED = (
     "etc/ssh/ssh_host_*",
     "etc/corosync/*",

@@ -1,4 +1,4 @@
-"""A lab that stays: one process keeps its nodes, others tell it what to do through a socket in the lab's folder."""
+"""A persistent lab: one process runs the nodes, and others send it requests through a socket in the lab's folder."""
 
 import contextlib
 import json
@@ -23,67 +23,67 @@ _STARTING = 1800  # seconds: the root file system may have to be created, or a r
 
 
 class NoLab(Exception):
-    """There is no lab to tell anything, or it has refused; the text says so."""
+    """No lab is running, or it has refused a request. The message says which."""
 
 
-def _socket() -> Path:
+def _get_socket_path() -> Path:
     return workdir.get_folder("run") / "socket"
 
 
-def _log() -> Path:
+def _get_log_path() -> Path:
     return workdir.get_folder("run") / "log"
 
 
-# The process that keeps the nodes ---------------------------------------------------------------------------------
+# Server -----------------------------------------------------------------------------------------------------------
 
 
 def serve(file: Path, *, formed: bool) -> None:
-    """Keeps the nodes of the description in a file until it is told to let go; does not return before."""
+    """Runs the nodes of the description in FILE, and returns only after a `down` request."""
     file = file.absolute()
     text, _ = adapt_description(file.read_text("utf-8"))
     leftovers.clean()
     for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit(0))
-    path = _socket()
+    path = _get_socket_path()
     path.unlink(missing_ok=True)
     with Lab(text, state=states.state(text) if formed else None) as lab:
         if formed:
             lab.until_whole()
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as listener:
-            # A socket's name may have 107 bytes at most, and folders may lie deep.
+            # A socket's name may have 107 bytes at most, and the folder's path may be longer.
             os.chdir(path.parent)
             listener.bind(path.name)
             listener.listen()
             try:
-                while _answer(lab, file, listener):
+                while _handle_connection(lab, file, listener):
                     pass
             finally:
                 path.unlink(missing_ok=True)
 
 
-def _answer(lab: Lab, file: Path, listener: socket.socket) -> bool:
-    """Does what the next caller asks for; gives whether to go on."""
+def _handle_connection(lab: Lab, file: Path, listener: socket.socket) -> bool:
+    """Handles the next request, and returns whether to keep serving."""
     connection, _ = listener.accept()
     with connection, contextlib.suppress(OSError, ValueError):
         asked = json.loads(connection.makefile().readline())
         try:
-            said = _do(lab, file, **asked) | {"folder": str(file.parent)}
+            reply = _execute_request(lab, file, **asked) | {"folder": str(file.parent)}
         except Exception as error:
-            said = {"error": f"{error}"}
-        connection.sendall(json.dumps(said).encode() + b"\n")
+            reply = {"error": f"{error}"}
+        connection.sendall(json.dumps(reply).encode() + b"\n")
         return asked["what"] != "down"
     return True
 
 
-def _do(lab: Lab, file: Path, what: str, node: str = "", nic: str = "eth0") -> dict[str, Any]:
+def _execute_request(lab: Lab, file: Path, what: str, node: str = "", nic: str = "eth0") -> dict[str, Any]:
     for one in lab.node.values():
-        one.notice_end()
+        one.detect_shutdown()
     if what == "list":
-        return {"nodes": [_row(one) for one in lab.node.values()]}
+        return {"nodes": [_describe_node(one) for one in lab.node.values()]}
     if what == "down":
         return {}
     if what == "install":
-        lab.install_anew(node, adapt_description(file.read_text("utf-8"))[0])
+        lab.reinstall(node, adapt_description(file.read_text("utf-8"))[0])
         return {}
     if node not in lab.node:
         raise NoLab(f"there is no node {node}: {', '.join(lab.node)}")
@@ -108,20 +108,20 @@ def _do(lab: Lab, file: Path, what: str, node: str = "", nic: str = "eth0") -> d
     return {}
 
 
-def _row(node: Node) -> dict[str, Any]:
+def _describe_node(node: Node) -> dict[str, Any]:
     return {"name": node.name, "on": node.on, "pid": node.pid, "boots": node.boots, "nics": list(node.nics)}
 
 
-# Whoever tells it -------------------------------------------------------------------------------------------------
+# Client -----------------------------------------------------------------------------------------------------------
 
 
 def start(file: Path, *, formed: bool) -> None:
     """Starts a process that serves the description in FILE, and waits until its nodes are up."""
-    if runs():
+    if is_running():
         raise NoLab("a lab is up already; `down` ends it")
     words = [sys.executable, "-m", "lab", "serve", str(file.absolute()), *(["--formed"] if formed else [])]
     folders = [str(workdir.PROJECT / "tests"), str(workdir.PROJECT)]
-    with open(_log(), "wb") as log:
+    with open(_get_log_path(), "wb") as log:
         process = subprocess.Popen(
             words,
             stdin=subprocess.DEVNULL,
@@ -131,16 +131,16 @@ def start(file: Path, *, formed: bool) -> None:
             env={**os.environ, "PYTHONPATH": os.pathsep.join(folders)},
         )
     end = time.monotonic() + _STARTING
-    with _ends_with_us(process):
-        while not runs():
+    with _terminate_on_error(process):
+        while not is_running():
             if process.poll() is not None or time.monotonic() > end:
-                raise NoLab(f"the lab did not come up:\n{_log().read_text()}")
+                raise NoLab(f"the lab did not come up:\n{_get_log_path().read_text()}")
             time.sleep(0.2)
 
 
 @contextlib.contextmanager
-def _ends_with_us(process: subprocess.Popen[bytes]) -> Iterator[None]:
-    """Ends the process where we are interrupted before its lab is up."""
+def _terminate_on_error(process: subprocess.Popen[bytes]) -> Iterator[None]:
+    """Terminates the process if the caller is interrupted before the lab is up."""
     try:
         yield
     except BaseException:
@@ -149,20 +149,20 @@ def _ends_with_us(process: subprocess.Popen[bytes]) -> Iterator[None]:
         raise
 
 
-def runs() -> bool:
-    """Whether a lab is up."""
+def is_running() -> bool:
+    """Returns whether a lab is up."""
     with contextlib.suppress(NoLab):
-        return bool(tell("list"))
+        return bool(send_request("list"))
     return False
 
 
-def tell(what: str, **more: str) -> dict[str, Any]:
-    """Has the lab do something; gives its answer, NoLab where it refuses or is not there."""
+def send_request(what: str, **more: str) -> dict[str, Any]:
+    """Sends a request to the lab and returns its reply. Raises NoLab if the lab refuses it or is not running."""
     here = os.getcwd()
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:
-            os.chdir(_socket().parent)
-            connection.connect(_socket().name)
+            os.chdir(_get_socket_path().parent)
+            connection.connect(_get_socket_path().name)
             connection.sendall(json.dumps({"what": what, **more}).encode() + b"\n")
             answer: dict[str, Any] = json.loads(connection.makefile().readline() or "{}")
     except OSError:

@@ -1,7 +1,7 @@
-"""Clusters that are formed once and kept: a scenario starts from a copy of all the nodes' disks, switched on.
+"""Clusters that are formed once and saved. A scenario boots a copy of the saved disks of all nodes.
 
-A state is the disks of nodes that were shut down in order. It is kept under a name made of all that it came from:
-the scripts, the layers, the recipe below. `recipe` declares a state that needs no scripts, or that continues another.
+A state consists of the disks of cleanly shut down nodes. Its name is derived from all of its inputs: the scripts,
+the layers and the recipe below. `recipe` declares a state that needs no scripts, or that continues another.
 """
 
 import inspect
@@ -25,7 +25,7 @@ Form = Callable[[Lab], None]
 
 @dataclass(frozen=True)
 class Recipe:
-    """What a saved state depends on, apart from the description, the layers and the code of its form."""
+    """The inputs of a saved state, apart from the description, the layers and the code of its form."""
 
     base: Form | None = None
     scripts: bool = True
@@ -49,22 +49,22 @@ def recipe(*, base: Form | None = None, scripts: bool = True) -> Callable[[Form]
 
 
 def fresh(lab: Lab) -> None:
-    """Nothing was done yet."""
+    """Leaves the nodes freshly installed."""
 
 
 def prepared(lab: Lab) -> None:
-    """The first node has created the cluster, the others are ready to join it."""
+    """Creates the cluster on the first node, and prepares the others to join it."""
     first, *others = lab.node
     with ThreadPoolExecutor() as pool:
         early = {name: pool.submit(lab.apply, name) for name in others}
         lab.apply(first).expect(0)
         for name, done in early.items():
-            if "cannot log in to" not in bail(done.result()):  # it asked while the first switched its network
+            if "cannot log in to" not in bail(done.result()):  # it ran during the first node's network change
                 lab.prepare(name)
 
 
 def formed(lab: Lab) -> None:
-    """All nodes of the description are in the cluster, joined one after the other."""
+    """Forms a cluster of all nodes of the description, joining one after the other."""
     prepared(lab)
     for name in list(lab.node)[1:]:
         lab.join(name, lab.member(name))
@@ -86,9 +86,9 @@ def formed_by_pvecm(lab: Lab) -> None:
 
 
 def state(text: str, form: Form = formed, names: Sequence[str] = ()) -> dict[str, Path]:
-    """{node: its disk} of the nodes called NAMES (all by default) of a description, brought to where FORM leaves them.
+    """Returns {node: its disk} for the nodes NAMES (all by default) of a description, after FORM has run on them.
 
-    For Lab(..., state=...). Made the first time, which takes as long as FORM takes.
+    The result is for Lab(..., state=...). The first call creates the state, which takes as long as FORM.
     """
     needs = _RECIPES.get(form, Recipe())
     base = state(text, needs.base, names) if needs.base else {}
@@ -99,7 +99,7 @@ def state(text: str, form: Form = formed, names: Sequence[str] = ()) -> dict[str
     parts += [layer.name for layer in make_base_layers(lab.system)]
     parts += sorted({folder.parent.name for folder in base.values()})
     parts += lab.scripts.values() if needs.scripts else []
-    parts += [Path(__file__).read_bytes(), *(Path(inspect.getfile(one)).read_bytes() for one in _modules(form))]
+    parts += [Path(__file__).read_bytes(), *(Path(inspect.getfile(one)).read_bytes() for one in _list_modules(form))]
     path = (
         workdir.get_folder("states")
         / f"{form.__name__}-{len(names) or len(lab.scripts)}-{workdir.compute_digest(parts)}"
@@ -110,8 +110,8 @@ def state(text: str, form: Form = formed, names: Sequence[str] = ()) -> dict[str
     return {folder.name: folder for folder in path.iterdir() if folder.is_dir()}
 
 
-def _modules(form: Form) -> list[ModuleType]:
-    """The module of a form, and those of the lab that it uses."""
+def _list_modules(form: Form) -> list[ModuleType]:
+    """Returns the module of a form and the lab modules that it uses."""
     own = inspect.getmodule(form)
     assert own is not None
     if own.__name__ == __name__:

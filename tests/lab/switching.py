@@ -1,4 +1,4 @@
-"""What scenarios of the network's switch share: a node with its address on its NIC, logins into it, and looks at it."""
+"""Helpers for network change scenarios: a node with its address on its NIC, SSH logins to it, and state checks."""
 
 import contextlib
 import subprocess
@@ -33,12 +33,12 @@ iface eth0 inet static
 """
 
 
-def on_the_nic(lab: MakeLab, target: str) -> Lab:
-    """pve1 alone, with its address on eth0: the bridge is yet to come."""
+def start_without_bridge(lab: MakeLab, target: str) -> Lab:
+    """Starts pve1 alone, with its address directly on eth0 and no bridge yet."""
     nodes = lab(description(target, 1))
     node = nodes["pve1"]
     if target != "alt-p8":
-        # What its installer has made is taken down first: ifupdown2 takes what is gone from the file for nobody's.
+        # Take the installer's bridge down first: ifupdown2 treats an interface that is not in the file as unmanaged.
         node.run("ifdown vmbr0").check()
         node.put("/etc/network/interfaces", ON_THE_NIC)
         node.run("ifreload -a").check()
@@ -46,108 +46,108 @@ def on_the_nic(lab: MakeLab, target: str) -> Lab:
     return nodes
 
 
-def silent(nodes: Lab) -> None:
-    """From now on the script has a gateway that nobody has."""
+def use_unreachable_gateway(nodes: Lab) -> None:
+    """Rebuilds the script with a gateway address that no host has."""
     nodes.rebuild(support.changed(nodes.text, (f'gateway = "{GATEWAY}"', f'gateway = "{SILENT}"')))
 
 
-def right(nodes: Lab) -> None:
-    """From now on the script has the gateway that answers."""
+def use_reachable_gateway(nodes: Lab) -> None:
+    """Rebuilds the script with the gateway that responds."""
     nodes.rebuild(support.changed(nodes.text, (f'gateway = "{SILENT}"', f'gateway = "{GATEWAY}"')))
 
 
-def begins_to_answer(nodes: Lab, *, so: bool = True) -> None:
-    """The gateway that nobody had answers from now on; or no more."""
-    nodes.switch.ip(f"address {'add' if so else 'del'} {SILENT}/24 dev sw0")
+def set_gateway_responding(nodes: Lab, *, responding: bool = True) -> None:
+    """Makes the unreachable gateway respond, or stop responding."""
+    nodes.switch.ip(f"address {'add' if responding else 'del'} {SILENT}/24 dev sw0")
 
 
-def bridge(nodes: Lab, *words: str, call: str = "apply") -> support.Run:
-    """Runs the step of the network alone."""
+def run_bridge_step(nodes: Lab, *words: str, call: str = "apply") -> support.Run:
+    """Runs only the network step."""
     return nodes.call("pve1", call, "--only", "bridge", *words, timeout=150)
 
 
-def network(node: Node) -> object:
-    """Addresses and default routes that are in force."""
+def read_network(node: Node) -> object:
+    """Returns the active addresses and default routes."""
     return addresses(node), default_routes(node)
 
 
 OLD = ({"eth0": [f"{ADDRESS}/24"]}, [(GATEWAY, "eth0")])
 
 
-def is_old(node: Node) -> bool:
-    return network(node) == OLD
+def has_old_network(node: Node) -> bool:
+    return read_network(node) == OLD
 
 
-def is_new(node: Node, gateway: str = GATEWAY) -> bool:
-    return network(node) == ({"eth0": [], "vmbr0": [f"{ADDRESS}/24"]}, [(gateway, "vmbr0")])
+def has_new_network(node: Node, gateway: str = GATEWAY) -> bool:
+    return read_network(node) == ({"eth0": [], "vmbr0": [f"{ADDRESS}/24"]}, [(gateway, "vmbr0")])
 
 
-def files(node: Node) -> Tree:
-    """What stands where the network's files and units are."""
+def snapshot_network_files(node: Node) -> Tree:
+    """Returns a snapshot of the network configuration files and the systemd units."""
     return node.tree("/etc/net", "/etc/network", "/etc/systemd/system", skip=("/etc/network/ifstatenew",))
 
 
-def clean(node: Node) -> None:
-    """Nothing of a switch is left: no unit, no file."""
-    # systemd lets go of a scope only some time after the last process in it has ended.
+def assert_no_leftovers(node: Node) -> None:
+    """Asserts that a network change has left no unit and no file behind."""
+    # systemd releases a scope only some time after the last process in it has ended.
     scopes = "systemctl list-units --all --plain --no-legend 'pvegen*.scope'"
     until(lambda: node.run(scopes).stdout == "", "no command of the network runs", 10)
     assert node.run("systemctl list-units --all --plain --no-legend 'pvegen*'").stdout == ""
     assert "pvegen" not in node.run("systemctl list-timers --all; systemctl --failed").stdout
     found = "find /run/systemd/transient /run/systemd/system /etc/systemd -name '*pvegen*' 2>/dev/null; ls /run/pvegen"
-    # What ran before the first switch is for a rollback, until the next boot.
+    # The network state from before the first change is kept for a rollback, until the next boot.
     assert {*node.run(found).stdout.split()} - {"mypve.ran"} == {"lock"}
     trash = "find /etc /root /var/lib/pvegen -name '*.pvegen' -o -name '*#pvegen' -o -name '*.new' -o -name '*.next'"
     assert node.run(f"{trash}; ls -d {DIRECTORY} 2>/dev/null").stdout == ""
 
 
-def seen(node: Node) -> bool:
-    """Whether the new network was brought up, and looked at in vain."""
+def has_failed_probe(node: Node) -> bool:
+    """Returns whether the new network was brought up and has failed a test at least once."""
     return node.run(f"[ -s {DIRECTORY}/missing ]").status == 0
 
 
-def has_begun(node: Node) -> bool:
-    """Whether what runs may be the new network."""
+def has_change_started(node: Node) -> bool:
+    """Returns whether the new network may already be active."""
     return node.exists(f"{DIRECTORY}/is-trying")
 
 
-def decided(node: Node, how: str) -> bool:
-    """Whether the switch is "kept" or "restored", and nobody is at work on it any more."""
+def has_outcome(node: Node, how: str) -> bool:
+    """Returns whether the network change has ended as "kept" or "restored", and none of its processes still runs."""
     ends = f"[ -e {DIRECTORY}/is-{how} ] && ! pgrep -f '[n]etwork-(try|back|boot)'"
     return node.run(ends).status == 0
 
 
-def no_run(node: Node) -> bool:
-    """Whether no run of a script is under way."""
+def is_idle(node: Node) -> bool:
+    """Returns whether no script is running."""
     return node.run("flock -n /run/pvegen/lock true && ! pgrep -f '[p]ve1.sh apply'").status == 0
 
 
 def kill_run(node: Node) -> None:
-    """Kills the run of apply that is under way, and all that it has started in its group of processes."""
+    """Kills the running apply and its process group."""
     node.run("for pid in $(pgrep -f '[p]ve1.sh apply'); do kill -s KILL -- -$pid; done")
-    until(lambda: no_run(node), "the run is dead")
+    until(lambda: is_idle(node), "the run is dead")
 
 
 @contextlib.contextmanager
-def under_way(nodes: Lab, *words: str) -> Iterator[list[support.Run]]:
-    """The step of the network in the background, once what runs may be the new network; gives its end in the list."""
+def apply_in_background(nodes: Lab, *words: str) -> Iterator[list[support.Run]]:
+    """Runs the network step in the background. Once the change has started, yields a list that receives the result."""
     done: list[support.Run] = []
 
     def call() -> None:
         with contextlib.suppress(OSError, AssertionError, subprocess.SubprocessError):  # the node may be cut off
-            done.append(bridge(nodes, *words))
+            done.append(run_bridge_step(nodes, *words))
 
     thread = threading.Thread(target=call)
     thread.start()
     try:
-        nodes.until(lambda: has_begun(nodes["pve1"]), "the network is being switched")
+        nodes.until(lambda: has_change_started(nodes["pve1"]), "the network change has started")
         yield done
     finally:
         thread.join()
 
 
 class Administrator:
-    """Somebody at the machine that is the node's gateway, with a key that gets into pve1 as root."""
+    """An SSH client on the node's gateway, with a key for root on pve1."""
 
     def __init__(self, nodes: Lab) -> None:
         self._nodes = nodes
@@ -166,38 +166,45 @@ class Administrator:
     def __exit__(self, *_: object) -> None:
         self._folder.cleanup()
 
-    def words(self, command: str, *options: str) -> list[str]:
-        """The command line that runs COMMAND on the node through ssh."""
+    def build_ssh_command(self, command: str, *options: str) -> list[str]:
+        """Returns the command line that runs COMMAND on the node through ssh."""
         words = ["BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "ConnectTimeout=20"]
         words = [word for option in words for word in ("-o", option)]
         return [*self._nodes.switch.enter(), "ssh", "-q", "-F", "none", "-i", str(self._key), *words, *options,
                 f"root@{ADDRESS}", command]  # fmt: skip
 
-    def gets_in(self) -> bool:
-        """Whether a new login succeeds."""
-        done = subprocess.run(self.words("hostname"), capture_output=True, text=True, timeout=60 * LONGEST, check=False)
+    def can_log_in(self) -> bool:
+        """Returns whether a new login succeeds."""
+        done = subprocess.run(
+            self.build_ssh_command("hostname"), capture_output=True, text=True, timeout=60 * LONGEST, check=False
+        )
         return done.stdout == "pve1\n"
 
     def start(self, command: str, *options: str) -> "subprocess.Popen[str]":
-        """A login in which COMMAND runs, with its input and output as pipes."""
+        """Starts COMMAND in a new login, with pipes for its input and output."""
         pipe = subprocess.PIPE
         return subprocess.Popen(
-            self.words(command, *options), stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT, text=True, bufsize=1
+            self.build_ssh_command(command, *options),
+            stdin=pipe,
+            stdout=pipe,
+            stderr=subprocess.STDOUT,
+            text=True,
+            bufsize=1,
         )
 
     @contextlib.contextmanager
     def session(self) -> "Iterator[subprocess.Popen[str]]":
-        """A login that is open all the time; it repeats what is said to it."""
+        """Keeps a login open that echoes its input."""
         with self.start("cat") as login:
             try:
-                assert lives(login)
+                assert is_session_alive(login)
                 yield login
             finally:
                 login.kill()
 
 
-def lives(login: "subprocess.Popen[str]") -> bool:
-    """Whether an open session still passes words in both directions."""
+def is_session_alive(login: "subprocess.Popen[str]") -> bool:
+    """Returns whether an open session still passes data in both directions."""
     assert login.stdin is not None and login.stdout is not None
     login.stdin.write("there?\n")
     return login.stdout.readline() == "there?\n"

@@ -1,8 +1,8 @@
-"""The layer that makes Debian's root file system one of ALT Linux with Proxmox VE, for as far as scripts can see.
+"""The layer that makes Debian's root file system appear to scripts as ALT Linux with Proxmox VE.
 
-It is what a sandbox of that system has (tests/sandbox/systems, tests/mocks), with the lab's own stand-ins over it
-(tests/lab/mocks) and without those of systemd: real systemd runs the units. ``systems/NAME/units.toml`` has what
-is otherwise in the lab of a system's units: further keys, or keys of another value.
+It has the files of that system's sandbox (tests/sandbox/systems, tests/mocks), overlaid with the lab's own mocks
+(tests/lab/mocks). The systemd mocks are omitted, because real systemd runs the units. ``systems/NAME/units.toml``
+adds or overrides keys of a system's units for the lab.
 """
 
 import os
@@ -16,12 +16,12 @@ from sandbox import workdir
 from sandbox.systems import MOCKS, Layer, System, compiled, load_system, standin_data, write_units
 
 HERE = Path(__file__).parent
-# Stand-ins of the sandbox for what is real here.
+# Sandbox mocks of programs that are real in the lab.
 REAL = (
     "/usr/bin/systemctl", "/usr/bin/systemd-run", "/usr/bin/journalctl", "/usr/lib/standin/boot",
     "/usr/lib/standin/shutdown", "/usr/bin/udevadm",
 )  # fmt: skip
-# Debian's own units of what a system has under names or with settings of its own.
+# Debian's units for services that a system has under other names or with other settings.
 FOREIGN = (
     "ssh",
     "ssh@",
@@ -37,8 +37,8 @@ OPAQUE = ("/etc/corosync", "/etc/pve", "/etc/network/interfaces.d", "/etc/init.d
 HIDDEN = ("/etc/systemd/system/sshd.service",)  # Debian's alias, which would win over the system's own unit
 
 
-def layer(name: str) -> Path:
-    """The folder of the layer of the system NAME; made where the files that it comes from are others than before."""
+def make_layer(name: str) -> Path:
+    """Returns the folder of the layer for the system NAME, and creates it if its source files have changed."""
     system = load_system(name)
     tops = [HERE / "mocks", HERE / "systems" / name, HERE.parent / "mocks", system.folder]
     files = sorted(
@@ -61,10 +61,10 @@ def layer(name: str) -> Path:
     return path
 
 
-def units(system: System) -> dict[str, dict[str, object]]:
-    """The units of SYSTEM as they are in the lab: {name: keys}, as in the sandbox's units.toml."""
+def load_units(system: System) -> dict[str, dict[str, object]]:
+    """Returns the lab's units of SYSTEM as {name: keys}, in the format of the sandbox's units.toml."""
     found = {name: dict(unit) for name, unit in system.units.items()}
-    for name, keys in _real_units(system.name.partition(":")[0]).items():
+    for name, keys in _read_unit_overrides(system.name.partition(":")[0]).items():
         found.setdefault(name, {}).update(keys)
     for unit in found.values():
         if "alias_of" not in unit:
@@ -72,8 +72,10 @@ def units(system: System) -> dict[str, dict[str, object]]:
     return {name: {key: value for key, value in unit.items() if value != ""} for name, unit in found.items()}
 
 
-def _real_units(name: str) -> dict[str, dict[str, object]]:
-    """What units.toml of a system says. like: a neighbour whose units it has, called: {name there: name here}."""
+def _read_unit_overrides(name: str) -> dict[str, dict[str, object]]:
+    """Returns a system's units.toml. `like` names a system whose units it reuses; `called` maps their names to its
+    own.
+    """
     path = HERE / "systems" / name / "units.toml"
     found = tomllib.loads(path.read_text()) if path.exists() else {}
     if "like" not in found:
@@ -88,13 +90,13 @@ def _real_units(name: str) -> dict[str, dict[str, object]]:
     return tomllib.loads(text)
 
 
-def settings(system: System) -> dict[str, str]:
-    """What the stand-ins are told: the sandbox's settings, with the true times instead of its short ones."""
+def get_mock_settings(system: System) -> dict[str, str]:
+    """Returns the settings of the mocks: those of the sandbox, with realistic delays instead of its short ones."""
     return {**system.settings, "quorum-delay": "5"}
 
 
-def sysv_script(name: str) -> str:
-    """A SysV script, as systemd's own generator makes a unit of; its daemon is a placeholder."""
+def render_sysv_script(name: str) -> str:
+    """Returns a SysV script that systemd's generator turns into a unit. Its daemon is a placeholder."""
     return f"""#!/bin/sh
 ### BEGIN INIT INFO
 # Provides: {name}
@@ -115,7 +117,7 @@ esac
 
 
 def write_files(directory: Path, files: Mapping[str, tuple[bytes, int]]) -> None:
-    """Writes {path: (content, mode)} below DIRECTORY, which is made."""
+    """Creates DIRECTORY and writes {path: (content, mode)} below it."""
     directory.mkdir()
     directory.chmod(0o755)
     made = Layer(str(directory))
@@ -124,11 +126,11 @@ def write_files(directory: Path, files: Mapping[str, tuple[bytes, int]]) -> None
 
 
 def _write(directory: Path, system: System) -> None:
-    files = _files(system)
+    files = _collect_files(system)
     made = Layer(str(directory))
     for path in (*OPAQUE, *(path for path in system.opaque if path not in OPAQUE)):
         made.opaque(path)
-    own = units(system)
+    own = load_units(system)
     for path in (
         *HIDDEN,
         *system.absent,
@@ -141,14 +143,14 @@ def _write(directory: Path, system: System) -> None:
     made.link("/usr/bin/sh", system.sh)
     for path, target in system.links.items():
         made.link(path, target)
-    for path, text in standin_data(system, settings(system)).items():
+    for path, text in standin_data(system, get_mock_settings(system)).items():
         made.write(f"/var/lib/standin/{path}", text)
     made.mkdir("/var/lib/standin/fail")
-    write_units(made, own, files, script=sysv_script, levels="/etc")
+    write_units(made, own, files, script=render_sysv_script, levels="/etc")
 
 
-def _files(system: System) -> dict[str, tuple[bytes, int]]:
-    """{path: (content, mode)}: the sandbox's files of the system, the lab's stand-ins over them."""
+def _collect_files(system: System) -> dict[str, tuple[bytes, int]]:
+    """Returns {path: (content, mode)} of the system's sandbox files, overlaid with the lab's mocks."""
     fake = {"/" + str(path.relative_to(MOCKS / "corosync")) for path in (MOCKS / "corosync").rglob("*")}
     found = {
         path: file

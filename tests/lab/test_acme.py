@@ -113,7 +113,7 @@ def test_a_cluster_orders_its_certificates_once_and_is_imported(cluster: tuple[L
         assert server.count_requests() == requests
 
 
-def test_failures_are_named_and_leave_nothing_behind(standalone: tuple[Lab, pebble.Pebble]) -> None:
+def test_acme_failures_are_reported_and_leave_nothing_behind(standalone: tuple[Lab, pebble.Pebble]) -> None:
     nodes, server = standalone
     node = nodes["pve1"]
     account = ACCOUNT + TERMS + format_ca(server)

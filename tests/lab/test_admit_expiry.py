@@ -1,4 +1,4 @@
-"""What closes root's login again after `admit`: systemd's own timer, or the next boot, for nothing of it is on the disk."""
+"""A systemd timer closes root's login again after `admit`. So does the next boot, because nothing is stored on disk."""
 
 import pytest
 from sandbox.waiting import until
@@ -15,10 +15,12 @@ CLOSED, OPEN = ("prohibit-password", "yes"), ("yes", "yes")
 ADMISSION = "/run/pvegen/sshd_config"
 
 
-def closed(node: Node) -> None:
-    """Root gets in by key only, sshd says and does so, and nothing of `admit` is left."""
+def assert_login_closed(node: Node) -> None:
+    """Asserts that sshd is configured for and enforces key-only root logins, and that `admit` has left nothing
+    behind.
+    """
     assert login(node) == CLOSED
-    until(lambda: not gets_in_by_password(node), "sshd has read its file", 15)
+    until(lambda: not can_log_in_by_password(node), "sshd has read its file", 15)
     assert not node.exists(ADMISSION)
     assert (
         node.run(
@@ -32,29 +34,29 @@ def closed(node: Node) -> None:
     )
 
 
-def gets_in_by_password(node: Node) -> bool:
-    """Whether a login of root by password really succeeds; the node asks itself."""
+def can_log_in_by_password(node: Node) -> bool:
+    """Returns whether root can really log in with a password, tested from the node itself."""
     words = ["ssh", "-o", "PubkeyAuthentication=no", "-o", "StrictHostKeyChecking=no", "root@127.0.0.1", "true"]
     return node.run(words, answers={"assword": "secret"}, timeout=30).status == 0
 
 
 @pytest.mark.both_targets
 @target
-def test_it_closes_after_its_time(lab: MakeLab, target: str) -> None:
-    """Root's login that `admit` opened closes after its time, the session that opened it long gone."""
+def test_admit_closes_the_password_login_after_its_timeout(lab: MakeLab, target: str) -> None:
+    """The root login that `admit` opened closes after its timeout, long after the opening session has ended."""
     text = description(target, 2, tables='[ssh]\nroot_login = "prohibit-password"\nopen_minutes = 1')
     nodes = lab(text, names=["pve1"])
     node = nodes["pve1"]
     nodes.apply("pve1").expect(0)
-    # An earlier one that could not close by itself.
+    # A failed unit remains from an earlier `admit` that could not close the login.
     node.run("systemd-run --unit=pvegen-close --wait false")
     nodes.call("pve1", "admit").expect(0)
     assert login(node) == OPEN
-    until(lambda: gets_in_by_password(node), "sshd has read its file", 15)
+    until(lambda: can_log_in_by_password(node), "sshd has read its file", 15)
     assert "pvegen-close.timer" in node.run("systemctl list-timers").stdout
     assert node.run("systemctl show -p AccuracyUSec pvegen-close.timer").stdout == "AccuracyUSec=1s\n"
-    # A minute, and what a busy machine adds.
+    # One minute, plus a margin for a busy machine.
     assert nodes.until(lambda: not node.exists(ADMISSION), "it is closed", 120) < 120
     nodes.until(lambda: "pvegen" not in node.run("systemctl list-units --all 'pvegen*'").stdout, "nothing is armed")
-    closed(node)
+    assert_login_closed(node)
     assert nodes.apply("pve1").expect(0).changes == 0

@@ -12,11 +12,11 @@ from scripts.support import Run
 
 from pvegen.probe.script import build_probe_script
 
-from .ceph import NODES, CephLab, describe_ceph, disk_of, run_pvegen, start_ceph_cluster
+from .ceph import NODES, CephLab, describe_ceph, get_disk_path, run_pvegen, start_ceph_cluster
 
 pytestmark = [pytest.mark.lab, pytest.mark.xdist_group("ceph")]
 PROJECT = Path(__file__).parents[2]
-DISK = disk_of("pve3")
+DISK = get_disk_path("pve3")
 # ceph-volume finds this first in its PATH, and hangs in it.
 HANG = "#!/bin/sh\ntouch /run/hanging\nexec sleep infinity\n"
 
@@ -62,7 +62,7 @@ def test_stopped_osds_fail_verify_and_apply_starts_them(nodes: CephLab) -> None:
     run_step(nodes, "verify", "pve1").expect(0)
 
 
-def test_two_monitors_are_down(nodes: CephLab) -> None:
+def test_lost_monitor_quorum_is_reported_and_apply_starts_the_monitors(nodes: CephLab) -> None:
     nodes.ceph("osd", "pool", "set", "guests", "min_size", "1")
     for name in ("pve2", "pve3"):
         nodes.stop_daemon("mon", name)
@@ -88,7 +88,7 @@ def test_a_full_pool_fails_verify(nodes: CephLab) -> None:
     assert failures == ["a Ceph pool is full: guests cannot write to it"]
 
 
-def test_import_leaves_out_an_erasure_coded_pool(nodes: CephLab, tmp_path: Path) -> None:
+def test_import_omits_an_erasure_coded_pool(nodes: CephLab, tmp_path: Path) -> None:
     nodes.ceph("osd", "pool", "create", "bulk", "1", "1", "erasure")
     nodes.ceph("osd", "pool", "application", "enable", "bulk", "rbd")
     probe = build_probe_script()
@@ -100,7 +100,7 @@ def test_import_leaves_out_an_erasure_coded_pool(nodes: CephLab, tmp_path: Path)
     assert tomllib.loads(text)["ceph"]["pools"] == ["guests"] and "# The erasure-coded pool bulk" in text
 
 
-def test_one_of_three_osd_hosts_leaves(nodes: CephLab, tmp_path: Path) -> None:
+def test_advice_for_removing_one_of_three_osd_hosts_keeps_the_data(nodes: CephLab, tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(nodes.text)
     (tmp_path / "new.toml").write_text(describe_ceph(NODES[:2], NODES[:2], count=2))
     run_pvegen("diff", tmp_path / "new.toml", "--against", tmp_path / "old.toml", "--runbook", tmp_path / "change")
@@ -123,7 +123,7 @@ def test_one_of_three_osd_hosts_leaves(nodes: CephLab, tmp_path: Path) -> None:
     ("program", "is_refused"),
     [("vgcreate", False), ("lvcreate", True), ("lvchange", True), ("ceph-osd", True), ("ceph-bluestore-tool", False)],
 )
-def test_a_power_cut_while_an_osd_is_created(nodes: CephLab, program: str, is_refused: bool) -> None:
+def test_osd_creation_is_finished_or_repaired_after_a_power_cut(nodes: CephLab, program: str, is_refused: bool) -> None:
     """The power is cut when ceph-volume calls PROGRAM. The next apply finishes the OSD, or its repair works."""
     node = nodes["pve3"]
     nodes.remove_osd("pve3")
@@ -152,7 +152,7 @@ def test_a_power_cut_while_an_osd_is_created(nodes: CephLab, program: str, is_re
 
 def test_a_reinstalled_node_with_its_old_osd_is_refused_before_any_change(nodes: CephLab) -> None:
     """This scenario comes last: it does not restore the cluster."""
-    nodes.install_anew("pve3", nodes.text)
+    nodes.reinstall("pve3", nodes.text)
     for call in ("check", "apply"):
         done = nodes.call("pve3", call).expect(78)
         assert len(done.failures) == 1 and done.failures[0].startswith(f"ceph: {DISK} holds an old OSD"), str(done)

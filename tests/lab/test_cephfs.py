@@ -121,7 +121,7 @@ def test_a_metadata_server_listens_on_ports_that_the_firewall_opens(nodes: CephL
     assert ports and all(6800 <= port <= 7300 for port in ports)
 
 
-def test_import_describes_it_with_nothing_to_do(nodes: CephLab, tmp_path: Path) -> None:
+def test_imported_pools_and_cephfs_need_no_changes(nodes: CephLab, tmp_path: Path) -> None:
     for name, node in nodes.node.items():
         node.put("/root/probe.sh", build_probe_script())
         (tmp_path / f"{name}.facts").write_text(node.run("sh /root/probe.sh", timeout=300).check().stdout)
@@ -160,7 +160,7 @@ def test_a_pool_with_data_moves_only_to_a_class_that_can_hold_it(nodes: CephLab)
     nodes.ceph("osd", "pool", "set", "fast", "min_size", "2")
 
 
-def test_a_custom_rule_and_an_erasure_coded_pool_stay(nodes: CephLab) -> None:
+def test_apply_leaves_a_custom_rule_and_an_erasure_coded_pool_unchanged(nodes: CephLab) -> None:
     nodes.ceph("osd", "crush", "rule", "create-replicated", "by_osd", "default", "osd")
     nodes.ceph("osd", "pool", "set", "fast", "crush_rule", "by_osd")
     nodes.ceph("osd", "pool", "rename", "bulk", "aside")
@@ -209,7 +209,7 @@ def test_a_node_that_cephfs_needs_is_not_updated_and_is_warned_before_it_leaves(
     assert refused.status == 78 and "no other node has a standby metadata server" in refused.stderr, refused
 
 
-def test_interrupted_creations_are_finished_or_named(nodes: CephLab) -> None:
+def test_interrupted_cephfs_and_mds_creation_is_finished_or_reported(nodes: CephLab) -> None:
     # This scenario comes last: it does not restore the cluster.
     nodes.rebuild(DESCRIPTION.replace('["pve1", "pve2"]', '["pve1", "pve2", "pve3"]') + '[[ceph.fs]]\nname = "more"\n')
     # pveceph was stopped after its first step. The node also lacks the link that only other services create.

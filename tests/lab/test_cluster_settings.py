@@ -41,7 +41,7 @@ pvesm add btrfs local-btrfs --path /var/lib/pve/local-btrfs --nocow 1 --disable 
 """
 
 
-def test_settings_are_applied_once_and_imported_with_nothing_to_do() -> None:
+def test_cluster_settings_are_applied_once_and_their_import_needs_no_changes() -> None:
     with Lab(description(real.get_target(), 1) + TABLES) as nodes:
         node = nodes["pve1"]
         for command in ("apply", "check", "verify"):

@@ -1,4 +1,4 @@
-"""Clusters from built scripts, on nodes that were just installed."""
+"""Built scripts form clusters from freshly installed nodes."""
 
 import re
 
@@ -20,16 +20,16 @@ from .states import formed, formed_by_pvecm
 pytestmark = pytest.mark.lab
 
 
-def is_whole_and_described(lab: Lab) -> None:
-    """Everything that a formed cluster has to be, seen on each node and from each to each."""
+def assert_healthy_and_as_described(lab: Lab) -> None:
+    """Asserts all properties of a formed cluster, on each node and between each pair of nodes."""
     lab.until_whole()
     for name, node in lab.node.items():
         lab.verify(name).expect(0)
         assert "Quorate:          Yes" in node.run("corosync-quorumtool -s").stdout
         for other in lab.node:
-            assert node.run(["getent", "hosts", other]).check().stdout.split()[0] == address_of(lab, other)
+            assert node.run(["getent", "hosts", other]).check().stdout.split()[0] == get_address(lab, other)
             if other != name:
-                passes_into(node, other, address_of(lab, other))
+                assert_root_can_log_in(node, other, get_address(lab, other))
         port = node.run("ip -o link show master vmbr0").check().stdout
         assert re.search(rf": {lab.view_of(name).main.lowers[0]}(@\w+)?: .* state UP", port), port
         assert node.run("cat /sys/class/net/vmbr0/bridge/forward_delay").check().stdout.strip() == "0"
@@ -37,59 +37,61 @@ def is_whole_and_described(lab: Lab) -> None:
         assert node.run(page).stdout == "200"
 
 
-def address_of(lab: Lab, name: str) -> str:
+def get_address(lab: Lab, name: str) -> str:
     return str(lab.view_of(name).main.address.ip)
 
 
-def passes_into(node: Node, name: str, address: str) -> None:
-    """Root gets from the node into another one by key, by name and address, and its ticket comes along."""
+def assert_root_can_log_in(node: Node, name: str, address: str) -> None:
+    """Asserts that root can log in to another node with a key, by name and by address, and that its ticket is passed
+    on.
+    """
     for where in (name, address):
         words = ["ssh", "-o", "BatchMode=yes", *known_to_pve(node, name), where, 'echo "$(hostname) $LC_PVE_TICKET"']
         done = node.run(words, env={"LC_PVE_TICKET": "ticket"})
         assert done.stdout == f"{name} ticket\n", str(done)
 
 
-def receipts_say_so(lab: Lab) -> None:
-    """What verify has left on each node is told to be a complete cluster, its clocks compared."""
+def assert_receipts_show_complete_cluster(lab: Lab) -> None:
+    """Asserts that the verify receipts of all nodes show a complete cluster and include clock comparisons."""
     found = [
         parse_receipt(name, node.run("cat /var/log/pvegen/*.verify.receipt").stdout.encode())
         for name, node in lab.node.items()
     ]
     built = Build(found[0].cluster, list(lab.node), {one.node: one.script for one in found}, {})
-    picture = summarize_receipts(found, built)
-    assert picture.complete, text_report.format_summary_text(picture, built)
+    summary = summarize_receipts(found, built)
+    assert summary.complete, text_report.format_summary_text(summary, built)
     for one in found:
         others = set(lab.node) - {one.node}
         assert set(one.members or ()) == set(lab.node) and one.quorate and set(one.clocks) == others
         assert one.reach == dict.fromkeys(others, True)
 
 
-def starts(node: Node) -> str:
-    """When each unit of the node was started, and by which process it runs."""
+def read_service_starts(node: Node) -> str:
+    """Returns the start time and main PID of each service on the node."""
     show = "systemctl show -p Id -p ExecMainStartTimestampMonotonic -p MainPID $(systemctl list-units --type=service --plain --no-legend | cut -d' ' -f1)"
     return node.run(show).check().stdout
 
 
-def changes_nothing(lab: Lab) -> None:
-    """A second apply changes nothing and restarts nothing anywhere."""
-    before = {name: starts(node) for name, node in lab.node.items()}
+def assert_apply_changes_nothing(lab: Lab) -> None:
+    """Asserts that a second apply changes nothing and restarts nothing on any node."""
+    before = {name: read_service_starts(node) for name, node in lab.node.items()}
     for name in lab.node:
         assert lab.call(name, "check").status == 0
         assert lab.apply(name).expect(0).changes == 0
-    assert {name: starts(node) for name, node in lab.node.items()} == before
+    assert {name: read_service_starts(node) for name, node in lab.node.items()} == before
 
 
 @pytest.mark.ci("alt-p11")
 @pytest.mark.parametrize("target", ["alt-p11", PVE])
-def test_three_nodes_come_back(lab: MakeLab, target: str) -> None:
-    """Three nodes: whole and as described; a second apply changes nothing; whole again after a reboot of all at once."""
+def test_three_node_cluster_needs_no_changes_and_survives_a_full_reboot(lab: MakeLab, target: str) -> None:
+    """A second apply changes nothing on three nodes. After all reboot at once, they are healthy and as described."""
     nodes = lab(description(target, 3), formed)
     nodes.until_whole()
-    changes_nothing(nodes)
+    assert_apply_changes_nothing(nodes)
     nodes.stop(*nodes.node)
     nodes.start(*nodes.node)
-    is_whole_and_described(nodes)
-    receipts_say_so(nodes)
+    assert_healthy_and_as_described(nodes)
+    assert_receipts_show_complete_cluster(nodes)
 
 
 @pytest.mark.target(PVE)
@@ -102,8 +104,8 @@ def test_scripts_take_over_a_cluster_that_pvecm_formed(lab: MakeLab) -> None:
     for name in nodes.node:
         nodes.apply(name).expect(0)
     assert [node.run(corosync).check().stdout for node in nodes.node.values()] == before
-    is_whole_and_described(nodes)
-    changes_nothing(nodes)
+    assert_healthy_and_as_described(nodes)
+    assert_apply_changes_nothing(nodes)
 
 
 @pytest.mark.target(PVE)
@@ -111,7 +113,7 @@ def test_the_office_example_survives_the_loss_of_a_link(lab: MakeLab) -> None:
     """Two nodes of examples/office.toml: the cluster keeps its quorum without the preferred link, and verify fails."""
     text = (workdir.PROJECT / "examples" / "office.toml").read_text().rpartition("[[node]]")[0]
     nodes = lab(adapt_description(text)[0], formed)
-    is_whole_and_described(nodes)
+    assert_healthy_and_as_described(nodes)
     link_is_down = "corosync-cmapctl -m stats | grep -q 'node2.link1.connected.* 0'"
     nodes["pve2"].unplug("nic1")
     nodes.until(lambda: nodes["pve1"].run(link_is_down).status == 0, "corosync reports link 1 as down")

@@ -58,7 +58,7 @@ def check_installation_and_renewal(nodes: Lab, authority: Authority) -> list[Pai
     return [first, second]
 
 
-def test_files_that_do_not_match_are_named_and_repaired(lab: MakeLab, tmp_path: Path) -> None:
+def test_mismatched_certificate_and_key_are_reported_and_repaired(lab: MakeLab, tmp_path: Path) -> None:
     """A power cut between the two writes of pvenode leaves the new certificate with the old key."""
     authority = Authority(tmp_path)
     nodes = lab(description(PVE, [CUSTOM]))

@@ -1,6 +1,6 @@
-"""The power of the joining node, or of its member, is cut while it joins.
+"""The joining node, or the member that it joins, loses power during the join.
 
-What a disk was told before the cut is on it: the processes die, the machine's memory of files does not.
+All writes from before the cut reach the disk: the processes die, but the host's page cache survives.
 """
 
 import pytest
@@ -9,13 +9,19 @@ from scripts.moments import JOINER, MEMBER, MOMENTS, reach
 
 from lab.conftest import MakeLab
 from lab.descriptions import TARGETS
-from lab.failure_support import Going, both_in, hasty, mend, ready
+from lab.failure_support import (
+    BackgroundApply,
+    apply_until_repaired,
+    assert_cluster_is_healthy,
+    shorten_quorum_timeout,
+    start_prepared_lab,
+)
 
 pytestmark = pytest.mark.lab
 
 
-def cases() -> list[object]:
-    """(target, who, moment): all, or one of the joining node."""
+def select_cases() -> list[object]:
+    """Returns (target, node, moment) for all cases, or for one sampled moment on the joining node."""
     return [
         pytest.param(target, who, moment, id=f"{target}-{who}-{moment.replace(' ', '_')}")
         for target in (TARGETS if sample.EVERY else TARGETS[1:])
@@ -25,18 +31,18 @@ def cases() -> list[object]:
 
 
 @pytest.mark.both_targets
-@pytest.mark.parametrize(("target", "power_of", "cut_at"), cases())
-def test_power_cut_while_joining(lab: MakeLab, target: str, power_of: str, cut_at: str) -> None:
-    """Power cut while a node joins: the next run of its script mends it, or says what to do."""
-    nodes = ready(lab, target, MEMBER, JOINER)
-    hasty(nodes, quorum=40)
-    going = Going(nodes, JOINER)
-    reach(nodes, cut_at, going.goes)
+@pytest.mark.parametrize(("target", "power_of", "cut_at"), select_cases())
+def test_join_is_completed_after_a_power_cut(lab: MakeLab, target: str, power_of: str, cut_at: str) -> None:
+    """After a power cut during a join, the next run of the script completes it or says how to repair it."""
+    nodes = start_prepared_lab(lab, target, MEMBER, JOINER)
+    shorten_quorum_timeout(nodes, quorum=40)
+    background = BackgroundApply(nodes, JOINER)
+    reach(nodes, cut_at, background.is_running)
     nodes[power_of].cut_power()
     if power_of == JOINER:
-        going.cut()
+        background.wait_until_aborted()
     nodes.start(power_of)
     if power_of == MEMBER:
-        going.ended()
-    print("followed:", mend(nodes, JOINER))
-    both_in(nodes, MEMBER, JOINER)
+        background.wait_for_result()
+    print("followed:", apply_until_repaired(nodes, JOINER))
+    assert_cluster_is_healthy(nodes, MEMBER, JOINER)

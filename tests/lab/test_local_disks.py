@@ -91,7 +91,7 @@ def test_pools_are_created_once(node: PveNode) -> None:
     assert node.run("zfs get -H -o value compression tank; zpool get -H -o value ashift tank").stdout == "zstd\n13\n"
 
 
-def test_all_is_verified_after_a_reboot(node: PveNode) -> None:
+def test_pools_and_arc_limit_survive_a_reboot(node: PveNode) -> None:
     node.run("sync").check()
     node.boot()
     run_disks_step(node, ARC + POOLS, "verify").expect(0)
@@ -99,7 +99,7 @@ def test_all_is_verified_after_a_reboot(node: PveNode) -> None:
     assert node.run("cat /sys/module/zfs/parameters/zfs_txg_timeout").stdout == "7\n"
 
 
-def test_the_imported_description_has_nothing_to_do(node: PveNode) -> None:
+def test_imported_pools_need_no_changes(node: PveNode) -> None:
     node.start_network()
     imported = import_description(lambda probe: node.run("sh -s", probe))
     found, described = (tomllib.loads(text)["node"][0] for text in (imported, describe_node(ARC + POOLS)))
@@ -131,7 +131,7 @@ def test_a_btrfs_storage_is_created_once_and_imported(node: PveNode) -> None:
     node.run("pvesm remove butter && umount /mnt/butter").check()
 
 
-def test_manually_created_pools_are_compared_and_left(node: PveNode) -> None:
+def test_manually_created_pools_are_compared_and_left_unchanged(node: PveNode) -> None:
     first, second, thin, plain = (get_disk_path(serial) for serial in "xyzA")
     node.run(f"""set -e
         zpool create manual mirror {first} {second}
@@ -164,13 +164,13 @@ def test_verify_fails_on_a_degraded_pool(node: PveNode) -> None:
 
 
 def cut_power_on_event(node: PveNode, match: str) -> None:
-    """Has udev reset the node at the first block device event that matches."""
+    """Makes udev reset the node at the first block device event that matches."""
     node.put("/run/udev/rules.d/99-cut.rules", f'SUBSYSTEM=="block", {match}, RUN+="/bin/sh -c \'{RESET}\'"\n')
     node.run("udevadm control --reload").check()
 
 
 def cut_power_on_command(node: PveNode, program: str, verb: str) -> None:
-    """Has the node reset itself when PROGRAM is called with VERB."""
+    """Makes the node reset itself when PROGRAM is called with VERB."""
     node.run(f"mkdir /run/real && cp {program} /run/real/").check()
     wrapper = f'#!/bin/sh\nif [ "$1" = {verb} ]; then sync; {RESET}; fi\nexec /run/real/{program.split("/")[-1]} "$@"\n'
     node.put("/run/wrapper", wrapper, 0o755)
@@ -198,7 +198,7 @@ def apply_until_power_cut(node: PveNode, tables: str) -> None:
     ],
     ids=["zfs", "lvmthin", "directory"],
 )
-def test_an_early_power_cut_is_named_with_a_repair_that_works(node: PveNode, tables: str, event: str) -> None:
+def test_an_early_power_cut_is_reported_with_a_repair_that_works(node: PveNode, tables: str, event: str) -> None:
     cut_power_on_event(node, event)
     apply_until_power_cut(node, tables)
     refused = run_disks_step(node, tables, "apply").expect(78)
@@ -224,7 +224,7 @@ def test_a_late_power_cut_is_finished_by_the_next_apply(node: PveNode, tables: s
     run_disks_step(node, tables, "verify").expect(0)
 
 
-def test_an_exported_pool_is_named_and_kept(node: PveNode) -> None:
+def test_an_exported_pool_is_reported_and_kept(node: PveNode) -> None:
     tables = format_pool_table("zfs", "moved", "w", raidlevel="single", add_storage=False)
     node.run(f"zpool create moved {get_disk_path('w')} && zpool export moved && udevadm settle").check()
     on_empty_disk = format_pool_table("zfs", "moved", "B", raidlevel="single", add_storage=False)

@@ -1,4 +1,4 @@
-"""What supervises a switch of the network dies, hangs or finds no room: systemd brings back the old network all the same."""
+"""The supervisor of a network change dies, hangs or runs out of disk space. systemd still restores the old network."""
 
 import pytest
 from sandbox import diff_trees
@@ -8,16 +8,16 @@ from lab.descriptions import TARGETS
 from lab.switching import (
     DIRECTORY,
     SILENT,
-    begins_to_answer,
-    bridge,
-    clean,
-    files,
-    is_new,
-    is_old,
-    on_the_nic,
-    seen,
-    silent,
-    under_way,
+    apply_in_background,
+    assert_no_leftovers,
+    has_failed_probe,
+    has_new_network,
+    has_old_network,
+    run_bridge_step,
+    set_gateway_responding,
+    snapshot_network_files,
+    start_without_bridge,
+    use_unreachable_gateway,
 )
 
 pytestmark = pytest.mark.lab
@@ -27,12 +27,12 @@ PLACE = {"alt-p8": "/etc/init.d/network", "alt-p11": "/usr/sbin/ifreload"}
 
 
 @pytest.mark.parametrize("target", TARGETS)
-def test_the_unit_of_the_switch_is_disturbed(lab: MakeLab, target: str) -> None:
-    """The switch's main process killed, what restores killed, its disk full, nobody confirms: each time the old network."""
-    nodes = on_the_nic(lab, target)
+def test_old_network_is_restored_if_the_supervisor_is_killed_or_unconfirmed(lab: MakeLab, target: str) -> None:
+    """The old network returns after a killed supervisor, a killed restore, a full disk or a missing confirmation."""
+    nodes = start_without_bridge(lab, target)
     node = nodes["pve1"]
-    disk = files(node)
-    silent(nodes)
+    disk = snapshot_network_files(node)
+    use_unreachable_gateway(nodes)
     main = "systemctl kill --kill-who=main --signal=KILL pvegen-switch"
     for disturbance in (
         main,
@@ -40,35 +40,35 @@ def test_the_unit_of_the_switch_is_disturbed(lab: MakeLab, target: str) -> None:
         "systemctl stop pvegen-switch",
         "fallocate -l 100T /etc/full 2>/dev/null || dd if=/dev/zero of=/etc/full bs=1M count=1 2>/dev/null; " + main,
     ):
-        with under_way(nodes, "--confirm-within", "120") as done:
-            nodes.until(lambda: seen(node), "the new network was looked at in vain")
+        with apply_in_background(nodes, "--confirm-within", "120") as done:
+            nodes.until(lambda: has_failed_probe(node), "the new network has failed a test")
             node.run(disturbance)
-        assert done[0].status == 1 and is_old(node), (disturbance, done)
+        assert done[0].status == 1 and has_old_network(node), (disturbance, done)
         node.run("rm -f /etc/full")
-        clean(node)
-        assert diff_trees(disk, files(node)) == []
-    bridge(nodes, "--confirm-within", "15", "--confirm", "manual").expect(1)
-    assert is_old(node)
-    with under_way(nodes, "--confirm-within", "120", "--confirm", "manual") as done:
-        nodes.until(lambda: seen(node), "the new network was looked at in vain")
+        assert_no_leftovers(node)
+        assert diff_trees(disk, snapshot_network_files(node)) == []
+    run_bridge_step(nodes, "--confirm-within", "15", "--confirm", "manual").expect(1)
+    assert has_old_network(node)
+    with apply_in_background(nodes, "--confirm-within", "120", "--confirm", "manual") as done:
+        nodes.until(lambda: has_failed_probe(node), "the new network has failed a test")
         nodes.call("pve1", "confirm").expect(0)
-        begins_to_answer(nodes)
-    assert done[0].status == 0 and is_new(node, SILENT), done
-    clean(node)
+        set_gateway_responding(nodes)
+    assert done[0].status == 0 and has_new_network(node, SILENT), done
+    assert_no_leftovers(node)
 
 
 @pytest.mark.parametrize("target", TARGETS)
-def test_the_power_is_cut_while_the_old_network_is_restored(lab: MakeLab, target: str) -> None:
-    """Power cut while the old network is restored: the boot finds it whole."""
-    nodes = on_the_nic(lab, target)
+def test_power_cut_during_the_restore_boots_the_old_network(lab: MakeLab, target: str) -> None:
+    """After a power cut during the restore, the node boots with the old network intact."""
+    nodes = start_without_bridge(lab, target)
     node = nodes["pve1"]
-    disk = files(node)
-    silent(nodes)
-    with under_way(nodes, "--confirm-within", "120"):
-        nodes.until(lambda: seen(node), "the new network was looked at in vain")
+    disk = snapshot_network_files(node)
+    use_unreachable_gateway(nodes)
+    with apply_in_background(nodes, "--confirm-within", "120"):
+        nodes.until(lambda: has_failed_probe(node), "the new network has failed a test")
         node.run("systemctl --no-block stop pvegen-switch; until pgrep -f '[n]etwork-back'; do :; done")
         node.cut_power()
     node.start()
-    assert is_old(node)
+    assert has_old_network(node)
     assert node.exists(f"{DIRECTORY}/is-restored")
-    assert [c.path for c in diff_trees(disk, files(node)) if "pvegen" not in c.path] == []
+    assert [c.path for c in diff_trees(disk, snapshot_network_files(node)) if "pvegen" not in c.path] == []

@@ -14,7 +14,7 @@ from .descriptions import PVE, description
 pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.target(PVE)]
 
 
-def test_fresh_nodes_with_ceph_are_all_planned_first() -> None:
+def test_plans_made_on_fresh_ceph_nodes_are_applied_exactly() -> None:
     with CephLab(describe_ceph(NODES[:2], NODES[:2], count=2)) as nodes:
         for name, node in nodes.node.items():
             make_plan(node, path=f"/root/{name}.sh")

@@ -117,7 +117,9 @@ def write_second_file(lab: Lab) -> None:
 @pytest.mark.lab
 @pytest.mark.mock_only
 @pytest.mark.target(PVE)
-def test_a_state_continues_another_and_outlasts_the_scripts(lab: MakeLab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_saved_state_extends_its_base_and_is_reused_when_scripts_change(
+    lab: MakeLab, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """A saved state has the files of its base, and is reused when the scripts change."""
     text = description(PVE, 1)
     assert lab(text, write_second_file)["pve1"].run("cat /root/first /root/second /etc/hostname").stdout == "112pve1\n"

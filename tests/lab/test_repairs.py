@@ -1,4 +1,4 @@
-"""`dead_cluster.sh`, `change.sh` and the watch on real Proxmox VE, when nodes and links fail."""
+"""`dead_cluster.sh`, `change.sh` and drift detection on real Proxmox VE, when nodes and links fail."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def get_ha_status(node: Node, resource: str) -> tuple[str, str]:
     return found.get("node", ""), found.get("state", "")
 
 
-def test_a_node_never_returns_from_a_reboot() -> None:
+def test_frozen_ha_guest_of_a_lost_node_is_recovered_and_links_can_change() -> None:
     """The frozen HA guest of a lost node is taken over, and the node's last LRM status does not block a link change."""
     with open_cluster(describe(3)) as nodes:
         pve1, pve2, pve3 = nodes.node.values()
@@ -87,7 +87,7 @@ def test_a_node_never_returns_from_a_reboot() -> None:
         assert "All steps are done" in outputs[-1]
 
 
-def test_the_printed_migrations_are_accepted(lab: MakeLab) -> None:
+def test_proxmox_ve_accepts_the_migration_commands_that_change_sh_prints(lab: MakeLab) -> None:
     text = description(real.get_target(), 3)
     nodes = lab(text, states.formed_by_pvecm)
     pve1, pve3 = nodes["pve1"], nodes["pve3"]
@@ -130,7 +130,7 @@ def take_mail(node: Node) -> tuple[str, str]:
     return "".join(re.findall("(?m)^Subject: (.*)", mail)), " ".join(mail.split())
 
 
-def test_the_watch_names_a_dead_link_an_offline_node_and_lost_quorum() -> None:
+def test_scheduled_check_reports_a_dead_link_an_offline_node_and_lost_quorum() -> None:
     watched = describe(3, LINK + WATCH)
     with open_cluster(watched) as nodes:
         pve1, pve2, pve3 = nodes.node.values()

@@ -16,8 +16,8 @@ from .cluster import Lab
 from .conftest import MakeLab
 from .node import Node
 from .update_ha_support import MEMORY, prepare
-from .update_scenario_support import ready
-from .updating import guest, restarting, running
+from .update_scenario_support import start_updatable_cluster
+from .updating import auto_restart_nodes, guest, running
 
 pytestmark = pytest.mark.lab
 
@@ -44,9 +44,9 @@ def list_log_followers(node: Node) -> list[str]:
 
 @pytest.mark.mock_only
 @pytest.mark.target("pve-8")
-def test_an_interrupted_run_leaves_only_the_installation(lab: MakeLab, tmp_path: Path) -> None:
-    """Ctrl+C and SIGKILL end the script; a lost connection is taken up again; the next run finishes the update."""
-    nodes = ready(lab, 2)
+def test_interrupted_update_keeps_installing_and_the_next_run_finishes(lab: MakeLab, tmp_path: Path) -> None:
+    """Ctrl+C and SIGKILL end the script, a lost connection is reestablished, and the next run finishes the update."""
+    nodes = start_updatable_cluster(lab, 2)
     pve1 = nodes["pve1"]
     workstation = make_workstation(nodes, tmp_path)
     pve1.put("/root/hold", "")
@@ -60,7 +60,7 @@ def test_an_interrupted_run_leaves_only_the_installation(lab: MakeLab, tmp_path:
         nodes.until(lambda: not list_log_followers(pve1), "the children of the script have ended", 20)
         nodes.until(lambda: "update.sh packages" not in pve1.run("ps -e -o args=").stdout, "the script has ended", 20)
         assert pve1.run("systemctl is-active pvegen-update").stdout == "active\n"
-    with restarting(nodes), workstation.begin("run", "update") as process:
+    with auto_restart_nodes(nodes), workstation.begin("run", "update") as process:
         nodes.until(lambda: list_log_followers(pve1), "the log is shown again", 120)
         first = list_log_followers(pve1)
         pve1.run("ps -o pid=,args= -C sshd | awk '/root@notty/ { print $1 }' | xargs kill").check()
@@ -75,12 +75,12 @@ def test_an_interrupted_run_leaves_only_the_installation(lab: MakeLab, tmp_path:
 @pytest.mark.mock_only
 @pytest.mark.target("pve-8")
 def test_guests_stop_only_after_a_confirmation(lab: MakeLab, tmp_path: Path) -> None:
-    nodes = ready(lab)
+    nodes = start_updatable_cluster(lab)
     guest(nodes, "pve1", 100)
     guest(nodes, "pve2", 101, "usb0: host=1234:5678\n")
     before = running(nodes)
     workstation = make_workstation(nodes, tmp_path)
-    with restarting(nodes):
+    with auto_restart_nodes(nodes):
         done = workstation.pvegen("run", "update")
         assert done.returncode == 4 and "pve2: `update.sh guests` did not finish" in done.stdout, (
             done.stdout + done.stderr
@@ -97,7 +97,7 @@ def test_a_single_node_is_updated_and_rebooted(lab: MakeLab, tmp_path: Path) -> 
     nodes = prepare(lab, tmp_path, 1)
     guest(nodes, "pve1", 100, memory=MEMORY)
     workstation = make_workstation(nodes, tmp_path)
-    with restarting(nodes):
+    with auto_restart_nodes(nodes):
         done = run_and_confirm(workstation)
     assert done.returncode == 0 and done.stdout.endswith("Nothing is left to do.\n"), done.stdout + done.stderr
     assert done.stdout.count("Type yes to go on:") == 1

@@ -1,4 +1,4 @@
-"""Units that are not as a script needs them, by real systemd."""
+"""Units that are not in the state that a script needs, on real systemd."""
 
 import pytest
 from scripts.nodes import TARGETS
@@ -14,8 +14,8 @@ target = pytest.mark.parametrize("target", TARGETS)
 SSHD = "/etc/openssh/sshd_config"
 
 
-def drop_in(node: Node, unit: str, **keys: str) -> None:
-    """Settings of a unit's service by hand, in place of its own; without any, away with them."""
+def set_drop_in(node: Node, unit: str, **keys: str) -> None:
+    """Overrides settings of a service with a drop-in file. Without any settings, it removes the file."""
     path = f"/etc/systemd/system/{unit}.service.d/by-hand.conf"
     node.remove(path)
     if keys:
@@ -32,34 +32,34 @@ def is_up(node: Node, unit: str) -> bool:
     return node.run(["systemctl", "is-active", unit]).stdout == "active\n"
 
 
-def ready(nodes: Lab) -> Node:
-    """pve1 with all that pve-cluster needs to come up."""
+def prepare_for_pve_cluster(nodes: Lab) -> Node:
+    """Applies the steps that pve-cluster needs in order to start, and returns pve1."""
     for step in ("names", "stub"):
         if f"step_{step}()" in nodes.scripts["pve1"]:
             nodes.apply("pve1", "--only", step).expect(0)
     return nodes["pve1"]
 
 
-def services(nodes: Lab, status: int) -> str:
-    """The reasons why the step of PVE's services does not end well; none where it does."""
+def apply_services_step(nodes: Lab, status: int) -> str:
+    """Applies the services step and returns its failures; an empty string if it succeeds."""
     done = nodes.apply("pve1", "--only", "services").expect(status)
     return "; ".join(done.failures)
 
 
 @pytest.mark.target("alt-p11")
-def test_a_unit_has_hit_its_start_limit_at_boot(lab: MakeLab) -> None:
-    """pve-cluster failed at boot up to its start limit, for want of a name: apply brings it up."""
+def test_apply_starts_a_unit_that_hit_its_start_limit_at_boot(lab: MakeLab) -> None:
+    """Without a node name, pve-cluster fails at boot until it hits its start limit. Apply starts it."""
     nodes = lab(description("alt-p11", 1))
     node = nodes["pve1"]
-    drop_in(node, "pve-cluster", StartLimitIntervalSec="1h", StartLimitBurst="5")
+    set_drop_in(node, "pve-cluster", StartLimitIntervalSec="1h", StartLimitBurst="5")
     node.reboot()
     nodes.until(lambda: node.run("systemctl is-active pve-cluster").stdout == "failed\n", "it has failed for good")
     # While it enables a unit, systemd forgets the limits.
     node.run("systemctl enable --now rpcbind").check()
-    # Somebody tries what anybody would try.
+    # An administrator tries to start it manually.
     node.run("for i in 1 2 3 4 5 6; do systemctl start pve-cluster; done")
-    ready(nodes)
+    prepare_for_pve_cluster(nodes)
     assert node.run("systemctl start pve-cluster").status != 0
     assert "Start request repeated too quickly" in node.run("journalctl -b -u pve-cluster").stdout
-    assert services(nodes, 0) == ""
+    assert apply_services_step(nodes, 0) == ""
     assert is_up(node, "pve-cluster")

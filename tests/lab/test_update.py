@@ -1,4 +1,4 @@
-"""update.sh on clusters of real nodes, with real systemd, apt and dpkg: what it does, and what it is broken off by."""
+"""update.sh on booted clusters with real systemd, apt and dpkg: normal updates and interruptions."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from lab.update_scenario_support import ready
+from lab.update_scenario_support import start_updatable_cluster
 
 from .cluster import Lab
 from .conftest import MakeLab
@@ -18,23 +18,23 @@ from .updating import (
     begin_packages,
     carry,
     describe,
+    format_apt_repository,
     guest,
     reboot,
+    run_all_update_steps,
     running,
-    source,
     update,
-    whole_turn,
 )
 
 # Scenarios that are kept outside the project import these two from here.
 __all__ = ["carry", "describe"]
 
 pytestmark = [pytest.mark.lab, pytest.mark.mock_only, pytest.mark.target("pve-8")]
-TURN = "/etc/pve/pvegen-update"
+LOCK = "/etc/pve/pvegen-update"
 
 
-def both(lab: Lab, *names: str) -> str:
-    """Two people type `guests` at the same moment, each on a node. The one whose turn it is; the other is refused."""
+def race_for_update_lock(lab: Lab, *names: str) -> str:
+    """Runs `update.sh guests` on two nodes at once. Returns the node that gets the lock; the other is refused."""
     with ThreadPoolExecutor() as pool:
         calls = {name: pool.submit(update, lab, name, "guests") for name in names}
     done = {name: call.result() for name, call in calls.items()}
@@ -50,8 +50,10 @@ def both(lab: Lab, *names: str) -> str:
 
 @pytest.mark.ci
 def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
-    """Guests leave as they can, one of two people begins, a lost login and a power cut end nothing, what ran runs again."""
-    nodes = ready(lab)
+    """Guests migrate or stop, only one node gets the lock, a lost login and a power cut do no harm, and guests
+    return.
+    """
+    nodes = start_updatable_cluster(lab)
     guest(nodes, "pve1", 100, "onboot: 1\n")
     guest(nodes, "pve1", 101, "mp0: /mnt/here,mp=/data\n", tool="pct")
     guest(nodes, "pve1", 102, tool="pct")
@@ -59,14 +61,14 @@ def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
     guest(nodes, "pve1", 104, "# not on pve3\n")
     guest(nodes, "pve3", 105)
     before = running(nodes)
-    said = update(nodes, "pve2")
-    assert (said.status, said.stdout.count("4 updates are available")) == (2, 3)
-    assert "Next, on pve1: sh update.sh guests" in said.stdout
-    # Nobody is there to be asked.
+    output = update(nodes, "pve2")
+    assert (output.status, output.stdout.count("4 updates are available")) == (2, 3)
+    assert "Next, on pve1: sh update.sh guests" in output.stdout
+    # Without input, the confirmation cannot be given.
     refused = update(nodes, "pve1", "guests", stdin=None)
     assert refused.status == 78 and "VM 103: shutdown: it uses the local resource usb0" in refused.stdout
-    assert running(nodes) == before and not nodes["pve1"].exists(TURN)
-    if both(nodes, "pve1", "pve3") == "pve3":  # it is given up again, for the guests of this test are on the other one
+    assert running(nodes) == before and not nodes["pve1"].exists(LOCK)
+    if race_for_update_lock(nodes, "pve1", "pve3") == "pve3":  # cancel it, because this test's guests are on pve1
         update(nodes, "pve3", "back").check()
         assert running(nodes) == before
         update(nodes, "pve1", "guests").check()
@@ -77,7 +79,7 @@ def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
     begin_packages(nodes, "pve1", "kill -HUP -$(cat /run/login)")
     nodes.until_whole()  # corosync has been restarted
     assert "Next, on pve1: sh update.sh packages" in update(nodes, "pve2").stdout
-    # They go on once somebody looks at them again.
+    # The installation continues as soon as its log is followed again.
     looked_at = "until grep -q -s -a -e ^tail /proc/[0-9]*/cmdline; do sleep 0.1; done; rm /root/hold"
     nodes["pve1"].run(f"setsid -f sh -c '{looked_at}' >/dev/null 2>&1 </dev/null").check()
     done = update(nodes, "pve1", "packages").check()
@@ -86,7 +88,7 @@ def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
     )
     assert nodes["pve1"].read("/etc/edited") == "by hand\n"
     assert "Next, on pve1: sh update.sh reboot" in done.stdout
-    # A backup would end with the node.
+    # The reboot would abort a running backup.
     nodes["pve1"].put("/run/tasks", "vzdump")
     assert "wait until these tasks have ended: vzdump" in update(nodes, "pve1", "reboot").stderr
     nodes["pve1"].remove("/run/tasks")
@@ -110,18 +112,20 @@ def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
 
 
 @pytest.mark.parametrize("series", [8, 7, 6])
-def test_the_next_release_after_a_power_cut(lab: MakeLab, series: int) -> None:
-    """The last updates come first, Proxmox's checker is heard, power fails amid apt, sources are the new ones."""
-    nodes = ready(lab, series=series)
+def test_major_upgrade_survives_a_power_cut(lab: MakeLab, series: int) -> None:
+    """Pending updates come first, Proxmox's checker is obeyed, power fails during apt, and the repositories are
+    switched.
+    """
+    nodes = start_updatable_cluster(lab, major=series)
     _, old, _, _, _, _ = RELEASES[series]
     _, new, _, _, _, kernel = RELEASES[series + 1]
     describe(nodes, f"pve-{series + 1}")
     guest(nodes, "pve3", 100)
-    whole_turn(nodes, "pve1")
+    run_all_update_steps(nodes, "pve1")
     assert "Next, on pve2: sh update.sh guests" in update(nodes, "pve1").stdout
     refused = update(nodes, "pve1", "guests")
     assert refused.status == 78 and "the current release first, on: pve2 pve3" in refused.stderr
-    for name in ("pve2", "pve3"):  # by hand, which is as good
+    for name in ("pve2", "pve3"):  # a manual update also counts
         nodes[name].run("apt-get -o Dpkg::Options::=--force-confold -y dist-upgrade", timeout=120).check()
         nodes[name].reboot(wait=False)
     for name in ("pve2", "pve3"):
@@ -135,13 +139,13 @@ def test_the_next_release_after_a_power_cut(lab: MakeLab, series: int) -> None:
     refused = update(nodes, "pve3", "guests")
     assert refused.status == 78 and "\nFAIL: systemd-boot" in refused.stdout
     pve3.remove("/root/fails")
-    # An old medium of ours, and a mirror that has no next release.
-    pve3.put("/etc/apt/sources.list.d/pvegen-ceph.list", source(old, "file:/mnt/2025-01-01"))
+    # An old pvegen medium, and a mirror that lacks the next release.
+    pve3.put("/etc/apt/sources.list.d/pvegen-ceph.list", format_apt_repository(old, "file:/mnt/2025-01-01"))
     assert "apt-get fails: " in update(nodes, "pve3", "guests").stderr
     pve3.run("mkdir -p /mnt/2025-01-01 && cp -r /srv/mirror/* /mnt/2025-01-01").check()
     refused = update(nodes, "pve3", "guests", stdin=None)
     assert refused.status == 78 and "VM 101: shutdown: it uses the local resource usb0" in refused.stdout
-    if both(nodes, "pve3", "pve2") == "pve2":
+    if race_for_update_lock(nodes, "pve3", "pve2") == "pve2":
         update(nodes, "pve2", "back").check()
         update(nodes, "pve3", "guests").check()
     assert running(nodes)["pve3"] == []
@@ -154,7 +158,7 @@ def test_the_next_release_after_a_power_cut(lab: MakeLab, series: int) -> None:
     assert "Next, on pve3: sh update.sh packages" in update(nodes, "pve3").stdout
     update(nodes, "pve3", "packages").check()
     assert pve3.read("/etc/issue") == "Welcome to Proxmox VE\n"
-    assert pve3.read("/etc/apt/sources.list") == source(new)
+    assert pve3.read("/etc/apt/sources.list") == format_apt_repository(new)
     assert pve3.read("/etc/apt/sources.list.d/pvegen-ceph.list").startswith("# deb ")
     if series == 8:
         assert pve3.read("/etc/apt/sources.list.d/pve-enterprise.sources").startswith("Enabled: no\n")
@@ -165,19 +169,19 @@ def test_the_next_release_after_a_power_cut(lab: MakeLab, series: int) -> None:
     assert f"upgrade from Proxmox VE {series} to {series + 1}" in update(nodes, "pve1").stdout
 
 
-def test_an_update_that_cannot_go_on_is_given_up(lab: MakeLab) -> None:
-    """No mirror, no guest moves; if it is lost on the way, guests come back. A medium is good for one call."""
-    nodes = ready(lab)
+def test_update_without_a_repository_is_refused_or_can_be_cancelled(lab: MakeLab) -> None:
+    """Without a mirror no guest moves; if it is lost later, the guests return. A medium applies to one command only."""
+    nodes = start_updatable_cluster(lab)
     pve1 = nodes["pve1"]
     guest(nodes, "pve1", 100, "# deaf\n", memory=9500)
     guest(nodes, "pve1", 101)
     guest(nodes, "pve2", 102, memory=4000)
-    pve1.put("/etc/apt/sources.list", source("bookworm", NOWHERE))
+    pve1.put("/etc/apt/sources.list", format_apt_repository("bookworm", NOWHERE))
     refused = update(nodes, "pve1", "guests")
     assert refused.status == 78 and "apt-get fails: " in refused.stderr and running(nodes)["pve1"] == ["100", "101"]
-    # With a source of Debian alone Proxmox VE would go.
+    # With only a Debian repository, Proxmox VE would be removed.
     pve1.run(f"mkdir -p /mnt/medium && cp -r {MIRROR} /mnt/medium/mirror").check()
-    pve1.put("/mnt/medium/update.list", source("bookworm", "file:/mnt/medium/mirror"))
+    pve1.put("/mnt/medium/update.list", format_apt_repository("bookworm", "file:/mnt/medium/mirror"))
     stays = update(nodes, "pve1", "guests", "/mnt/medium")
     assert (
         stays.status == 1
@@ -190,26 +194,26 @@ def test_an_update_that_cannot_go_on_is_given_up(lab: MakeLab) -> None:
         stays.status == 1 and "still running on this node: VM 100" in stays.stderr and running(nodes)["pve1"] == ["100"]
     )
     pve1.run("sed -i /deaf/d /etc/pve/nodes/pve1/qemu-server/100.conf; qm shutdown 100").check()
-    said = update(nodes, "pve1", "/mnt/medium").stdout
+    output = update(nodes, "pve1", "/mnt/medium").stdout
     assert (
-        "pve2         has no APT source files in /mnt/medium" in said
-        and "Next, on pve1: sh update.sh packages /mnt/medium" in said
+        "pve2         has no APT source files in /mnt/medium" in output
+        and "Next, on pve1: sh update.sh packages /mnt/medium" in output
     )
     # The medium is gone.
     pve1.run("mv /mnt/medium /mnt/away").check()
     assert "Is the medium mounted?" in update(nodes, "pve1", "packages", "/mnt/medium").stderr
     update(nodes, "pve1", "back").check()
-    assert running(nodes)["pve1"] == ["100", "101"] and not pve1.exists(TURN)
+    assert running(nodes)["pve1"] == ["100", "101"] and not pve1.exists(LOCK)
     pve1.run("mv /mnt/away /mnt/medium").check()
     update(nodes, "pve1", "guests", "off", "/mnt/medium").check()
     update(nodes, "pve1", "packages", "/mnt/medium").check()
-    assert pve1.read("/etc/apt/sources.list") == source("bookworm", NOWHERE)
+    assert pve1.read("/etc/apt/sources.list") == format_apt_repository("bookworm", NOWHERE)
 
 
 @pytest.mark.parametrize("upgrades", [False, True], ids=["update", "upgrade"])
-def test_of_two_nodes_the_one_that_stays_is_not_reset(lab: MakeLab, upgrades: bool) -> None:
-    """Without a quorum device high availability rests on both while one is off, and works again afterwards."""
-    nodes = ready(lab, 2)
+def test_remaining_node_of_two_is_not_fenced_during_a_reboot(lab: MakeLab, upgrades: bool) -> None:
+    """Without a quorum device, HA is stopped on both nodes while one is off, and runs again afterwards."""
+    nodes = start_updatable_cluster(lab, 2)
     if upgrades:
         describe(nodes, "pve-9")
         for name in nodes.node:
@@ -220,8 +224,8 @@ def test_of_two_nodes_the_one_that_stays_is_not_reset(lab: MakeLab, upgrades: bo
         nodes.until_whole()
     guest(nodes, "pve1", 100)
     add_to_ha(nodes, "vm:100")
-    said = update(nodes, "pve1", "guests").check().stdout
-    assert "the cluster has no quorum" in said and "VM 100: live migration to a node that HA selects" in said
+    output = update(nodes, "pve1", "guests").check().stdout
+    assert "the cluster has no quorum" in output and "VM 100: live migration to a node that HA selects" in output
     assert running(nodes) == {"pve1": [], "pve2": ["100"]}
     update(nodes, "pve1", "packages").check()
     active = "systemctl is-active pve-ha-lrm pve-ha-crm"

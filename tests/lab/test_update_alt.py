@@ -9,7 +9,7 @@ from .cluster import Lab
 from .conftest import MakeLab
 from .descriptions import description
 from .guest_support import add_to_ha, guest, running, stand_in
-from .updating import begin_packages, branch, carry, describe, reboot, update
+from .updating import begin_packages, carry, describe, format_alt_repository, reboot, update
 
 pytestmark = [pytest.mark.lab, pytest.mark.mock_only, pytest.mark.target("alt-p10")]
 INTERFACES = "/etc/network/interfaces"
@@ -36,7 +36,7 @@ def provide_interfaces_file(nodes: Lab) -> None:
     pve1.put(INTERFACES, printed)
 
 
-def test_a_held_package_is_named(lab: MakeLab) -> None:
+def test_status_reports_a_held_package_and_how_to_release_it(lab: MakeLab) -> None:
     nodes = lab(description("alt-p10"), updating.alt)
     nodes.until_whole()
     stand_in(nodes)
@@ -73,7 +73,7 @@ def test_alt_linux_is_upgraded_to_its_next_branch(lab: MakeLab, number: int) -> 
     assert "partly installed" in update(nodes, "pve1").stdout
     done = update(nodes, "pve1", "packages").check()
     assert "/etc/edited.rpmnew" in done.stdout and "Next, on pve1: sh update.sh reboot" in done.stdout
-    assert pve1.read("/etc/apt/sources.list") == branch(f"p{number + 1}")
+    assert pve1.read("/etc/apt/sources.list") == format_alt_repository(f"p{number + 1}")
     assert pve1.run("rpm -qa --qf '%{NAME}\\n' | sort | uniq -d").stdout == ""
     reboot(nodes, "pve1")
     assert pve1.run("uname -r").stdout == {9: "5.10.204-std-def-alt1\n", 10: "6.12.41-6.12-alt1\n"}[number]

@@ -9,7 +9,7 @@ import pytest
 from . import packages, updating
 from .ceph import CephLab, describe_ceph, start_ceph_cluster
 from .guest_support import stand_in
-from .updating import carry, offer_packages, update, whole_turn
+from .updating import carry, offer_packages, run_all_update_steps, update
 
 pytestmark = [pytest.mark.lab, pytest.mark.target("pve-9"), pytest.mark.xdist_group("ceph-update")]
 LOCK = "/etc/pve/pvegen-update"
@@ -26,7 +26,7 @@ def nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[CephLab]:
     with start_ceph_cluster(describe_ceph()) as lab:
         for name, node in lab.node.items():
             if not lab.is_real:
-                updating.with_packages(node, 9)
+                updating.install_initial_packages(node, 9)
             node.put("/root/old.deb", old.read_bytes())
             # Without the node's script beside it, update.sh does not run verify: only its own Ceph checks decide.
             node.run(f"dpkg -i /root/old.deb && rm /run/reboot-required /root/{name}.sh", timeout=300).check()
@@ -47,20 +47,20 @@ def has_noout(nodes: CephLab) -> bool:
     return "noout" in nodes.ceph("osd", "dump")
 
 
-def test_an_error_of_ceph_is_refused(nodes: CephLab) -> None:
+def test_update_is_refused_on_ceph_health_err(nodes: CephLab) -> None:
     nodes.ceph("osd", "set-nearfull-ratio", "0.96")
     assert_refused(nodes, "pve2", "Ceph reports HEALTH_ERR")
     nodes.ceph("osd", "set-nearfull-ratio", "0.85")
 
 
-def test_ceph_without_a_manager_is_refused(nodes: CephLab) -> None:
+def test_update_is_refused_without_a_ceph_manager(nodes: CephLab) -> None:
     nodes.stop_daemon("mgr", "pve1")
     assert_refused(nodes, "pve2", "Ceph has no active manager")
     nodes.start_daemons()
     nodes.wait_until_healthy()
 
 
-def test_a_pool_that_needs_both_of_its_copies_is_refused(nodes: CephLab) -> None:
+def test_update_is_refused_if_a_pool_needs_both_of_its_copies(nodes: CephLab) -> None:
     nodes.ceph("osd", "pool", "set", "guests", "size", "2")
     nodes.ceph("osd", "pool", "set", "guests", "min_size", "2")
     nodes.until(
@@ -72,9 +72,9 @@ def test_a_pool_that_needs_both_of_its_copies_is_refused(nodes: CephLab) -> None
     nodes.wait_until_healthy()
 
 
-def test_the_noout_flag_of_an_administrator_stays(nodes: CephLab) -> None:
+def test_update_keeps_a_manually_set_noout_flag(nodes: CephLab) -> None:
     nodes.ceph("osd", "set", "noout")
-    whole_turn(nodes, "pve2")
+    run_all_update_steps(nodes, "pve2")
     assert not nodes["pve2"].exists(LOCK) and has_noout(nodes)
     assert nodes.read_pg_states() == {"active+clean"}
     nodes.ceph("osd", "unset", "noout")
@@ -90,5 +90,5 @@ def test_a_member_without_monitor_or_osd_is_updated(nodes: CephLab) -> None:
         "systemctl disable --now ceph-mon@pve3 && rm -r /var/lib/ceph/mon/ceph-pve3 /etc/ceph/ceph.conf"
     ).check()
     nodes.wait_until_healthy()
-    whole_turn(nodes, "pve3")
+    run_all_update_steps(nodes, "pve3")
     assert not nodes["pve3"].exists(LOCK) and not has_noout(nodes)

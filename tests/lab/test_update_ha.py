@@ -12,7 +12,7 @@ from lab.update_ha_support import MEMORY, install_old_version, prepare
 from . import packages
 from .conftest import MakeLab
 from .guest_support import add_to_ha, guest, read_manager_status, running
-from .updating import offer_packages, reboot, restarting, update
+from .updating import auto_restart_nodes, offer_packages, reboot, update
 
 pytestmark = [pytest.mark.lab, pytest.mark.target("pve-9")]
 LOCK = "/etc/pve/pvegen-update"
@@ -28,8 +28,8 @@ def test_run_update_returns_every_guest_to_its_node(lab: MakeLab, tmp_path: Path
     add_to_ha(nodes, "vm:100", "vm:103")
     nodes["pve1"].run("qm suspend 101").check()
     before = running(nodes)
-    desk = Desk(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
-    with restarting(nodes), desk.begin("run", "update") as process:
+    workstation = Desk(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
+    with auto_restart_nodes(nodes), workstation.begin("run", "update") as process:
         output = process.communicate()[0]
     print(output)
     assert process.returncode == 0 and output.endswith("Nothing is left to do.\n")
@@ -39,7 +39,7 @@ def test_run_update_returns_every_guest_to_its_node(lab: MakeLab, tmp_path: Path
     assert set(read_manager_status(nodes["pve1"])["node_status"].values()) == {"online"}
 
 
-def test_guests_that_cannot_migrate_are_known_first_and_stop_alone(lab: MakeLab, tmp_path: Path) -> None:
+def test_only_guests_that_cannot_migrate_are_stopped_and_they_are_listed_first(lab: MakeLab, tmp_path: Path) -> None:
     """Negative affinity, a strict node affinity, a local ISO, and a paused VM with a serial port. Then disarmed HA."""
     nodes = prepare(lab, tmp_path)
     pve1 = nodes["pve1"]

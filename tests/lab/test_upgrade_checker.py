@@ -9,7 +9,7 @@ import pytest
 from . import packages
 from .conftest import MakeLab
 from .descriptions import description
-from .updating import MIRROR, describe, source, update
+from .updating import MIRROR, describe, format_apt_repository, update
 
 pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.target("pve-8")]
 
@@ -19,7 +19,7 @@ def test_pve8to9_stops_an_unhealthy_node_and_lets_a_healthy_one_through(lab: Mak
     pve1 = nodes["pve1"]
     mirror = packages.mirror({"bookworm": [], "trixie": [packages.build(tmp_path, "pve-manager", "9.0.3", {})]})
     pve1.run(f"rm -f /etc/apt/sources.list.d/*; mkdir -p {MIRROR} && tar -xf - -C {MIRROR}", stdin=mirror).check()
-    pve1.put("/etc/apt/sources.list", source("bookworm"))
+    pve1.put("/etc/apt/sources.list", format_apt_repository("bookworm"))
     describe(nodes, "pve-9")
     pve1.run("pveum role add Monitoring --privs VM.Monitor").check()
     refused = update(nodes, "pve1", "guests")

@@ -43,7 +43,7 @@ zone = "simple"
 
 
 @pytest.fixture(scope="module")
-def imported() -> Iterator[tuple[Lab, str]]:
+def imported_cluster() -> Iterator[tuple[Lab, str]]:
     """A cluster formed as in the web interface, without DNS, and its imported description. The tests share it."""
     text = description(real.get_target(), 3)
     with Lab(text, state=states.state(text, states.formed_by_pvecm)) as nodes:
@@ -72,17 +72,17 @@ def verify_step(nodes: Lab, name: str, step: str) -> Run:
     return nodes.call(name, "verify", "--only", step)
 
 
-def test_a_cluster_without_dns_is_healthy(imported: tuple[Lab, str]) -> None:
+def test_a_cluster_without_dns_is_healthy(imported_cluster: tuple[Lab, str]) -> None:
     """A cluster formed through the API, whose nodes know only their own names, is imported: verify passes."""
-    nodes = rebuild(imported)
+    nodes = rebuild(imported_cluster)
     for name in nodes.node:
         nodes.call(name, "check").expect(0)
         assert nodes.verify(name).expect(0).stdout.count("does not resolve on this node") == 2
 
 
-def test_a_wrong_address_in_etc_hosts(imported: tuple[Lab, str]) -> None:
+def test_wrong_address_in_etc_hosts_fails_verify_and_is_refused_or_corrected(imported_cluster: tuple[Lab, str]) -> None:
     """A wrong address of another node is appended to /etc/hosts: verify fails, and apply refuses or corrects it."""
-    nodes = rebuild(imported)
+    nodes = rebuild(imported_cluster)
     original = nodes["pve1"].read("/etc/hosts")
     nodes["pve1"].put("/etc/hosts", f"{original}10.0.0.12 pve2\n10.0.0.99 pve2\n")
     verify_step(nodes, "pve1", "names").expect(1)
@@ -96,9 +96,11 @@ def test_a_wrong_address_in_etc_hosts(imported: tuple[Lab, str]) -> None:
     nodes["pve1"].put("/etc/hosts", original)
 
 
-def test_a_deleted_database_log(imported: tuple[Lab, str], tmp_path: Path) -> None:
+def test_deleted_pmxcfs_log_blocks_apply_until_the_advised_repair(
+    imported_cluster: tuple[Lab, str], tmp_path: Path
+) -> None:
     """SQLite has deleted the log of pmxcfs: run apply fails, and succeeds after the repair that it names."""
-    nodes = rebuild(imported)
+    nodes = rebuild(imported_cluster)
     node = nodes["pve1"]
     node.run("sqlite3 /var/lib/pve-cluster/config.db 'PRAGMA quick_check' && echo kept >/etc/pve/later").check()
     assert not node.exists("/var/lib/pve-cluster/config.db-wal")
@@ -112,9 +114,11 @@ def test_a_deleted_database_log(imported: tuple[Lab, str], tmp_path: Path) -> No
     nodes.apply("pve1").expect(0)
 
 
-def test_unusable_storages(imported: tuple[Lab, str]) -> None:
+def test_verify_reports_read_only_and_inactive_storages(imported_cluster: tuple[Lab, str]) -> None:
     """A backup storage turns read-only, which pvesm calls active, and a thin pool is missing: verify names both."""
-    nodes = rebuild(imported, '[[storage]]\nid = "nas"\ntype = "dir"\npath = "/srv/nas"\ncontent = ["backup"]\n')
+    nodes = rebuild(
+        imported_cluster, '[[storage]]\nid = "nas"\ntype = "dir"\npath = "/srv/nas"\ncontent = ["backup"]\n'
+    )
     node = nodes["pve1"]
     node.run("mkdir /srv/nas && mount -t tmpfs nas /srv/nas").check()
     nodes.apply("pve1", "--only", "storage").expect(0)
@@ -129,9 +133,9 @@ def test_unusable_storages(imported: tuple[Lab, str]) -> None:
     node.run("pvesm remove missing && pvesm remove nas", timeout=120).check()
 
 
-def test_ha_without_its_services(imported: tuple[Lab, str]) -> None:
+def test_disabled_ha_services_fail_verify_until_the_advised_repair(imported_cluster: tuple[Lab, str]) -> None:
     """No node runs the HA services: verify fails on a described resource, which starts after the repair that it names."""
-    nodes = rebuild(imported, '[[ha.resource]]\nsid = "vm:100"\nstate = "started"\n')
+    nodes = rebuild(imported_cluster, '[[ha.resource]]\nsid = "vm:100"\nstate = "started"\n')
     for node in nodes.node.values():
         node.run(f"systemctl disable --now {HA_UNITS}", timeout=120).check()
     guest(nodes, "pve1", 100, start=False)
@@ -144,9 +148,9 @@ def test_ha_without_its_services(imported: tuple[Lab, str]) -> None:
     nodes["pve1"].run("ha-manager remove vm:100", timeout=120).check()
 
 
-def test_a_reboot_commits_the_sdn(imported: tuple[Lab, str]) -> None:
+def test_sdn_commit_at_boot_leaves_all_nodes_healthy(imported_cluster: tuple[Lab, str]) -> None:
     """A node's boot raises the SDN version: all nodes stay healthy."""
-    nodes = rebuild(imported, SDN)
+    nodes = rebuild(imported_cluster, SDN)
     nodes.apply("pve1", "--from", "sdn").expect(0)
     second = nodes["pve2"]
     nodes["pve3"].reboot()
@@ -158,7 +162,7 @@ def test_a_reboot_commits_the_sdn(imported: tuple[Lab, str]) -> None:
         verify_step(nodes, name, "sdn-running").expect(0)
 
 
-def test_a_commit_of_a_pending_sdn_change(standalone: Lab) -> None:
+def test_sdn_commit_without_a_reload_fails_verify(standalone: Lab) -> None:
     """A pending SDN change is committed without a reload of this node, as at another node's boot: verify fails."""
     node = standalone["pve1"]
     standalone.rebuild(description(real.get_target(), 1, tables=SDN))
@@ -173,7 +177,7 @@ def test_a_commit_of_a_pending_sdn_change(standalone: Lab) -> None:
     )
 
 
-def test_the_firewall_is_confirmed_at_once(standalone: Lab) -> None:
+def test_firewall_stays_enabled_after_an_immediate_confirmation(standalone: Lab) -> None:
     """The firewall is confirmed as soon as its prompt appears: it stays on."""
     nodes = standalone
     nodes.rebuild(description(real.get_target(), 1, tables='[firewall]\nmanagement = ["10.0.0.0/24"]\n'))
@@ -187,7 +191,7 @@ def test_the_firewall_is_confirmed_at_once(standalone: Lab) -> None:
 
 
 @pytest.mark.parametrize("join", ["ssh", "api"])
-def test_a_zfs_node_joins_an_lvm_node(lab: MakeLab, join: str) -> None:
+def test_zfs_node_joining_an_lvm_node_is_warned_about_its_storages(lab: MakeLab, join: str) -> None:
     """A node with local-zfs joins one with local-lvm: the script says so first, and verify names the inactive storage."""
     nodes = lab(description(real.get_target(), 2, cluster=f'join = "{join}"'))
     nodes["pve1"].put("/etc/pve/storage.cfg", LOCAL + LVM)

@@ -1,4 +1,4 @@
-"""Nodes that watch themselves, by systemd's own timer: over reboots, and in a cluster whose nodes go off one by one."""
+"""Drift detection with a real systemd timer: across reboots, and in a cluster whose nodes fail one by one."""
 
 from __future__ import annotations
 
@@ -14,21 +14,21 @@ from .conftest import MakeLab
 from .descriptions import PVE, description
 from .node import Node
 from .states import formed, formed_by_pvecm
-from .updating import with_packages
+from .updating import install_initial_packages
 
 pytestmark = pytest.mark.lab
 
 LINK = '[[link]]\nnetwork = "10.1.0.0/24"\n'
 OWN = '[[node.interface]]\nname = "eth1"\naddress = "10.1.0.{}/24"\n'
 CLOCK = "/etc/systemd/system/pvegen-watch.service.d/clock.conf"
-# "pvegen=clean" has the script go on in this environment.
+# "pvegen=clean" makes the script keep this environment.
 DAYS_LATER = """[Service]
 Environment=pvegen=clean LD_PRELOAD=/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1 FAKETIME=+{}d NO_FAKE_STAT=1
 """
 
 
-def later(node: Node, days: int) -> None:
-    """Has the node's looks take place so many days from now: all nodes share one clock, which nobody sets."""
+def advance_clock(node: Node, days: int) -> None:
+    """Makes the node's scheduled checks run DAYS in the future. All nodes share one clock, which must not be set."""
     node.put(CLOCK, DAYS_LATER.format(days))
     node.run("systemctl daemon-reload").check()
 
@@ -45,25 +45,29 @@ esac
 
 
 class Fault(NamedTuple):
-    """What is not as described. mail: what comes about it, in these words; until: what has to be seen before a look."""
+    """A deviation from the description.
 
-    breaks: Callable[[Lab], object]
-    mends: Callable[[Lab], object]
+    mail: phrases that its mail contains. seen, gone: commands that must succeed before the next check, after the
+    fault is injected and after it is repaired.
+    """
+
+    inject: Callable[[Lab], object]
+    repair: Callable[[Lab], object]
     subject: str
     mail: tuple[str, ...]
     seen: str = "true"
     gone: str = "true"
 
 
-def typed(command: str) -> Callable[[Lab], object]:
-    """The command, typed on pve1."""
+def make_action(command: str) -> Callable[[Lab], object]:
+    """Returns a function that runs the command on pve1."""
     return lambda lab: lab["pve1"].run(command).check()
 
 
 DOWN = "corosync-cmapctl -m stats | grep -q 'link1.connected.* 0'"
 FAULTS = {
     "a dead service": Fault(
-        typed("systemctl kill --signal=KILL crond; systemctl stop crond"), typed("systemctl start crond"), "not as described: services",
+        make_action("systemctl kill --signal=KILL crond; systemctl stop crond"), make_action("systemctl start crond"), "not as described: services",
         ("crond is not running", "To fix the differences: sh /var/lib/pvegen/mypve/newest.sh apply"),
     ),
     "a link that is down": Fault(
@@ -71,59 +75,59 @@ FAULTS = {
         ("FAILED create link 1 to pve2 is down", "corosync-cfgtool -s"), DOWN, f"! {DOWN}",
     ),
     "a mail that cannot be sent": Fault(
-        typed("mkdir -p /var/lib/standin/fail; touch /var/lib/standin/fail/mail; systemctl stop crond"),
-        typed("rm /var/lib/standin/fail/mail; systemctl start crond"), "not as described: services",
+        make_action("mkdir -p /var/lib/standin/fail; touch /var/lib/standin/fail/mail; systemctl stop crond"),
+        make_action("rm /var/lib/standin/fail/mail; systemctl start crond"), "not as described: services",
         ("crond is not running", "pve1 cannot send mail: postdrop: warning: mail_queue_enter", "mailq"),
     ),
     "a certificate near its end": Fault(
-        lambda lab: later(lab["pve1"], days_left(lab["pve1"]) - 5), typed(f"rm {CLOCK}; systemctl daemon-reload"), "not as described: watch",
+        lambda lab: advance_clock(lab["pve1"], count_days_left(lab["pve1"]) - 5), make_action(f"rm {CLOCK}; systemctl daemon-reload"), "not as described: watch",
         ("/etc/pve/local/pve-ssl.pem has expired or expires within 10 days", "To renew it now: pvecm updatecerts --force"),
     ),
 }  # fmt: skip
 
 
-def seen_by_all(lab: Lab, command: str) -> None:
+def wait_on_all_nodes(lab: Lab, command: str) -> None:
     """Waits until the command succeeds on each node."""
     for node in lab.node.values():
         lab.until(lambda node=node: node.run(command).status == 0, f"{node.name}: {command}")
 
 
-def days_left(node: Node) -> int:
-    """How long Proxmox VE's own certificate is still valid."""
+def count_days_left(node: Node) -> int:
+    """Returns the number of days for which Proxmox VE's own certificate is still valid."""
     seconds = 'echo $(($(date -d "$(openssl x509 -noout -enddate -in /etc/pve/local/pve-ssl.pem | cut -d = -f 2)" +%s) - $(date +%s)))'
     return int(node.run(seconds).check().stdout) // 86400
 
 
 @pytest.mark.target("alt-p11")
-def test_each_fault_is_told_once_and_so_is_its_end(lab: MakeLab) -> None:
+def test_each_fault_and_its_recovery_are_reported_once(lab: MakeLab) -> None:
     nodes = lab(description("alt-p11", [OWN.format(n) for n in (1, 2)], tables=LINK + WATCH), formed)
     nodes.until_whole()
     for node in nodes.node.values():
         assert (look(node).status, mails(node)) == (0, [])
     for name, fault in FAULTS.items():
-        fault.breaks(nodes)
-        seen_by_all(nodes, fault.seen)
+        fault.inject(nodes)
+        wait_on_all_nodes(nodes, fault.seen)
         assert look(nodes["pve1"]).status == 1
         (mail,) = mails(nodes["pve1"]) + mails(nodes["pve2"])
         flat = " ".join(mail.split())
         assert f"Subject: pve1 (mypve): {fault.subject}\n" in mail
         assert [words for words in fault.mail if words not in flat] == [], mail
         assert told(nodes["pve1"]) + told(nodes["pve2"]) == [], name
-        fault.mends(nodes)
-        seen_by_all(nodes, fault.gone)
+        fault.repair(nodes)
+        wait_on_all_nodes(nodes, fault.gone)
         assert told(nodes["pve1"]) == ["pve1 (mypve): as described again"], name
         assert told(nodes["pve1"]) + told(nodes["pve2"]) == [], name
 
 
 @pytest.mark.mock_only
 @pytest.mark.target("pve-8")
-def test_a_month_with_updates_and_reboots_has_nothing_to_tell(lab: MakeLab) -> None:
+def test_a_month_with_updates_and_reboots_sends_no_mail(lab: MakeLab) -> None:
     nodes = lab(description("pve-8", 1, tables=WATCH))
     node = nodes["pve1"]
     nodes.apply("pve1").expect(0)
-    with_packages(node, 8)
+    install_initial_packages(node, 8)
     for day in range(30):
-        later(node, day)
+        advance_clock(node, day)
         if day == 9:
             node.run(
                 "apt-get update && apt-get -o Dpkg::Options::=--force-confold -y dist-upgrade", timeout=120
@@ -138,11 +142,11 @@ def test_a_month_with_updates_and_reboots_has_nothing_to_tell(lab: MakeLab) -> N
 
 
 @pytest.mark.target("alt-p11")
-def test_what_a_reboot_or_an_update_upsets_for_a_while_is_not_told(lab: MakeLab) -> None:
+def test_transient_faults_are_not_reported_but_persistent_ones_are(lab: MakeLab) -> None:
     nodes = lab(description("alt-p11", 2, tables="[watch]\n"), formed)
     nodes.until_whole()
     other, node = nodes["pve1"], nodes["pve2"]
-    # The ten minutes are over when the test says so.
+    # The test decides when the ten minutes are over.
     node.put("/usr/sbin/sleep", WAITS, 0o755)
     other.stop()
     nodes.until(lambda: not in_quorum(node), "the other one is missed")
@@ -152,13 +156,13 @@ def test_what_a_reboot_or_an_update_upsets_for_a_while_is_not_told(lab: MakeLab)
     nodes.start("pve1")
     nodes.until_whole()
     node.put("/run/ten-minutes-later", "")
-    nodes.until(lambda: node.run("systemctl is-active pvegen-watch").stdout != "activating\n", "the look has ended")
-    assert subjects(node) == ["pve2 (mypve): not as described: services"], "what is still so is told"
+    nodes.until(lambda: node.run("systemctl is-active pvegen-watch").stdout != "activating\n", "the check has ended")
+    assert subjects(node) == ["pve2 (mypve): not as described: services"], "a persistent fault is reported"
 
 
 @pytest.mark.target("alt-p11")
-def test_a_full_var_is_told_once_there_is_room_for_a_mail(lab: MakeLab) -> None:
-    """Until then by the journal, and by the unit that has failed."""
+def test_full_var_is_reported_by_mail_once_space_is_free(lab: MakeLab) -> None:
+    """A full /var shows in the journal and as a failed unit, until there is space for a mail."""
     nodes = lab(description("alt-p11", 1, tables=WATCH))
     node = nodes["pve1"]
     nodes.apply("pve1").expect(0)
@@ -170,8 +174,8 @@ def test_a_full_var_is_told_once_there_is_room_for_a_mail(lab: MakeLab) -> None:
     assert node.run("echo x >/var/x").status != 0
     assert (look(node).status, mails(node)) == (1, [])
     assert "pvegen-watch.service" in node.run("systemctl --failed --no-legend").stdout
-    said = " ".join(node.run("journalctl -u pvegen-watch -o cat").stdout.split())
-    assert "less than 32 MB free" in said and "The mail to root was not sent: sendmail: fatal" in said
+    journal = " ".join(node.run("journalctl -u pvegen-watch -o cat").stdout.split())
+    assert "less than 32 MB free" in journal and "The mail to root was not sent: sendmail: fatal" in journal
     node.run("mount -o remount,size=1g /run/var").check()
     (mail,) = mails(node) if look(node).status == 0 else [""]
     assert "Subject: pve1 (mypve): as described again" in mail and "32 MB free" in mail
@@ -179,7 +183,7 @@ def test_a_full_var_is_told_once_there_is_room_for_a_mail(lab: MakeLab) -> None:
 
 
 @pytest.mark.target("alt-p11")
-def test_the_timer_is_there_after_a_boot_and_the_unit_shows_what_is_wrong(lab: MakeLab) -> None:
+def test_timer_survives_a_reboot_and_the_unit_fails_while_drift_persists(lab: MakeLab) -> None:
     nodes = lab(description("alt-p11", 1, tables=WATCH))
     node = nodes["pve1"]
     nodes.apply("pve1").expect(0)
@@ -196,19 +200,19 @@ def test_the_timer_is_there_after_a_boot_and_the_unit_shows_what_is_wrong(lab: M
     assert node.run("systemctl --failed --no-legend").stdout == ""
     node.put("/usr/sbin/sleep", WAITS, 0o755)
     node.run("systemctl stop crond; systemctl start --no-block pvegen-watch").check()
-    nodes.until(lambda: node.exists("/run/waits"), "a look has found something, and is under way")
+    nodes.until(lambda: node.exists("/run/waits"), "a running check has found a fault")
     nodes.call("pve1", "watch", "off").expect(0)
     assert (node.run("systemctl list-units --all --no-legend 'pvegen-watch*'").stdout, mails(node)) == ("", [])
 
 
 @pytest.mark.target("alt-p11")
-def test_nodes_that_go_off_are_told_by_those_that_are_left(lab: MakeLab) -> None:
-    """The last one has no quorum, and nobody else could say so. Whoever had told of the first is off, too."""
+def test_offline_nodes_are_reported_by_the_remaining_nodes(lab: MakeLab) -> None:
+    """The last node reports its lost quorum, as no other can. The node that reported the first failure is also off."""
     nodes = lab(description("alt-p11", 3, tables=WATCH), formed)
     for name in nodes.node:
         assert told(nodes[name]) == []
     nodes["pve1"].cut_power()
-    nodes.until(lambda: nodes.whole("pve2", "pve3"), "the others go on")
+    nodes.until(lambda: nodes.is_healthy("pve2", "pve3"), "the others go on")
     assert told(nodes["pve3"]) == ["pve3 (mypve): pve1 is offline"]
     assert told(nodes["pve2"]) == []
     nodes["pve3"].cut_power()

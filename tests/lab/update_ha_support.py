@@ -16,7 +16,9 @@ MEMORY = 64
 
 
 def build_kernel(folder: Path) -> Path:
-    """A package that requires a reboot and restarts corosync. Its Perl file makes Proxmox VE restart its daemons."""
+    """Builds a package that requires a reboot and restarts corosync. Its Perl file makes Proxmox VE restart its
+    daemons.
+    """
     script = "touch /run/reboot-required; systemctl try-restart corosync"
     return packages.build(
         folder, "proxmox-kernel-lab", "2", {"/usr/share/perl5/PVE/Lab.pm": "1;\n"}, {"postinst": script}
@@ -36,7 +38,7 @@ def prepare(make: MakeLab, folder: Path, count: int = 3) -> Lab:
     kernel = build_kernel(folder)
     for node in lab.node.values():
         if not lab.is_real:
-            updating.with_packages(node, 9)
+            updating.install_initial_packages(node, 9)
         install_old_version(node, folder, "proxmox-kernel-lab")
         offer_packages(node, kernel)
     set_mock_setting(lab, "pve-version", "9.2.11/0")

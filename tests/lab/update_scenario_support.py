@@ -14,10 +14,10 @@ from .updating import (
 FORMS = {6: updating.six, 7: updating.seven, 8: updating.eight}
 
 
-def ready(make: MakeLab, nodes: int = 3, series: int = 8) -> Lab:
-    """A cluster of that Proxmox VE that can be updated, with update.sh on each node."""
-    # The lab has no cluster of 6: a later one has its packages.
-    lab = make(description(f"pve-{max(series, 7)}", nodes), FORMS[series])
+def start_updatable_cluster(make: MakeLab, nodes: int = 3, major: int = 8) -> Lab:
+    """Starts a cluster of that Proxmox VE major version, with pending updates and update.sh on each node."""
+    # The lab cannot form a Proxmox VE 6 cluster, so a later version gets the packages of 6.
+    lab = make(description(f"pve-{max(major, 7)}", nodes), FORMS[major])
     lab.until_whole()
     stand_in(lab)
     carry(lab)

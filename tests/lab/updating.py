@@ -1,4 +1,4 @@
-"""Nodes that have packages to install, of Proxmox VE's own Debian and of ALT Linux, with guests and update.sh."""
+"""Nodes with pending package updates, on Proxmox VE's Debian and on ALT Linux, with guests and update.sh."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ __all__ = ["CALLED", "guest", "running", "stand_in"]
 HERE = Path(__file__).parent
 ALT = ("/usr/bin/apt-get", "/usr/bin/apt-cache", "/usr/bin/apt-repo", "/usr/sbin/update-kernel", "/usr/bin/rpm")
 MIRROR = "/srv/mirror"
-# The kernel is the testing machine's: a node runs what was its newest one when it booted.
+# Nodes share the host's kernel. This mock reports the newest kernel that the node had when it booted.
 UNAME = """#!/bin/sh
 [ -e /run/kernel ] || ls /boot | sed -n 's/^vmlinuz-//p' | sort -V | tail -n 1 >/run/kernel
 if [ "$*" = -r ]; then cat /run/kernel; else exec /usr/bin/uname.real "$@"; fi
 """
 AT_BOOT = "[Service]\nExecStart=\nExecStart=/usr/bin/uname -r\n"
-# What the real one does after an installation (debian/postinst of pve-manager); a test may hold it there.
+# Follows debian/postinst of the real pve-manager. A test can pause the installation here.
 MANAGER = """\
 echo {version}/0123456789abcdef >/var/lib/standin/settings/pve-version
 deb-systemd-invoke reload-or-try-restart pvedaemon.service pvestatd.service pveproxy.service || true
@@ -44,10 +44,10 @@ if [ -e /root/hold ]; then
     touch /run/held
     while [ -e /root/hold ]; do sleep 0.1; done
 fi"""
-# Where nobody listens.
+# No server listens at this address.
 NOWHERE = "http://127.0.0.1:9/debian"
 ENTERPRISE = f"Types: deb\nURIs: {NOWHERE}/pve\nSuites: trixie\nComponents: pve-enterprise\n"
-# By the series of Proxmox VE: Debian's release, its name, the first and the last version, the kernels of both.
+# By Proxmox VE major version: Debian's release and codename, the first and the last version, and their kernels.
 RELEASES = {
     6: ("10.13", "buster", "6.4.4", "6.4.15", "5.4.106-1-pve", "5.4.203-1-pve"),
     7: ("11.11", "bullseye", "7.4.3", "7.4.20", "5.15.102-1-pve", "5.15.158-2-pve"),
@@ -56,59 +56,61 @@ RELEASES = {
 }
 
 
-def _manager(folder: Path, version: str, files: dict[str, str]) -> Path:
+def _build_manager_package(folder: Path, version: str, files: dict[str, str]) -> Path:
     kept = [path for path in files if path.startswith("/etc/")]
     return packages.build(
         folder, "pve-manager", version, files, {"postinst": MANAGER.format(version=version)}, kept=kept
     )
 
 
-def _kernel(folder: Path, release: str) -> Path:
+def _build_kernel_package(folder: Path, release: str) -> Path:
     return packages.build(folder, f"proxmox-kernel-{release}", "1", {f"/boot/vmlinuz-{release}": "\n"})
 
 
 @cache
-def mirrors(series: int) -> tuple[bytes, bytes]:
-    """The packages that nodes of that series begin with, and a mirror of its last ones and of the next release."""
+def build_mirrors(major: int) -> tuple[bytes, bytes]:
+    """Returns two mirrors: the initial packages of that major version, and its latest packages with the next
+    release.
+    """
     root = rootfs.root()
     unit = {
         "/lib/systemd/system/corosync.service": (
-            system.layer("pve-8") / "usr/lib/systemd/system/corosync.service"
+            system.make_layer("pve-8") / "usr/lib/systemd/system/corosync.service"
         ).read_text()
     }
-    _, suite, old, last, old_kernel, last_kernel = RELEASES[series]
-    debian, next_suite, _, new, _, new_kernel = RELEASES[series + 1] if series < 9 else RELEASES[9]
+    _, suite, old, last, old_kernel, last_kernel = RELEASES[major]
+    debian, next_suite, _, new, _, new_kernel = RELEASES[major + 1] if major < 9 else RELEASES[9]
     system_files = {"/etc/debian_version": f"{debian}\n", "/etc/issue": f"Debian GNU/Linux {debian}\n"}
-    enterprise = {"/etc/apt/sources.list.d/pve-enterprise.sources": ENTERPRISE} if series == 8 else {}
-    checker = {f"/usr/bin/pve{series}to{series + 1}": render_checker(series)}
+    enterprise = {"/etc/apt/sources.list.d/pve-enterprise.sources": ENTERPRISE} if major == 8 else {}
+    checker = {f"/usr/bin/pve{major}to{major + 1}": render_checker(major)}
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         first = [
             packages.build(folder, "proxmox-ve", old, {}, depends="pve-manager"),
             packages.build(folder, "pve-cluster", old, {}),
-            _manager(folder, old, {"/etc/edited": "1\n"}),
-            _kernel(folder, old_kernel),
+            _build_manager_package(folder, old, {"/etc/edited": "1\n"}),
+            _build_kernel_package(folder, old_kernel),
         ]
         present = [
             packages.build(folder, "proxmox-ve", last, {}, depends=f"pve-manager, proxmox-kernel-{last_kernel}"),
-            _manager(folder, last, {"/etc/edited": "2\n", **checker}),
-            _kernel(folder, last_kernel),
+            _build_manager_package(folder, last, {"/etc/edited": "2\n", **checker}),
+            _build_kernel_package(folder, last_kernel),
             packages.rebuild(folder, root, "corosync", "3.1.9-pve1", unit),
         ]
         following = [
             packages.build(
                 folder, "proxmox-ve", new, {}, depends=f"pve-manager (>= {new}), proxmox-kernel-{new_kernel}"
             ),
-            _manager(folder, new, {"/etc/edited": "3\n", **enterprise}),
-            _kernel(folder, new_kernel),
+            _build_manager_package(folder, new, {"/etc/edited": "3\n", **enterprise}),
+            _build_kernel_package(folder, new_kernel),
             packages.rebuild(folder, root, "base-files", "13.8", system_files),
             packages.rebuild(folder, root, "corosync", "3.1.9-pve2", unit),
         ]
         return packages.mirror({"first": first}), packages.mirror({suite: present, next_suite: following})
 
 
-def _common(node: Node) -> None:
-    """What both systems have of the programs that tell the kernel and start guests."""
+def _install_common_mocks(node: Node) -> None:
+    """Installs the mocks that both systems share: for reporting the kernel version and for starting guests."""
     node.run("mv /usr/bin/uname /usr/bin/uname.real").check()
     node.put("/usr/bin/uname", UNAME, 0o755)
     node.put("/etc/systemd/system/pve-guests.service.d/at-boot.conf", AT_BOOT)
@@ -119,16 +121,16 @@ def offer_packages(node: Node, *files: Path) -> None:
     """Make these packages the only ones in the node's APT repositories."""
     unpack = f"rm -rf {MIRROR} /etc/apt/sources.list.d/*; mkdir -p {MIRROR} && tar -xf - -C {MIRROR}"
     node.run(unpack, stdin=packages.mirror({"lab": files})).check()
-    node.put("/etc/apt/sources.list", source("lab"))
+    node.put("/etc/apt/sources.list", format_apt_repository("lab"))
 
 
-def with_packages(node: Node, series: int) -> None:
-    """Real dpkg with packages that a node begins with, and a mirror of newer ones."""
-    first, then = mirrors(series)
-    _common(node)
+def install_initial_packages(node: Node, major: int) -> None:
+    """Sets up real dpkg with the node's initial packages, and a mirror of newer ones."""
+    first, then = build_mirrors(major)
+    _install_common_mocks(node)
     node.put("/usr/bin/dpkg-query", (rootfs.root() / "usr/bin/dpkg-query").read_bytes(), 0o755)
-    node.put("/etc/debian_version", f"{RELEASES[series][0]}\n")
-    # Nobody has edited it.
+    node.put("/etc/debian_version", f"{RELEASES[major][0]}\n")
+    # Make dpkg regard the file as unmodified.
     known = "s,^\\( /etc/debian_version \\).*,\\1$(md5sum </etc/debian_version | cut -c -32),"
     node.run(f'sed -i "{known}" /var/lib/dpkg/status').check()
     node.put("/usr/bin/pvesubscription", "#!/bin/sh\necho 'status: notfound'\n", 0o755)
@@ -136,49 +138,49 @@ def with_packages(node: Node, series: int) -> None:
     node.run(unpack, stdin=first).check()
     node.run(f"rm -f /etc/apt/sources.list.d/* /etc/edited; dpkg -i {MIRROR}/pool/first/*.deb").check()
     node.run(unpack, stdin=then).check()
-    node.put("/etc/apt/sources.list", source(RELEASES[series][1]))
-    # Proxmox VE writes the one at each boot (pvebanner), people the other.
+    node.put("/etc/apt/sources.list", format_apt_repository(RELEASES[major][1]))
+    # Proxmox VE writes the first file at each boot (pvebanner); an administrator has edited the second.
     node.put("/etc/issue", "Welcome to Proxmox VE\n")
     node.put("/etc/edited", "by hand\n")
 
 
 def six(lab: Lab) -> None:
-    """The cluster is formed, and each node has packages of Proxmox VE 6 to install."""
-    _formed(lab, 6)
+    """Forms the cluster, and gives each node Proxmox VE 6 packages to install."""
+    _form_with_packages(lab, 6)
 
 
 def seven(lab: Lab) -> None:
-    _formed(lab, 7)
+    _form_with_packages(lab, 7)
 
 
 def eight(lab: Lab) -> None:
-    _formed(lab, 8)
+    _form_with_packages(lab, 8)
 
 
-def _formed(lab: Lab, series: int) -> None:
+def _form_with_packages(lab: Lab, major: int) -> None:
     states.formed(lab)
     for node in lab.node.values():
-        with_packages(node, series)
+        install_initial_packages(node, major)
 
 
 def alt(lab: Lab) -> None:
-    """The cluster is formed, and its branch and the next one are on a mirror."""
+    """Forms the cluster, and puts its ALT branch and the next one on a mirror."""
     states.formed(lab)
     number = int(lab.system.removeprefix("alt-p"))
     for node in lab.node.values():
-        _common(node)
+        _install_common_mocks(node)
         node.run("mv /usr/bin/rpm /usr/bin/rpm.plain; rm -f /etc/apt/sources.list.d/*").check()
         for name in (f"p{number}", f"p{number + 1}"):
-            _branch(node, name)
+            _publish_branch(node, name)
         node.run(f"cp /srv/branches/p{number}/packages /var/lib/standin/packages").check()
         kernel = load_system(lab.system).settings["kernel"]
         node.run(f"touch /boot/vmlinuz-{kernel} && ln -s vmlinuz-{kernel} /boot/vmlinuz").check()
-        node.put("/etc/apt/sources.list", branch(f"p{number}"))
+        node.put("/etc/apt/sources.list", format_alt_repository(f"p{number}"))
         for path in ALT:
             node.put(path, (HERE / "altpackages.py").read_bytes(), 0o755)
 
 
-def _branch(node: Node, name: str) -> None:
+def _publish_branch(node: Node, name: str) -> None:
     there = load_system(f"alt-{name}")
     version, _, rest = there.settings["kernel"].partition("-")
     flavour, _, release = rest.rpartition("-")
@@ -192,12 +194,12 @@ def _branch(node: Node, name: str) -> None:
         if path in there.files:
             node.put(f"{folder}/files{path}", there.files[path][0])
     if "networking" in there.units:
-        node.put(f"{folder}/ifupdown2.tar", _ifupdown2(str(system.layer(f"alt-{name}"))))
+        node.put(f"{folder}/ifupdown2.tar", _pack_ifupdown2(str(system.make_layer(f"alt-{name}"))))
 
 
 @cache
-def _ifupdown2(layer: str) -> bytes:
-    """The real one, as Debian has it, with the unit of that system."""
+def _pack_ifupdown2(layer: str) -> bytes:
+    """Returns a tar archive of Debian's real ifupdown2, with the networking unit from LAYER."""
     root = str(rootfs.root())
     paths = [
         "usr/share/ifupdown2",
@@ -208,12 +210,12 @@ def _ifupdown2(layer: str) -> bytes:
     return subprocess.run(words, check=True, capture_output=True).stdout
 
 
-def branch(name: str) -> str:
-    """The line of a mirror of one's own."""
+def format_alt_repository(name: str) -> str:
+    """Returns the repository line of a local ALT mirror."""
     return f"rpm [{name}] http://mirror.office/ALTLinux {name}/branch/x86_64 classic\n"
 
 
-def source(suite: str, where: str = f"copy:{MIRROR}") -> str:
+def format_apt_repository(suite: str, where: str = f"copy:{MIRROR}") -> str:
     return f"deb [trusted=yes] {where} {suite} main\n"
 
 
@@ -235,12 +237,12 @@ def describe(lab: Lab, target: str) -> None:
 
 
 def update(lab: Lab, node: str, *words: str, **options: object) -> Result:
-    """Types `sh update.sh WORD...` on NODE; to questions it answers yes."""
+    """Runs `sh update.sh WORD...` on NODE, and answers its questions with yes."""
     return lab[node].run(["sh", "/root/update.sh", *words], **{"timeout": 900, "stdin": "yes\n", **options})  # type: ignore[arg-type]
 
 
 def begin_packages(lab: Lab, node: str, then: str = "") -> None:
-    """Types `sh update.sh packages` on NODE, in a login of its own; while they are being installed, THEN is done there."""
+    """Starts `sh update.sh packages` on NODE in its own session, and runs THEN there during the installation."""
     here = lab[node]
     here.put("/root/hold", "")
     here.run("setsid -f sh -c 'echo $$ >/run/login; exec sh /root/update.sh packages' >/dev/null 2>&1 </dev/null")
@@ -249,7 +251,7 @@ def begin_packages(lab: Lab, node: str, then: str = "") -> None:
 
 
 def reboot(lab: Lab, node: str) -> None:
-    """Types `sh update.sh reboot` on NODE, and waits until it is up again."""
+    """Runs `sh update.sh reboot` on NODE, and waits until the node is up again."""
     done = update(lab, node, "reboot").check()
     assert "run here: sh update.sh back" in done.stdout
     lab[node].until_down()
@@ -257,8 +259,8 @@ def reboot(lab: Lab, node: str) -> None:
 
 
 @contextmanager
-def restarting(lab: Lab) -> Iterator[None]:
-    """Whatever node goes down meanwhile is switched on again, as the machine of one that restarts does it."""
+def auto_restart_nodes(lab: Lab) -> Iterator[None]:
+    """Powers on each node that goes down during the with block, as a rebooting machine would."""
     done = Event()
 
     def watch() -> None:
@@ -277,8 +279,8 @@ def restarting(lab: Lab) -> Iterator[None]:
         thread.join()
 
 
-def whole_turn(lab: Lab, node: str) -> None:
-    """Types all calls on NODE, in their order."""
+def run_all_update_steps(lab: Lab, node: str) -> None:
+    """Runs all update.sh commands on NODE, in order."""
     update(lab, node, "guests").check()
     update(lab, node, "packages").check()
     reboot(lab, node)

@@ -1,4 +1,4 @@
-"""The nodes of a network with their scripts, on a switch that is set up for it."""
+"""The nodes of a test network with their scripts, on a switch that is configured for it."""
 
 from __future__ import annotations
 
@@ -16,13 +16,14 @@ from . import found
 from .networks import NETWORKS
 from .trunk import Trunk
 
-Some = TypeVar("Some")
+Value = TypeVar("Value")
 
 
 class Cluster:
-    """Sandboxes pve1, ... of a network, each installed with its address on eth0, and the switch between them.
+    """The sandboxes pve1, ... of a network, each installed with its address on eth0, and the switch between them.
 
-    name: of the network; manager: etcnet, ifupdown2 or ifupdown. Nothing but the network runs in them: all other units are held.
+    name: the network's name. manager: etcnet, ifupdown2 or ifupdown. Only the network runs in the sandboxes; all
+    other units are held.
     """
 
     def __init__(self, name: str) -> None:
@@ -30,7 +31,7 @@ class Cluster:
         self.network = network = NETWORKS[name]
         self.manager = load_system(network.target).network
         self.text = network.text
-        self.switch = Trunk(network.lags, network.vlans, network.apart)
+        self.switch = Trunk(network.lags, network.vlans, network.isolated)
         self.node: dict[str, Sandbox] = {}
         self._stack = ExitStack()
 
@@ -52,35 +53,35 @@ class Cluster:
     def __exit__(self, *_: object) -> None:
         self._stack.close()
 
-    def carry(self, text: str) -> None:
-        """Carries the scripts of another description to the nodes."""
+    def deploy_scripts(self, text: str) -> None:
+        """Copies the scripts of another description to the nodes."""
         self.text = text
         for name, script in support.build(text).items():
             self.node[name].put(f"/root/{name}.sh", script)
 
     def call(self, name: str, *words: str) -> support.Run:
-        """Runs a node's script for the network's step alone; an apply has all the time that an emulated node needs."""
+        """Runs only the network step of a node's script. An apply gets enough time for an emulated node."""
         more = ["--confirm-within", "600"] if words == ("apply",) else []
         return support.run(self.node[name], *words, "--only", "bridge", *more, path=f"/root/{name}.sh", timeout=800)
 
-    def on_all(self, *words: str) -> list[support.Run]:
-        """The same call on all nodes at once."""
-        return self.at_once(lambda name: self.call(name, *words))
+    def call_on_all(self, *words: str) -> list[support.Run]:
+        """Runs the same command on all nodes in parallel."""
+        return self.run_parallel(lambda name: self.call(name, *words))
 
     def reboot(self) -> None:
         """Reboots all nodes at once."""
-        self.at_once(lambda name: self.node[name].reboot())
+        self.run_parallel(lambda name: self.node[name].reboot())
 
-    def at_once(self, action: Callable[[str], Some]) -> list[Some]:
-        """Does something for each node's name, for all at the same time."""
+    def run_parallel(self, action: Callable[[str], Value]) -> list[Value]:
+        """Calls ACTION with each node's name, in parallel."""
         with ThreadPoolExecutor() as pool:
             return list(pool.map(action, self.node))
 
-    def as_described(self, name: str) -> None:
-        """Fails where the kernel's network is not what the description states; says each difference."""
-        found.as_described(self.node[name], self.text, name)
+    def assert_as_described(self, name: str) -> None:
+        """Asserts that the kernel's network matches the description, and lists each difference."""
+        found.assert_as_described(self.node[name], self.text, name)
 
-    def unreached(self) -> list[str]:
-        """What of the network's pings gets no answer at pve1 within a minute."""
+    def list_failed_pings(self) -> list[str]:
+        """Returns the network's pings from pve1 that get no reply within a minute."""
         box = self.node["pve1"]
         return [ping for ping in self.network.pings if box.run(f"ping -c 1 -w 60 {ping}").status != 0]

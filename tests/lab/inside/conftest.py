@@ -1,4 +1,4 @@
-"""On the testing machine a test of this folder runs in the virtual machine, and is reported as if it had run here."""
+"""On the host, forwards each test of this folder to the virtual machine and reports it like a local test."""
 
 from __future__ import annotations
 
@@ -12,17 +12,17 @@ if os.environ.get("PVEGEN_IN_VM"):
 
     use_prebuilt_scripts()
 else:
-    from lab.vm.forward import Forward
+    from lab.vm.forward import Forwarder
 
-    forward = pytest.StashKey[Forward]()
+    forward = pytest.StashKey[Forwarder]()
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool | None:
-        """Has the test run in the machine; no fixture of it is made here."""
+        """Runs the test in the virtual machine. None of its fixtures is created on the host."""
         if Path(__file__).parent not in item.path.parents:
             return None
         if forward not in item.config.stash:
-            item.config.stash[forward] = Forward()
+            item.config.stash[forward] = Forwarder()
             item.config.add_cleanup(item.config.stash[forward].close)
         item.config.stash[forward].run(item, nextitem)
         return True

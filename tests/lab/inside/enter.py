@@ -1,4 +1,4 @@
-"""For people in the machine: `python3 -i -m lab.inside.enter NETWORK` leaves its nodes in the variable `cluster`."""
+"""For manual use in the VM: `python3 -i -m lab.inside.enter NETWORK` puts its nodes in the variable `cluster`."""
 
 from __future__ import annotations
 

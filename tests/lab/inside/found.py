@@ -1,4 +1,4 @@
-"""The network as the kernel of a node has it, by `ip -j` and `bridge -j`."""
+"""Reads a node's actual network state from the kernel, with `ip -j` and `bridge -j`."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ from . import wanted
 from .wanted import Links
 
 
-def _asked(box: Sandbox, command: str) -> list[dict[str, Any]]:
+def _run_json(box: Sandbox, command: str) -> list[dict[str, Any]]:
     found: list[dict[str, Any]] = json.loads(box.run(command).check().stdout or "[]")
     return found
 
 
-def links(box: Sandbox) -> Links:
-    """{interface: what is known of it}."""
+def read_links(box: Sandbox) -> Links:
+    """Returns {interface: its attributes}."""
     found = {}
-    for link in _asked(box, "ip -j -d link show"):
+    for link in _run_json(box, "ip -j -d link show"):
         info = link.get("linkinfo", {})
         found[link["ifname"]] = {
             **info.get("info_data", {}),
@@ -34,8 +34,8 @@ def links(box: Sandbox) -> Links:
     return found
 
 
-def differences(wanted: Links, found: Links) -> list[str]:
-    """What is wanted and not so, a line each."""
+def list_differences(wanted: Links, found: Links) -> list[str]:
+    """Returns one line for each expected attribute that has a different value."""
     return [
         f"{name}: {key} is {found.get(name, {}).get(key)!r}, not {value!r}"
         for name, link in wanted.items()
@@ -44,70 +44,73 @@ def differences(wanted: Links, found: Links) -> list[str]:
     ]
 
 
-def addresses(box: Sandbox) -> dict[str, list[str]]:
-    """{interface: its addresses} but for loopback and those that IPv6 makes by itself; IPv4 first."""
+def read_addresses(box: Sandbox) -> dict[str, list[str]]:
+    """Returns {interface: its addresses}, IPv4 first, without loopback and automatic IPv6 addresses."""
     found = {
         link["ifname"]: [f"{a['local']}/{a['prefixlen']}" for a in link["addr_info"] if a["scope"] == "global"]
-        for link in _asked(box, "ip -j addr show")
+        for link in _run_json(box, "ip -j addr show")
         if link["ifname"] != "lo"
     }
     return {name: some for name, some in found.items() if some}
 
 
-def ports(box: Sandbox) -> dict[str, str]:
-    """{port: its bridge} of those over which frames pass."""
-    found = _asked(box, "bridge -j link show")
+def read_ports(box: Sandbox) -> dict[str, str]:
+    """Returns {port: its bridge} for the ports that forward frames."""
+    found = _run_json(box, "bridge -j link show")
     return {port["ifname"]: port["master"] for port in found if port["state"] == "forwarding"}
 
 
-def routes(box: Sandbox) -> set[tuple[str, str, str | None]]:
-    """(destination, interface, gateway) of each route but those that IPv6 makes by itself; default4 is 0.0.0.0/0."""
+def read_routes(box: Sandbox) -> set[tuple[str, str, str | None]]:
+    """Returns (destination, interface, gateway) of each route except automatic IPv6 ones. default4 is 0.0.0.0/0."""
     found: set[tuple[str, str, str | None]] = set()
     for family in (4, 6):
-        for route in _asked(box, f"ip -{family} -j route show"):
+        for route in _run_json(box, f"ip -{family} -j route show"):
             to = route["dst"]
             if not to.startswith(("fe80:", "ff00:")):
                 found.add((f"default{family}" if to == "default" else to, route["dev"], route.get("gateway")))
     return found
 
 
-def vlans(box: Sandbox) -> dict[str, set[int]]:
-    """{port or bridge: the VLANs that it lets through}."""
+def read_vlans(box: Sandbox) -> dict[str, set[int]]:
+    """Returns {port or bridge: the VLANs that it allows}."""
     return {
         port["ifname"]: {
             number for vlan in port["vlans"] for number in range(vlan["vlan"], vlan.get("vlanEnd", vlan["vlan"]) + 1)
         }
-        for port in _asked(box, "bridge -j vlan show")
+        for port in _run_json(box, "bridge -j vlan show")
     }
 
 
 def not_as_described(box: Sandbox, text: str, name: str) -> list[str]:
-    """Where the kernel's network is not what the description TEXT states of the node NAME, a line each."""
-    wrong = differences(wanted.links(text, name), links(box))
+    """Returns one line for each difference between the kernel's network and node NAME in the description TEXT."""
+    wrong = list_differences(wanted.derive_links(text, name), read_links(box))
     for what, now, meant in (
-        ("addresses", addresses(box), wanted.addresses(text, name)),
-        ("routes", routes(box), wanted.routes(text, name)),
-        ("ports", ports(box), wanted.ports(text, name)),
+        ("addresses", read_addresses(box), wanted.derive_addresses(text, name)),
+        ("routes", read_routes(box), wanted.derive_routes(text, name)),
+        ("ports", read_ports(box), wanted.derive_ports(text, name)),
     ):
         wrong += [f"{what} are {now}, not {meant}"] if now != meant else []
-    aware = wanted.vlans(text, name)
+    aware = wanted.derive_vlans(text, name)
     if aware:
-        through = {port: some for port, some in vlans(box).items() if port in aware}
+        through = {port: some for port, some in read_vlans(box).items() if port in aware}
         wrong += [f"VLANs are {through}, not {aware}"] if through != aware else []
     return wrong
 
 
-def _carries(box: Sandbox, text: str, name: str) -> bool:
-    """Whether all interfaces that are described are up, and frames pass all that are ports."""
-    up = {own: {"up": link["up"]} for own, link in wanted.links(text, name).items()}
-    return differences(up, links(box)) == [] and wanted.ports(text, name).items() <= ports(box).items()
+def _is_forwarding(box: Sandbox, text: str, name: str) -> bool:
+    """Returns whether all described interfaces are up and all described bridge ports forward frames."""
+    up = {own: {"up": link["up"]} for own, link in wanted.derive_links(text, name).items()}
+    return (
+        list_differences(up, read_links(box)) == []
+        and wanted.derive_ports(text, name).items() <= read_ports(box).items()
+    )
 
 
-def as_described(box: Sandbox, text: str, name: str) -> None:
-    """Fails where the kernel's network is not what the description states; says each difference.
+def assert_as_described(box: Sandbox, text: str, name: str) -> None:
+    """Asserts that the kernel's network matches the description, and lists each difference.
 
-    What the kernel does by itself, some time after it was told to, is waited for: carriers, and ports that pass frames.
+    It first waits for the state that the kernel reaches asynchronously: carriers and forwarding ports.
     """
-    with contextlib.suppress(AssertionError):  # what is missing then is said below
-        until(lambda: _carries(box, text, name), "all have a carrier", 15)
+    with contextlib.suppress(AssertionError):  # the assertion below reports any missing state
+        until(lambda: _is_forwarding(box, text, name), "all have a carrier", 15)
     assert not_as_described(box, text, name) == []

@@ -1,4 +1,4 @@
-"""The networks that are brought up, as descriptions."""
+"""The descriptions of the networks that the tests bring up."""
 
 from __future__ import annotations
 
@@ -32,13 +32,13 @@ AWARE = ("alt-p11", "pve-7", "pve-8", "pve-9")
 
 @dataclass(frozen=True)
 class Network:
-    """A description and what the switch has to be for it.
+    """A description and the switch configuration that it needs.
 
-    text: the description; target: its target; nics: how many NICs a node has; lags: those of them that the switch
-    bonds as well, {a name: (mode, NICs)}; vlans: addresses that the switch answers on, by VLAN, 0 being untagged;
-    apart: NICs that have a switch of their own; pings: what pve1 has to reach over it, as words of ping; prepare: a
-    command for each node before the script; then: a description of the same nodes a day later;
-    guests: VLANs, and whether the main bridge lets a guest into them.
+    text: the description. target: its target. nics: the number of NICs per node. lags: the NICs that the switch also
+    bonds, {name: (mode, NICs)}. vlans: the switch's addresses by VLAN; 0 is untagged. isolated: the NICs on a
+    separate switch. pings: the addresses that pve1 must reach, as ping arguments. prepare: a command to run on each
+    node before the script. changed_text: a later description of the same nodes. guests: {VLAN: whether the main
+    bridge allows it for a guest}.
     """
 
     text: str
@@ -47,22 +47,24 @@ class Network:
     lags: dict[str, tuple[str, tuple[str, ...]]]
     vlans: dict[int, str]
     pings: tuple[str, ...]
-    apart: tuple[str, ...] = ()
+    isolated: tuple[str, ...] = ()
     prepare: str = ":"
-    then: str = ""
+    changed_text: str = ""
     guests: Mapping[int, bool] = field(default_factory=dict)
 
 
-def _network(
+def _make_network(
     target: str, own: str, *, nics: int, count: int = 1, network: str = "", changes: Sequence[str] = (), **switch: Any
 ) -> Network:
-    """NN in the nodes' own lines is the node's last octet; changes: a text of the description, what comes after it, ..."""
+    """Returns a Network. NN in OWN stands for the node's last octet. CHANGES alternates old text and its
+    replacement.
+    """
     lines = [own.replace("NN", str(250 + number)) for number in range(1, count + 1)]
     text = then = description(target, lines, network=network, limits=whole.LIMITS)
     for before, after in zip(changes[::2], changes[1::2], strict=True):
         assert before in then
         then = then.replace(before, after)
-    return Network(text, target, nics, then=then, **switch)
+    return Network(text, target, nics, changed_text=then, **switch)
 
 
 # LACP below the main bridge, a VLAN beside the bridge on the same bond; a bond with large frames below another bridge;
@@ -147,25 +149,25 @@ _GATEWAY = {0: "10.0.0.1/24"}
 _SEVERAL = "s/^multiple_vlan_aware_bridge_support=0/multiple_vlan_aware_bridge_support=1/"
 
 
-def _networks() -> Iterator[tuple[str, Network]]:
+def _generate_networks() -> Iterator[tuple[str, Network]]:
     for target in TARGETS:
         yield (
             f"lacp-{target}",
-            _network(
+            _make_network(
                 target,
                 _LACP,
                 nics=4,
                 count=2,
                 lags={"lag0": ("802.3ad", ("eth0", "eth1"))},
                 vlans=_GATEWAY,
-                apart=("eth2", "eth3"),  # else a node's answer to who has an address comes from both of its bridges
+                isolated=("eth2", "eth3"),  # otherwise a node answers ARP requests from both of its bridges
                 pings=("10.0.0.252", "fd00::252", "10.5.0.252", "10.1.0.252 -s 8972 -M do"),
                 changes=('"layer3+4"', '"layer2+3"'),
             ),
         )
         yield (
             f"tagged-{target}",
-            _network(
+            _make_network(
                 target,
                 _TAGGED,
                 nics=3,
@@ -177,12 +179,12 @@ def _networks() -> Iterator[tuple[str, Network]]:
         )
         yield (
             f"own-{target}",
-            _network(target, _OWN, nics=2, lags={}, vlans={50: "10.0.0.1/24"}, pings=("10.0.0.1",)),
+            _make_network(target, _OWN, nics=2, lags={}, vlans={50: "10.0.0.1/24"}, pings=("10.0.0.1",)),
         )
     for target in AWARE:
         yield (
             f"aware-{target}",
-            _network(
+            _make_network(
                 target,
                 _AWARE,
                 nics=3,
@@ -197,29 +199,30 @@ def _networks() -> Iterator[tuple[str, Network]]:
         )
 
 
-NETWORKS = dict(_networks())
+NETWORKS = dict(_generate_networks())
 USUAL = ("lacp-alt-p11", "tagged-alt-p8", "aware-alt-p11")
-"""Those on which everything is tried unless every one is wanted (PVEGEN_EVERY=1): emulation is slow, and these have each
-kind once."""
+"""The networks that get every test unless PVEGEN_EVERY=1 selects all. Emulation is slow, and these cover each kind
+once.
+"""
 BRIEF = (
     "lacp-alt-p9", "lacp-pve-6", "tagged-alt-p8-pve5", "tagged-alt-p10", "tagged-pve-7", "aware-pve-8", "tagged-pve-9",
     "own-alt-p8", "own-pve-8",
 )  # fmt: skip
-"""Those that are brought up and compared, no more, beside USUAL."""
+"""The networks that, in addition to USUAL, are only brought up and compared."""
 
 
-def tried(*names: str) -> list[str]:
-    """Those NAMES that a run of the tests tries, all where every one is wanted; the machine itself knows all of them.
+def select_networks(*names: str) -> list[str]:
+    """Returns NAMES, or all networks with PVEGEN_EVERY=1. Inside the virtual machine it always returns all.
 
-    USUAL come first: pytest keeps tests together whose parameter has the same place among those of its test.
+    USUAL comes first, because pytest groups tests whose parameters have the same index.
     """
     order = [*USUAL, *BRIEF, *(name for name in NETWORKS if name not in USUAL + BRIEF)]
     return [name for name in order if EVERY or name in names or "PVEGEN_IN_VM" in os.environ]
 
 
-def descriptions() -> list[str]:
-    """All of them, for those who build the scripts."""
-    texts = {text for network in NETWORKS.values() for text in (network.text, network.then)}
+def list_descriptions() -> list[str]:
+    """Returns all descriptions whose scripts the host must build."""
+    texts = {text for network in NETWORKS.values() for text in (network.text, network.changed_text)}
     texts |= {Node(words_of(text)).description for text in NODES}
     texts |= {layout.description for layout in LAYOUTS.values()}
-    return sorted(texts | {whole.text(target) for target in TARGETS} | {nfs.TEXT, nfs.MORE})
+    return sorted(texts | {whole.describe_cluster(target) for target in TARGETS} | {nfs.TEXT, nfs.MORE})

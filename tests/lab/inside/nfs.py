@@ -1,4 +1,4 @@
-"""A server of NFS as Debian has it, and what a cluster describes of it."""
+"""Debian's NFS server, and the descriptions of a cluster that uses it."""
 
 from __future__ import annotations
 
@@ -32,16 +32,16 @@ content = ["images"]
 """
 
 
-def _text(*storages: str) -> str:
+def _describe(*storages: str) -> str:
     return description(TARGET, 3, tables="".join(storages), limits=whole.LIMITS)
 
 
-TEXT = _text(_STORAGE.replace("ID", "data"))
+TEXT = _describe(_STORAGE.replace("ID", "data"))
 """Three nodes with the storage `data`."""
-MORE = _text(_STORAGE.replace("ID", "data"), _STORAGE.replace("ID", "more"), _DISK)
+MORE = _describe(_STORAGE.replace("ID", "data"), _STORAGE.replace("ID", "more"), _DISK)
 """The same with `more` on the same server, and `disk` on the nodes themselves."""
 
-# What is exported is in memory, as all else that is written to; the root is read-only.
+# The exports and all other writable directories are in memory, because the root is read-only.
 _START = """
 set -e
 for folder in /run /srv /var/lib/nfs; do mount -t tmpfs server $folder; done
@@ -51,7 +51,7 @@ mount -t nfsd nfsd /proc/fs/nfsd
 echo ready
 exec cat >/dev/null
 """
-# Whoever had a file open before the server started may claim it for as long as the lease lasts; until then nobody opens any.
+# After the server starts, clients may reclaim their open files for one lease time. No file can be opened until then.
 _SERVE = f"""
 set -e
 ip link set lo up
@@ -65,19 +65,19 @@ rpc.mountd
 """
 
 
-def formed() -> dict[str, Saved]:
-    """Three nodes in one cluster, without a storage and switched off: made outside, where that takes seconds."""
+def form_cluster() -> dict[str, Saved]:
+    """Returns three saved nodes of one cluster without a storage. It runs on the host, where it takes only seconds."""
     others = [unit for unit in load_system(TARGET).units if unit not in ("network", "corosync", "pve-cluster")]
-    with Nodes(_text()) as nodes:
+    with Nodes(_describe()) as nodes:
         nodes.form()
         for box in nodes.node.values():
-            # The next boot, which is slow there, leaves them stopped.
+            # The next boot, which is slow in the virtual machine, leaves these units stopped.
             box.put("/var/lib/standin/held", "".join(f"{unit}\n" for unit in others))
         return nodes.save()
 
 
 class Server:
-    """Debian's nfs-kernel-server in namespaces of its own, plugged into a switch; {`/srv/data`, `/srv/more`} for all there."""
+    """Debian's nfs-kernel-server in its own namespaces. It exports /srv/data and /srv/more to all nodes on a switch."""
 
     def __init__(self, switch: Switch) -> None:
         self.switch = switch
@@ -93,17 +93,17 @@ class Server:
         return self
 
     def __exit__(self, *_: object) -> None:
-        # Its threads are the kernel's, and hold the namespace.
+        # The server's kernel threads would keep the namespace alive.
         self.run("rpc.nfsd 0")
         self._holder.close()
 
     def run(self, command: str) -> str:
-        """Runs a script in it; gives what that prints, raises on a failure."""
+        """Runs a script on the server and returns its output. Raises an error if it fails."""
         words = ["nsenter", "-t", str(self._pid), "-m", "-n", "-p", "--", "dash", "-c", command]
         done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout
 
-    def reachable(self, *, now: bool) -> None:
-        """Cuts its cable, which leaves all who have mounted something waiting, or plugs it in again."""
+    def set_reachable(self, *, now: bool) -> None:
+        """Plugs the server's cable in, or unplugs it, which blocks all clients that have mounted an export."""
         self.switch.cable("store", "eth0", plugged=now)

@@ -1,4 +1,4 @@
-"""Scripts that the host has built: pvegen itself is not in the machine."""
+"""Provides the scripts that the host has built, because pvegen is not installed in the virtual machine."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from scripts import support
 BUILT = Path("/run/lab/built")
 
 
-def prebuilt(text: str) -> dict[str, str]:
-    """{node: script} of a description that networks.py has, sorted by name: the first one creates the cluster."""
+def read_prebuilt_scripts(text: str) -> dict[str, str]:
+    """Returns {node: script} for a description from networks.py, sorted by name. The first node creates the cluster."""
     folder = BUILT / workdir.compute_digest([text])
     return {path.stem: path.read_text() for path in sorted(folder.iterdir())}
 
 
 def use_prebuilt_scripts() -> None:
-    """Has all that builds scripts in tests take those."""
-    support.build = prebuilt  # type: ignore[assignment]
+    """Makes all test helpers use the prebuilt scripts instead of building them."""
+    support.build = read_prebuilt_scripts  # type: ignore[assignment]

@@ -1,4 +1,4 @@
-"""The machine itself: the kernel is Debian's, and nothing leads out of it."""
+"""The virtual machine itself: it runs Debian's kernel and has no external network."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ import pytest
 pytestmark = [pytest.mark.lab, pytest.mark.vm, pytest.mark.xdist_group("vm")]
 
 
-def test_kernel_is_debian_s() -> None:
+def test_vm_runs_the_debian_kernel() -> None:
     """The virtual machine runs Debian's own kernel."""
     assert "Debian" in os.uname().version
 
 
-def test_no_network_leads_out() -> None:
+def test_vm_has_only_a_loopback_interface() -> None:
     """The virtual machine has no network but loopback."""
     asked = subprocess.run(["ip", "-j", "link"], capture_output=True, check=True)
     assert [link["ifname"] for link in json.loads(asked.stdout)] == ["lo"]

@@ -1,4 +1,4 @@
-"""What carries scripts to nodes: a stick with FAT and a CD of the bundle, as Debian's kernel reads and writes them."""
+"""Media that carry the bundle to nodes, a FAT USB stick and a CD, as Debian's kernel reads and writes them."""
 
 from __future__ import annotations
 
@@ -30,8 +30,8 @@ def mount(box: Sandbox, image: str, *options: str) -> None:
     box.run(f"mount -o {','.join(['loop', *options])} {image} {MEDIUM}").check()
 
 
-def test_scripts_run_from_a_stick_with_fat_and_leave_receipts_there(box: Sandbox) -> None:
-    """The bundle unpacked on a stick with FAT: whole, run from there read-only, and a receipt left on it."""
+def test_scripts_run_from_a_fat_usb_stick_and_write_receipts_to_it(box: Sandbox) -> None:
+    """A bundle unpacked on a FAT stick is intact and runs read-only; a writable stick takes a receipt."""
     box.run("modprobe vfat; mkfs.vfat -C /tmp/stick 16384").check()
     box.put("/tmp/mypve.tar", (CARRIED / "mypve.tar").read_bytes())
     mount(box, "/tmp/stick")
@@ -58,8 +58,8 @@ def test_scripts_run_from_a_stick_with_fat_and_leave_receipts_there(box: Sandbox
     box.run(f"umount {MEDIUM}").check()
 
 
-def test_scripts_run_from_the_cd_of_a_bundle(box: Sandbox) -> None:
-    """The bundle's ISO image, mounted as a CD: whole, names as they are, and scripts run from it."""
+def test_scripts_run_from_the_iso_image_of_a_bundle(box: Sandbox) -> None:
+    """The bundle's ISO image, mounted as a CD, is intact and keeps the file names, and its scripts run."""
     box.put("/tmp/mypve.iso", (CARRIED / "mypve.iso").read_bytes())
     mount(box, "/tmp/mypve.iso", "ro")
     assert box.run(f"stat -f -c %T {MEDIUM}").stdout == "isofs\n"

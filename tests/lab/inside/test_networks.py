@@ -1,4 +1,4 @@
-"""Networks of built scripts on a kernel that has bonds, VLANs and bridges that filter them."""
+"""Networks that built scripts configure, on a kernel with bonds, VLANs and VLAN-aware bridges."""
 
 from __future__ import annotations
 
@@ -10,65 +10,65 @@ from sandbox.waiting import until
 
 from . import found, wanted
 from .cluster import Cluster
-from .networks import BRIEF, USUAL, tried
+from .networks import BRIEF, USUAL, select_networks
 
 pytestmark = [pytest.mark.lab, pytest.mark.vm, pytest.mark.xdist_group("vm")]
 
 
-# Emulation takes minutes for each network, so that only some go through everything.
-brought_up = pytest.mark.parametrize("cluster", tried(*USUAL, *BRIEF), indirect=True)
-through_all = pytest.mark.parametrize("cluster", tried(*USUAL), indirect=True)
+# Emulation takes minutes for each network, so only some of them get every test.
+on_usual_and_brief_networks = pytest.mark.parametrize("cluster", select_networks(*USUAL, *BRIEF), indirect=True)
+on_usual_networks = pytest.mark.parametrize("cluster", select_networks(*USUAL), indirect=True)
 
 
 @pytest.fixture(scope="module")
 def cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
-    """The nodes of a network, on which the script's step of the network has run."""
+    """The nodes of a network, after the script's network step has run on them."""
     with Cluster(request.param) as made:
-        for done in made.on_all("apply"):
+        for done in made.call_on_all("apply"):
             done.expect(0)
         yield made
 
 
-@brought_up
-def test_kernel_has_what_the_description_states(cluster: Cluster) -> None:
+@on_usual_and_brief_networks
+def test_apply_brings_up_the_described_network(cluster: Cluster) -> None:
     """`apply` brings up bonds, VLANs and bridges as the description states them."""
     for name in cluster.node:
-        cluster.as_described(name)
+        cluster.assert_as_described(name)
 
 
-@brought_up
-def test_frames_pass(cluster: Cluster) -> None:
-    """Frames pass bonds, VLANs and bridges, large ones where the description says so; guests' in their VLANs alone."""
-    assert cluster.unreached() == []
+@on_usual_and_brief_networks
+def test_pings_succeed_and_guests_reach_only_allowed_vlans(cluster: Cluster) -> None:
+    """Frames, including described jumbo frames, pass bonds, VLANs and bridges. Guests reach only their VLANs."""
+    assert cluster.list_failed_pings() == []
     for number, passes in cluster.network.guests.items():
-        assert guest_reaches(cluster.node["pve1"], number, 60 if passes else 4) == passes
+        assert can_guest_reach_switch(cluster.node["pve1"], number, 60 if passes else 4) == passes
 
 
-@through_all
-def test_cable_of_a_bond_may_be_cut(cluster: Cluster) -> None:
-    """A cable of each bond is cut, and everything is reached over the other."""
-    links = wanted.links(cluster.network.text, "pve1")
+@on_usual_networks
+def test_bond_survives_the_loss_of_either_cable(cluster: Cluster) -> None:
+    """With one cable of a bond unplugged, all addresses stay reachable over the other."""
+    links = wanted.derive_links(cluster.network.text, "pve1")
     for bond in [name for name, link in links.items() if link.get("kind") == "bond"]:
         first, second = (nic for nic, link in links.items() if link["master"] == bond)
         for nic in (first, second):
             cluster.switch.cable("pve1", nic, plugged=False)
-            assert not found.links(cluster.node["pve1"])[nic]["up"]
-            assert cluster.unreached() == []
+            assert not found.read_links(cluster.node["pve1"])[nic]["up"]
+            assert cluster.list_failed_pings() == []
             cluster.switch.cable("pve1", nic, plugged=True)
-            until_whole(cluster.node["pve1"], bond)
+            wait_until_bond_is_healthy(cluster.node["pve1"], bond)
 
 
-def until_whole(box: Sandbox, bond: str) -> None:
-    """Until both NICs of a bond are in use; with LACP, in one aggregator with a partner."""
+def wait_until_bond_is_healthy(box: Sandbox, bond: str) -> None:
+    """Waits until both NICs of a bond are in use. With LACP, they must be in one aggregator with a partner."""
 
-    def is_whole() -> bool:
+    def is_healthy() -> bool:
         status = box.run(f"cat /proc/net/bonding/{bond}").check().stdout
         return status.count("MII Status: up") == 3 and ("802.3ad" not in status or "Number of ports: 2" in status)
 
-    until(is_whole, f"both NICs of {bond} are in use")
+    until(is_healthy, f"both NICs of {bond} are in use")
 
 
-WRONG = {
+FAULTS = {
     "lacp-etcnet": ("ip link set eth1 nomaster", "ip link set eth1 master bond0"),
     "lacp": ("ip link set eth3 nomaster", "ip link set eth3 master bond1"),
     "tagged-etcnet": (
@@ -78,23 +78,25 @@ WRONG = {
     "tagged": ("ip link set eth1 nomaster", "ip link set eth1 master bond0"),
     "aware": ("ip link set vmbr0 type bridge vlan_filtering 0", "ip link set vmbr0 type bridge vlan_filtering 1"),
 }
-"""What is done to a network, and what `verify` then misses; by its name, and where it differs by what manages it."""
+"""(command that breaks the network, command that `verify` reports as missing), by network kind and, if needed,
+manager.
+"""
 
 
-@through_all
-def test_what_somebody_took_apart_is_seen_and_mended(cluster: Cluster) -> None:
-    """A NIC out of its bond, a VLAN of another number, a bridge that filters no more: seen by `verify`, mended by `apply`."""
+@on_usual_networks
+def test_verify_detects_manual_network_changes_and_apply_repairs_them(cluster: Cluster) -> None:
+    """`verify` detects and `apply` repairs a NIC outside its bond, a wrong VLAN ID or disabled VLAN filtering."""
     kind = cluster.name.partition("-")[0]
-    wrong, missed = WRONG.get(f"{kind}-{cluster.manager}", WRONG[kind])
+    wrong, missed = FAULTS.get(f"{kind}-{cluster.manager}", FAULTS[kind])
     cluster.node["pve1"].run(wrong).check()
     failures = cluster.call("pve1", "verify").expect(1).tap.failures()
     assert missed in [line for one in failures for line in (one.yaml or {}).get("found", "").splitlines()]
     assert cluster.call("pve1", "apply").expect(0).changes > 0
-    cluster.as_described("pve1")
+    cluster.assert_as_described("pve1")
 
 
-def guest_reaches(box: Sandbox, number: int, seconds: int) -> bool:
-    """Whether a guest whose port on vmbr0 is in a VLAN gets an answer from the switch within that time."""
+def can_guest_reach_switch(box: Sandbox, number: int, seconds: int) -> bool:
+    """Returns whether a guest on vmbr0 in VLAN NUMBER gets a reply from the switch within SECONDS."""
     subnet = number // 10
     box.run("ip link add tap100i0 type veth peer name guest && ip link set tap100i0 master vmbr0 up").check()
     box.run("ip link set guest up && bridge vlan del vid 1 dev tap100i0").check()
@@ -105,29 +107,29 @@ def guest_reaches(box: Sandbox, number: int, seconds: int) -> bool:
     return answered
 
 
-@brought_up
+@on_usual_and_brief_networks
 def test_apply_again_changes_nothing(cluster: Cluster) -> None:
-    """`apply` again finds nothing to do."""
-    for done in cluster.on_all("apply"):
+    """A second `apply` changes nothing."""
+    for done in cluster.call_on_all("apply"):
         assert done.expect(0).changes == 0
 
 
-@through_all
-def test_kernel_has_it_after_a_reboot(cluster: Cluster) -> None:
-    """After a reboot the network is as described, and `verify` says so."""
+@on_usual_networks
+def test_network_is_as_described_after_a_reboot(cluster: Cluster) -> None:
+    """After a reboot the network is as described, and `verify` passes."""
     cluster.reboot()
     for name in cluster.node:
-        cluster.as_described(name)
-    for done in cluster.on_all("verify"):
+        cluster.assert_as_described(name)
+    for done in cluster.call_on_all("verify"):
         done.expect(0)
 
 
-@through_all
-def test_description_that_changes_changes_the_kernel(cluster: Cluster) -> None:
-    """Another mode of a bond, or other VLANs of a bridge, are brought about on a network that runs."""
-    cluster.carry(cluster.network.then)
-    for done in cluster.on_all("apply"):
+@on_usual_networks
+def test_changed_description_is_applied_to_the_running_network(cluster: Cluster) -> None:
+    """A changed bond mode or changed bridge VLANs are applied to a running network."""
+    cluster.deploy_scripts(cluster.network.changed_text)
+    for done in cluster.call_on_all("apply"):
         assert done.expect(0).changes > 0
     for name in cluster.node:
-        cluster.as_described(name)
-    assert cluster.unreached() == []
+        cluster.assert_as_described(name)
+    assert cluster.list_failed_pings() == []

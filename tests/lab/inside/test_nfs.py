@@ -1,4 +1,4 @@
-"""A storage on a real server of NFS, which three nodes mount; and days on which that server is not there."""
+"""Three nodes mount a storage from a real NFS server, and cope with outages of that server."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ FORMED = Path("/run/lab/formed/nfs")
 """The nodes in their cluster, which the host has made."""
 DATA = "/mnt/pve/data"
 LIMIT = 300
-"""Seconds that a look at a dead server may take on an emulated node."""
+"""The seconds that a check of a dead server may take on an emulated node."""
 
 Lab = tuple[Nodes, nfs.Server]
 
@@ -34,18 +34,18 @@ def formed(request: pytest.FixtureRequest) -> Iterator[Lab]:
             box.setting("nfs", "real")
             nodes.apply(name, "--only", "storage", timeout=900).expect(0)
         yield nodes, server
-        server.reachable(now=True)
+        server.set_reachable(now=True)
         for box in nodes.node.values():
             box.run("umount --all --types nfs,nfs4").check()
 
 
-def storage(nodes: Nodes, name: str, call: str) -> Run:
-    """A call for the step of the storages alone."""
+def run_storage_step(nodes: Nodes, name: str, call: str) -> Run:
+    """Runs a script command for the storage step only."""
     return nodes.call(name, call, "--only", "storage", timeout=LIMIT)
 
 
 def test_three_nodes_share_a_storage_on_nfs(formed: Lab) -> None:
-    """Three nodes mount a storage from a real NFS server: what one writes, the others read."""
+    """Three nodes mount a storage from a real NFS server, and each reads the files of the others."""
     nodes, _ = formed
     for name, box in nodes.node.items():
         assert f"{nfs.SERVER}:/srv/data {DATA} nfs4 " in box.run("cat /proc/self/mounts").check().stdout
@@ -54,37 +54,37 @@ def test_three_nodes_share_a_storage_on_nfs(formed: Lab) -> None:
         assert box.run(f"cat {DATA}/images/pve*").check().stdout == "pve1\npve2\npve3\n"
 
 
-def test_a_server_that_has_gone_is_told_and_hangs_nobody(formed: Lab) -> None:
-    """The NFS server goes away under a mounted storage: check ends all the same, verify says so soon, and holds again once it is back."""
+def test_nfs_outage_fails_verify_and_does_not_hang_the_script(formed: Lab) -> None:
+    """While a mounted NFS server is down, check finishes and verify fails promptly. Afterwards verify passes."""
     nodes, server = formed
-    server.reachable(now=False)
-    # Whoever touches it waits.
+    server.set_reachable(now=False)
+    # Any access to the mount blocks.
     assert nodes["pve1"].run(f"timeout 20 df {DATA}").status == 124
     for name in nodes.node:
-        storage(nodes, name, "check").expect(0)
-        failed = storage(nodes, name, "verify")
+        run_storage_step(nodes, name, "check").expect(0)
+        failed = run_storage_step(nodes, name, "verify")
         assert (failed.status, failed.failures) == (1, ["storage data is not active on this node"]), str(failed)
         assert "storage 'data' is not online" in failed.stdout
-    server.reachable(now=True)
+    server.set_reachable(now=True)
     for name, box in nodes.node.items():
-        storage(nodes, name, "verify").expect(0)
+        run_storage_step(nodes, name, "verify").expect(0)
         box.run(f"ls {DATA}/images").check()
 
 
-def test_a_server_that_is_down_keeps_nobody_from_the_rest(formed: Lab) -> None:
-    """A storage is described while its NFS server is down: the rest is made, it is named, the next run finishes."""
+def test_nfs_outage_does_not_block_the_creation_of_other_storages(formed: Lab) -> None:
+    """A new storage whose NFS server is down is reported, the others are created, and the next run finishes."""
     nodes, server = formed
     nodes.rebuild(nfs.MORE)
-    server.reachable(now=False)
-    first = storage(nodes, "pve1", "apply")
+    server.set_reachable(now=False)
+    first = run_storage_step(nodes, "pve1", "apply")
     assert first.status == 1, str(first)
     assert first.failures == ["storage/more could not be created or changed"]
-    # It was there before: that is no failure of this run, and is named.
+    # This storage already existed, so it is reported but does not count as a failure of this run.
     assert "storage data is not active on this node # TODO" in first.stdout
     assert "storage disk is active on this node" in first.stdout
-    server.reachable(now=True)
-    assert storage(nodes, "pve1", "apply").expect(0).changes == 1
+    server.set_reachable(now=True)
+    assert run_storage_step(nodes, "pve1", "apply").expect(0).changes == 1
     for name in nodes.node:
-        storage(nodes, name, "verify").expect(0)
+        run_storage_step(nodes, name, "verify").expect(0)
     nodes["pve2"].run("echo text >/mnt/pve/more/dump/file").check()
     assert nodes["pve3"].run("cat /mnt/pve/more/dump/file").check().stdout == "text\n"

@@ -1,4 +1,6 @@
-"""Nodes as people have them, with VLANs, bonds and bridges that filter VLANs: by the parts and rules of tests/nodes."""
+"""Realistic nodes with VLANs, bonds and VLAN-aware bridges, built and checked with the parts and rules of
+tests/nodes.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +15,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.vm, pytest.mark.xdist_group("vm")]
 
 
 @pytest.mark.parametrize("text", NODES)
-def test_nothing_is_lost(text: str) -> None:
+def test_node_keeps_its_vlans_bonds_and_vlan_aware_bridges(text: str) -> None:
     """A node keeps its VLANs, bonds and VLAN-aware bridges."""
-    told = trial(words_of(text), build=lambda description: support.build(description)["pve1"])
-    assert told.violations == [], told.end
+    outcome = trial(words_of(text), build=lambda description: support.build(description)["pve1"])
+    assert outcome.violations == [], outcome.end

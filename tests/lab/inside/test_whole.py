@@ -13,32 +13,32 @@ from . import found, whole
 pytestmark = [pytest.mark.lab, pytest.mark.vm, pytest.mark.xdist_group("vm")]
 
 
-@pytest.fixture(scope="module", params=whole.cells(), ids="-".join)
+@pytest.fixture(scope="module", params=whole.select_cases(), ids="-".join)
 def formed(request: pytest.FixtureRequest) -> Iterator[tuple[Nodes, str]]:
     """(nodes, shell): a cluster of three, formed by scripts that the shell has run."""
     target, shell = request.param
-    with whole.nodes(target) as nodes:
+    with whole.make_nodes(target) as nodes:
         nodes.form(shell)
         yield nodes, shell
 
 
-def test_three_nodes_are_verified_and_applied_again(formed: tuple[Nodes, str]) -> None:
-    """Three nodes with a bond, VLANs and a second link: applied, verified, applied again with no change."""
+def test_cluster_passes_verify_and_a_second_apply_changes_nothing(formed: tuple[Nodes, str]) -> None:
+    """Three nodes with a bond, VLANs and a second link pass verify, and a second apply changes nothing."""
     nodes, shell = formed
     nodes.whole(shell)
-    as_described(nodes)
+    assert_as_described(nodes)
 
 
-def test_three_nodes_are_rolled_back(formed: tuple[Nodes, str]) -> None:
-    """Three nodes with a bond, VLANs and a second link: rolled back, and applied anew."""
+def test_cluster_is_rolled_back_and_applied_again(formed: tuple[Nodes, str]) -> None:
+    """Three nodes with a bond, VLANs and a second link are rolled back and applied again."""
     nodes, shell = formed
     nodes.roll_back(shell)
-    as_described(nodes)
+    assert_as_described(nodes)
 
 
-def as_described(nodes: Nodes) -> None:
-    """Fails where a kernel's network is not what the description states, or corosync has other links."""
+def assert_as_described(nodes: Nodes) -> None:
+    """Asserts that each kernel's network and the corosync links match the description."""
     links = [] if nodes.system in whole.ONE_LINK else ["10.1.0.251", "10.1.0.252", "10.1.0.253"]
     for name, box in nodes.node.items():
-        found.as_described(box, nodes.text, name)
+        found.assert_as_described(box, nodes.text, name)
         assert sorted(re.findall(r"ring1_addr: (\S+)", box.read("/etc/pve/corosync.conf"))) == links

@@ -1,4 +1,4 @@
-"""The switch between the nodes: ports for large frames and tagged ones, some of them bonded as their node's NICs are."""
+"""The switch between the nodes. Its ports pass jumbo and tagged frames, and some are bonded like the node's NICs."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ Lags = Mapping[str, tuple[str, tuple[str, ...]]]
 
 
 class Trunk(Switch):
-    """A switch that lets every VLAN through.
+    """A switch that allows every VLAN.
 
-    lags: NICs that belong to one bond at both ends, {a name: (mode, NICs)}, the same for each node;
-    vlans: addresses with prefix length that the switch answers on, by VLAN id; 0 is what comes without a tag;
-    apart: NICs that are plugged into a switch of their own.
+    lags: the NICs that are bonded at both ends, {name: (mode, NICs)}, the same for each node. vlans: the switch's
+    addresses with prefix length, by VLAN ID; 0 is untagged. isolated: the NICs that are plugged into a separate
+    switch.
     """
 
-    def __init__(self, lags: Lags, vlans: Mapping[int, str], apart: Sequence[str] = ()) -> None:
+    def __init__(self, lags: Lags, vlans: Mapping[int, str], isolated: Sequence[str] = ()) -> None:
         super().__init__(*(address for number, address in vlans.items() if number == 0))
         self.lags = lags
-        self._apart = apart
+        self._isolated = isolated
         self._vlans = {number: address for number, address in vlans.items() if number}
 
     def open(self) -> None:
@@ -36,7 +36,7 @@ class Trunk(Switch):
     def plug(self, node: str, pid: int, nics: list[str]) -> None:
         super().plug(node, pid, nics)
         commands = [f"link set {self._ports[node, nic]} mtu 9000" for nic in nics]
-        commands += [f"link set {self._ports[node, nic]} master sw1" for nic in self._apart]
+        commands += [f"link set {self._ports[node, nic]} master sw1" for nic in self._isolated]
         for name, (mode, members) in self.lags.items():
             lag = f"{name}-{node}"
             commands.append(f"link add {lag} mtu 9000 type bond mode {mode} miimon 100")

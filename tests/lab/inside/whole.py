@@ -1,4 +1,4 @@
-"""Whole clusters of three nodes: a bond, VLANs on it and on a NIC, and a second link of corosync where the target has one."""
+"""Three-node clusters with a bond, VLANs on it and on a NIC, and a second corosync link if the target supports one."""
 
 from __future__ import annotations
 
@@ -10,14 +10,15 @@ from scripts.nodes import Nodes, description
 
 from .trunk import Trunk
 
-# The machine is emulated: all takes ten times as long.
+# The machine is emulated: everything takes ten times as long.
 LIMITS = {"unit": 200, "network": 200, "quorum": 200, "join": 600, "api": 200, "ssh": 200}
 SHELLS = ("dash", "bash", "busybox")
 USUAL = (("alt-p10", "dash"), ("pve-9", "bash"), ("pve-6", "busybox"))
-"""(target, shell) of clusters on etcnet, ifupdown2 and ifupdown: the seed says which of them is tried unless every one is
-wanted (PVEGEN_EVERY=1), for one takes minutes."""
+"""(target, shell) of clusters on etcnet, ifupdown2 and ifupdown. Each takes minutes, so the seed selects one unless
+PVEGEN_EVERY=1 selects all.
+"""
 ONE_LINK = ("alt-p8", "alt-p8-pve5")
-"""Targets whose corosync has one link: there the second network is a network and no more."""
+"""The targets whose corosync has only one link. They use the second network as an ordinary network."""
 
 _LINK = '[[link]]\nnetwork = "10.1.0.0/24"\n'
 _OWN = """
@@ -43,19 +44,19 @@ port = "bond0.40"
 """
 
 
-def cells() -> list[tuple[str, str]]:
-    """(target, shell) of each cluster that a run of the tests tries; the machine itself knows all of them."""
+def select_cases() -> list[tuple[str, str]]:
+    """Returns (target, shell) of each cluster to test. Inside the virtual machine it returns all of them."""
     if EVERY or "PVEGEN_IN_VM" in os.environ:
         return [(folder.name, shell) for folder in sorted(SYSTEMS.iterdir()) for shell in SHELLS]
     return pick(USUAL, 1, "whole")
 
 
-def text(target: str) -> str:
-    """The description of the cluster on a target."""
+def describe_cluster(target: str) -> str:
+    """Returns the description of the cluster for a target."""
     own = [_OWN.replace("NN", str(250 + number)) for number in (1, 2, 3)]
     return description(target, own, tables="" if target in ONE_LINK else _LINK, limits=LIMITS)
 
 
-def nodes(target: str) -> Nodes:
-    """The nodes of the cluster on a target, on a switch that lets tagged frames through."""
-    return Nodes(text(target), more_nics={"eth1": [], "eth2": []}, switch=Trunk({}, {0: "10.0.0.1/24"}))
+def make_nodes(target: str) -> Nodes:
+    """Returns the cluster's nodes for a target, on a switch that passes tagged frames."""
+    return Nodes(describe_cluster(target), more_nics={"eth1": [], "eth2": []}, switch=Trunk({}, {0: "10.0.0.1/24"}))

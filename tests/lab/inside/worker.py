@@ -1,7 +1,7 @@
-"""A plugin of the pytest in the machine: runs what the host asks for, one test after the other, and reports.
+"""A pytest plugin for the virtual machine: it runs the tests that the host requests, one at a time, and reports.
 
-A question is a line of JSON: {"run": the test, "next": the one after it or null}. The answers are a line for each
-phase of the test and one {"done": the test}.
+A request is a line of JSON: {"run": the test, "next": the following test or null}. The reply is one line for each
+phase of the test, then {"done": the test}.
 """
 
 from __future__ import annotations
@@ -20,25 +20,25 @@ class Worker:
     def __init__(self, channel: io.FileIO) -> None:
         self.channel = channel
 
-    def say(self, answer: dict[str, Any]) -> None:
+    def send(self, answer: dict[str, Any]) -> None:
         data = json.dumps(answer).encode() + b"\n"
         while data:
             data = data[self.channel.write(data) :]
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
-        """Instead of one test after the other: what the host asks for, until it asks for nothing more."""
+        """Replaces pytest's main loop: runs the tests that the host requests, until the host closes the channel."""
         items = {item.nodeid: item for item in session.items}
-        self.say({"ready": sorted(items), "errors": session.testsfailed})
+        self.send({"ready": sorted(items), "errors": session.testsfailed})
         while line := self.channel.readline():
             question = json.loads(line)
             item, after = items[question["run"]], items.get(question["next"])
             item.config.hook.pytest_runtest_protocol(item=item, nextitem=after)
-            self.say({"done": item.nodeid})
+            self.send({"done": item.nodeid})
         return True
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        self.say(
+        self.send(
             {
                 "when": report.when,
                 "outcome": report.outcome,

@@ -1,1 +1,1 @@
-"""One virtual machine under QEMU's software emulation, for what the testing machine's own kernel lacks."""
+"""A virtual machine under QEMU's software emulation, for features that the host's kernel lacks."""

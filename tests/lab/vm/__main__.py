@@ -1,6 +1,6 @@
-"""Boots the virtual machine for people: a shell on this terminal, in it everything that the tests have.
+"""Boots the virtual machine for manual use, with a shell on this terminal and everything that the tests have.
 
-`python -m lab.vm` with tests/ in PYTHONPATH. `exit` ends the machine; so do Ctrl-A and x, at once.
+Run `python -m lab.vm` with tests/ in PYTHONPATH. `exit` shuts the machine down; Ctrl-A x stops it at once.
 """
 
 from __future__ import annotations
@@ -10,22 +10,22 @@ import sys
 import tempfile
 from pathlib import Path
 
-from .image import image
-from .machine import qemu
-from .requirements import missing_requirement
+from .image import ensure_image
+from .machine import build_vm_command
+from .requirements import find_missing_requirement
 from .share import write_share
 
 
 def main() -> int:
-    """The status of QEMU; 1 where the machine cannot run here."""
-    reason = missing_requirement()
+    """Returns QEMU's exit status, or 1 if the virtual machine cannot run here."""
+    reason = find_missing_requirement()
     if reason is not None:
         print(reason, file=sys.stderr)
         return 1
     with tempfile.TemporaryDirectory(prefix="pvegen-vm-") as directory:
         share = Path(directory, "share.tar")
         write_share(share)
-        words = qemu(image(), share, "-serial", "mon:stdio", kernel="lab.shell")
+        words = build_vm_command(ensure_image(), share, "-serial", "mon:stdio", kernel="lab.shell")
         return subprocess.run(words, check=False).returncode
 
 

@@ -1,4 +1,4 @@
-"""Runs tests in the virtual machine in place of here: one machine for as long as pytest runs."""
+"""Forwards tests to the virtual machine. One machine serves the entire pytest session."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ import pytest
 from sandbox.requirements import missing_requirement, require_sandbox, require_system
 from sandbox.systems import load_system
 
-from .image import image
-from .machine import BOOT, Ended, VirtualMachine
+from .image import ensure_image
+from .machine import BOOT, MachineEnded, VirtualMachine
 from .requirements import require_vm
 from .share import write_share
 
 LIMIT = 1800
-"""Seconds within which a test in the machine has to come to its end."""
+"""The seconds within which a test in the machine must finish."""
 
 KERNEL = "Debian's kernel with bonds, VLANs and bridges that filter them"
 REAL = {
@@ -32,8 +32,8 @@ MOCKS = {
 }
 
 
-class Forward:
-    """Hands tests over to the machine and their reports to pytest; the first test starts the machine."""
+class Forwarder:
+    """Sends tests to the machine and passes their reports to pytest. The first test starts the machine."""
 
     def __init__(self) -> None:
         self._machine: VirtualMachine | None = None
@@ -48,36 +48,38 @@ class Forward:
             self._folder.cleanup()
 
     def run(self, item: pytest.Item, following: pytest.Item | None) -> None:
-        """One test; FOLLOWING is the one after it, for which the machine keeps what both stand on."""
+        """Runs one test. FOLLOWING is the next test; the machine keeps the fixtures that both share."""
         item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
         try:
             require_vm()
-            target, _ = _case(item)
+            target, _ = _get_case(item)
             if target:
                 require_system(target)
-            if _wants_formed(item):
+            if _needs_formed_cluster(item):
                 require_sandbox()
-            for answer in self._ask(item, following):
+            for answer in self._run_in_machine(item, following):
                 _report(item, **answer)
         except pytest.skip.Exception as skipped:
             path, line, _ = item.location
             _report(item, "setup", "skipped", (path, line, f"Skipped: {skipped.msg}"))
             _report(item, "teardown", "passed")
-        except (Ended, RuntimeError, pytest.fail.Exception) as failed:
+        except (MachineEnded, RuntimeError, pytest.fail.Exception) as failed:
             _report(item, "call", "failed", str(failed))
         item.ihook.pytest_runtest_logfinish(nodeid=item.nodeid, location=item.location)
 
-    def _ask(self, item: pytest.Item, following: pytest.Item | None) -> list[dict[str, Any]]:
-        """What the machine reports of a test."""
-        machine = self._start(formed=missing_requirement() is None and any(map(_wants_formed, item.session.items)))
+    def _run_in_machine(self, item: pytest.Item, following: pytest.Item | None) -> list[dict[str, Any]]:
+        """Runs a test in the machine and returns its reports."""
+        machine = self._start(
+            formed=missing_requirement() is None and any(map(_needs_formed_cluster, item.session.items))
+        )
         reports = []
         try:
-            machine.ask({"run": _name(item), "next": _name(following) if following else None})
-            for answer in machine.answers(LIMIT):
+            machine.send_request({"run": _get_test_id(item), "next": _get_test_id(following) if following else None})
+            for answer in machine.read_replies(LIMIT):
                 if "done" in answer:
                     break
                 reports.append(answer)
-        except Ended as ended:
+        except MachineEnded as ended:
             self._broken = str(ended)
             raise
         if any(report["outcome"] == "failed" for report in reports):
@@ -85,29 +87,29 @@ class Forward:
         return reports
 
     def _start(self, *, formed: bool) -> VirtualMachine:
-        """The machine, once it is ready; one that broke stays broken for all further tests."""
+        """Returns the machine once it is ready. After a failure, it stays unavailable for all further tests."""
         if self._broken:
-            raise Ended(self._broken)
+            raise MachineEnded(self._broken)
         if self._machine is None:
             self._broken = "the virtual machine did not start"
             self._folder = tempfile.TemporaryDirectory(prefix="pvegen-share-")
             share = Path(self._folder.name, "share.tar")
             write_share(share, formed=formed)
-            self._machine = VirtualMachine(image(), share)
-            ready = next(self._machine.answers(BOOT))
+            self._machine = VirtualMachine(ensure_image(), share)
+            ready = next(self._machine.read_replies(BOOT))
             if ready["errors"]:
-                raise Ended(f"the tests cannot be read in the machine:\n{self._machine.log()}")
+                raise MachineEnded(f"the tests cannot be read in the machine:\n{self._machine.log()}")
             self._broken = ""
         return self._machine
 
 
-def _wants_formed(item: pytest.Item) -> bool:
-    """Whether a test goes on from nodes that were formed outside, in sandboxes there."""
+def _needs_formed_cluster(item: pytest.Item) -> bool:
+    """Returns whether a test starts from nodes that were formed in sandboxes on the host."""
     return item.path.name == "test_nfs.py"
 
 
-def _name(item: pytest.Item) -> str:
-    """The test as the machine knows it: without the group that xdist adds to the names of tests here."""
+def _get_test_id(item: pytest.Item) -> str:
+    """Returns the test's ID in the machine, without the group suffix that xdist adds on the host."""
     return item.nodeid.removesuffix("@vm")
 
 
@@ -119,7 +121,7 @@ def _report(
     seconds: float = 0,
     sections: Any = (),
 ) -> None:
-    """One phase of a test as pytest is told of it."""
+    """Reports one phase of a test to pytest."""
     item.ihook.pytest_runtest_logreport(
         report=pytest.TestReport(
             nodeid=item.nodeid,
@@ -130,13 +132,13 @@ def _report(
             when=when,
             sections=[tuple(section) for section in sections],
             duration=seconds,
-            user_properties=[("lab", json.dumps(_row(item)))] if when == "call" else [],
+            user_properties=[("lab", json.dumps(_build_record_row(item)))] if when == "call" else [],
         )
     )
 
 
-def _case(item: pytest.Item) -> tuple[str, str]:
-    """What a test is of: (target, what else tells it from others); both empty where it is of none."""
+def _get_case(item: pytest.Item) -> tuple[str, str]:
+    """Returns a test's target and its other distinguishing parameter. Both are empty if it has no target."""
     from lab.inside.networks import NETWORKS
 
     params = getattr(getattr(item, "callspec", None), "params", {})
@@ -147,10 +149,10 @@ def _case(item: pytest.Item) -> tuple[str, str]:
     return target, shell
 
 
-def _row(item: pytest.Item) -> dict[str, str]:
-    """What the record of the lab has of a test."""
+def _build_record_row(item: pytest.Item) -> dict[str, str]:
+    """Returns a test's row in the lab record."""
     assert isinstance(item, pytest.Function)
-    target, case = _case(item)
+    target, case = _get_case(item)
     manager = load_system(target).network if target else ""
     return {
         "scenario": (item.function.__doc__ or item.name).strip().rstrip("."),

@@ -1,4 +1,4 @@
-"""The machine's root file system and kernel: made once, kept by what it is made of."""
+"""The virtual machine's root file system and kernel. They are built once and cached by a digest of their inputs."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from sandbox import workdir
 from sandbox.debian_root import SUITE, bootstrap
 
 HERE = Path(__file__).parent
-# What a sandbox needs (tests/sandbox/requirements.py), but busybox as one file, and pytest.
+# The packages that a sandbox needs (tests/sandbox/requirements.py), with a static busybox, plus pytest.
 PACKAGES = (
     "dash", "bash", "busybox-static", "iproute2", "iputils-ping", "bridge-utils",
     "ifupdown2", "kmod", "openssh-server", "openssh-client", "openssl", "rsync", "sqlite3", "curl", "strace", "procps",
@@ -37,10 +37,10 @@ class Image:
         return self.directory / "vmlinuz"
 
 
-def image() -> Image:
-    """The image in the lab's folder, made where there is none of these inputs yet, which takes a minute.
+def ensure_image() -> Image:
+    """Returns the image in the lab's folder. If none matches the current inputs, it is built, which takes a minute.
 
-    Raises RootBuildError or RuntimeError with what went wrong. Images of other inputs are removed.
+    Raises RootBuildError or RuntimeError on failure. Images of other inputs are removed.
     """
     scripts = [(HERE / name).read_text() for name in ("kernel.sh", "init.sh")]
     found = Image(workdir.get_folder() / f"vm-{workdir.compute_digest([SUITE, *PACKAGES, SIZE, INIT, *scripts])}")
@@ -53,7 +53,7 @@ def image() -> Image:
 
 
 def _make(directory: Path) -> None:
-    """Makes the image beside its place and renames it there, so that it is whole or not there."""
+    """Builds the image in a temporary folder and renames it, so that it is either complete or absent."""
     new = directory.with_suffix(".new")
     root = new / "root"
     new.mkdir()

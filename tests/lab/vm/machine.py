@@ -1,4 +1,4 @@
-"""The virtual machine: starting it, talking with what runs in it, ending it."""
+"""Starts the virtual machine, communicates with the program in it, and stops it."""
 
 from __future__ import annotations
 
@@ -27,15 +27,15 @@ _HARDWARE = [
     "-m", "1536", "-device", "nvme,drive=root,serial=root", "-device", "virtio-blk,drive=share", "-device", "virtio-serial",
 ]  # fmt: skip
 _KERNEL = f"console=ttyS0 quiet panic=-1 root=/dev/nvme0n1 rootfstype=ext4 ro init={INIT}"
-# Protection that emulation has no use for. With addresses that differ from process to process (norandmaps puts an end to
-# that) code is translated anew for each, and a shell's commands take four times as long.
+# Turns off hardening that emulation does not need. With address randomization (which norandmaps disables), QEMU
+# translates code again for each process, and shell commands take four times as long.
 FASTER = "norandmaps nokaslr mitigations=off init_on_alloc=0 audit=0 apparmor=0 transparent_hugepage=never tsc=reliable"
 BOOT = 120 * LONGEST
-"""Seconds within which the machine has to say something."""
+"""The seconds within which the machine must send its first message."""
 
 
-class Ended(Exception):
-    """The machine has ended, or says nothing; the text tells what its console showed last."""
+class MachineEnded(Exception):
+    """The machine has exited or does not respond. The message includes the end of its console output."""
 
 
 def build_qemu_command(*options: str) -> list[str]:
@@ -45,7 +45,7 @@ def build_qemu_command(*options: str) -> list[str]:
     return ["setpriv", "--pdeathsig", "KILL", "sh", "-c", alone, str(os.getpid()), *_QEMU, *options]
 
 
-def qemu(image: Image, share: Path, *more: str, kernel: str = "") -> list[str]:
+def build_vm_command(image: Image, share: Path, *more: str, kernel: str = "") -> list[str]:
     """Returns the command that runs the machine of IMAGE with the archive SHARE."""
     words = build_qemu_command(*_HARDWARE)
     for name, path in (("root", image.disk), ("share", share)):
@@ -59,7 +59,7 @@ class QemuProcess:
     def __init__(self, command: Sequence[str]) -> None:
         self._folder = tempfile.TemporaryDirectory(prefix="pvegen-vm-")
         self._console = Path(self._folder.name, "console")
-        words = [*command, "-serial", f"file:{self._console}", *_port()]
+        words = [*command, "-serial", f"file:{self._console}", *_build_port_options()]
         self._rest = b""
         self._process = subprocess.Popen(
             words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True
@@ -73,26 +73,26 @@ class QemuProcess:
 
     @property
     def pid(self) -> int:
-        """QEMU's process."""
+        """The ID of the QEMU process."""
         return self._process.pid
 
     def close(self) -> None:
-        """Ends it at once."""
+        """Kills QEMU."""
         self._process.kill()
         self._process.communicate()
         self._folder.cleanup()
 
-    def ask(self, question: dict[str, Any]) -> None:
-        """Writes one line to what runs in the machine."""
+    def send_request(self, question: dict[str, Any]) -> None:
+        """Sends one request line to the program in the machine."""
         assert self._process.stdin is not None
         try:
             self._process.stdin.write(json.dumps(question).encode() + b"\n")
             self._process.stdin.flush()
         except BrokenPipeError:
-            raise Ended(self._last_words("has ended")) from None
+            raise MachineEnded(self._format_failure("has ended")) from None
 
-    def answers(self, seconds: float) -> Iterator[dict[str, Any]]:
-        """The lines that come from the machine; Ended where none comes for SECONDS."""
+    def read_replies(self, seconds: float) -> Iterator[dict[str, Any]]:
+        """Yields the replies from the machine. Raises MachineEnded if none arrives for SECONDS."""
         while True:
             while b"\n" in self._rest:
                 line, _, self._rest = self._rest.partition(b"\n")
@@ -103,17 +103,17 @@ class QemuProcess:
         assert self._process.stdout is not None
         ready, _, _ = select.select([self._process.stdout], [], [], max(0, end - time.monotonic()))
         if not ready:
-            raise Ended(self._last_words("says nothing"))
+            raise MachineEnded(self._format_failure("says nothing"))
         data = os.read(self._process.stdout.fileno(), 65536)
         if not data:
-            raise Ended(self._last_words("has ended"))
+            raise MachineEnded(self._format_failure("has ended"))
         self._rest += data
 
     def log(self) -> str:
-        """What the console has shown."""
+        """Returns the console output."""
         return self._console.read_text(errors="replace") if self._console.exists() else ""
 
-    def _last_words(self, what: str) -> str:
+    def _format_failure(self, what: str) -> str:
         error = ""
         if self._process.poll() is not None and self._process.stderr is not None:
             error = self._process.stderr.read().decode(errors="replace")
@@ -124,9 +124,9 @@ class VirtualMachine(QemuProcess):
     """The running machine of IMAGE, which runs the tests of the archive SHARE."""
 
     def __init__(self, image: Image, share: Path) -> None:
-        super().__init__(qemu(image, share))
+        super().__init__(build_vm_command(image, share))
 
 
-def _port() -> Sequence[str]:
-    """A channel between QEMU's standard input and output and /dev/vport*p1 in the machine."""
+def _build_port_options() -> Sequence[str]:
+    """Returns the options for a channel between QEMU's standard input and output and /dev/vport*p1 in the machine."""
     return ["-chardev", "stdio,id=host,signal=off", "-device", "virtserialport,chardev=host,nr=1,name=lab"]

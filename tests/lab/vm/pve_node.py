@@ -19,7 +19,7 @@ from sandbox.patience import LONGEST
 
 from lab import real
 
-from .machine import FASTER, Ended, QemuProcess, build_qemu_command
+from .machine import FASTER, MachineEnded, QemuProcess, build_qemu_command
 
 DISK_SIZE = 4 << 30  # A thin pool needs 2 GiB for its metadata and their spare copy.
 PROGRAMS = ("zpool", "zfs", "zdb", "lvm", "mkfs.ext4", "mkfs.xfs", "mkfs.btrfs", "sgdisk", "modprobe")
@@ -103,9 +103,9 @@ class PveNode:
         """Runs a shell command as root. Raises PowerCut if the node resets itself meanwhile."""
         assert self._process is not None
         try:
-            self._process.ask({"command": command, "stdin": stdin})
-            return Result(**next(self._process.answers(600 * LONGEST)))
-        except Ended:
+            self._process.send_request({"command": command, "stdin": stdin})
+            return Result(**next(self._process.read_replies(600 * LONGEST)))
+        except MachineEnded:
             if "sysrq: Resetting" in self._process.log():
                 raise PowerCut from None
             raise

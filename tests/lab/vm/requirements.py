@@ -1,4 +1,4 @@
-"""Whether this machine can run the virtual machine, and what is said where it cannot."""
+"""Checks whether this host can run the virtual machine, and explains why not."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ PROGRAMS = {
     "mke2fs": "e2fsprogs",
     "setpriv": "util-linux",
 }
-ROOM = 1500  # MB that making the image takes, 400 of them for good
+ROOM = 1500  # MB needed to build the image, of which 400 stay in use
 
 
-def missing_requirement() -> str | None:
-    """What is missing for the virtual machine, in plain words; None where nothing is."""
+def find_missing_requirement() -> str | None:
+    """Returns a message about the first missing requirement of the virtual machine, or else None."""
     if os.geteuid() != 0:
         return "the virtual machine's image is made by root"
     path = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
@@ -33,5 +33,5 @@ def missing_requirement() -> str | None:
 
 
 def require_vm() -> None:
-    """Skips the test where there can be no virtual machine; in CI that is a failure instead."""
-    require("the virtual machine", missing_requirement())
+    """Skips the test if the virtual machine cannot run. In CI it fails the test instead."""
+    require("the virtual machine", find_missing_requirement())

@@ -1,4 +1,4 @@
-"""What the machine is handed: the tests that run in it, sandboxes, stand-ins, and the scripts that they try."""
+"""The archive for the virtual machine: the tests that run in it, sandboxes, mocks, and the scripts under test."""
 
 from __future__ import annotations
 
@@ -17,49 +17,51 @@ PARTS = (
 
 
 def write_share(path: Path, *, formed: bool = False) -> None:
-    """Writes the archive; the scripts of all descriptions in lab/inside/networks.py are built here, not there.
+    """Writes the archive. The scripts of all descriptions in lab/inside/networks.py are built on the host.
 
-    And the bundle of dist/mypve is made. formed: whether the nodes of lab/inside/nfs.py are to be in it, too.
+    It also packs the bundle of dist/mypve. formed: whether to include the nodes of lab/inside/nfs.py.
     """
-    from lab.inside.networks import descriptions
+    from lab.inside.networks import list_descriptions
     from pvegen.bundle import archive as tar
     from pvegen.bundle import iso
     from pvegen.bundle.contents import create_bundle_from_folder
 
     with tarfile.open(path, "w") as archive:
         for part in PARTS:
-            archive.add(workdir.PROJECT / part, part, filter=_wanted)
-        for file in borrowed():
-            archive.add(file, str(file.relative_to(workdir.PROJECT)), filter=_wanted)
-        for text in descriptions():
+            archive.add(workdir.PROJECT / part, part, filter=_filter_member)
+        for file in list_borrowed_files():
+            archive.add(file, str(file.relative_to(workdir.PROJECT)), filter=_filter_member)
+        for text in list_descriptions():
             for name, script in _build(text).items():
-                _add(archive, f"built/{digest(text)}/{name}.sh", script.encode())
+                _add(archive, f"built/{compute_digest(text)}/{name}.sh", script.encode())
         carried = create_bundle_from_folder(workdir.PROJECT / "dist/mypve")
         _add(archive, "carried/mypve.tar", tar.pack_tar(carried))
         _add(archive, "carried/mypve.iso", iso.pack_iso(carried))
         _add(archive, "carried/update-alt-p11.sh", _build_update_script("alt-p11").encode())
         if formed:
-            _add(archive, "formed/nfs", pickle.dumps(_formed()))
+            _add(archive, "formed/nfs", pickle.dumps(_form_nfs_cluster()))
 
 
-def _formed() -> dict[str, Saved] | str:
-    """The nodes, or why there are none, which is for their own tests to tell and keeps the machine from no other."""
+def _form_nfs_cluster() -> dict[str, Saved] | str:
+    """Returns the nodes, or an error message. Only the tests that need the nodes report it; the others still run."""
     from lab.inside import nfs
 
     try:
-        return nfs.formed()
+        return nfs.form_cluster()
     except Exception as wrong:
         return f"the nodes could not be formed: {wrong}"
 
 
-def borrowed() -> list[Path]:
-    """The files of unpacked Debian packages that systems have; where one is missing, tests of its system are skipped."""
+def list_borrowed_files() -> list[Path]:
+    """Returns the files that systems borrow from unpacked Debian packages. If one is missing, its system's tests are
+    skipped.
+    """
     found = {file for folder in SYSTEMS.iterdir() for file in load_system(folder.name).borrowed.values()}
     return sorted(file for file in found if file.exists())
 
 
-def digest(text: str) -> str:
-    """By what the scripts of a description are found."""
+def compute_digest(text: str) -> str:
+    """Returns the key under which the scripts of a description are stored."""
     return workdir.compute_digest([text])
 
 
@@ -81,7 +83,7 @@ def _build_update_script(target: str) -> str:
     )
 
 
-def _wanted(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
+def _filter_member(member: tarfile.TarInfo) -> tarfile.TarInfo | None:
     member.uid = member.gid = 0
     return None if "__pycache__" in member.name else member
 
