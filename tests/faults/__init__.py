@@ -1,1 +1,1 @@
-"""Faults are injected into a run of a node's script; the next run ends where an undisturbed one does."""
+"""Injects faults into a run of a node script. The next run must reach the same state as an undisturbed run."""

@@ -10,8 +10,8 @@ from . import sample
 from .table import ROWS
 
 
-def cells(*rows: str) -> list[Any]:
-    """The parameters (row, column, part) of every cell of the rows."""
+def list_cell_params(*rows: str) -> list[Any]:
+    """Returns the parameters (row, column, part) for every cell of these rows."""
     return [
         pytest.param(row, column, part, id=f"{row.split(',')[0]}-{column}-{part}".replace(" ", "_"))
         for row in rows

@@ -1,4 +1,4 @@
-"""Which of the many points a run of the tests tries: a fixed sample by its seed, another by PVEGEN_SEED, or all."""
+"""Selects the fault points that a test run tries: a fixed sample, another sample with PVEGEN_SEED, or all points."""
 
 from __future__ import annotations
 
@@ -11,58 +11,60 @@ from typing import TypeVar
 Name = TypeVar("Name")
 Point = TypeVar("Point")
 
-USUAL_SEED = "1"
-SEED = os.environ.get("PVEGEN_SEED", USUAL_SEED)
+DEFAULT_SEED = "1"
+SEED = os.environ.get("PVEGEN_SEED", DEFAULT_SEED)
 EVERY = os.environ.get("PVEGEN_EVERY") == "1"
 """Whether all points are tried, which takes hours."""
 PARTS = 12 if EVERY else 1
-"""Into how many tests the points of one cell of the table are divided, so that several workers share them."""
+"""The number of tests among which the points of one table cell are divided, so that several workers share them."""
 
 
-def is_usual() -> bool:
-    """Whether this is the sample that the table in the docs is of."""
-    return not EVERY and SEED == USUAL_SEED
+def is_default() -> bool:
+    """Returns whether this is the sample that the table in the docs shows."""
+    return not EVERY and SEED == DEFAULT_SEED
 
 
 def told() -> str:
-    """What a report says of the sample."""
+    """Returns the line that describes the sample in the test report."""
     if EVERY:
         return "faults: every point"
     return f'faults: the sample of seed {SEED} (PVEGEN_SEED=N takes another, PVEGEN_EVERY=1 or "make faults" all)'
 
 
 def chance(*key: object) -> random.Random:
-    """Chance that is the same in each run with the same seed."""
+    """Returns a random generator that gives the same values in each run with the same seed."""
     return random.Random(" ".join(map(str, (SEED, *key))))
 
 
 def pick(points: Sequence[Point], count: int, *key: object) -> list[Point]:
-    """COUNT of the points, one of each stretch of them by chance; all where every one is wanted."""
+    """Returns COUNT points, one at random from each equal section of POINTS, or all of them if EVERY is set."""
     if EVERY or count >= len(points):
         return list(points)
     by_chance = chance(*key)
-    edges = _edges(len(points), count)
+    edges = _compute_edges(len(points), count)
     return [points[by_chance.randrange(low, high)] for low, high in itertools.pairwise(edges)]
 
 
 def pick_named(groups: Mapping[Name, Sequence[Point]], count: int, *key: object) -> list[tuple[Name, Point]]:
-    """COUNT of the (group, point), of each group in turn as many; all where every one is wanted.
+    """Returns COUNT pairs (group, point), divided evenly among the groups, or all of them if EVERY is set.
 
-    What is picked of a group hangs on the points themselves and not on their places: where runs differ a little in
-    what they do, because they wait for something more shortly, one point more or less leaves the others as they are.
+    The choice depends on the points, not on their positions. Runs differ slightly in how long they wait, and one
+    point more or less must not change the other choices.
     """
     found: list[tuple[Name, Point]] = []
-    for (name, points), (low, high) in zip(groups.items(), itertools.pairwise(_edges(count, len(groups))), strict=True):
+    for (name, points), (low, high) in zip(
+        groups.items(), itertools.pairwise(_compute_edges(count, len(groups))), strict=True
+    ):
         by_chance = sorted(points, key=lambda point: chance(*key, name, point).random())
         found += [(name, point) for point in (points if EVERY else by_chance[: high - low])]
     return found
 
 
-def _edges(length: int, parts: int) -> list[int]:
-    """Where as many parts of a length begin, and its end."""
+def _compute_edges(length: int, parts: int) -> list[int]:
+    """Returns the start of each of PARTS equal sections of LENGTH, followed by the end."""
     return [length * n // parts for n in range(parts + 1)]
 
 
 def share(points: Sequence[Point], part: int) -> list[Point]:
-    """The points that are for part PART of PARTS."""
+    """Returns the points that belong to part PART of PARTS."""
     return list(points[part::PARTS])

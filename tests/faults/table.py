@@ -1,7 +1,7 @@
-"""The table of faults in docs/safety.md: what each test hands over, put together and compared at the end of a run.
+"""Collects the results of the fault tests, and compares them with the table in docs/safety.md at the end of a run.
 
-A test says what it has done by `hand_over`; pytest carries that from the workers to the controller, which at the end
-has the table if every cell of it was run whole and passed. A part of the tests alone writes and compares nothing.
+A test reports its result with `report_points`, and pytest passes it from the worker to the controller. The table is
+written or compared only if every cell has run completely and passed.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ ROWS: dict[str, tuple[str, ...]] = {
     "two runs at the same moment": ETCNET,
     "the clock set back": ETCNET,
 }
-"""Kinds of faults, and what each is tried on."""
+"""{kind of fault: the columns on which it is tried}."""
 SECTION = """\
 ## Faults, injected and survived
 
@@ -49,24 +49,24 @@ files in it, nothing left over, `verify` content.
 
 @dataclass
 class Cell:
-    """One cell: how many points were tried, and which of its parts have come in."""
+    """One table cell: the number of points tried, and the parts that have been reported."""
 
     tried: int = 0
     seen: set[int] = field(default_factory=set)
 
 
-def hand_over(request: pytest.FixtureRequest, row: str, column: str, tried: int, part: int) -> None:
-    """Tells how many points a test has tried and seen survived: part PART of a cell."""
+def report_points(request: pytest.FixtureRequest, row: str, column: str, tried: int, part: int) -> None:
+    """Reports how many points a test has passed in part PART of a cell."""
     assert column in ROWS[row]
     request.node.user_properties.append(("faults", json.dumps([row, column, tried, part])))
 
 
 class Collector:
-    """Takes what the tests hand over, on the controller alone."""
+    """Collects the reports of the tests. It runs only on the controller."""
 
     def __init__(self) -> None:
         self.cells: dict[tuple[str, str], Cell] = defaultdict(Cell)
-        self.said = ""
+        self.message = ""
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         if report.when != "call" or not report.passed:
@@ -79,7 +79,7 @@ class Collector:
                 cell.seen.add(part)
 
     def is_whole(self) -> bool:
-        """Whether every cell was run, all parts of it, and survived."""
+        """Returns whether all parts of every cell have run and passed."""
         wanted = {(row, column) for row, columns in ROWS.items() for column in columns}
         return wanted == {name for name, cell in self.cells.items() if len(cell.seen) == sample.PARTS}
 
@@ -87,27 +87,27 @@ class Collector:
         if not self.is_whole():
             return
         old = PAGE.read_text("utf-8") if PAGE.exists() else ""
-        if not sample.is_usual():
-            self.said = drawn(self.cells)
+        if not sample.is_default():
+            self.message = format_table(self.cells)
             return
-        new = put_into(old, drawn(self.cells))
+        new = put_into(old, format_table(self.cells))
         if new == old:
             return
         if session.config.getoption("--renew") and not os.environ.get("CI"):
             PAGE.write_text(new, "utf-8")
-            self.said = f"{PAGE.name}: written anew"
+            self.message = f"{PAGE.name}: updated"
         else:
-            self.said = f"the table in docs/{PAGE.name} is stale; renew it: pytest --renew tests/faults\n{new}"
+            self.message = f"the table in docs/{PAGE.name} is stale; renew it: pytest --renew tests/faults\n{new}"
             session.exitstatus = session.exitstatus or pytest.ExitCode.TESTS_FAILED
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
-        if self.said:
+        if self.message:
             terminalreporter.section("faults")
-            terminalreporter.write_line(self.said)
+            terminalreporter.write_line(self.message)
 
 
-def drawn(cells: dict[tuple[str, str], Cell]) -> str:
-    """The table as Markdown."""
+def format_table(cells: dict[tuple[str, str], Cell]) -> str:
+    """Returns the table as Markdown."""
     lines = [f"| Fault (points tried, of seed {sample.SEED}) | {' | '.join(COLUMNS)} |", "|---" * 5 + "|"]
     for row, columns in ROWS.items():
         words = [str(cells[row, column].tried) if column in columns else "" for column in COLUMNS]
@@ -118,7 +118,7 @@ def drawn(cells: dict[tuple[str, str], Cell]) -> str:
 
 
 def put_into(page: str, table: str) -> str:
-    """The page with the table between its two marks; the section, the page where there is none."""
+    """Returns the page with the table between its two markers. Creates the section or the page if it is missing."""
     if BEGIN not in page:
         page = (page.rstrip("\n") + "\n\n" if page else "# Safety\n\n") + f"{SECTION}{BEGIN}\n{END}\n"
     head, _, rest = page.partition(BEGIN)

@@ -1,7 +1,7 @@
-"""A command that fails, hangs or prints nonsense, one at a time: never taken for success, and never for ever.
+"""A command that fails, hangs or prints garbage is never treated as a success, and never blocks a run forever.
 
-A stand-in stands before the command in the script's own PATH and misbehaves for the script alone, at its K-th call or
-from it on; everybody else, systemctl's and pvecm's stand-ins too, gets the real one.
+A mock precedes one command in the script's PATH and misbehaves at its K-th call, or from that call on. It affects
+only the script: all other callers, including the mocks of systemctl and pvecm, get the real command.
 """
 
 from __future__ import annotations
@@ -17,11 +17,19 @@ import pytest
 from sandbox import Result, diff_trees
 from scripts.support import Run
 
-from faults.system_calls_support import ended_well, half
+from faults.system_calls_support import assert_clean_failure, find_partial_files
 
-from .killed_support import cells
-from .table import COLUMNS, ETCNET, hand_over
-from .trials import Trial, end_state, points_of, seen, trial, undisturbed, without_notes
+from .killed_support import list_cell_params
+from .table import COLUMNS, ETCNET, report_points
+from .trials import (
+    Trial,
+    end_state,
+    get_reference_state,
+    record_reference_run,
+    select_points,
+    strip_state_contents,
+    trial,
+)
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.faults]
 
@@ -31,10 +39,10 @@ SAMPLE = {
     NONSENSE: dict.fromkeys(ETCNET, 1),
     HANGS: dict.fromkeys(ETCNET, 1),
 }
-# What these print is the shell's own work on texts: nobody can tell that it is wrong.
+# The script processes text with these commands, and cannot detect wrong output from them.
 TEXT = {"awk", "cat", "sed", "tr", "tail", "head", "grep", "cut", "sort", "uniq", "wc", "diff", "cmp", "tac", "paste"}
-# These do something: nonsense is what they print while they do it.
-DOERS = {
+# These commands have side effects, so their mocks print garbage and then run the real command.
+WITH_SIDE_EFFECTS = {
     "cp",
     "mv",
     "rm",
@@ -53,15 +61,15 @@ DOERS = {
 STARTERS = "timeout|setsid|nohup|env|nice"
 LINE = re.compile(rf'\d+<(?:dash|sh|{STARTERS})>\s+execve\("(/[^"]+)".*(?: = 0|<unfinished \.\.\.>)$')
 
-Bad = tuple[str, str, str]
-"""(whole path of a command, at which of its calls, "once" or "on")"""
+CommandFault = tuple[str, str, str]
+"""(the full path of a command, the call at which it misbehaves, "once" or "on")"""
 CALLS: dict[str, Callable[[int], int]] = {
     "first": lambda count: 1,
     "third": lambda count: (count + 2) // 3,
     "two thirds": lambda count: (2 * count + 2) // 3,
     "last": lambda count: count,
 }
-"""The number of the call, of those that an undisturbed run counts: what waits calls more or less often."""
+"""Computes a call's number from the count in an undisturbed run. That count varies for commands that poll."""
 
 WRAPPER = r"""#!/usr/bin/dash
 # For the script alone: it is the parent, or the parent of what starts other commands.
@@ -84,8 +92,8 @@ printf '%s\n' "$calls" >/dev/shm/calls
 {bad}
 """
 NOISE = r"printf '\033[31m%%$(nonsense)`x`\n\n999999 ok = { \"quorate\": 7 } \377\376 -- * ;\n'"
-# With 1 these say "no".
-ANSWERERS = {"grep", "cmp", "diff"}
+# For these commands, status 1 means "no" and is not an error.
+PREDICATES = {"grep", "cmp", "diff"}
 BAD = {
     FAILS: "echo {name}: Input/output error >&2; exit {status}",
     HANGS: "exec sleep 3600",
@@ -93,65 +101,67 @@ BAD = {
 
 
 @functools.cache
-def calls(role: str, target: str) -> dict[str, int]:
-    """How often an undisturbed run calls each command, by its whole path; services start by the same means."""
+def count_calls(role: str, target: str) -> dict[str, int]:
+    """Returns how often an undisturbed run calls each command, by full path. Services, which start the same way, are
+    omitted.
+    """
 
-    found = Counter(match[1] for match in map(LINE.match, seen(role, target).lines) if match)
+    found = Counter(match[1] for match in map(LINE.match, record_reference_run(role, target).lines) if match)
     own = re.compile(r"/(usr/)?s?bin/(?!(pmxcfs|pveproxy|corosync)$)[^/]+")
     return {path: count for path, count in sorted(found.items()) if own.fullmatch(path)}
 
 
-def places(role: str, target: str, left_out: frozenset[str] = frozenset()) -> list[Bad]:
-    """Every command, at its first and last call and at two between."""
+def list_faults(role: str, target: str, left_out: frozenset[str] = frozenset()) -> list[CommandFault]:
+    """Returns a fault for every command at its first call, its last call and two calls in between."""
     return [
         (path, at, how)
-        for path, count in calls(role, target).items()
+        for path, count in count_calls(role, target).items()
         if path.rpartition("/")[2] not in left_out
         for at in {number(count): name for name, number in reversed(CALLS.items())}.values()
         for how in ("once", "on")
     ]
 
 
-def without_text(role: str, target: str) -> list[Bad]:
-    return places(role, target, frozenset(TEXT))
+def list_garbage_faults(role: str, target: str) -> list[CommandFault]:
+    return list_faults(role, target, frozenset(TEXT))
 
 
-def hanging(role: str, target: str) -> list[Bad]:
-    return [place for place in places(role, target) if place[2] == "once"]
+def list_hang_faults(role: str, target: str) -> list[CommandFault]:
+    return [place for place in list_faults(role, target) if place[2] == "once"]
 
 
-POINTS = {FAILS: places, NONSENSE: without_text, HANGS: hanging}
+POINTS = {FAILS: list_faults, NONSENSE: list_garbage_faults, HANGS: list_hang_faults}
 
 
-def spoil(tried: Trial, row: str, place: Bad) -> None:
-    """Puts the stand-in where the script finds it first."""
+def install_faulty_command(tried: Trial, row: str, place: CommandFault) -> None:
+    """Installs the mock where the script finds it first."""
     path, at, how = place
     name = path.rpartition("/")[2]
     real = path
     if path.startswith(("/usr/sbin/", "/sbin/")):
-        # What runs from there (sshd calls its own file again when it is reloaded) finds it there after the mending, too.
+        # This copy outlasts the mock, because sshd re-executes its own file when it is reloaded.
         real = f"/dev/shm/real/{name}"
         keep = f"mkdir -p /usr/lib/real /dev/shm/real && cp /usr/sbin/{name} {real}"
         tried.box.run(f"{keep} && mv /usr/sbin/{name} /usr/lib/real/").check()
-    noise = f'{NOISE}; exec {real} "$@"' if name in DOERS else f"{NOISE}; exit 0"
+    noise = f'{NOISE}; exec {real} "$@"' if name in WITH_SIDE_EFFECTS else f"{NOISE}; exit 0"
     bad = {**BAD, NONSENSE: noise}[row].replace("{name}", name)
-    bad = bad.replace("{status}", "2" if name in ANSWERERS else "1")
-    number = CALLS[at](calls(tried.role, tried.target)[path])
+    bad = bad.replace("{status}", "2" if name in PREDICATES else "1")
+    number = CALLS[at](count_calls(tried.role, tried.target)[path])
     test = "-eq" if how == "once" else "-ge"
     words = {"script": tried.path, "real": real, "test": test, "at": str(number), "bad": bad}
     text = functools.reduce(lambda text, word: text.replace(f"{{{word[0]}}}", word[1]), words.items(), WRAPPER)
     tried.box.put(f"/usr/sbin/{name}", text, 0o755)
 
 
-def mend(tried: Trial, place: Bad) -> None:
-    """The real command again."""
+def restore_command(tried: Trial, place: CommandFault) -> None:
+    """Restores the real command."""
     name = place[0].rpartition("/")[2]
     tried.box.remove(f"/usr/sbin/{name}")
     tried.box.run(f"[ ! -e /usr/lib/real/{name} ] || mv /usr/lib/real/{name} /usr/sbin/; rm -rf /usr/lib/real").check()
 
 
-def interrupted(tried: Trial) -> Result:
-    """Runs apply; where a command of its hangs, waits a moment and types ^C until the run is over."""
+def apply_and_interrupt(tried: Trial) -> Result:
+    """Runs apply. If one of its commands hangs, waits a moment and sends SIGINT until the run ends."""
     found: list[Result] = []
     thread = threading.Thread(target=lambda: found.append(tried.apply()))
     thread.start()
@@ -167,27 +177,31 @@ def interrupted(tried: Trial) -> Result:
     return found[0]
 
 
-@pytest.mark.parametrize(("row", "column", "part"), cells(FAILS, NONSENSE, HANGS))
-def test_a_command_that_misbehaves(row: str, column: str, part: int, request: pytest.FixtureRequest) -> None:
-    mine = points_of(row, column, part, SAMPLE[row][column], POINTS[row])
+@pytest.mark.parametrize(("row", "column", "part"), list_cell_params(FAILS, NONSENSE, HANGS))
+def test_next_apply_recovers_after_a_command_fails_hangs_or_prints_garbage(
+    row: str, column: str, part: int, request: pytest.FixtureRequest
+) -> None:
+    mine = select_points(row, column, part, SAMPLE[row][column], POINTS[row])
     for role, target, place in mine:
         why = f"{row}: {place}: {role} {target}"
         with trial(role, target) as tried:
             before, untouched = tried.files(), end_state(tried.box)
-            spoil(tried, row, place)
-            ran = interrupted(tried) if row == HANGS else tried.apply()
-            mend(tried, place)
+            install_faulty_command(tried, row, place)
+            ran = apply_and_interrupt(tried) if row == HANGS else tried.apply()
+            restore_command(tried, place)
             done = Run(ran.status, ran.stdout, ran.stderr)
             now = end_state(tried.box)
             if done.status == 0:
                 tried.settle()
-                lost = diff_trees(without_notes(undisturbed(role, target)), without_notes(end_state(tried.box)))
+                lost = diff_trees(
+                    strip_state_contents(get_reference_state(role, target)), strip_state_contents(end_state(tried.box))
+                )
                 assert lost == [], (why, str(done), [(str(c), c.before, c.after) for c in lost])
             elif done.status == 130 and row == HANGS:
-                # Before the run has caught its signals it has done nothing, and may end without a word.
+                # Until the script has set its traps, it has changed nothing and may exit silently.
                 assert "Bail out! INTERRUPTED" in done.stdout or diff_trees(untouched, now) == [], (why, str(done))
             else:
-                ended_well(done, why)
-            assert half(before, undisturbed(role, target), now) == [], (why, str(done))
+                assert_clean_failure(done, why)
+            assert find_partial_files(before, get_reference_state(role, target), now) == [], (why, str(done))
             tried.finish(why, booted=True)
-    hand_over(request, row, column, len(mine), part)
+    report_points(request, row, column, len(mine), part)

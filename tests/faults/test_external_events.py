@@ -1,4 +1,4 @@
-"""What comes from outside at any moment: a closed terminal, a second run, a clock that is set back."""
+"""Tests of external events at any point of a run: a closed terminal, a second run, and a clock that is set back."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from sandbox import Result
 from sandbox.terminal import TerminalClosed
 from sandbox.waiting import until
 
-from faults.killed_support import cells
-from faults.system_calls_support import ended_well
-from faults.table import ETCNET, hand_over
-from faults.trials import Trial, points_of, seen, trial
+from faults.killed_support import list_cell_params
+from faults.system_calls_support import assert_clean_failure
+from faults.table import ETCNET, report_points
+from faults.trials import Trial, record_reference_run, select_points, trial
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.faults]
 
@@ -25,32 +25,32 @@ SAMPLE = {
 }
 
 
-def moments(role: str, target: str) -> list[int]:
-    """How far a run has come, in fortieths of the lines that it writes into its log."""
+def list_progress_points(role: str, target: str) -> list[int]:
+    """Returns the points of a run's progress, in fortieths of the lines that it logs."""
     return list(range(1, 40))
 
 
-def line(tried: Trial, moment: int) -> int:
-    """The line of the log with which a run has come so far."""
-    return max(1, seen(tried.role, tried.target).told * moment // 40)
+def get_log_line(tried: Trial, moment: int) -> int:
+    """Returns the number of the log line that corresponds to this progress."""
+    return max(1, record_reference_run(tried.role, tried.target).log_lines * moment // 40)
 
 
 def close_terminal(tried: Trial, moment: int) -> None:
-    """The terminal of a run goes away, as when a window is closed or a line drops; then the run is over in time."""
-    at = line(tried, moment)
+    """Closes the terminal of a run, like a closed window or a dropped connection, and waits for the run to end."""
+    at = get_log_line(tried, moment)
     with contextlib.suppress(TerminalClosed):
-        tried.apply(tty=True, closed_when=lambda: tried.told() >= at)
+        tried.apply(tty=True, closed_when=lambda: tried.count_log_lines() >= at)
     over = ["pgrep", "-f", f"^/bin/sh {tried.path} apply"]
     until(lambda: tried.box.run(over).status != 0, "the run has ended", 100)
 
 
 def run_twice(tried: Trial, moment: int) -> None:
-    """The second run is refused while the first one is at work, and comes to nothing new after it."""
-    at = line(tried, moment)
+    """Starts a second run, which is refused while the first is active and succeeds after it."""
+    at = get_log_line(tried, moment)
     found: list[Result] = []
     first, second = (threading.Thread(target=lambda: found.append(tried.apply())) for _ in range(2))
     first.start()
-    until(lambda: tried.told() >= at or not first.is_alive(), f"line {at} of the log", 300, every=0.01)
+    until(lambda: tried.count_log_lines() >= at or not first.is_alive(), f"line {at} of the log", 300, every=0.01)
     second.start()
     for thread in (first, second):
         thread.join()
@@ -73,24 +73,26 @@ esac
 """
 
 
-def set_back(tried: Trial, moment: int) -> None:
-    """A run under a clock that jumps: it ends well, or says what is wrong."""
+def set_clock_back(tried: Trial, moment: int) -> None:
+    """Runs apply while the clock jumps back. The run must succeed or report the fault."""
     back = ("1 hour ago", "2000-01-01")[moment % 2]
     tried.box.put("/usr/sbin/date", DATE.replace("{after}", str(moment // 10)).replace("{back}", back), 0o755)
     done = tried.apply()
     tried.box.remove("/usr/sbin/date")
     if done.status:
-        ended_well(done, back)
+        assert_clean_failure(done, back)
 
 
-DISTURB = {CLOSED: close_terminal, TWO: run_twice, CLOCK: set_back}
+DISTURB = {CLOSED: close_terminal, TWO: run_twice, CLOCK: set_clock_back}
 
 
-@pytest.mark.parametrize(("row", "column", "part"), cells(*DISTURB))
-def test_what_comes_at_a_moment(row: str, column: str, part: int, request: pytest.FixtureRequest) -> None:
-    mine = points_of(row, column, part, SAMPLE[row][column], moments)
+@pytest.mark.parametrize(("row", "column", "part"), list_cell_params(*DISTURB))
+def test_next_apply_recovers_after_a_closed_terminal_second_run_or_clock_jump(
+    row: str, column: str, part: int, request: pytest.FixtureRequest
+) -> None:
+    mine = select_points(row, column, part, SAMPLE[row][column], list_progress_points)
     for role, target, moment in mine:
         with trial(role, target) as tried:
             DISTURB[row](tried, moment)
             tried.finish(f"{row}: {moment} of 40: {role} {target}", booted=True)
-    hand_over(request, row, column, len(mine), part)
+    report_points(request, row, column, len(mine), part)

@@ -1,5 +1,6 @@
-"""Nodes as people have them, made of parts: what is on one before its script runs is there afterwards, or is refused.
+"""Generates realistic nodes from parts. A script must preserve a node's existing configuration or refuse to run.
 
-`parts/` has the parts, `rules.toml` what must hold, `additions.toml` what is added to an imported description. A node is
-a few words, such as `pve-9 short bridge.vmbr0 mtu.jumbo`; a seed chooses them. docs/development.md says how to add to it.
+`parts/` has the parts, `rules.toml` the invariants, and `additions.toml` the additions to an imported description. A
+node is specified by a few words, such as `pve-9 short bridge.vmbr0 mtu.jumbo`, which a seed selects.
+docs/development.md explains how to extend the generator.
 """

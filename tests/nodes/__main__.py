@@ -1,4 +1,6 @@
-"""Makes nodes and tries them: `make nodes COUNT=500 SEED=1`, or one alone: `make nodes NODE="pve-9 short mtu.jumbo"`."""
+"""Generates and tests nodes: `make nodes COUNT=500 SEED=1`, or a single one: `make nodes NODE="pve-9 short
+mtu.jumbo"`.
+"""
 
 from __future__ import annotations
 
@@ -17,32 +19,32 @@ from history import check_out_release
 
 from . import kernel
 from .compare import Violation
-from .needless import trial_beside
-from .smaller import smallest
-from .told import Told
-from .words import Words, words_of, words_of_seed
+from .needless import run_trial_against_release
+from .smaller import shrink_node
+from .told import TrialResult
+from .words import NodeSpec, generate_spec, words_of
 
 
-def attempt(release: Path, words: Words, *, with_plan: bool = False) -> Told:
-    """What came of a node; that its trial did not come to its end is a violation, too: a script may hang."""
-    if lacking := kernel.lacking(words):
-        return Told(words, f"left out: {lacking}")
+def attempt(release: Path, words: NodeSpec, *, with_plan: bool = False) -> TrialResult:
+    """Returns the result for a node. An unfinished trial is a violation too, because a script may hang."""
+    if lacking := kernel.describe_missing_features(words):
+        return TrialResult(words, f"left out: {lacking}")
     try:
-        return trial_beside(release, words, with_plan=with_plan)
+        return run_trial_against_release(release, words, with_plan=with_plan)
     except Exception:
         fault = traceback.format_exc()
-        told = Told(words, "broken off", log=[fault])
-        told.add("a trial comes to its end", fault.splitlines()[-1][:300])
-        return told
+        result = TrialResult(words, "broken off", log=[fault])
+        result.add("a trial comes to its end", fault.splitlines()[-1][:300])
+        return result
 
 
-def command(words: Words, *, with_plan: bool = False) -> str:
-    """What runs just this node again."""
+def format_rerun_command(words: NodeSpec, *, with_plan: bool = False) -> str:
+    """Returns the command that runs only this node again."""
     return f'make nodes NODE="{words}"' + (" PLAN=yes" if with_plan else "")
 
 
-def kind_of_end(end: str) -> str:
-    """Ends of one kind differ in numbers alone."""
+def classify_outcome(end: str) -> str:
+    """Returns the outcome with its numbers masked, so that similar outcomes are grouped."""
     return re.sub(r"\d[\d.:/]*", "N", end)[:150]
 
 
@@ -58,29 +60,32 @@ def main() -> int:
         nodes = (
             [words_of(asked.node)]
             if asked.node
-            else list(map(words_of_seed, range(asked.seed, asked.seed + asked.count)))
+            else list(map(generate_spec, range(asked.seed, asked.seed + asked.count)))
         )
     except ValueError as wrong:
         parser.error(str(wrong))
-    violations: dict[tuple[str, str], list[tuple[Words, Violation]]] = {}
+    violations: dict[tuple[str, str], list[tuple[NodeSpec, Violation]]] = {}
     ends: Counter[str] = Counter()
     with tempfile.TemporaryDirectory() as folder, ProcessPoolExecutor(asked.jobs) as pool:
         tried = functools.partial(attempt, check_out_release(Path(folder, "release")), with_plan=asked.plan)
         for done in as_completed([pool.submit(tried, words) for words in nodes]):
-            told = done.result()
-            ends[kind_of_end(told.end)] += 1
+            result = done.result()
+            ends[classify_outcome(result.end)] += 1
             if asked.node:
-                print("\n".join(told.log))
-            print(f"{told.words}: {told.end}", *(f"  {one}" for one in told.violations), sep="\n", flush=True)
-            for one in told.violations:
-                violations.setdefault(one.kind, []).append((told.words, one))
+                print("\n".join(result.log))
+            print(f"{result.words}: {result.end}", *(f"  {one}" for one in result.violations), sep="\n", flush=True)
+            for one in result.violations:
+                violations.setdefault(one.kind, []).append((result.words, one))
         print("\nHow nodes ended:", *(f"{count:5} {end}" for end, count in ends.most_common()), sep="\n")
         if violations and not asked.node:
             print(f"\n{len(violations)} kinds of violation, each on its smallest node:", flush=True)
-            tries = {pool.submit(smallest, found, kind, tried): len(found) for kind, found in violations.items()}
+            tries = {pool.submit(shrink_node, found, kind, tried): len(found) for kind, found in violations.items()}
             for done in as_completed(tries):
                 words, one = done.result()
-                print(f"{tries[done]:5} nodes, {one}\n      {command(words, with_plan=asked.plan)}", flush=True)
+                print(
+                    f"{tries[done]:5} nodes, {one}\n      {format_rerun_command(words, with_plan=asked.plan)}",
+                    flush=True,
+                )
     return bool(violations)
 
 

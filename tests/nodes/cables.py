@@ -1,4 +1,4 @@
-"""The network of a node whose NICs may all end in one bridge, and which may get its address by DHCP."""
+"""Switches for a node whose NICs may all be ports of one bridge, and which may get its address by DHCP."""
 
 from __future__ import annotations
 
@@ -20,8 +20,10 @@ option router 10.0.0.1
 """
 
 
-class Apart(Switch):
-    """Each NIC but the first has a switch of its own: two NICs of one bridge on the same switch would be a loop."""
+class IsolatingSwitch(Switch):
+    """Gives each NIC except the first its own switch, because two ports of one bridge on one switch would form a
+    loop.
+    """
 
     def plug(self, node: str, pid: int, nics: list[str]) -> None:
         super().plug(node, pid, nics)
@@ -38,8 +40,8 @@ class Apart(Switch):
             self._batch([f"link delete sw-{port}" for port in self._ports.values()], "-force")
 
 
-class Leasing(Apart):
-    """The first switch has busybox's udhcpd on it."""
+class DHCPSwitch(IsolatingSwitch):
+    """Runs busybox's udhcpd on the first switch."""
 
     def open(self) -> None:
         super().open()

@@ -12,16 +12,16 @@ from pathlib import Path
 from .state import State
 
 OWN_ADDRESSES = ("10.0.0.251", "10.0.0.250", "10.1.0.251")
-"""The node's own, and those that additions give it in its place."""
+"""The node's address, and those that additions replace it with."""
 BY_ADDRESS = ("firewall rule", "program bound to an address")
-"""Rules whose things work only as long as the node has the addresses that they name."""
+"""The rules whose objects work only while the node has the addresses that they name."""
 SETTINGS = ("sysctl", "MTU", "MAC address", "way of the link", "bridge option", "stands on another")
-"""Rules that ask nothing more of an interface that is gone: that is said once."""
+"""The rules that skip a removed interface, so that the removal is reported only once."""
 
 
 @dataclass(frozen=True)
 class Rule:
-    """A rule as rules.toml says it."""
+    """A rule from rules.toml."""
 
     at: str
     lost: str
@@ -29,14 +29,14 @@ class Rule:
 
 
 @functools.cache
-def rules() -> dict[str, Rule]:
+def load_rules() -> dict[str, Rule]:
     text = Path(__file__).with_name("rules.toml").read_text("utf-8")
     return {name: Rule(**keys) for name, keys in tomllib.loads(text).items()}
 
 
 @dataclass(frozen=True)
 class Violation:
-    """What does not hold on a node: the rule, and what was found."""
+    """A rule that a node violates, and what was found."""
 
     rule: str
     found: str
@@ -46,69 +46,74 @@ class Violation:
 
     @property
     def kind(self) -> tuple[str, str]:
-        """Violations of one kind differ in numbers alone."""
+        """The key that groups violations which differ only in numbers."""
         return self.rule, re.sub(r"\d[\d.:/]*", "N", self.found)[:90]
 
 
-def home(state: State) -> str:
-    """The interface with the node's address, and of two the one with the way out; "" where none has it."""
+def find_main_interface(state: State) -> str:
+    """Returns the interface with the node's address, preferring the one with the default route, or "" if there is
+    none.
+    """
     having = [name for name, what in state["address"] if what.partition("/")[0] in OWN_ADDRESSES]
-    ways_out = {name for name, what in state["route"] if what.startswith("default table main")}
-    return max(having, key=lambda name: name in ways_out, default="")
+    with_default_route = {name for name, what in state["route"] if what.startswith("default table main")}
+    return max(having, key=lambda name: name in with_default_route, default="")
 
 
-def lost(was: State, now: State, *, restored: bool = False) -> list[Violation]:
-    """What was there and is not any more. restored: all has to be as it was, with nothing that is new."""
-    old, new = home(was), home(now)
-    if old != new and _unused(was, new):
+def find_losses(was: State, now: State, *, restored: bool = False) -> list[Violation]:
+    """Returns everything that was lost between the two states. With restored, additions are violations too."""
+    old, new = find_main_interface(was), find_main_interface(now)
+    if old != new and _is_unused(was, new):
         was = {
-            rule: {where: value for where, value in some.items() if not _is_of(where[0], new)}
+            rule: {where: value for where, value in some.items() if not _belongs_to(where[0], new)}
             for rule, some in was.items()
         }
     links = {name for name, _ in was["interface is up"]}
     found = []
     if old != new and new in links:
         found.append(Violation("a bridge keeps its purpose", f"{new} has got {old or 'no interface'} and its address"))
-    for name, rule in rules().items():
+    for name, rule in load_rules().items():
         if restored or not rule.restored:
-            found += [Violation(name, text) for text in _missing(name, rule, was, now, old, new)]
-            found += [Violation(name, text) for text in _added(name, was, now, new, links, restored=restored)]
+            found += [Violation(name, text) for text in _find_missing(name, rule, was, now, old, new)]
+            found += [Violation(name, text) for text in _find_added(name, was, now, new, links, restored=restored)]
     return found
 
 
-def given_up(was: State, now: State) -> set[str]:
-    """The addresses that no interface has any more."""
+def find_removed_addresses(was: State, now: State) -> set[str]:
+    """Returns the addresses that no interface has any more."""
     had, has = ({what.partition("/")[0] for _, what in one["address"]} for one in (was, now))
     return had - has
 
 
-def orphans(was: State, now: State) -> list[str]:
-    """What still names an address that the node has given up, or that is no longer the node's own."""
-    things = [" ".join(where) for rule in BY_ADDRESS for where in now[rule]]
+def find_orphans(was: State, now: State) -> list[str]:
+    """Returns the objects that still name an address that was removed or is no longer the node's main address."""
+    objects = [" ".join(where) for rule in BY_ADDRESS for where in now[rule]]
     had, has = ({what.partition("/")[0] for _, what in one["address"]} & set(OWN_ADDRESSES) for one in (was, now))
-    gone = given_up(was, now) | (had if has - had else set())
-    return [thing for thing in things if gone & set(re.findall(r"[\d.]+", thing))]
+    gone = find_removed_addresses(was, now) | (had if has - had else set())
+    return [text for text in objects if gone & set(re.findall(r"[\d.]+", text))]
 
 
-def _unused(state: State, bridge: str) -> bool:
-    """Whether a bridge has neither address nor port: the installer of ALT makes one for whoever needs it."""
+def _is_unused(state: State, bridge: str) -> bool:
+    """Returns whether a bridge has no address and no port. ALT's installer creates such a bridge for later use."""
     return all(place != bridge for place, _ in [*state["address"], *state["bridge port"]])
 
 
-def _is_of(place: str, interface: str) -> bool:
-    """Whether a place is the interface, or a file of its own."""
+def _belongs_to(place: str, interface: str) -> bool:
+    """Returns whether a place is the interface or one of its files."""
     return place == interface or f"/{interface}/" in place
 
 
-def _missing(name: str, rule: Rule, was: State, now: State, old: str, new: str) -> Iterator[str]:
-    """What of a rule's things is not where it has to be."""
+def _find_missing(name: str, rule: Rule, was: State, now: State, old: str, new: str) -> Iterator[str]:
+    """Yields the objects of a rule that are missing or changed."""
     gone = {place for place, _ in was["interface is up"].keys() - now["interface is up"].keys()}
     for (place, what), value in was[name].items():
         if name in SETTINGS and place in gone:
             continue
         if name == "sysctl" and old != new and place == old and value == was[name].get(("default", what)):
             continue
-        moved = (_renamed(place, old, new), what if name.startswith("remark") else _renamed(what, old, new))
+        moved = (
+            _rename_interface(place, old, new),
+            what if name.startswith("remark") else _rename_interface(what, old, new),
+        )
         places = [moved] if rule.at == "new" else [(place, what), moved]
         values = [now[name].get(one) for one in places]
         if value in values if rule.at == "either" else all(one == value for one in values):
@@ -119,8 +124,8 @@ def _missing(name: str, rule: Rule, was: State, now: State, old: str, new: str) 
         yield f"{' '.join(missed).strip()} {value} -> {'gone' if other is None else other}"
 
 
-def _added(name: str, was: State, now: State, new: str, links: set[str], *, restored: bool) -> Iterator[str]:
-    """What is new where nothing may be: a port of a bridge that was there, and anything where all is to be as it was."""
+def _find_added(name: str, was: State, now: State, new: str, links: set[str], *, restored: bool) -> Iterator[str]:
+    """Yields forbidden additions: a new port of an existing bridge, or anything if the state must be restored."""
     for (place, what), value in now[name].items():
         if (place, what) in was[name] or (name in ("sysctl", "bridge option", "MAC address") and place not in links):
             continue
@@ -128,6 +133,6 @@ def _added(name: str, was: State, now: State, new: str, links: set[str], *, rest
             yield f"{place} {what} none -> {value[:60]}"
 
 
-def _renamed(text: str, old: str, new: str) -> str:
-    """TEXT with the one interface for the other; what stands on it, such as eth0.20, keeps its name."""
+def _rename_interface(text: str, old: str, new: str) -> str:
+    """Replaces the interface OLD with NEW in TEXT. Stacked interfaces, such as eth0.20, keep their names."""
     return re.sub(rf"(?<![\w-]){re.escape(old)}(?![\w-]|[.]\d)", new, text) if old else text

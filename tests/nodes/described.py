@@ -1,4 +1,4 @@
-"""What describes a node: what a beginner writes, or what `pvegen import` does with one addition."""
+"""Imports a node's description, merges an addition into it, and builds its script."""
 
 from __future__ import annotations
 
@@ -16,27 +16,27 @@ PROJECT = Path(__file__).parents[2]
 
 
 class Refused(Exception):
-    """pvegen has refused to describe the node, or to build what describes it; the text is what it said."""
+    """pvegen has refused to import the node or to build its description. The message is pvegen's output."""
 
 
-def imported(box: Sandbox) -> str:
-    """The description that `pvegen import` makes of a running node."""
+def import_description(box: Sandbox) -> str:
+    """Returns the description that `pvegen import` writes for a running node."""
     with tempfile.TemporaryDirectory() as folder:
-        _pvegen(folder, "probe", "-o", "probe.sh")
+        _run_pvegen(folder, "probe", "-o", "probe.sh")
         Path(folder, "facts").write_text(box.run(Path(folder, "probe.sh").read_text()).stdout)
-        _pvegen(folder, "import", "facts", "-o", "cluster.toml")
+        _run_pvegen(folder, "import", "facts", "-o", "cluster.toml")
         return Path(folder, "cluster.toml").read_text()
 
 
-def script(description: str, source: Path = PROJECT) -> str:
-    """The script of the node pve1, by the pvegen in the folder SOURCE."""
+def build_script(description: str, source: Path = PROJECT) -> str:
+    """Returns the script of the node pve1, built by the pvegen in the folder SOURCE."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "cluster.toml").write_text(description)
-        _pvegen(folder, "build", "--no-lint", "cluster.toml", "-o", "dist", source=source)
+        _run_pvegen(folder, "build", "--no-lint", "cluster.toml", "-o", "dist", source=source)
         return next(Path(folder, "dist").rglob("pve1.sh")).read_text()
 
 
-def _pvegen(folder: str, *words: str, source: Path = PROJECT) -> None:
+def _run_pvegen(folder: str, *words: str, source: Path = PROJECT) -> None:
     """Runs pvegen in a folder."""
     call = [sys.executable, "-m", "pvegen", *words]
     path = {**os.environ, "PYTHONPATH": str(source)}
@@ -45,20 +45,22 @@ def _pvegen(folder: str, *words: str, source: Path = PROJECT) -> None:
         raise Refused((done.stderr + done.stdout).strip())
 
 
-def merged(description: str, addition: str) -> str:
-    """A description with an addition: its keys win, its lists are appended; it says of the first node what it says."""
-    import tomli_w  # the virtual machine of the lab has none, and imports nothing
+def merge_addition(description: str, addition: str) -> str:
+    """Merges an addition into a description. Its keys win, its lists are appended, and its node applies to the first
+    node.
+    """
+    import tomli_w  # the lab's virtual machine lacks this module, and never imports a node
 
-    return tomli_w.dumps(_merged(tomllib.loads(description), tomllib.loads(addition)))
+    return tomli_w.dumps(_merge_tables(tomllib.loads(description), tomllib.loads(addition)))
 
 
-def _merged(old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:
+def _merge_tables(old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:
     found = dict(old)
     for key, value in new.items():
         if key == "node":
-            found[key] = [_merged(old[key][0], value[0]), *old[key][1:]]
+            found[key] = [_merge_tables(old[key][0], value[0]), *old[key][1:]]
         elif isinstance(value, dict):
-            found[key] = _merged(old.get(key, {}), value)
+            found[key] = _merge_tables(old.get(key, {}), value)
         elif isinstance(value, list):
             found[key] = [*old.get(key, []), *value]
         else:

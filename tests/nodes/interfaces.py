@@ -1,4 +1,4 @@
-"""/etc/network/interfaces of a node, as its parts have it."""
+"""Builds /etc/network/interfaces from a node's parts."""
 
 from __future__ import annotations
 
@@ -10,8 +10,11 @@ from .parts import Interfaces
 SOURCE = ["source /etc/network/interfaces.d/*", ""]
 
 
-def text(parts: Sequence[Interfaces], main: str, fill: Callable[[str], str], *, classic: bool) -> str:
-    """The file. main: the interface with the node's address; fill: puts names in place; classic: with ifupdown's words."""
+def build_file(parts: Sequence[Interfaces], main: str, fill: Callable[[str], str], *, classic: bool) -> str:
+    """Returns the file. main is the interface with the node's address, and fill substitutes interface names.
+
+    classic selects the syntax of classic ifupdown.
+    """
 
     def lines(key: str) -> list[str]:
         return [line for part in parts for line in fill(getattr(part, key) or "").strip("\n").splitlines()]
@@ -20,7 +23,7 @@ def text(parts: Sequence[Interfaces], main: str, fill: Callable[[str], str], *, 
         return next((fill(value) for part in parts if (value := getattr(part, key)) is not None), usual)
 
     def stanza(head: str, body: Sequence[str]) -> list[str]:
-        """Remarks of the web interface stand at the left."""
+        """Returns the lines of a stanza. Comments from the web interface are not indented."""
         return [head, *(line if re.match("#[a-z]", line) else chosen("indent", "\t") + line for line in body), ""]
 
     mark = "_" if classic else "-"

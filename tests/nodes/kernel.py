@@ -1,22 +1,22 @@
-"""What a node needs of the kernel: virtual LANs, bonds and bridges that filter them, which test machines often lack."""
+"""Detects kernel features that test machines often lack: VLANs, bonds and VLAN-aware bridges."""
 
 from __future__ import annotations
 
 import functools
 import subprocess
 
-from .words import Words
+from .words import NodeSpec
 
 NEEDS = {
     "vlan": "link add link lo name try0 type vlan id 5",
     "vlan-aware": "link add name try0 type bridge vlan_filtering 1",
     "bond": "link add name try0 type bond",
 }
-"""A command of `ip` that succeeds where the kernel has it."""
+"""{feature: an `ip` command that succeeds if the kernel supports it}."""
 
 
-def lacking(words: Words) -> str:
-    """What this kernel lacks for a node, in plain words; "" where it can run here."""
+def describe_missing_features(words: NodeSpec) -> str:
+    """Returns a message with the features that this kernel lacks for a node, or "" if the node can run here."""
     needs = sorted({form.kernel for form in words.forms if form.kernel and not _has(form.kernel)})
     return f"this kernel has no {', no '.join(needs)} (docs/lab-vm.md has one that does)" if needs else ""
 

@@ -1,4 +1,6 @@
-"""Whoever refuses everything loses nothing: a node that is refused gets the script of the last release, too."""
+"""Detects needless refusals by running the last release on each refused node. Refusing everything would lose
+nothing.
+"""
 
 from __future__ import annotations
 
@@ -8,30 +10,32 @@ from dataclasses import replace
 from pathlib import Path
 
 from . import described
-from .told import Told
+from .told import TrialResult
 from .trial import trial
-from .words import Words
+from .words import NodeSpec
 
 RULE = "no node is refused that the last release sets up without loss"
 NO_LOSS = ("rollback", "an imported node", "a second apply", "after a reboot there is")
-"""How rules begin that the last release may break, and still have set a node up."""
-TO_SWITCH = 20
-"""Seconds; many switches of the last release fail, and each of those takes them all."""
+"""The prefixes of the rules that the last release may violate and still count as having set up the node."""
+CONFIRM_SECONDS = 20
+"""The confirmation timeout. Many network changes of the last release fail, and each of them takes this long."""
 
 
-def judged(told: Told, earlier: Callable[[Words], Told]) -> Told:
-    """TOLD, with a violation if it is a refusal, and EARLIER sets up the same node and loses nothing."""
-    if not told.end.startswith("refused: "):
-        return told
-    # What a first try has lost could not be lost again.
-    then = earlier(replace(told.words, forms=tuple(form for form in told.words.forms if form.confirms)))
-    told.log.append("\n".join([f"--- the last release: {then.end}", *map(str, then.violations)]))
+def check_refusal(result: TrialResult, earlier: Callable[[NodeSpec], TrialResult]) -> TrialResult:
+    """Returns RESULT, with an added violation if it is a refusal and EARLIER sets up the same node without loss."""
+    if not result.end.startswith("refused: "):
+        return result
+    # Omits the unconfirmed first attempt, because anything that it loses could not be lost again.
+    then = earlier(replace(result.words, forms=tuple(form for form in result.words.forms if form.confirms)))
+    result.log.append("\n".join([f"--- the last release: {then.end}", *map(str, then.violations)]))
     if then.end == "went through" and all(one.rule.startswith(NO_LOSS) for one in then.violations):
-        told.add(RULE, told.end.removeprefix("refused: "))
-    return told
+        result.add(RULE, result.end.removeprefix("refused: "))
+    return result
 
 
-def trial_beside(release: Path, words: Words, *, with_plan: bool = False) -> Told:
-    """The trial of a node, whose refusal is judged by the pvegen in the folder RELEASE."""
-    build = functools.partial(described.script, source=release)
-    return judged(trial(words, with_plan=with_plan), functools.partial(trial, build=build, seconds=TO_SWITCH))
+def run_trial_against_release(release: Path, words: NodeSpec, *, with_plan: bool = False) -> TrialResult:
+    """Runs the trial of a node, and checks a refusal against the pvegen in the folder RELEASE."""
+    build = functools.partial(described.build_script, source=release)
+    return check_refusal(
+        trial(words, with_plan=with_plan), functools.partial(trial, build=build, seconds=CONFIRM_SECONDS)
+    )

@@ -1,4 +1,4 @@
-"""The parts of nodes, read from parts/*.toml. A part, such as `mtu`, has several forms, of which a node has one."""
+"""Reads the parts of nodes from parts/*.toml. A part, such as `mtu`, has several forms, and a node has at most one."""
 
 from __future__ import annotations
 
@@ -15,11 +15,12 @@ FOLDER = Path(__file__).parent / "parts"
 
 @dataclass(frozen=True)
 class Interfaces:
-    """Lines of /etc/network/interfaces, by where they stand.
+    """Lines of /etc/network/interfaces, by position.
 
-    main: the stanza of the interface with the node's address; port: that of the NIC below it, where that is a bridge;
-    lo: that of lo; top: the head of the file; more: further stanzas. In place of what is there otherwise: address (and
-    gateway), method, ports of the bridge, start and start_lo (the `auto` lines), indent, and source ("first" or "last").
+    These add lines: main (the stanza of the interface with the node's address), port (the stanza of its NIC, if it
+    is a bridge), lo, top (the start of the file) and more (further stanzas). These replace the defaults: address
+    (with gateway), method, ports (of the bridge), start and start_lo (the `auto` lines), indent, and source ("first"
+    or "last").
     """
 
     main: str = ""
@@ -38,9 +39,13 @@ class Interfaces:
 
 @dataclass(frozen=True)
 class Etcnet:
-    """Lines of files in /etc/net/ifaces: {file: lines} of the interface with the node's address (main), and of the NIC
-    below it, where that is a bridge (port); {INTERFACE/FILE: text} of others (more); further ports of the bridge (ports). In main's options a key replaces
-    the one that is there. no_address: whether no file has the node's address.
+    """Lines of files in /etc/net/ifaces.
+
+    main: {file: lines} of the interface with the node's address. A key in its options replaces the existing one.
+    port: the same for its NIC, if it is a bridge.
+    more: {INTERFACE/FILE: text} of other interfaces.
+    ports: further ports of the bridge.
+    no_address: whether no file has the node's address.
     """
 
     main: Mapping[str, str] = field(default_factory=dict)
@@ -51,8 +56,10 @@ class Etcnet:
 
 
 @dataclass(frozen=True)
-class Heeded:
-    """If the script makes this remark, the administrator follows it `by` this shell; changes: an expression for what that does."""
+class FollowedAdvice:
+    """If the script prints `remark`, the administrator runs the commands `by`. The regex `changes` matches their
+    effects.
+    """
 
     remark: str
     by: str
@@ -61,21 +68,26 @@ class Heeded:
 
 @dataclass(frozen=True)
 class Form:
-    """One form of a part: what a node with it has. In all texts {main} is the interface with the node's address, {inner}
-    the name of a bridge for guests alone.
+    """One form of a part. In all texts, {main} is the interface with the node's address and {inner} is a guest-only
+    bridge.
 
-    interfaces, etcnet: by who owns the network; a form that has but one of them is for nodes of that kind;
-    address_on: the bridge that has the node's address; prefix: its prefix length; nics: further ones;
-    files, scripts: {path: text}, there before the node boots, scripts to be run; pve: files below /etc/pve;
-    edit: shell that changes files; running: shell that changes what runs, until the next boot;
-    programs: what the node needs of .debian; kernel: what it needs of the kernel, a word of kernel.py;
-    systems: the only ones that have it; unless, with_: parts or forms that it cannot be beside, or be without;
-    whole: whether the whole script has to run, and not its network alone;
-    changes: an expression for what any description of the node changes of the part;
-    told: what no script can take along or tell from what is harmless: it may be lost if the script has named it;
-    heeded: what would harm at any boot, whether a script has run or not;
-    reboots: whether the node does between `apply` and `rollback`;
-    confirms: whether somebody keeps the new network at the first try; if not it is taken back, and tried again.
+    interfaces, etcnet: the configuration for each network backend. A form with only one applies only to that
+    backend.
+    address_on, prefix: the bridge that has the node's address, and its prefix length.
+    nics: further NICs.
+    files, scripts: {path: text} of plain and executable files that exist before the node boots.
+    pve: files below /etc/pve.
+    edit, running: shell commands that change files, and that change the running state until the next boot.
+    programs, kernel: the programs needed from .debian, and the kernel feature needed (see kernel.py).
+    systems: the only systems that have this form.
+    unless, with_: the parts or forms that it conflicts with, and the one that it requires.
+    `whole`: whether all steps must run, not only the network step.
+    changes: a regex for the changes that any description of the node makes to the part.
+    `told`: an object that no script can migrate or distinguish from a harmless one. It may be lost if the script
+    names it.
+    heeded: advice on something that would cause harm at any boot, whether or not a script has run.
+    reboots: whether the node reboots between `apply` and `rollback`.
+    confirms: whether the new network is confirmed at the first attempt. If not, it is reverted and applied again.
     """
 
     part: str
@@ -98,7 +110,7 @@ class Form:
     whole: bool = False
     changes: str = ""
     told: str = ""
-    heeded: Heeded | None = None
+    heeded: FollowedAdvice | None = None
     reboots: bool = True
     confirms: bool = True
 
@@ -106,7 +118,7 @@ class Form:
         return f"{self.part}.{self.name}"
 
     def fits(self, system: str) -> bool:
-        """Whether nodes of a system can have it."""
+        """Returns whether nodes of this system can have the form."""
         if self.systems and system not in self.systems:
             return False
         own, other = (self.interfaces, self.etcnet)
@@ -116,24 +128,24 @@ class Form:
 
 
 @functools.cache
-def parts() -> dict[str, dict[str, Form]]:
-    """{part: {name: form}}, in the order of the files. `systems` at the head of a file is for all forms in it."""
+def load_parts() -> dict[str, dict[str, Form]]:
+    """Returns {part: {name: form}} in file order. `systems` at the top of a file applies to all of its forms."""
     found: dict[str, dict[str, Form]] = {}
     for path in sorted(FOLDER.glob("*.toml")):
         tables = tomllib.loads(path.read_text("utf-8"))
         common = {"systems": tables.pop("systems")} if "systems" in tables else {}
         for part, forms in tables.items():
             assert part not in found, f"{path}: the part {part} is in another file, too"
-            found[part] = {name: _form(part, name, common | keys) for name, keys in forms.items()}
+            found[part] = {name: _parse_form(part, name, common | keys) for name, keys in forms.items()}
     return found
 
 
-def _form(part: str, name: str, keys: dict[str, object]) -> Form:
-    """A form as its table says it; TypeError for a key that there is not."""
+def _parse_form(part: str, name: str, keys: dict[str, object]) -> Form:
+    """Returns the form that a table defines. Raises TypeError for an unknown key."""
     found = {key: tuple(value) if isinstance(value, list) else value for key, value in keys.items()}
     if "with" in found:
         found["with_"] = found.pop("with")
-    for key, kind in (("interfaces", Interfaces), ("etcnet", Etcnet), ("heeded", Heeded)):
+    for key, kind in (("interfaces", Interfaces), ("etcnet", Etcnet), ("heeded", FollowedAdvice)):
         if key in found:
             found[key] = kind(**found[key])  # type: ignore[arg-type]
     return Form(part, name, **found)  # type: ignore[arg-type]

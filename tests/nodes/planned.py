@@ -10,7 +10,7 @@ from sandbox import Sandbox, Tree
 from scripts import support
 from scripts.plan_support import PLAN, find_mismatches, parse_changes
 
-from .told import Told, said
+from .told import TrialResult, summarize_output
 
 UNRELATED_FILE = "/etc/motd"
 SIDE_EFFECTS = re.compile(r"/etc/(resolv\.conf|iproute2/rt_tables\.d/ifupdown2_vrf_map\.conf)")
@@ -20,7 +20,7 @@ SIDE_EFFECTS = re.compile(r"/etc/(resolv\.conf|iproute2/rt_tables\.d/ifupdown2_v
 class PlanCheck:
     """Makes the plan of a node, and edits an unrelated file. `call` runs the script, and returns its status and output."""
 
-    def __init__(self, box: Sandbox, result: Told, call: Callable[..., tuple[int, str]]) -> None:
+    def __init__(self, box: Sandbox, result: TrialResult, call: Callable[..., tuple[int, str]]) -> None:
         self._box, self._result = box, result
         status, self._plan_output = call("plan", PLAN)
         self._plan = box.read(PLAN) if status in (0, 2) else None
@@ -32,9 +32,9 @@ class PlanCheck:
         """Adds the violations that the result of apply shows."""
         if self._plan is None:
             if status != 78:
-                self._result.add("plan refuses only what apply refuses", said(self._plan_output))
+                self._result.add("plan refuses only what apply refuses", summarize_output(self._plan_output))
         elif status == 78 or re.search(r"not ok \d+ - .*\bthe plan\b", output):
-            self._result.add("a plan is not refused without cause", said(output))
+            self._result.add("a plan is not refused without cause", summarize_output(output))
         elif status == 0:
             for mismatch in [
                 *find_mismatches(self._plan, output),

@@ -1,20 +1,22 @@
-"""Makes a node smaller that shows a violation."""
+"""Shrinks a node that shows a violation."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
 from .compare import Violation
-from .told import Told
-from .words import Words
+from .told import TrialResult
+from .words import NodeSpec
 
 Kind = tuple[str, str]
 
 
-def smallest(
-    found: Sequence[tuple[Words, Violation]], kind: Kind, attempt: Callable[[Words], Told]
-) -> tuple[Words, Violation]:
-    """Of nodes that show a kind of violation the one with the fewest parts, less each part that it shows it without."""
+def shrink_node(
+    found: Sequence[tuple[NodeSpec, Violation]], kind: Kind, attempt: Callable[[NodeSpec], TrialResult]
+) -> tuple[NodeSpec, Violation]:
+    """Takes the node with the fewest parts that shows this kind of violation, and removes each part that is not
+    needed.
+    """
     words, violation = min(found, key=lambda one: len(one[0].forms))
     for form in words.forms:
         fewer = words.without(form)

@@ -1,4 +1,4 @@
-"""The generator itself: what a node is made of hangs on its words, and these on its seed."""
+"""Tests of the generator itself. A node depends only on its specification, and that depends only on the seed."""
 
 from __future__ import annotations
 
@@ -9,25 +9,25 @@ import sys
 import pytest
 
 from . import interfaces
-from .compare import Violation, rules
-from .needless import RULE, judged
+from .compare import Violation, load_rules
+from .needless import RULE, check_refusal
 from .node import Node
-from .parts import Interfaces, parts
-from .smaller import smallest
+from .parts import Interfaces, load_parts
+from .smaller import shrink_node
 from .state import FINDERS
-from .told import Told
-from .words import SYSTEMS, Words, additions, dice, words_of, words_of_seed
+from .told import TrialResult
+from .words import SYSTEMS, NodeSpec, generate_spec, hash_to_fraction, load_additions, words_of
 
 
-def test_seed_says_the_same_everywhere() -> None:
-    """All that decides on a node hangs on this number, which no release of Python changes."""
-    assert dice(1, "mtu") == pytest.approx(0.451019655)
+def test_seed_gives_the_same_number_in_every_python_version() -> None:
+    """Every choice for a node depends on this number."""
+    assert hash_to_fraction(1, "mtu") == pytest.approx(0.451019655)
 
 
-def test_nothing_of_the_process_decides_on_a_node() -> None:
-    """Another process, whose hashes differ, makes the same files."""
-    program = "from nodes.node import Node; from nodes.words import words_of_seed\n"
-    program += "for node in map(Node, map(words_of_seed, range(30))):\n"
+def test_generated_nodes_do_not_depend_on_the_hash_seed() -> None:
+    """Another process with different hashes generates the same files."""
+    program = "from nodes.node import Node; from nodes.words import generate_spec\n"
+    program += "for node in map(Node, map(generate_spec, range(30))):\n"
     program += "    print(node.words, [(path, text) for path, text in node.files.items() if isinstance(text, str)])"
     path = {**os.environ, "PYTHONPATH": os.pathsep.join(path for path in sys.path if path)}
     made = {
@@ -39,36 +39,36 @@ def test_nothing_of_the_process_decides_on_a_node() -> None:
     assert len(made) == 1
 
 
-def test_words_make_their_node_again() -> None:
+def test_node_spec_round_trips_through_its_text() -> None:
     for seed in range(200):
-        words = words_of_seed(seed)
+        words = generate_spec(seed)
         assert words_of(str(words)) == words
 
 
-def test_each_part_is_on_some_node() -> None:
-    """Each form, each system and each way to describe a node comes up."""
-    nodes = [words_of_seed(seed) for seed in range(4000)]
+def test_seeds_cover_every_form_system_and_addition() -> None:
+    """Every form, every system and every kind of description occurs."""
+    nodes = [generate_spec(seed) for seed in range(4000)]
     assert {str(form) for words in nodes for form in words.forms} == {
-        str(f) for forms in parts().values() for f in forms.values()
+        str(f) for forms in load_parts().values() for f in forms.values()
     }
     assert {words.system for words in nodes} == set(SYSTEMS)
-    assert {words.way for words in nodes} == {"short", *additions()}
+    assert {words.way for words in nodes} == {"short", *load_additions()}
 
 
 @pytest.mark.parametrize(
     "text", ["pve-9 short mtu.enormous", "pve-10", "pve-9 +everything", "alt-p8 mac.plain", "mtu.small mtu.jumbo"]
 )
-def test_wrong_words_are_named(text: str) -> None:
+def test_unknown_or_conflicting_spec_words_are_rejected(text: str) -> None:
     with pytest.raises(ValueError, match=r"called|together"):
         words_of(text)
 
 
-def test_each_rule_has_what_finds_its_things() -> None:
-    assert set(rules()) == set(FINDERS)
+def test_each_rule_has_a_finder() -> None:
+    assert set(load_rules()) == set(FINDERS)
 
 
-def test_lines_stand_where_their_part_says() -> None:
-    found = interfaces.text(
+def test_interfaces_lines_are_placed_where_their_part_specifies() -> None:
+    found = interfaces.build_file(
         [Interfaces(main="mtu 9000\n#office", port="mtu 1400", more="iface eth9 inet manual"), Interfaces(indent="  ")],
         "vmbr0",
         lambda text: text,
@@ -81,21 +81,21 @@ def test_lines_stand_where_their_part_says() -> None:
     )
 
 
-def test_names_of_interfaces_are_put_in_place() -> None:
+def test_interface_names_are_substituted_in_paths_and_contents() -> None:
     node = Node(words_of("alt-p8 short bridge.vmbr5 vlan.with-address sysctl.by-etcnet"))
     assert node.files["/etc/net/ifaces/vmbr5/sysctl.conf"] == "net.ipv4.conf.vmbr5.rp_filter=2\n"
     assert node.files["/etc/net/ifaces/vmbr5.20/options"] == "TYPE=vlan\nHOST=vmbr5\nVID=20\nBOOTPROTO=static\n"
 
 
-def test_node_is_made_smaller() -> None:
-    """What a violation does not need goes, however many parts stay."""
+def test_shrinking_keeps_only_the_parts_that_cause_the_violation() -> None:
+    """Every unneeded part is removed, however many parts remain."""
     words = words_of("pve-9 short bridge.vmbr0 mtu.small mac.plain route.by-hand")
     violation = Violation("MTU", "eth0 1400 -> 1500")
 
-    def attempt(tried: Words) -> Told:
-        return Told(tried, violations=[violation] * ({"bridge", "mtu"} <= {form.part for form in tried.forms}))
+    def attempt(tried: NodeSpec) -> TrialResult:
+        return TrialResult(tried, violations=[violation] * ({"bridge", "mtu"} <= {form.part for form in tried.forms}))
 
-    found, _ = smallest([(words, violation)], violation.kind, attempt)
+    found, _ = shrink_node([(words, violation)], violation.kind, attempt)
     assert str(found) == "pve-9 short bridge.vmbr0 mtu.small"
 
 
@@ -109,8 +109,10 @@ def test_node_is_made_smaller() -> None:
         ("went through", "went through", [], False),
     ],
 )
-def test_refusal_is_needless_where_the_release_loses_nothing(
+def test_refusal_is_needless_if_the_last_release_loses_nothing(
     now: str, then: str, broken: list[str], *, is_needless: bool
 ) -> None:
-    told = judged(Told(words_of(""), now), lambda words: Told(words, then, [Violation(rule, "") for rule in broken]))
-    assert [one.rule for one in told.violations] == [RULE] * is_needless
+    result = check_refusal(
+        TrialResult(words_of(""), now), lambda words: TrialResult(words, then, [Violation(rule, "") for rule in broken])
+    )
+    assert [one.rule for one in result.violations] == [RULE] * is_needless

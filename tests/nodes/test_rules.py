@@ -1,4 +1,4 @@
-"""Each rule notices where its thing is really lost, and each promise where a script does not keep it."""
+"""Checks that each rule detects a real loss, and that each broken guarantee of a script is detected."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from collections.abc import Iterator
 import pytest
 from sandbox import Sandbox
 
-from .cables import Apart
-from .compare import home, lost, rules
+from .cables import IsolatingSwitch
+from .compare import find_losses, find_main_interface, load_rules
 from .node import Node
-from .state import State, state
+from .state import State, read_state
 from .trial import trial
 from .words import words_of
 
@@ -21,7 +21,7 @@ WITH_ALL = (
     "sysctl.by-proc firewall.nft-of-guests macvlan.by-hand program.bound-to-the-nic program-of-the-nic.pppoe "
     "server.listens-on-the-address"
 )
-"""A node that has something for each rule; what some of them need beside it is in MORE."""
+"""A node that has an object for each rule. MORE adds what some rules need in addition."""
 MORE = "tc qdisc replace dev eth0 root tbf rate 100mbit burst 32k latency 50ms"
 
 
@@ -30,7 +30,7 @@ def node() -> Iterator[Sandbox]:
     made = Node(words_of(WITH_ALL))
     held = ["pve-cluster", "pveproxy"]
     with (
-        Apart() as switch,
+        IsolatingSwitch() as switch,
         Sandbox(made.system, nics=made.nics, switch=switch, files=made.files, held=held, real_network=True) as box,
     ):
         box.run(f"{made.shell('running')}\n{MORE}").check()
@@ -39,20 +39,20 @@ def node() -> Iterator[Sandbox]:
 
 @pytest.fixture(scope="module")
 def before(node: Sandbox) -> State:
-    return state(node)
+    return read_state(node)
 
 
-def test_nothing_is_lost_by_looking(node: Sandbox, before: State) -> None:
-    assert home(before) == "eth0"
-    assert lost(before, state(node), restored=True) == []
+def test_reading_the_state_twice_finds_no_loss(node: Sandbox, before: State) -> None:
+    assert find_main_interface(before) == "eth0"
+    assert find_losses(before, read_state(node), restored=True) == []
 
 
-@pytest.mark.parametrize("rule", rules())
-def test_rule_notices_a_loss(node: Sandbox, before: State, rule: str) -> None:
-    """Losses add up on the one node: each is compared with the state right before it."""
-    was = state(node)
-    node.run(rules()[rule].lost).check()
-    found = lost(was, state(node), restored=rules()[rule].restored)
+@pytest.mark.parametrize("rule", load_rules())
+def test_each_rule_detects_its_loss(node: Sandbox, before: State, rule: str) -> None:
+    """The losses accumulate on one node, so each is compared with the state directly before it."""
+    was = read_state(node)
+    node.run(load_rules()[rule].lost).check()
+    found = find_losses(was, read_state(node), restored=load_rules()[rule].restored)
     assert rule in [violation.rule for violation in found], found
 
 
@@ -67,15 +67,15 @@ BROKEN = {
     "rollback succeeds": "[ $1 != rollback ] || exit 1; echo Nothing to do",
     "rollback restores: file as a whole": "[ $1 = rollback ] || echo >>/etc/hosts; echo Nothing to do",
 }
-"""{promise: a script that breaks it}."""
+"""{guarantee: a script that breaks it}."""
 
 
 @pytest.mark.parametrize("promise", BROKEN)
-def test_broken_promise_is_noticed(promise: str) -> None:
-    told = trial(words_of("pve-9 short route.with-its-end"), build=lambda _: f"#!/bin/sh\n{BROKEN[promise]}\n")
-    assert promise in [violation.rule for violation in told.violations], told
+def test_script_that_breaks_a_guarantee_causes_a_violation(promise: str) -> None:
+    result = trial(words_of("pve-9 short route.with-its-end"), build=lambda _: f"#!/bin/sh\n{BROKEN[promise]}\n")
+    assert promise in [violation.rule for violation in result.violations], result
 
 
-def test_kept_promises_are_no_violation() -> None:
-    told = trial(words_of("pve-9 short route.with-its-end"), build=lambda _: "echo Nothing to do\n")
-    assert (told.violations, told.end) == ([], "went through")
+def test_script_that_changes_nothing_causes_no_violation() -> None:
+    result = trial(words_of("pve-9 short route.with-its-end"), build=lambda _: "echo Nothing to do\n")
+    assert (result.violations, result.end) == ([], "went through")

@@ -1,4 +1,4 @@
-"""What came of a node, and what its script said."""
+"""The result of a node's trial, and a summary of its script's output."""
 
 from __future__ import annotations
 
@@ -6,14 +6,14 @@ import re
 from dataclasses import dataclass, field
 
 from .compare import Violation
-from .words import Words
+from .words import NodeSpec
 
 
 @dataclass
-class Told:
-    """What came of a node: how it ended ("refused: ...", "went through"), what does not hold, and what was said."""
+class TrialResult:
+    """The result of a trial: its outcome ("refused: ...", "went through"), its violations and its log."""
 
-    words: Words
+    words: NodeSpec
     end: str = ""
     violations: list[Violation] = field(default_factory=list)
     log: list[str] = field(default_factory=list)
@@ -22,8 +22,8 @@ class Told:
         self.violations.append(Violation(rule, found))
 
 
-def said(text: str) -> str:
-    """What a script says of what is in the way, or of what it would change: titles, and lines of differences or help."""
+def summarize_output(text: str) -> str:
+    """Returns the problems or pending changes that a script reports: their titles, and lines of diffs or help."""
     found = []
     for title, more in re.findall(r"(?m)^ +not ok \d+ - (.*)\n((?: +---\n(?:.*\n)*?) +[.]{3}\n)?", text):
         lines = [

@@ -1,4 +1,4 @@
-"""A node in words: its system, how it is described, and its parts. A seed gives the same words everywhere."""
+"""The specification of a node: its system, its kind of description, and its parts. A seed always gives the same one."""
 
 from __future__ import annotations
 
@@ -10,22 +10,22 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
 
-from .parts import Form, parts
+from .parts import Form, load_parts
 
 SYSTEMS = {"pve-9": 10, "pve-8": 3, "pve-7": 1, "pve-6": 3, "alt-p11": 2, "alt-p10": 4, "alt-p9": 1, "alt-p8": 3}
-"""Systems, and how often there is one among all nodes."""
+"""{system: its relative frequency among the nodes}."""
 SHORT = "short"
-"""Described as a beginner does it. Other nodes have `pvegen import` describe them; then something is added."""
+"""The minimal description of a beginner. Other nodes are imported with `pvegen import` and then get an addition."""
 CHANCE = 0.12
-"""Of a part to be on a node: a node has some five."""
+"""The probability that a node has a given part. A node has about five parts."""
 CHANCES = {"bridge": 0.5, "way-back": 0.3, "first-try": 0.3, "vlan": 0.02, "vlan-aware": 0.02, "bond": 0.02}
-"""Of parts that more nodes have, or fewer: few kernels here can run those with the latter."""
+"""The probabilities of more and less frequent parts. Few test kernels support the rare ones."""
 Some = TypeVar("Some")
 
 
 @dataclass(frozen=True)
 class Addition:
-    """What is added to an imported description, as additions.toml says it."""
+    """An addition to an imported description, from additions.toml."""
 
     description: str
     changes: str
@@ -35,15 +35,15 @@ class Addition:
 
 
 @functools.cache
-def additions() -> Mapping[str, Addition]:
-    """{"+NAME": addition}."""
+def load_additions() -> Mapping[str, Addition]:
+    """Returns {"+NAME": addition}."""
     text = Path(__file__).with_name("additions.toml").read_text("utf-8")
     return {f"+{name}": Addition(**keys) for name, keys in tomllib.loads(text).items()}
 
 
 @dataclass(frozen=True)
-class Words:
-    """A node: `way` is SHORT or an addition. Its text is what makes it again."""
+class NodeSpec:
+    """The specification of a node. `way` is SHORT or an addition. `parse_spec` recreates it from its text."""
 
     system: str
     way: str
@@ -54,55 +54,55 @@ class Words:
 
     @property
     def runs_pve(self) -> bool:
-        """Whether Proxmox VE runs there from the start: its own installer has made the node."""
+        """Whether the node comes from the Proxmox VE installer, so that Proxmox VE runs from the start."""
         return self.system.startswith("pve-")
 
-    def without(self, form: Form) -> Words:
-        """The same node, but for one part."""
-        return Words(self.system, self.way, tuple(other for other in self.forms if other != form))
+    def without(self, form: Form) -> NodeSpec:
+        """Returns the same node without one part."""
+        return NodeSpec(self.system, self.way, tuple(other for other in self.forms if other != form))
 
 
-def words_of(text: str) -> Words:
-    """The node that a text names. ValueError where there is no such word, or parts cannot be together."""
+def words_of(text: str) -> NodeSpec:
+    """Returns the node that a text specifies. Raises ValueError for an unknown word or conflicting parts."""
     forms, system, way = [], "pve-9", SHORT
     for word in text.split():
         part, _, name = word.partition(".")
         if word in SYSTEMS:
             system = word
-        elif word == SHORT or word in additions():
+        elif word == SHORT or word in load_additions():
             way = word
-        elif name in parts().get(part, {}):
-            forms.append(parts()[part][name])
+        elif name in load_parts().get(part, {}):
+            forms.append(load_parts()[part][name])
         else:
             raise ValueError(f"no system, addition or part is called {word}: see tests/nodes/parts")
-    left = _together(system, forms)
+    left = _filter_compatible(system, forms)
     if left != forms:
         raise ValueError(f"a node of {system} cannot have these together: {text}")
-    return Words(system, way, tuple(forms))
+    return NodeSpec(system, way, tuple(forms))
 
 
-def words_of_seed(seed: int) -> Words:
-    """The node of a seed. Whether it has a part hangs on that part's name alone: a new part leaves the others alone."""
-    system = _chosen(list(SYSTEMS), list(SYSTEMS.values()), seed, "system")
-    ways = [SHORT, *(name for name, one in additions().items() if not one.whole or system.startswith("pve-"))]
-    way = _chosen(ways, [len(ways), *[1] * (len(ways) - 1)], seed, "way")
+def generate_spec(seed: int) -> NodeSpec:
+    """Returns the node for a seed. Each part is chosen by its name alone, so a new part does not affect the others."""
+    system = _choose(list(SYSTEMS), list(SYSTEMS.values()), seed, "system")
+    ways = [SHORT, *(name for name, one in load_additions().items() if not one.whole or system.startswith("pve-"))]
+    way = _choose(ways, [len(ways), *[1] * (len(ways) - 1)], seed, "way")
     forms = [
-        _chosen(fitting, [1] * len(fitting), seed, f"form of {part}")
-        for part, fitting in _fitting(system).items()
-        if dice(seed, part) < CHANCES.get(part, CHANCE)
+        _choose(fitting, [1] * len(fitting), seed, f"form of {part}")
+        for part, fitting in _list_fitting_forms(system).items()
+        if hash_to_fraction(seed, part) < CHANCES.get(part, CHANCE)
     ]
-    return Words(system, way, tuple(_together(system, forms)))
+    return NodeSpec(system, way, tuple(_filter_compatible(system, forms)))
 
 
 @functools.cache
-def _fitting(system: str) -> dict[str, list[Form]]:
-    """{part: its forms that nodes of a system can have}, where there are some."""
-    found = {part: [form for form in forms.values() if form.fits(system)] for part, forms in parts().items()}
+def _list_fitting_forms(system: str) -> dict[str, list[Form]]:
+    """Returns {part: the forms that nodes of this system can have}, omitting parts without any."""
+    found = {part: [form for form in forms.values() if form.fits(system)] for part, forms in load_parts().items()}
     return {part: forms for part, forms in found.items() if forms}
 
 
-def _together(system: str, forms: Sequence[Form]) -> list[Form]:
-    """Those FORMS that can be on one node."""
+def _filter_compatible(system: str, forms: Sequence[Form]) -> list[Form]:
+    """Returns those FORMS that can be on one node together."""
     names = {name for form in forms for name in (form.part, str(form))}
     return [
         form
@@ -114,9 +114,9 @@ def _together(system: str, forms: Sequence[Form]) -> list[Form]:
     ]
 
 
-def _chosen(some: Sequence[Some], weights: Sequence[float], *about: object) -> Some:
-    """One of SOME, by their weights."""
-    mark = dice(*about) * sum(weights)
+def _choose(some: Sequence[Some], weights: Sequence[float], *about: object) -> Some:
+    """Returns one of SOME, chosen by weight."""
+    mark = hash_to_fraction(*about) * sum(weights)
     for one, weight in zip(some, weights, strict=True):
         mark -= weight
         if mark < 0:
@@ -124,6 +124,6 @@ def _chosen(some: Sequence[Some], weights: Sequence[float], *about: object) -> S
     return some[-1]
 
 
-def dice(*about: object) -> float:
-    """A number from 0 to 1 that hangs on ABOUT alone, whatever Python this is."""
+def hash_to_fraction(*about: object) -> float:
+    """Returns a number from 0 to 1 that depends only on ABOUT, in every Python version."""
     return int(hashlib.sha256(" ".join(map(str, about)).encode()).hexdigest()[:12], 16) / 16**12

@@ -1,1 +1,1 @@
-"""Pages of docs/ that show commands with their output: run as they stand, and compared with what comes out now."""
+"""Runs the commands on documentation pages, and compares their current output with what the pages show."""

@@ -1,15 +1,15 @@
-"""The grammar of pages that a test runs: which commands stand in them, what each prints, what has to be there first.
+"""Parses pages that a test runs: their commands, the output of each, and the preparations that they need.
 
-A block of `console` has commands behind their prompts (`$ ` on the desk, `pve1# ` on a node), each followed by what it
-prints; a line `[...]` stands for any lines that are left out. A command that fails is followed by `echo $?`. Between
-blocks a comment, which no reader sees, tells the test what a person does by hand:
+A `console` block has commands after prompts (`$ ` on the workstation, `pve1# ` on a node), each followed by its
+output. A line `[...]` replaces omitted lines. A failing command is followed by `echo $?`. Between blocks, hidden
+comments describe the manual steps:
 
     <!-- test: file NAME -->            the next block is the text of this file
     <!-- test: ssh -->                  the workstation can reach the nodes over SSH from here on
-    <!-- test: carry FILE... to HOST... -->   files of the desk's folder go to /root of these nodes
-    <!-- test: fetch FILE... from HOST... -->     files of these nodes come to the desk's folder
+    <!-- test: carry FILE... to HOST... -->     copies files from the workstation to /root on these nodes
+    <!-- test: fetch FILE... from HOST... -->   copies files from these nodes to the workstation
 
-Sums, keys, times, digests and how much was changed are shown as somebody saw them, and compared as being there (`compared`).
+Pages show real checksums, keys, times, digests and change counts. `normalize_page` masks them for the comparison.
 """
 
 from __future__ import annotations
@@ -31,37 +31,38 @@ _MASKS = {
     "BEGINNING": r"\b[2-9ACFHJKPRX]{5}-[2-9ACFHJKPRX]{5}\.\.\.",
     "TIME": r"\b\d{4}-\d\d-\d\d[ T]\d\d:\d\d(?::\d\d)?(?:Z| UTC)?",
     "BYTES": r"(?<=head -c )\d+",
-    # A service that is still starting on a busy machine is started once more; no change at all is another matter.
+    # A service that is still starting on a busy machine is started once more. A count of zero is not masked.
     "CHANGES": r"(?<=Done\. Changes: )[1-9]\d*",
-    # How long scripts are, and where in them a line is, changes with any snippet.
+    # Script lengths and line numbers change with every snippet.
     "LINES": r"(?<=the first )\d+(?= lines of )|(?<= The other )\d+(?= are\b)|(?<=\.sh:)\d+|^\d+(?=:\t)",
 }
-_UNTOLD = ("TIME", "BYTES", "CHANGES", "LINES")
+_UNNUMBERED = ("TIME", "BYTES", "CHANGES", "LINES")
 _MASK = re.compile("|".join(f"(?P<{name}>{pattern})" for name, pattern in _MASKS.items()), re.MULTILINE)
 
 
-def masked(text: str) -> str:
-    """TEXT without what two runs cannot have in common."""
+def mask_values(text: str) -> str:
+    """Masks the values in TEXT that differ between runs."""
     return _MASK.sub(lambda found: str(found.lastgroup), text)
 
 
-def compared(page: str) -> str:
-    """A page with a number for each key, sum or digest, in the order in which they come: the same one stays the same.
+def normalize_page(page: str) -> str:
+    """Replaces each key, checksum and digest with a number, in order of appearance. Equal values get the same
+    number.
 
-    Of two pages that agree in this, one shows the signer's key where the other does. Times and counts have no number.
+    If two results are equal, both pages show the signer's key in the same places. Times and counts get no number.
     """
     known: dict[str, str] = {}
 
     def name(found: re.Match[str]) -> str:
         kind = str(found.lastgroup)
-        return kind if kind in _UNTOLD else known.setdefault(found[0], f"{kind} {len(known)}")
+        return kind if kind in _UNNUMBERED else known.setdefault(found[0], f"{kind} {len(known)}")
 
     return _MASK.sub(name, page)
 
 
 @dataclass
 class Command:
-    """One command of a block: where it runs (a node's name, empty for the desk), its words, what the page shows."""
+    """One command of a block: its node (empty for the workstation), its command line, and the output on the page."""
 
     node: str
     line: str
@@ -71,7 +72,7 @@ class Command:
 
 @dataclass
 class Event:
-    """One thing to do: a block of commands, a file to write, or files to carry; and its place in the page's text."""
+    """One action (a block of commands, a file to write, or files to copy) and its position in the page."""
 
     commands: list[Command]
     words: list[str]
@@ -80,8 +81,8 @@ class Event:
     end: int
 
 
-def events(page: str) -> list[Event]:
-    """What a page has a test do, in order; AssertionError for what is not in the grammar."""
+def parse_events(page: str) -> list[Event]:
+    """Returns the actions of a page in order. Raises AssertionError for invalid syntax."""
     found: list[Event] = []
     for match in _EVENT.finditer(page):
         waiting = found and found[-1].words[:1] == ["file"] and not found[-1].text
@@ -90,12 +91,12 @@ def events(page: str) -> list[Event]:
         elif waiting:
             found[-1].text = match["text"]
         elif match["kind"] == "console":
-            found.append(Event(commands(match["text"]), [], "", match.start("text"), match.end("text")))
+            found.append(Event(parse_commands(match["text"]), [], "", match.start("text"), match.end("text")))
     return found
 
 
-def commands(text: str) -> list[Command]:
-    """The commands of a block."""
+def parse_commands(text: str) -> list[Command]:
+    """Returns the commands of a block."""
     found: list[Command] = []
     for line in text.splitlines():
         prompt = _PROMPT.match(line)
@@ -108,17 +109,18 @@ def commands(text: str) -> list[Command]:
 
 
 def cut(shown: list[str], now: list[str]) -> list[str]:
-    """What a page is to show of the lines NOW, by what it SHOWS of earlier ones.
+    """Returns the current output NOW, abridged in the same way as the earlier output SHOWN.
 
-    Without a cut it shows all of them. With cuts each part stays as long as it was: the first part is the beginning of
-    NOW, the last its end, one between is found by its first line. AssertionError where that line is not there any more.
+    Without cuts, all lines are returned. With cuts, each part keeps its length: the first is the start of NOW, the
+    last is its end, and a middle part is found by its first line. Raises AssertionError if that line is no longer
+    printed.
     """
     if CUT not in shown:
         return now
-    first, *between, last = _parts(shown)
+    first, *between, last = _split_at_cuts(shown)
     out, at = now[: len(first)], len(first)
     for part in between:
-        starts = [i for i in range(at, len(now)) if masked(now[i]) == masked(part[0])]
+        starts = [i for i in range(at, len(now)) if mask_values(now[i]) == mask_values(part[0])]
         assert starts, f"not printed any more, cut it by hand: {part[0]}\n" + "\n".join(now)
         at = starts[0] + len(part)
         out += [CUT, *now[starts[0] : at]]
@@ -127,8 +129,8 @@ def cut(shown: list[str], now: list[str]) -> list[str]:
     return [*out, CUT, *now[end:]]
 
 
-def _parts(shown: list[str]) -> list[list[str]]:
-    """The parts between the cuts."""
+def _split_at_cuts(shown: list[str]) -> list[list[str]]:
+    """Returns the parts between the cuts."""
     parts: list[list[str]] = [[]]
     for line in shown:
         if line == CUT:

@@ -1,4 +1,4 @@
-"""What pages are run on: a desk with `pvegen`, and the nodes of the description that the page has there."""
+"""Provides the hosts on which pages run: a workstation with `pvegen`, and the nodes of the page's description."""
 
 from __future__ import annotations
 
@@ -15,21 +15,21 @@ from sandbox.requirements import require_sandbox
 from scripts.nodes import Nodes
 from scripts.support import ROOT
 
-from .walk import Console, Desk, Host
+from .walk import Console, Host, PageWorkstation
 
 # The description that pages use unless they write their own.
 DEFAULT_CLUSTER = Path(__file__).with_name("cluster.toml")
 
 
 @pytest.fixture
-def desk(tmp_path: Path) -> Desk:
-    """A checkout's targets and examples, a description, an SSH key, and `pvegen`."""
+def page_workstation(tmp_path: Path) -> PageWorkstation:
+    """Returns a workstation with the checkout's targets and examples, a description, an SSH key and `pvegen`."""
     tools = tmp_path / "bin"
     tools.mkdir()
     command = f'PYTHONPATH={shlex.quote(str(ROOT))} exec {shlex.quote(sys.executable)} -P -m pvegen "$@"'
     (tools / "pvegen").write_text(f"#!/bin/sh\n{command}\n", "utf-8")
     (tools / "pvegen").chmod(0o755)
-    made = Desk(tmp_path)
+    made = PageWorkstation(tmp_path)
     made.env["PATH"] = f"{tools}:{made.env['PATH']}"
     shutil.copytree(ROOT / "pvegen" / "targets", made.folder / "pvegen" / "targets")
     shutil.copytree(ROOT / "examples", made.folder / "examples")
@@ -40,18 +40,22 @@ def desk(tmp_path: Path) -> Desk:
 
 
 @pytest.fixture
-def nodes(desk: Desk) -> Iterator[dict[str, Host]]:
-    """The nodes of the desk's cluster.toml, made when the first is asked for; without a sandbox the test ends there."""
+def nodes(page_workstation: PageWorkstation) -> Iterator[dict[str, Host]]:
+    """Yields the nodes of the workstation's cluster.toml, created on first use. Without a sandbox, the test is
+    skipped then.
+    """
     with ExitStack() as stack:
 
-        class WhenAsked(dict[str, Host]):
+        class LazyHosts(dict[str, Host]):
             def __missing__(self, name: str) -> Host:
                 require_sandbox()
-                made = stack.enter_context(Nodes((desk.folder / "cluster.toml").read_text("utf-8"), key=False))
-                desk.nodes = made
+                made = stack.enter_context(
+                    Nodes((page_workstation.folder / "cluster.toml").read_text("utf-8"), key=False)
+                )
+                page_workstation.nodes = made
                 for node, box in made.node.items():
                     box.remove(f"/root/{node}.sh")
                     self[node] = Console(box)
                 return self[name]
 
-        yield WhenAsked()
+        yield LazyHosts()

@@ -1,4 +1,4 @@
-"""Links of README.md and docs/: every file and every heading that they lead to is there, and every page is found."""
+"""Checks that all links in README.md and docs/ point to existing files and headings, and that every page is linked."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ _FENCE = re.compile(r"^```.*?^```$", re.MULTILINE | re.DOTALL)
 _LINK = re.compile(r"\]\(([^)\s]+)\)")
 
 
-def prose(path: Path) -> str:
-    """A page without its blocks and what stands between back-ticks: no link is one there."""
+def read_prose(path: Path) -> str:
+    """Returns a page without its code blocks, and with link syntax in inline code disabled."""
     return re.sub(r"`[^`\n]*`", lambda code: code[0].replace("](", "] ("), _FENCE.sub("", path.read_text("utf-8")))
 
 
-def anchors(path: Path) -> set[str]:
-    """The anchors that GitHub and GitLab make of a page's headings."""
+def list_anchors(path: Path) -> set[str]:
+    """Returns the anchors that GitHub and GitLab generate for a page's headings."""
     found: dict[str, int] = {}
     for heading in re.findall(r"^#{1,6} (.+)$", _FENCE.sub("", path.read_text("utf-8")), re.MULTILINE):
         text = re.sub(r"\[([^]]*)\]\([^)]*\)", r"\1", heading).strip().lower()
@@ -30,42 +30,42 @@ def anchors(path: Path) -> set[str]:
     return {name if not number else f"{name}-{number}" for name, last in found.items() for number in range(last + 1)}
 
 
-def links(path: Path) -> list[str]:
-    return [link for link in _LINK.findall(prose(path)) if not link.startswith(("http://", "https://", "mailto:"))]
+def list_links(path: Path) -> list[str]:
+    return [link for link in _LINK.findall(read_prose(path)) if not link.startswith(("http://", "https://", "mailto:"))]
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(ROOT)))
-def test_links_lead_somewhere(page: Path) -> None:
+def test_links_point_to_existing_files_and_headings(page: Path) -> None:
     broken = []
-    for link in links(page):
+    for link in list_links(page):
         name, _, anchor = link.partition("#")
         target = (page.parent / name).resolve() if name else page
-        if not target.exists() or (anchor and anchor not in anchors(target)):
+        if not target.exists() or (anchor and anchor not in list_anchors(target)):
             broken.append(link)
     assert broken == []
 
 
 def test_every_page_is_in_the_index() -> None:
     index = ROOT / "docs" / "README.md"
-    named = {(index.parent / link.partition("#")[0]).resolve() for link in links(index)}
+    named = {(index.parent / link.partition("#")[0]).resolve() for link in list_links(index)}
     pages = {page for page in PAGES[1:] if page.parent == index.parent} - {index}
     assert pages - named == set()
-    assert index in {(ROOT / link).resolve() for link in links(ROOT / "README.md")}
-    assert ROOT / "docs" / "tutorial.md" in {(ROOT / link).resolve() for link in links(ROOT / "README.md")}
+    assert index in {(ROOT / link).resolve() for link in list_links(ROOT / "README.md")}
+    assert ROOT / "docs" / "tutorial.md" in {(ROOT / link).resolve() for link in list_links(ROOT / "README.md")}
 
 
-def test_every_decision_is_in_their_index() -> None:
+def test_every_decision_is_in_the_decision_index() -> None:
     index = ROOT / "docs" / "decisions" / "README.md"
-    assert {(index.parent / link).resolve() for link in links(index)} == set(index.parent.glob("*.md")) - {index}
+    assert {(index.parent / link).resolve() for link in list_links(index)} == set(index.parent.glob("*.md")) - {index}
 
 
-def test_pages_for_users_are_about_their_work() -> None:
-    """That commands on a page are run by tests is for those who change it; versions are today's."""
+def test_user_pages_mention_no_tests_and_no_old_versions() -> None:
+    """Only developers need to know that tests run the commands on a page."""
     index = (ROOT / "docs" / "README.md").read_text("utf-8").partition("## Development")[0]
     pages = [ROOT / "README.md", *(ROOT / "docs" / name for name in set(re.findall(r"\]\(([\w-]+\.md)\)", index)))]
     assert len(pages) > 15
     for page in pages:
-        assert not re.findall(r"\b[Tt]ests? (?:runs?|writes?|enforces?|compares?)\b.*", prose(page)), page
+        assert not re.findall(r"\b[Tt]ests? (?:runs?|writes?|enforces?|compares?)\b.*", read_prose(page)), page
         versions = re.findall(r"(?:pvegen-|pvegen@v|rev: v)(\d+\.\d+\.\d+)", page.read_text("utf-8"))
         assert set(versions) <= {__version__}, page
 
@@ -74,6 +74,6 @@ def test_pages_for_users_are_about_their_work() -> None:
     ("heading", "anchor"),
     [("## Two words", "two-words"), ("## `apply --only`, *so*", "apply---only-so"), ("## Ещё раз", "ещё-раз")],
 )
-def test_anchors_are_as_a_forge_makes_them(tmp_path: Path, heading: str, anchor: str) -> None:
+def test_anchors_match_those_of_github_and_gitlab(tmp_path: Path, heading: str, anchor: str) -> None:
     (tmp_path / "page.md").write_text(f"{heading}\n\n```sh\n# no heading\n```\n", "utf-8")
-    assert anchors(tmp_path / "page.md") == {anchor}
+    assert list_anchors(tmp_path / "page.md") == {anchor}

@@ -1,6 +1,6 @@
-"""The README and pages of docs/ whose commands are run, each on a desk and nodes of its own; docs/tutorial.md has its own test.
+"""Runs the commands in the README and in docs/, each page on its own hosts. docs/tutorial.md has its own test.
 
-pytest tests/pages/test_pages.py --renew     writes what the commands print anew
+pytest tests/pages/test_pages.py --renew     updates the output on the pages
 """
 
 from __future__ import annotations
@@ -8,25 +8,27 @@ from __future__ import annotations
 import pytest
 from scripts.support import ROOT
 
-from .walk import Desk, Host, Walk, compare
+from .walk import Host, PageRunner, PageWorkstation, compare
 
-DESK = ("targets", "review", "bundle", "commands", "install")
+ON_THE_WORKSTATION = ("targets", "review", "bundle", "commands", "install")
 ON_A_NODE = ("../README", "node-script", "watch")
-OF_A_CLUSTER = ("air-gapped", "ru/README")
+ON_A_CLUSTER = ("air-gapped", "ru/README")
 
 
 @pytest.mark.needs("ssh-keygen")
 @pytest.mark.parametrize(
     "name",
     [
-        *(pytest.param(name, marks=pytest.mark.ci) for name in DESK),
+        *(pytest.param(name, marks=pytest.mark.ci) for name in ON_THE_WORKSTATION),
         *(pytest.param(name, marks=[pytest.mark.ci, pytest.mark.sandbox]) for name in ON_A_NODE),
-        *(pytest.param(name, marks=pytest.mark.sandbox) for name in OF_A_CLUSTER),
+        *(pytest.param(name, marks=pytest.mark.sandbox) for name in ON_A_CLUSTER),
     ],
 )
-def test_the_commands_print_what_the_page_says(desk: Desk, nodes: dict[str, Host], name: str, renew: bool) -> None:
+def test_commands_print_the_output_that_the_page_shows(
+    page_workstation: PageWorkstation, nodes: dict[str, Host], name: str, renew: bool
+) -> None:
     path = ROOT / "docs" / f"{name}.md"
     page = path.read_text("utf-8")
     assert "\n```console\n" in page
-    now = Walk(desk, nodes.__getitem__).page(page)
+    now = PageRunner(page_workstation, nodes.__getitem__).page(page)
     compare(path, now, renew, f"pytest tests/pages/test_pages.py -k {name}")

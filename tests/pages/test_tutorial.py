@@ -1,6 +1,6 @@
-"""docs/tutorial.md, walked from an empty folder to a cluster that its receipts call complete.
+"""Runs docs/tutorial.md, from an empty folder to a cluster whose receipts show that it is complete.
 
-pytest tests/pages/test_tutorial.py --renew     writes what the commands print anew
+pytest tests/pages/test_tutorial.py --renew     updates the output on the page
 """
 
 from __future__ import annotations
@@ -12,15 +12,15 @@ from pathlib import Path
 import pytest
 from scripts.support import ROOT
 
-from .blocks import events
-from .walk import Desk, Host, Walk, compare
+from .blocks import parse_events
+from .walk import Host, PageRunner, PageWorkstation, compare
 
 PAGE = ROOT / "docs" / "tutorial.md"
 URL = "https://git.example.org/pvegen"
 
 
-def repository(folder: Path) -> None:
-    """A git repository of pvegen as it stands in this checkout, committed or not."""
+def create_repository(folder: Path) -> None:
+    """Creates a git repository with pvegen from this checkout, including uncommitted changes."""
     folder.mkdir()
     for name in ("pvegen", "snippets"):
         shutil.copytree(ROOT / name, folder / name, ignore=shutil.ignore_patterns("__pycache__"))
@@ -32,23 +32,25 @@ def repository(folder: Path) -> None:
 
 
 @pytest.fixture
-def desk(tmp_path: Path) -> Desk:
-    """An empty folder; pvegen's address leads to this checkout."""
-    repository(tmp_path / "pvegen")
+def page_workstation(tmp_path: Path) -> PageWorkstation:
+    """Returns a workstation with an empty folder, on which pvegen's URL resolves to this checkout."""
+    create_repository(tmp_path / "pvegen")
     here = {"GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": f"url.{tmp_path}/pvegen.insteadOf", "GIT_CONFIG_VALUE_0": URL}
-    return Desk(tmp_path, here)
+    return PageWorkstation(tmp_path, here)
 
 
 @pytest.mark.sandbox
-def test_the_tutorial_does_what_it_shows(desk: Desk, nodes: dict[str, Host], renew: bool) -> None:
+def test_tutorial_commands_print_the_output_that_it_shows(
+    page_workstation: PageWorkstation, nodes: dict[str, Host], renew: bool
+) -> None:
     page = PAGE.read_text("utf-8")
-    now = Walk(desk, nodes.__getitem__).page(page)
+    now = PageRunner(page_workstation, nodes.__getitem__).page(page)
     compare(PAGE, now, renew, "pytest tests/pages/test_tutorial.py")
 
 
-def test_the_tutorial_is_about_the_whole_way() -> None:
-    """Every step of the way is in a block that the test above runs."""
-    lines = [command.line for event in events(PAGE.read_text("utf-8")) for command in event.commands]
+def test_tutorial_covers_every_step_from_installation_to_verify() -> None:
+    """Every step is in a block that the test above runs."""
+    lines = [command.line for event in parse_events(PAGE.read_text("utf-8")) for command in event.commands]
     for call in (
         "pip install", "pvegen check", "pvegen build", "git commit", "pvegen diff --since",
         "pvegen run plan", "pvegen run apply --plan", "pvegen run verify",

@@ -1,4 +1,4 @@
-"""Walks a page: runs its commands on a desk and on nodes, and gives the page as it would read now."""
+"""Runs the commands of a page on a workstation and on nodes, and returns the page with their current output."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from typing import Protocol
 from sandbox import Sandbox
 from scripts.nodes import ANSWERS, Nodes, address
 
-from .blocks import Command, Event, compared, cut, events, masked
+from .blocks import Command, Event, cut, mask_values, normalize_page, parse_events
 
-# What a run says only where something takes longer than two seconds.
+# The progress lines that a run prints only when something takes longer than two seconds.
 _WAITS = re.compile(r"^  \.\.\. .*\n(?: {24}.*\n)*", re.MULTILINE)
 _SHELL = """\
 [ ! -e {state} ] || . {state}
@@ -29,10 +29,10 @@ exit $status
 
 
 class Host(Protocol):
-    """Where commands run: a shell that keeps its folder, its exported variables and `$?` from one line to the next."""
+    """A shell that keeps its directory, its exported variables and `$?` from one command to the next."""
 
     def run(self, script: str) -> tuple[int, str]:
-        """Runs a script of shell; its exit status and all that it shows."""
+        """Runs a shell script, and returns its exit status and output."""
         ...
 
     def put(self, name: str, content: bytes) -> None: ...
@@ -41,12 +41,12 @@ class Host(Protocol):
 
     @property
     def state(self) -> str:
-        """The path of the file that keeps variables and folder."""
+        """The path of the file that stores the variables and the directory."""
         ...
 
 
-class Desk:
-    """The desk: a folder of this machine's, with a home of its own and no settings of whoever runs the tests."""
+class PageWorkstation:
+    """The workstation of a page: a local folder with its own home directory, isolated from the user's settings."""
 
     def __init__(self, folder: Path, env: Mapping[str, str] | None = None) -> None:
         self.folder = folder / "desk"
@@ -74,7 +74,7 @@ class Desk:
         return done.returncode, done.stdout
 
     def connect(self) -> None:
-        """Join the nodes' network and authorize a new SSH key on each node, as ssh-copy-id would."""
+        """Joins the nodes' network and authorizes a new SSH key on each node, as ssh-copy-id would."""
         assert self.nodes is not None
         self._ssh_tools.mkdir()
         key, known = self._ssh_tools / "key", self._ssh_tools / "known"
@@ -98,7 +98,7 @@ class Desk:
 
 
 class Console:
-    """A node's console: each command has a terminal, at which a person answers ssh's questions."""
+    """A node's console. Each command has a terminal, on which ssh's prompts are answered."""
 
     state = "/run/console.state"
 
@@ -119,74 +119,76 @@ class Console:
         return self._box.read(path).encode()
 
 
-class Walk:
-    """One walk over a page. desk: where `$` runs; node: gives the host of a node by its name."""
+class PageRunner:
+    """Runs one page. `$` commands run on the workstation, and node returns the host for a node name."""
 
-    def __init__(self, desk: Desk, node: Callable[[str], Host]) -> None:
-        self.desk, self.node = desk, node
+    def __init__(self, workstation: PageWorkstation, node: Callable[[str], Host]) -> None:
+        self.workstation, self.node = workstation, node
         self._status: dict[str, int] = {}
         self._printed: dict[str, str] = {}
 
     def page(self, text: str) -> str:
-        """The page with what its commands print now."""
+        """Returns the page with the current output of its commands."""
         parts, at = [], 0
-        for event in events(text):
+        for event in parse_events(text):
             if event.words:
-                self._by_hand(event)
+                self._do_manual_step(event)
             else:
                 lines = [line for command in event.commands for line in self._run(command)]
-                self._none_failed_unseen()
+                self._assert_no_hidden_failure()
                 parts += [text[at : event.start], "".join(f"{line}\n" for line in lines)]
                 at = event.end
         return "".join([*parts, text[at:]])
 
-    def _host(self, name: str) -> Host:
-        return self.node(name) if name else self.desk
+    def _get_host(self, name: str) -> Host:
+        return self.node(name) if name else self.workstation
 
     def _run(self, command: Command) -> list[str]:
-        """The lines of a command and of what it prints."""
+        """Runs a command, and returns its prompt line and output lines."""
         if command.line != "echo $?":
-            self._none_failed_unseen()
-        host = self._host(command.node)
-        line = self._printed.get(masked(command.line), command.line)  # copied off an earlier output
+            self._assert_no_hidden_failure()
+        host = self._get_host(command.node)
+        line = self._printed.get(mask_values(command.line), command.line)  # copied off an earlier output
         script = _SHELL.format(state=shlex.quote(host.state), status=self._status.get(command.node, 0), command=line)
         status, output = host.run(script)
         self._status[command.node] = status
         self._last = (command, output)
         now = [line.rstrip() for line in output.splitlines()]
-        self._printed |= {masked(line.strip()): line.strip() for line in now}
+        self._printed |= {mask_values(line.strip()): line.strip() for line in now}
         return [command.prompt.replace(command.line, line), *cut(command.shown, now)]
 
-    def _none_failed_unseen(self) -> None:
+    def _assert_no_hidden_failure(self) -> None:
         for name, status in self._status.items():
-            assert status == 0, f"{name or 'the desk'}: exit status {status}\n{self._last[0].prompt}\n{self._last[1]}"
+            assert status == 0, (
+                f"{name or 'the workstation'}: exit status {status}\n{self._last[0].prompt}\n{self._last[1]}"
+            )
 
-    def _by_hand(self, event: Event) -> None:
+    def _do_manual_step(self, event: Event) -> None:
         match event.words:
             case ["file", name]:
-                self.desk.put(name, event.text.encode())
+                self.workstation.put(name, event.text.encode())
             case ["ssh"]:
                 self.node("pve1")  # starts the nodes
-                self.desk.connect()
+                self.workstation.connect()
             case [("carry" | "fetch") as what, *rest]:
                 between = rest.index("to" if what == "carry" else "from")
-                self._carry(what, rest[:between], rest[between + 1 :])
+                self._copy_files(what, rest[:between], rest[between + 1 :])
             case words:
                 raise AssertionError(f"not in the grammar of pages: {words}")
 
-    def _carry(self, what: str, names: list[str], hosts: list[str]) -> None:
+    def _copy_files(self, what: str, names: list[str], hosts: list[str]) -> None:
         for host in map(self.node, hosts):
             for name in names:
                 if what == "carry":
-                    host.put(Path(name).name, self.desk.get(name))
+                    host.put(Path(name).name, self.workstation.get(name))
                 else:
-                    self.desk.put(Path(name).name, host.get(name))
+                    self.workstation.put(Path(name).name, host.get(name))
 
 
 def compare(path: Path, now: str, renew: bool, how: str) -> None:
-    """AssertionError where the page differs from NOW in what counts; with RENEW it is written so first."""
-    if renew and compared(path.read_text("utf-8")) != compared(now):
+    """Asserts that the page equals NOW, apart from masked values. With RENEW, updates the page first."""
+    if renew and normalize_page(path.read_text("utf-8")) != normalize_page(now):
         path.write_text(now, "utf-8")
-    shown, now = compared(path.read_text("utf-8")), compared(now)
+    shown, now = normalize_page(path.read_text("utf-8")), normalize_page(now)
     lines = difflib.unified_diff(shown.split("\n"), now.split("\n"), "the page", "now", lineterm="", n=0)
     assert shown == now, "\n".join([*lines, f"renew it, and read what changed: {how} --renew"])

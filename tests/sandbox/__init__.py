@@ -1,4 +1,4 @@
-"""A scratch root for node scripts: one Sandbox is one node, one Switch is the network between nodes."""
+"""Disposable root file systems for node scripts. A Sandbox is one node, and a Switch is the network between nodes."""
 
 from .harness import Sandbox
 from .machine import Machine, Result

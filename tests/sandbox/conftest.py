@@ -1,4 +1,4 @@
-"""The fixtures that make sandboxes; everything that needs one is marked so."""
+"""The fixtures that create sandboxes. Every test that needs one has the marker `sandbox`."""
 
 from .fixtures import eventually, make_sandbox, make_shared
 

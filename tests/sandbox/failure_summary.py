@@ -1,4 +1,6 @@
-"""Why a test with nodes failed, in a few lines at the very end of a run: expected and found, the step, the nodes' logs."""
+"""Summarizes failed tests with nodes at the end of a run: the expected and actual values, the step, and the node
+logs.
+"""
 
 from __future__ import annotations
 
@@ -8,41 +10,41 @@ from pathlib import Path
 import pytest
 
 LINES = 10
-"""How many lines of the nodes' logs there are in all: with what pytest says after them it is twenty."""
+"""The total number of log lines to show. Together with pytest's own summary, that makes twenty lines."""
 _MESSAGE, _WIDTH = 4, 200
 _RUN = re.compile(r"^# \d{4}-\d\d-\d\dT\S+ \S+ \w+.*$", re.MULTILINE)
-_DULL = re.compile(r"\s*(ok \d|# Receipt|---$|\.\.\.$|\d+\.\.\d+|TAP version|$)")
+_UNINTERESTING = re.compile(r"\s*(ok \d|# Receipt|---$|\.\.\.$|\d+\.\.\d+|TAP version|$)")
 
-_here: dict[Path, str] = {}
+_running: dict[Path, str] = {}
 _ended: list[tuple[str, list[str]]] = []
 
 
 def begins(name: str, disk: Path) -> None:
-    """A node is there; DISK: the folder of all that it has written."""
-    _here[disk] = name
+    """Records that a node has started. DISK is the folder with everything that it writes."""
+    _running[disk] = name
 
 
 def ends(disk: Path, *, failed: bool) -> None:
-    """A node goes away, and its disk with it; failed: because of what is the test's failure."""
-    name = _here.pop(disk, None)
+    """Records that a node and its disk are being removed. failed is true if the test's failure is the cause."""
+    name = _running.pop(disk, None)
     if name and failed:
-        _ended.append((name, _last_run(disk)))
+        _ended.append((name, _read_last_run(disk)))
 
 
 def forget() -> None:
-    """Another test begins."""
+    """Discards the logs of the previous test."""
     _ended.clear()
 
 
 def told(report: pytest.TestReport) -> str:
-    """What there is to say of a test that failed; empty where it had no node."""
-    logs = [*_ended, *((name, _last_run(disk)) for disk, name in _here.items())]
+    """Returns the summary of a failed test, or an empty string if it had no node."""
+    logs = [*_ended, *((name, _read_last_run(disk)) for disk, name in _running.items())]
     if not logs:
         return ""
     crash = getattr(report.longrepr, "reprcrash", None)
-    said = str(crash.message if crash else report.longrepr).partition("\n--- stdout\n")[0]
-    message = said.strip().splitlines()
-    # What was compared stands behind whatever the test had to say.
+    error = str(crash.message if crash else report.longrepr).partition("\n--- stdout\n")[0]
+    message = error.strip().splitlines()
+    # The compared values follow the test's own message.
     compared = next((at for at, line in enumerate(message) if line.startswith("assert ")), 1)
     message = [*message[:1], *message[compared:][: _MESSAGE - 1]]
     each = max(2, LINES // len(logs) - 1)
@@ -52,8 +54,8 @@ def told(report: pytest.TestReport) -> str:
     return "\n".join(line[:_WIDTH] for line in lines)
 
 
-def _last_run(disk: Path) -> list[str]:
-    """Of the last run that a script of pvegen's logged on a node: which it was, and what did not go as planned."""
+def _read_last_run(disk: Path) -> list[str]:
+    """Returns the heading of the last run in a node's pvegen log, and the lines that show problems."""
     logs = [path for path in (disk / "var/log/pvegen").glob("*.log") if path.is_file()]
     logs.sort(key=lambda path: path.stat().st_mtime)
     if not logs:
@@ -61,11 +63,11 @@ def _last_run(disk: Path) -> list[str]:
     text = logs[-1].read_text("utf-8", "backslashreplace")
     begins = [found.start() for found in _RUN.finditer(text)] or [0]
     first, *rest = text[begins[-1] :].splitlines() or [""]
-    return [first, *(line for line in rest if not _DULL.match(line))]
+    return [first, *(line for line in rest if not _UNINTERESTING.match(line))]
 
 
 class Collector:
-    """Tells it at the end, where nothing comes after it but pytest's own summary."""
+    """Prints the summaries at the end, directly before pytest's own summary."""
 
     @pytest.hookimpl(trylast=True)
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:

@@ -15,7 +15,7 @@ MakeSandbox = Callable[..., Sandbox]
 
 @pytest.fixture
 def make_sandbox() -> Iterator[MakeSandbox]:
-    """A function that makes a Sandbox which lasts as long as the test; its arguments are Sandbox's."""
+    """Returns a function that takes the arguments of Sandbox and creates one for the duration of the test."""
     require_sandbox()
     with ExitStack() as stack:
         yield lambda *words, **options: stack.enter_context(Sandbox(*words, **options))
@@ -23,7 +23,7 @@ def make_sandbox() -> Iterator[MakeSandbox]:
 
 @pytest.fixture(scope="module")
 def make_shared() -> Iterator[MakeSandbox]:
-    """The same for a Sandbox that lasts as long as the tests of a module."""
+    """Returns a function that creates a Sandbox for all tests of a module."""
     require_sandbox()
     with ExitStack() as stack:
         yield lambda *words, **options: stack.enter_context(Sandbox(*words, **options))
@@ -34,7 +34,7 @@ HOSTS = "127.0.0.1 localhost\n" + "".join(f"10.0.0.25{n} pve{n}.localdomain pve{
 
 @pytest.fixture
 def eventually() -> Callable[[Callable[[], bool]], None]:
-    """A function that waits until what it is given holds; fails after ten seconds, in CI later."""
+    """Returns a function that waits until a condition is true. It fails after ten seconds, multiplied by LONGEST."""
 
     def wait(holds: Callable[[], bool]) -> None:
         end = time.monotonic() + 10 * LONGEST

@@ -1,4 +1,4 @@
-"""Sandbox: one node, in which a script runs as root and can break nothing but itself."""
+"""The Sandbox class: one node on which a script runs as root and cannot damage anything outside."""
 
 import functools
 import os
@@ -19,9 +19,9 @@ from .machine import Machine
 from .once import made_once
 from .patience import LONGEST
 from .saved import Saved, pack, unpack
-from .shells import shell_command
+from .shells import get_shell_command
 from .switch import Switch
-from .systems import HERE, hidden, load_system, standin_data, unit_file, write_layer
+from .systems import HERE, format_unit_file, is_hidden, load_system, standin_data, write_layer
 from .trees import Entry, Tree, read_tree
 
 _DISK = """
@@ -38,22 +38,26 @@ _CAPABILITIES = (
 
 
 class Sandbox(Machine):
-    """One node: its own root file system, processes, network, host name, and the stand-ins of its system.
+    """One node with its own root file system, processes, network and host name, and the mocks of its system.
 
-    system: a folder of systems/ ("alt-p8", "pve-9"), or a variant in it ("alt-p11:9.1").
-    nics: {name: addresses with prefix length}; the first NIC's are written into the system's own network
-        configuration and brought up by it at boot. An empty list is a NIC without configuration.
-    switch: what the NICs are plugged into; without one the node gets a switch of its own, which answers on GATEWAY.
-    gateway: the default route of the configuration; None writes none.
-    root_password: what root's password is; None locks it. sh: what /bin/sh is, by a name of SHELLS or a path.
-    settings: {name: text} for the stand-ins, see tests/mocks/README.md. files: {path: text, or (content, mode)} laid over the system's.
-    disk: the size of the file system, as tmpfs has it. held: enabled units that the first boot leaves stopped, for
-        tests that have no use for them (alt-p11's pve-cluster and pveproxy take 0.3 s).
-    start: whether to boot at once with the enabled units. real_network: whether ifupdown2 itself sets up the network
-        at the first boot as well, instead of the sandbox doing the same in less time.
-    saved: what `save` gave of an earlier sandbox of this system, whose disk this one is to have; it then boots as that
-        one would have done.
-    absent: addresses at which nobody is, which the node learns at once: a real one asks the network for seconds.
+    system: a folder in systems/ ("alt-p8", "pve-9"), or one of its variants ("alt-p11:9.1").
+    nics: {name: addresses with prefix length}. The first NIC's addresses are written to the system's own network
+    configuration, which brings them up at boot. An empty list is an unconfigured NIC.
+    switch: the switch for the NICs. By default the node gets its own, which answers on GATEWAY.
+    gateway: the configured default route, or None for no route.
+    root_password: root's password. None locks the account.
+    sh: the shell that is /bin/sh, as a name in SHELLS or a path.
+    settings: {name: text} for the mocks, see tests/mocks/README.md.
+    files: {path: text, or (content, mode)}, which override the system's files.
+    disk: the size of the file system, in tmpfs notation.
+    held: enabled units that the first boot does not start, for tests that do not need them (pve-cluster and pveproxy
+    take 0.3 s on alt-p11).
+    start: whether to boot immediately with the enabled units.
+    real_network: whether ifupdown2 itself sets up the network at the first boot too. By default the sandbox does the
+    same in less time.
+    saved: the result of `save` on an earlier sandbox of this system. This one gets its disk and boots as it would
+    have.
+    absent: unused addresses, which are unreachable immediately. A real node would wait for several seconds.
     """
 
     def __init__(
@@ -82,8 +86,8 @@ class Sandbox(Machine):
         self._own_switch = switch is None
         self.switch = switch or Switch(*([f"{gateway}/24"] if gateway else []))
         self._password = root_password
-        self._sh = shell_path(sh) if sh else self.system.sh
-        # Where much else runs, a corosync that is kept waiting is not gone.
+        self._sh = get_shell_path(sh) if sh else self.system.sh
+        # On a busy machine, a corosync that is scheduled late must not count as failed.
         token = {"token": f"{0.6 * LONGEST:g}"}
         self._settings = {**token, **self.system.settings, **(settings or {})}
         self._files = files or {}
@@ -115,30 +119,30 @@ class Sandbox(Machine):
         allowed = "".join(f",+{name}" for name in _CAPABILITIES)
         return [*super()._enter(), "setpriv", f"--bounding-set=-all{allowed}"]
 
-    # Life -------------------------------------------------------------------------------------------------------
+    # Lifecycle --------------------------------------------------------------------------------------------------
 
     def open(self) -> None:
-        """Makes the disk with a fresh installation on it and, unless told not to, boots."""
+        """Creates the disk with a fresh installation, and boots it unless start is False."""
         if self._own_switch:
             self.switch.open()
-        self._box = box_directory()
+        self._box = find_mount_point()
         self._disk = Holder(
             ["unshare", "--mount", "--propagation", "private", "dash", "-c", _DISK, "disk", self._box, self._size]
         )
         self._disk_path = f"/proc/{self._disk.pid}/root{self._box}"
         self._disk_root = Root(self._disk_path)
         failure_summary.begins(self.hostname, Path(self._disk_path, "upper"))
-        self._given = self._saved.files if self._saved else self._extra_files()
+        self._given = self._saved.files if self._saved else self._build_extra_files()
         write_layer(f"{self._disk_path}/layer", self.system, self._given, sh=self._sh)
         if self._saved:
             unpack(self._disk_path, self._saved.disk)
         else:
-            self._write_standin_data()
+            self._write_mock_data()
         if self._start:
             self.boot()
 
     def close(self, *, failed: bool = False) -> None:
-        """Ends the node, its processes, its namespaces and its disk; failed: since the test that it is for has failed."""
+        """Removes the node with its processes, namespaces and disk. failed is true if its test has failed."""
         self.power_off()
         if self._disk is not None:
             failure_summary.ends(Path(self._disk_path, "upper"), failed=failed)
@@ -146,7 +150,7 @@ class Sandbox(Machine):
             self._disk.close()
             self._disk = None
         if self._key is not None:
-            self._key.give_back()
+            self._key.release()
             self._key = None
         if self._own_switch:
             self.switch.close()
@@ -160,26 +164,26 @@ class Sandbox(Machine):
         self.pid = self._node.child()
         self.root = Root(f"/proc/{self.pid}/root")
         self.switch.plug(self.hostname, self.pid, list(self.nics))
-        if self._first_boot and self._boots_ready_made():
-            self._network_ready_made()
+        if self._first_boot and self._uses_cached_network():
+            self._set_up_cached_network()
         self._first_boot = False
-        self._routes("add", self._absent)
+        self._change_unreachable_routes("add", self._absent)
         self.run(["/usr/lib/standin/boot"], timeout=120).check()
 
-    def _routes(self, change: str, addresses: Sequence[str]) -> None:
-        """Adds or deletes what says that nobody is at ADDRESSES, where no script looks for routes."""
+    def _change_unreachable_routes(self, change: str, addresses: Sequence[str]) -> None:
+        """Adds or deletes unreachable routes for ADDRESSES, in a routing table that no script reads."""
         if lines := [f"route {change} unreachable {address} table local\n" for address in addresses]:
             self.run(["ip", "-batch", "-"], stdin="".join(lines)).check()
 
-    def arrives(self, address: str) -> None:
-        """Somebody is at an address now at which nobody was."""
+    def mark_reachable(self, address: str) -> None:
+        """Makes an absent address reachable."""
         if address in self._absent:
             self._absent.remove(address)
             if self._node is not None:
-                self._routes("delete", [address])
+                self._change_unreachable_routes("delete", [address])
 
     def power_off(self) -> None:
-        """Ends every process of the node at once; the disk stays."""
+        """Kills all processes of the node at once. The disk is kept."""
         if self._node is not None:
             self.root.close()
             os.kill(self.pid, signal.SIGKILL)
@@ -188,7 +192,7 @@ class Sandbox(Machine):
             self.switch.unplug(self.hostname)
 
     def power_cut(self) -> None:
-        """Kills the node without a word to any unit, and boots it."""
+        """Kills the node without stopping any unit, and boots it."""
         self.power_off()
         self.boot()
 
@@ -199,7 +203,7 @@ class Sandbox(Machine):
         self.boot()
 
     def save(self) -> Saved:
-        """Shuts the node down as a reboot does, and gives what another sandbox needs to go on from there."""
+        """Shuts the node down as a reboot does, and returns the state from which another sandbox can resume."""
         self.run(["/usr/lib/standin/shutdown"], timeout=120)
         self.power_off()
         return Saved(self._given, pack(self._disk_path))
@@ -207,21 +211,21 @@ class Sandbox(Machine):
     # The disk -----------------------------------------------------------------------------------------------------------
 
     def changes(self) -> Tree:
-        """All that is on the disk otherwise than freshly installed; kind "gone" is what was removed.
+        """Returns all entries that differ from a fresh installation. Removed entries have the kind "gone".
 
-        A directory in which only something else changed is not in it. The stand-ins' own data (/var/lib/standin)
-        and what is in memory (/run, /dev, /etc/pve) are not on the disk.
+        A directory is omitted if only its contents have changed. The data of the mocks (/var/lib/standin) and
+        in-memory file systems (/run, /dev, /etc/pve) are not on the disk.
         """
         found = {path.removeprefix("/upper"): entry for path, entry in read_tree(self._disk_root, ["/upper"]).items()}
         found.pop("")
-        return {path: entry for path, entry in found.items() if not self._as_installed(path, entry)}
+        return {path: entry for path, entry in found.items() if not self._is_as_installed(path, entry)}
 
-    def _as_installed(self, path: str, entry: Entry) -> bool:
-        """Whether a directory is as the fresh installation has it."""
+    def _is_as_installed(self, path: str, entry: Entry) -> bool:
+        """Returns whether the entry is a directory that is unchanged since the installation."""
         if entry.kind != "directory":
             return False
         before = self._disk_root.lstat(f"/layer{path}")
-        if before is None and not hidden(path, self.system) and os.path.isdir(f"{get_base_root()}{path}"):
+        if before is None and not is_hidden(path, self.system) and os.path.isdir(f"{get_base_root()}{path}"):
             before = os.lstat(f"{get_base_root()}{path}")
         return before is not None and (stat.S_IMODE(before.st_mode), before.st_uid, before.st_gid) == (
             entry.mode,
@@ -229,10 +233,10 @@ class Sandbox(Machine):
             entry.gid,
         )
 
-    # What the stand-ins were asked and told -----------------------------------------------------------------------
+    # Calls and settings of the mocks ------------------------------------------------------------------------------
 
     def calls(self, program: str | None = None) -> list[list[str]]:
-        """The command lines that stand-ins got since the last `forget_calls`, in order; of PROGRAM alone if named."""
+        """Returns the command lines of all mocks, or only of PROGRAM, since the last `forget_calls`, in order."""
         try:
             lines = self._disk_root.read("/standin/calls").decode().splitlines()
         except FileNotFoundError:
@@ -244,17 +248,17 @@ class Sandbox(Machine):
         self._disk_root.remove("/standin/calls")
 
     def setting(self, name: str, text: str | None) -> None:
-        """Tells the stand-ins something (tests/mocks/README.md lists the names); None takes it back."""
+        """Changes a setting of the mocks (tests/mocks/README.md lists the names). None removes it."""
         if text is None:
             self._disk_root.remove(f"/standin/settings/{name}")
         else:
-            self._disk_root.write(f"/standin/{name}.new", text.encode())  # a stand-in may read it right now
+            self._disk_root.write(f"/standin/{name}.new", text.encode())  # a mock may read it right now
             os.rename(f"{self._disk_path}/standin/{name}.new", f"{self._disk_path}/standin/settings/{name}")
 
     def set_unit(self, name: str, **keys: str) -> None:
-        """Makes a unit, or changes one of the system's: KEYS are keys of its unit file (ExecStart="false", ...)."""
+        """Creates a unit or changes an existing one. KEYS are keys of its unit file (ExecStart="false", ...)."""
         own = {key: value for key, value in self.system.units.get(name, {}).items() if key[0].isupper()}
-        self.put(f"/usr/lib/systemd/system/{name}.service", unit_file(name, {**own, **keys}))
+        self.put(f"/usr/lib/systemd/system/{name}.service", format_unit_file(name, {**own, **keys}))
 
     def fail(self, name: str, *, on: bool = True) -> None:
         """Switches an injected failure on or off (tests/mocks/README.md lists the names)."""
@@ -264,7 +268,7 @@ class Sandbox(Machine):
             self._disk_root.remove(f"/standin/fail/{name}")
 
     def fill_disk(self, free: int = 0) -> None:
-        """Leaves FREE bytes (a multiple of 4096) on the disk: what is written beyond is ENOSPC."""
+        """Leaves FREE bytes (a multiple of 4096) on the disk. Writing more fails with ENOSPC."""
         used = os.statvfs(self._disk_path)
         size = (used.f_blocks - used.f_bfree) * used.f_frsize + free
         self._remount(f"remount,size={size}")
@@ -278,18 +282,18 @@ class Sandbox(Machine):
         words = ["nsenter", "-t", str(self._disk.pid), "-m", "mount", "-o", options, self._box]
         subprocess.run(words, check=True, capture_output=True)
 
-    # A first boot with ifupdown2, which takes half a second, is shown once to each configuration ---------------------
+    # A first boot with ifupdown2 takes half a second, so it runs only once for each configuration --------------------
 
-    def _boots_ready_made(self) -> bool:
+    def _uses_cached_network(self) -> bool:
         own = self._interfaces_file in self._files or self._real_network
         return self.system.network == "ifupdown2" and not own
 
-    def _network_state(self) -> dict[str, tuple[bytes, int]]:
-        """The files that a real boot with this configuration leaves on the disk, as {path: (content, mode)}."""
+    def _get_network_state(self) -> dict[str, tuple[bytes, int]]:
+        """Returns {path: (content, mode)} of the files that a real boot with this configuration writes."""
         text = network.files(self)[self._interfaces_file]
-        return made_once(f"network of {self.system.name}: {text}", self._network_really_made)
+        return made_once(f"network of {self.system.name}: {text}", self._boot_real_network)
 
-    def _network_really_made(self) -> dict[str, tuple[bytes, int]]:
+    def _boot_real_network(self) -> dict[str, tuple[bytes, int]]:
         others = [name for name in self.system.units if name != "networking"]
         with Sandbox(self.system.name, nics=self.nics, gateway=self.gateway, held=others, real_network=True) as first:
             return {
@@ -298,42 +302,42 @@ class Sandbox(Machine):
                 if isinstance(entry.content, bytes)
             }
 
-    def _network_ready_made(self) -> None:
+    def _set_up_cached_network(self) -> None:
         """Sets up the interfaces as ifupdown2 does; the networking unit then has nothing to do."""
-        self.run(network.booted_script(self)).check()
+        self.run(network.build_boot_script(self)).check()
         self.root.write("/run/network/ifstatelock", b"")
         self.root.write("/run/standin/network-is-up", b"")
         if self.gateway and "resolvconf" in self.system.mocks:
             servers = f"search localdomain\nnameserver {self.gateway}\n"
             self.root.write("/run/resolvconf/interfaces/vmbr0.inet", servers.encode())
 
-    # Making -----------------------------------------------------------------------------------------------------
+    # Creation ---------------------------------------------------------------------------------------------------
 
-    def _extra_files(self) -> dict[str, tuple[bytes, int]]:
-        """The files that depend on what this node was asked to be."""
+    def _build_extra_files(self) -> dict[str, tuple[bytes, int]]:
+        """Returns the files that depend on the options of this node."""
         self._key = keys.take()
         extra = {
             "/etc/hostname": (f"{self.hostname}\n".encode(), 0o644),
             "/etc/machine-id": (f"{os.urandom(16).hex()}\n".encode(), 0o444),
-            "/etc/shadow": (_shadow(self._password), 0o640),
+            "/etc/shadow": (_format_shadow(self._password), 0o640),
         }
         if self.system.hosts:
-            extra["/etc/hosts"] = (self._hosts().encode(), 0o644)
+            extra["/etc/hosts"] = (self._format_hosts().encode(), 0o644)
         extra |= {path: (text.encode(), 0o644) for path, text in network.files(self).items()}
         extra |= {f"{self.system.settings['ssh-dir']}/{name}": file for name, file in self._key.files.items()}
         for path, content in self._files.items():
             plain = content.encode() if isinstance(content, str) else content
             extra[path] = plain if isinstance(plain, tuple) else (plain, self.system.modes.get(path, 0o644))
-        if self._boots_ready_made():
-            extra |= self._network_state()
+        if self._uses_cached_network():
+            extra |= self._get_network_state()
         return extra
 
-    def _hosts(self) -> str:
-        """/etc/hosts as the installer left it."""
+    def _format_hosts(self) -> str:
+        """Returns /etc/hosts as the installer writes it."""
         first = next((address for addresses in self.nics.values() for address in addresses), "10.0.0.251/24")
         return self.system.hosts.format(name=self.hostname, address=first.partition("/")[0])
 
-    def _write_standin_data(self) -> None:
+    def _write_mock_data(self) -> None:
         root = self._disk_root
         for path, text in standin_data(self.system, self._settings, self._held).items():
             root.write(f"/standin/{path}", text.encode())
@@ -344,20 +348,22 @@ class Sandbox(Machine):
             os.rename(sysv, f"{self._disk_path}/standin/sysv")
 
 
-def shell_path(name: str) -> str:
-    """What /bin/sh can be a link to for a shell's name; only a shell that is one word can."""
-    return name if name.startswith("/") else shell_command(name)[0]
+def get_shell_path(name: str) -> str:
+    """Returns the link target of /bin/sh for a shell name. This works only for shells that need no arguments."""
+    return name if name.startswith("/") else get_shell_command(name)[0]
 
 
-def box_directory() -> str:
-    """An existing directory to mount a disk on, in a namespace of its own; not one that has the tests or the base root."""
+def find_mount_point() -> str:
+    """Returns an existing directory for mounting a disk in a private namespace. It holds neither the tests nor the
+    base root.
+    """
     for directory in ("/mnt", "/media", "/srv", "/opt"):
         if os.path.isdir(directory) and not any(path.is_relative_to(directory) for path in (HERE, get_base_root())):
             return directory
     raise RuntimeError("no directory to mount a sandbox on: /mnt, /media, /srv, /opt are all missing")
 
 
-def _shadow(password: str | None) -> bytes:
+def _format_shadow(password: str | None) -> bytes:
     """Returns /etc/shadow of the base root with this password for root."""
     secret = "*" if password is None else encrypted(password)
     with open(get_base_root() / "etc/shadow") as file:
@@ -367,6 +373,6 @@ def _shadow(password: str | None) -> bytes:
 
 @functools.cache
 def encrypted(password: str) -> str:
-    """The password as /etc/shadow has it."""
+    """Returns the password hash for /etc/shadow."""
     words = ["openssl", "passwd", "-5", "-stdin"]
     return subprocess.run(words, input=password, capture_output=True, text=True, check=True).stdout.strip()

@@ -1,14 +1,14 @@
-"""A process that holds namespaces alive, and dies with whoever started it."""
+"""A process that keeps namespaces alive and exits with its parent."""
 
 import subprocess
 from collections.abc import Sequence
 
 
 class Holder:
-    """A started command that printed a line "ready" and ends when its standard input does.
+    """A running command that has printed the line "ready" and exits when its standard input is closed.
 
-    The writing end of that pipe is ours alone: however this process ends, kill -9 included, the kernel closes it,
-    the held process sees the end of its input and goes, and its namespaces, mounts and processes go with it.
+    Only this process has the write end of that pipe, so the kernel closes it however this process ends, even by kill
+    -9. The command then exits, which removes its namespaces, mounts and processes.
     """
 
     def __init__(self, words: Sequence[str]) -> None:
@@ -27,21 +27,21 @@ class Holder:
 
     @property
     def pid(self) -> int:
-        """The process started: of `unshare --fork` the parent, which stays outside the new pid namespace."""
+        """The ID of the started process. For `unshare --fork` this is the parent, outside the new PID namespace."""
         return self._process.pid
 
     def child(self) -> int:
-        """The one child of the process started: pid 1 of the new pid namespace, as numbered outside."""
+        """Returns the outer ID of the process's only child, which is PID 1 of the new PID namespace."""
         with open(f"/proc/{self.pid}/task/{self.pid}/children") as file:
             return int(file.read().split()[0])
 
     def kill(self) -> None:
-        """Ends it at once, and waits until it is gone."""
+        """Kills the process and waits for it."""
         self._process.kill()
         self.close()
 
     def close(self) -> None:
-        """Lets it end, and waits until it is gone."""
+        """Closes the pipes and waits for the process to exit."""
         for pipe in (self._process.stdin, self._process.stdout, self._process.stderr):
             if pipe is not None and not pipe.closed:
                 pipe.close()

@@ -1,6 +1,6 @@
-"""Files of another root, reached from outside without ever leaving it.
+"""Accesses the files of another root directory from outside, without escaping from it.
 
-A path below ``/proc/PID/root`` does not do: an absolute symbolic link in it leads back to the caller's own root.
+A path below ``/proc/PID/root`` is not safe, because an absolute symbolic link in it leads back to the caller's root.
 ``openat2`` with RESOLVE_IN_ROOT resolves every link and every ``..`` as a process inside would.
 """
 
@@ -21,7 +21,7 @@ class _OpenHow(ctypes.Structure):
 
 
 def open_in_root(root: int, path: str, flags: int, mode: int = 0) -> int:
-    """Opens PATH as seen from the directory descriptor ROOT; gives a descriptor, raises OSError."""
+    """Opens PATH with the directory descriptor ROOT as the root, and returns a descriptor. Raises OSError."""
     how = _OpenHow(flags | os.O_CLOEXEC, mode, _RESOLVE_IN_ROOT)
     while True:
         fd: int = _libc.syscall(_SYS_OPENAT2, root, os.fsencode(path), ctypes.byref(how), ctypes.sizeof(how))
@@ -51,7 +51,7 @@ class Root:
             return file.read()
 
     def write(self, path: str, data: bytes, mode: int | None = None) -> None:
-        """Writes a whole file through links, makes the directories above it; MODE None keeps or gives 644."""
+        """Writes a file, following links and creating parent directories. MODE None keeps the mode or uses 644."""
         self.mkdir(str(PurePosixPath(path).parent))
         fd = self.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644)
         with open(fd, "wb") as file:
@@ -60,7 +60,7 @@ class Root:
             file.write(data)
 
     def mkdir(self, path: str) -> None:
-        """Makes PATH and what is missing above it."""
+        """Creates PATH and its missing parents."""
         try:
             os.close(self.open(path, os.O_PATH | os.O_DIRECTORY))
             return
@@ -72,14 +72,14 @@ class Root:
             os.mkdir(name, 0o755, dir_fd=fd)
 
     def symlink(self, target: str, path: str) -> None:
-        """Makes the symbolic link PATH to TARGET; what stood at PATH goes."""
+        """Creates the symbolic link PATH to TARGET, replacing anything at PATH."""
         self.mkdir(str(PurePosixPath(path).parent))
         self.remove(path)
         with self._parent(path) as (fd, name):
             os.symlink(target, name, dir_fd=fd)
 
     def lstat(self, path: str) -> os.stat_result | None:
-        """What stands at PATH, a link not followed; None where nothing does."""
+        """Returns the status of PATH without following a link, or None if it does not exist."""
         try:
             fd = self.open(path, os.O_PATH | os.O_NOFOLLOW)
         except (FileNotFoundError, NotADirectoryError):
@@ -94,7 +94,7 @@ class Root:
             return os.readlink(name, dir_fd=fd)
 
     def remove(self, path: str) -> None:
-        """Removes a file, a link or a whole directory; nothing there is no error."""
+        """Removes a file, a link or a directory tree. A missing path is not an error."""
         found = self.lstat(path)
         if found is None:
             return
@@ -109,7 +109,7 @@ class Root:
 
 
 class _Parent:
-    """The directory that holds a path, open for the length of a with statement."""
+    """The parent directory of a path, open for the duration of a with statement."""
 
     def __init__(self, root: Root, path: str) -> None:
         pure = PurePosixPath(path)

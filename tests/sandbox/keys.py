@@ -1,4 +1,4 @@
-"""Ssh host keys: made once for each test process, lent to a sandbox, no two living sandboxes with the same."""
+"""A pool of SSH host keys for each test process. No two running sandboxes have the same keys."""
 
 import os
 import subprocess
@@ -10,12 +10,12 @@ from dataclasses import dataclass
 class HostKeys:
     """The host keys of one node as {file name: (content, mode)}.
 
-    In a sandbox the RSA key has 1024 bits, the least that sshd takes, because making a longer one takes long.
+    In a sandbox the RSA key has 1024 bits, the minimum that sshd accepts, because longer keys are slow to generate.
     """
 
     files: dict[str, tuple[bytes, int]]
 
-    def give_back(self) -> None:
+    def release(self) -> None:
         _pool.append(self)
 
     def __hash__(self) -> int:
@@ -26,12 +26,12 @@ _pool: list[HostKeys] = []
 
 
 def take() -> HostKeys:
-    """A set of keys that no other living sandbox has."""
+    """Returns a set of keys that no other running sandbox has."""
     return _pool.pop() if _pool else make(1024)
 
 
 def make(bits: int) -> HostKeys:
-    """New keys, the RSA one of that many bits."""
+    """Generates new keys. BITS is the length of the RSA key."""
     with tempfile.TemporaryDirectory() as folder:
         for kind, size in (("rsa", ["-b", str(bits)]), ("ed25519", [])):
             path = os.path.join(folder, f"ssh_host_{kind}_key")

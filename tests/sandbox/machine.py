@@ -1,4 +1,4 @@
-"""A running node as tests reach into it: commands and files; whatever keeps it running is made elsewhere."""
+"""Runs commands and accesses files on a running node. Subclasses start and stop the node."""
 
 import dataclasses
 import os
@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping, Sequence
 
 from .inroot import Root
 from .patience import LONGEST
-from .shells import shell_command
+from .shells import get_shell_command
 from .terminal import run_on_terminal
 from .trees import Tree, read_tree
 
@@ -20,26 +20,26 @@ PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 @dataclasses.dataclass(frozen=True)
 class Result:
-    """What a command left: its exit status (128 + N after signal N) and what it wrote."""
+    """The exit status of a command (128 + N after signal N) and its output."""
 
     status: int
     stdout: str
     stderr: str
 
     def check(self) -> "Result":
-        """Itself where the status is 0, else an AssertionError with all that was written."""
+        """Returns self if the status is 0. Otherwise raises AssertionError with the output."""
         assert self.status == 0, f"exit status {self.status}\n--- stdout\n{self.stdout}--- stderr\n{self.stderr}"
         return self
 
 
 class Machine:
-    """What a node of any kind is to a test. pid: its first process, as numbered here; root: its root directory."""
+    """The interface of any kind of node. pid is the outer ID of its first process, and root is its root directory."""
 
     pid = 0
     root: Root
 
     def _enter(self) -> list[str]:
-        """The words before those of a command that runs it inside the node."""
+        """Returns the prefix that runs a command inside the node."""
         return ["nsenter", "-t", str(self.pid), "-m", "-u", "-i", "-n", "-p"]
 
     def _start_session(self) -> list[str]:
@@ -62,15 +62,15 @@ class Machine:
         answers: Mapping[str, str | None] | None = None,
         closed_when: Callable[[], bool] | None = None,
     ) -> Result:
-        """Runs an argv, or a script text in SHELL, inside the node, as root in a bare environment.
+        """Runs an argv, or a script text in SHELL, inside the node, as root in a minimal environment.
 
-        Returns when that process ends; what it left in the background lives on. stdin None is /dev/null; with tty
-        the command has a terminal, to which stdin is typed line by line as somebody reads, or, with answers
-        {part of a prompt: line}, each line when it is asked for. With closed_when the terminal
-        is closed under the command as soon as that holds, which raises TerminalClosed. A user is a name of the node's /etc/passwd.
-        Raises subprocess.TimeoutExpired after TIMEOUT seconds, everything in the command's session killed.
+        Returns when that process ends; its background processes keep running. stdin None means /dev/null. With tty,
+        the command has a terminal, and a line of stdin is typed whenever a process reads from it. With answers {part
+        of a prompt: line}, each line is typed when its prompt appears. When closed_when returns true, the terminal
+        is closed and TerminalClosed is raised. user is a name in the node's /etc/passwd. After TIMEOUT seconds,
+        kills the command's session and raises subprocess.TimeoutExpired.
         """
-        words = [*shell_command(shell), "-c", command] if isinstance(command, str) else list(command)
+        words = [*get_shell_command(shell), "-c", command] if isinstance(command, str) else list(command)
         full = {"PATH": PATH, "HOME": "/root", "LANG": "C", "LOGNAME": "root", "USER": "root", **_ENVIRONMENT}
         full |= env or {}
         prefix = self._enter()
@@ -89,39 +89,40 @@ class Machine:
         return _run([*prefix, *words], full, data, timeout * LONGEST)
 
     def run_file(self, path: str, *arguments: str, shell: str = "dash", **options: object) -> Result:
-        """Runs the script at PATH in the node by SHELL, as `sh PATH ARGUMENTS` does; OPTIONS are those of run.
+        """Runs the script at PATH on the node in SHELL, like `sh PATH ARGUMENTS`. OPTIONS are passed to run.
 
-        A node script goes on in /bin/sh, unless its environment is clean already: so it is for those that /bin/sh may be.
+        A node script re-executes itself in /bin/sh unless its environment is already clean. The environment is
+        therefore marked as clean for the other shells that /bin/sh may be.
         """
         if shell in ("bash-posix", "busybox"):
             options.setdefault("env", {"pvegen": "clean"})
-        return self.run([*shell_command(shell), path, *arguments], **options)  # type: ignore[arg-type]
+        return self.run([*get_shell_command(shell), path, *arguments], **options)  # type: ignore[arg-type]
 
     # Files ------------------------------------------------------------------------------------------------------
 
     def put(self, path: str, content: str | bytes, mode: int | None = None) -> None:
-        """Writes a file in the node, through links; makes the directories above it."""
+        """Writes a file on the node, following links and creating parent directories."""
         self.root.write(path, content.encode() if isinstance(content, str) else content, mode)
 
     def read(self, path: str) -> str:
-        """The text of a file in the node."""
+        """Returns the text of a file on the node."""
         return self.root.read(path).decode(errors="backslashreplace")
 
     def exists(self, path: str) -> bool:
-        """Whether anything stands at PATH, a dangling link included."""
+        """Returns whether PATH exists, even as a dangling link."""
         return self.root.lstat(path) is not None
 
     def remove(self, path: str) -> None:
-        """Removes a file, a link, or a directory with all in it; nothing there is no error."""
+        """Removes a file, a link or a directory tree. A missing path is not an error."""
         self.root.remove(path)
 
     def tree(self, *roots: str, skip: Sequence[str] = ()) -> Tree:
-        """What stands below ROOTS in the running node."""
+        """Returns a snapshot of everything below ROOTS on the running node."""
         return read_tree(self.root, roots, skip)
 
 
 def _run(words: list[str], env: dict[str, str], data: bytes | None, timeout: float) -> Result:
-    """Runs WORDS to the end of their first process; output goes to memory, so that nobody waits for a pipe."""
+    """Runs WORDS until their first process ends. The output goes to memory files, so that nothing blocks on a pipe."""
     out, err = os.memfd_create("stdout"), os.memfd_create("stderr")
     source = subprocess.DEVNULL
     try:
@@ -130,19 +131,21 @@ def _run(words: list[str], env: dict[str, str], data: bytes | None, timeout: flo
             os.write(source, data)
             os.lseek(source, 0, os.SEEK_SET)
         with subprocess.Popen(words, stdin=source, stdout=out, stderr=err, env=env, start_new_session=True) as process:
-            if not _ended(process, timeout):
+            if not _wait_for_exit(process, timeout):
                 os.killpg(process.pid, signal.SIGKILL)
-                raise subprocess.TimeoutExpired(words, timeout, _content(out), _content(err))
+                raise subprocess.TimeoutExpired(words, timeout, _read_content(out), _read_content(err))
             status = process.wait()
-        return Result(status if status >= 0 else 128 - status, _content(out), _content(err))
+        return Result(status if status >= 0 else 128 - status, _read_content(out), _read_content(err))
     finally:
         for fd in (out, err, source):
             if fd >= 0:
                 os.close(fd)
 
 
-def _ended(process: subprocess.Popen[bytes], timeout: float) -> bool:
-    """Whether PROCESS has ended within TIMEOUT seconds, seen at once: Popen.wait looks only every 50 ms."""
+def _wait_for_exit(process: subprocess.Popen[bytes], timeout: float) -> bool:
+    """Returns whether PROCESS exits within TIMEOUT seconds. Unlike Popen.wait, which polls every 50 ms, it has no
+    delay.
+    """
     watch = os.pidfd_open(process.pid)
     try:
         return bool(select.select([watch], [], [], timeout)[0])
@@ -150,7 +153,7 @@ def _ended(process: subprocess.Popen[bytes], timeout: float) -> bool:
         os.close(watch)
 
 
-def _content(fd: int) -> str:
+def _read_content(fd: int) -> str:
     os.lseek(fd, 0, os.SEEK_SET)
     with open(os.dup(fd), "rb") as file:
         return file.read().decode(errors="backslashreplace")

@@ -1,4 +1,4 @@
-"""The network configuration of a fresh installation, in the files of whoever owns the network there."""
+"""The network configuration of a fresh installation, in the format of the system's network backend."""
 
 import ipaddress
 from typing import TYPE_CHECKING
@@ -8,12 +8,14 @@ if TYPE_CHECKING:
 
 
 def files(node: "Sandbox") -> dict[str, str]:
-    """{path: text} of the configuration of NODE's interfaces."""
-    return {"etcnet": _etcnet, "ifupdown2": _interfaces, "ifupdown": _interfaces}[node.system.network](node)
+    """Returns {path: text} of the configuration of NODE's interfaces."""
+    return {"etcnet": _build_etcnet, "ifupdown2": _build_interfaces, "ifupdown": _build_interfaces}[
+        node.system.network
+    ](node)
 
 
-def _etcnet(node: "Sandbox") -> dict[str, str]:
-    """As the installer writes it (facts: "Wiki's bridge": ipv4address, ipv4route, resolv.conf beside options)."""
+def _build_etcnet(node: "Sandbox") -> dict[str, str]:
+    """Returns the installer's files (facts: "Wiki's bridge": ipv4address, ipv4route, resolv.conf next to options)."""
     found: dict[str, str] = {}
     route = node.gateway
     for nic, addresses in node.nics.items():
@@ -34,11 +36,11 @@ def _etcnet(node: "Sandbox") -> dict[str, str]:
     return found
 
 
-def _interfaces(node: "Sandbox") -> dict[str, str]:
-    """As the installers write it (facts: "p11 default file after installation"; that of Proxmox VE is much the same).
+def _build_interfaces(node: "Sandbox") -> dict[str, str]:
+    """Returns the installer's file (facts: "p11 default file after installation"; that of Proxmox VE is similar).
 
-    Classic ifupdown has the address and its netmask apart, and bridge-utils' words with "_"; name servers are only
-    for resolvconf.
+    Classic ifupdown has separate address and netmask lines, and spells the bridge-utils options with "_". DNS
+    servers are listed only for resolvconf.
     """
     lines = ["auto lo", "iface lo inet loopback", ""]
     route = node.gateway
@@ -63,8 +65,8 @@ def _interfaces(node: "Sandbox") -> dict[str, str]:
     return {"/etc/network/interfaces": "\n".join(lines)}
 
 
-def booted_script(node: "Sandbox") -> str:
-    """A shell script that does what ifupdown2 does at a boot with the configuration above."""
+def build_boot_script(node: "Sandbox") -> str:
+    """Returns a shell script that does what ifupdown2 does at boot with this configuration."""
     kernel = "/proc/sys/net"
     before, after, commands = [], [], ["link set lo up"]
     route = node.gateway

@@ -1,6 +1,6 @@
-"""What one worker of a run of the tests makes for all of them, kept in the folder that pytest has for the run.
+"""A cache that all workers of a test run share, in pytest's temporary folder for that run.
 
-Pytest keeps the folders of the last three runs and removes older ones, so that a run that was killed leaves nothing.
+Pytest keeps the folders of the last three runs and removes older ones, so a killed run leaves nothing permanent.
 """
 
 import fcntl
@@ -20,7 +20,7 @@ _folder: Path | None = None
 
 @pytest.fixture(scope="session", autouse=True)
 def folder_of_this_run(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Sets the folder; that of a worker lies in the one of the run."""
+    """Sets and returns the cache folder. A worker's temporary folder is inside that of the run."""
     global _folder
     base = tmp_path_factory.getbasetemp()
     _folder = (base.parent if "PYTEST_XDIST_WORKER" in os.environ else base) / "once"
@@ -29,9 +29,10 @@ def folder_of_this_run(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def made_once(name: str, make: Callable[[], Made]) -> Made:
-    """What MAKE gives, which can be pickled; the first to ask for NAME makes it, the others wait and read it.
+    """Returns the result of MAKE, which must be picklable. The first caller for NAME computes it, and the others
+    wait.
 
-    Outside of a run of the tests there is nobody to share with.
+    Outside a test run, nothing is cached.
     """
     if _folder is None:
         return make()

@@ -1,4 +1,4 @@
-"""Whether this machine can hold sandboxes, and what is said where it cannot."""
+"""Checks whether this machine can run sandboxes, and explains what is missing."""
 
 import functools
 import os
@@ -38,7 +38,7 @@ ip link add try2 type bridge
 
 @functools.cache
 def missing_requirement() -> str | None:
-    """What is missing for a sandbox, in plain words; None where nothing is."""
+    """Returns a message that says what a sandbox lacks, or None if nothing is missing."""
     if os.geteuid() != 0:
         return "a sandbox needs root"
     path = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
@@ -57,7 +57,7 @@ def missing_requirement() -> str | None:
 
 
 def require(what: str, reason: str | None) -> None:
-    """Skips the test for REASON, if there is one; where CI is "true" that is a failure: WHAT must run there."""
+    """Skips the test if there is a REASON. If CI is "true", the test fails instead, because WHAT must run there."""
     if reason is None:
         return
     if os.environ.get("CI") == "true":
@@ -66,25 +66,25 @@ def require(what: str, reason: str | None) -> None:
 
 
 def missing_shells(names: set[str]) -> str | None:
-    """Which of these shells are missing, as the Debian packages that have them."""
+    """Returns a message with the Debian packages of the missing shells, or None."""
     lacking = {SHELL_PACKAGES.get(name, name) for name in names if shutil.which(SHELLS[name][0]) is None}
     return f"it needs the Debian packages: {', '.join(sorted(lacking))}" if lacking else None
 
 
 def missing(*needs: str) -> str | None:
-    """Which of the NEEDS of a test are missing: root, or a program; a test looks for anything else itself."""
+    """Returns a message with the missing NEEDS (root, or a program), or None. A test checks other needs itself."""
     lacking = [need for need in needs if need == "root" and os.geteuid() != 0]
     lacking += [need for need in needs if need != "root" and " " not in need and shutil.which(need) is None]
     return f"it needs {', '.join(lacking)}" if lacking else None
 
 
 def require_system(name: str) -> None:
-    """Skips the test where a sandbox can be, but not one of that system; in CI that is a failure instead."""
+    """Skips the test if the packages for a sandbox of this system are not unpacked. In CI it fails instead."""
     lacking = [str(file) for file in load_system(name).borrowed.values() if not file.exists()]
     reason = f"{name} needs Debian packages unpacked, as .ci/install all does it: there is no {', '.join(lacking)}"
     require(f"tests of {name}", reason if lacking else None)
 
 
 def require_sandbox() -> None:
-    """Skips the test where there can be no sandbox; in CI that is a failure instead."""
+    """Skips the test if this machine cannot run a sandbox. In CI it fails instead."""
     require("sandbox tests", missing_requirement())

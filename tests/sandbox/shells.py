@@ -1,4 +1,4 @@
-"""The shells that a node's /bin/sh may be, by the name that a test gives."""
+"""The shells that a node's /bin/sh may be, by the names that tests use."""
 
 SHELLS: dict[str, tuple[str, ...]] = {
     "dash": ("/usr/bin/dash",),
@@ -8,13 +8,13 @@ SHELLS: dict[str, tuple[str, ...]] = {
 }
 
 KINDS = ("dash", "bash-posix", "busybox")
-"""One of each kind: /bin/sh of Debian, of ALT and of small systems. Enough for what hangs on the shell at all."""
+"""The /bin/sh of Debian, of ALT and of small systems. These suffice for tests that depend on the shell."""
 
 ALIASES: dict[str, str] = {"bash --posix": "bash-posix", "busybox sh": "busybox", "ash": "busybox", "sh": "dash"}
 
 
-def shell_command(name: str) -> tuple[str, ...]:
-    """The words that start the shell called NAME; KeyError with the names known where there is none."""
+def get_shell_command(name: str) -> tuple[str, ...]:
+    """Returns the command that starts the shell NAME. Raises KeyError with the known names if there is none."""
     key = ALIASES.get(name, name)
     if key not in SHELLS:
         raise KeyError(f"no shell {name!r}; there are: {', '.join(SHELLS)}")

@@ -1,16 +1,17 @@
-"""Signals that this run of the tests was told to ignore, as after nohup or in the background of a script."""
+"""Handles signals that the test run inherited as ignored, for example under nohup or in the background of a script."""
 
 import signal
 
-_OF_TERMINALS = (signal.SIGINT, signal.SIGQUIT, signal.SIGHUP)
+_TERMINAL_SIGNALS = (signal.SIGINT, signal.SIGQUIT, signal.SIGHUP)
 
 
 def ignore_for_ourselves_alone() -> None:
-    """Goes on without heeding them, but has what tests start begin with none ignored, as it would on a terminal.
+    """Keeps ignoring these signals in this process, but lets child processes start with the defaults, as on a
+    terminal.
 
-    What is ignored stays ignored in every program that is started, and a shell cannot catch it there; what is caught
-    is not.
+    An ignored signal stays ignored in child processes, where a shell cannot trap it. A signal with a handler is
+    reset.
     """
-    for number in _OF_TERMINALS:
+    for number in _TERMINAL_SIGNALS:
         if signal.getsignal(number) is signal.SIG_IGN:
             signal.signal(number, lambda *_: None)

@@ -1,4 +1,4 @@
-"""The network between nodes: a bridge in a network namespace of its own."""
+"""The network between nodes: a bridge in its own network namespace."""
 
 import hashlib
 import subprocess
@@ -22,7 +22,7 @@ exec cat >/dev/null
 """
 
 LOOP = 300_000
-"""Packets that no test comes to, but a loop of two cables within a second. It would slow down all that runs beside it."""
+"""A packet count that no test reaches, but a bridge loop reaches within a second. A loop slows down all other tests."""
 
 
 class Switch:
@@ -46,15 +46,15 @@ class Switch:
 
     def close(self) -> None:
         if self._holder is not None:
-            passed = self._packets()
+            passed = self._count_packets()
             self._holder.close()
             self._holder = None
             assert passed < LOOP, (
-                f"two NICs of one bridge hang on this switch, and {passed} packets went round: cut a cable"
+                f"two ports of one bridge form a loop on this switch ({passed} packets): disconnect one"
             )
 
-    def _packets(self) -> int:
-        """How many the switch has passed on by now."""
+    def _count_packets(self) -> int:
+        """Returns the number of packets that the switch has forwarded."""
         assert self._holder is not None
         try:
             lines = Path(f"/proc/{self._holder.pid}/net/dev").read_text().splitlines()
@@ -63,14 +63,16 @@ class Switch:
         return sum(int(line.split()[2]) for line in lines if line.strip().startswith("port"))
 
     def ip(self, *commands: str) -> str:
-        """Runs `ip` commands, one a string, inside the switch; gives what they print, raises on a failure."""
+        """Runs `ip` commands, one per string, inside the switch and returns their output. Raises RuntimeError on
+        failure.
+        """
         done = self._batch(commands)
         if done.returncode != 0:
             raise RuntimeError(f"switch: {'; '.join(commands)}: {done.stderr.strip()}")
         return done.stdout
 
     def enter(self) -> list[str]:
-        """The words before those of a command that runs it where the switch is: it has the gateways' addresses."""
+        """Returns the prefix that runs a command in the switch's namespace, which has the gateway addresses."""
         if self._holder is None:
             raise RuntimeError("the switch is not open")
         return ["nsenter", "-t", str(self._holder.pid), "-n"]
@@ -80,9 +82,9 @@ class Switch:
         return subprocess.run(words, input="\n".join(commands) + "\n", capture_output=True, text=True, check=False)
 
     def plug(self, node: str, pid: int, nics: list[str]) -> None:
-        """Lays a cable from a port to each of NICS in the network namespace of process PID.
+        """Connects a port to each of NICS in the network namespace of process PID.
 
-        A NIC keeps its hardware address from boot to boot.
+        A NIC keeps its MAC address across boots.
         """
         commands = []
         for nic in nics:
@@ -95,14 +97,14 @@ class Switch:
             self.ip(*commands)
 
     def unplug(self, node: str) -> None:
-        """Takes away the cables of a node that is off; the kernel itself would do so, but later."""
+        """Removes the cables of a node that is powered off. The kernel would do so too, but later."""
         if self._holder is None:
             return
         gone = [f"link delete {port}" for (owner, _), port in self._ports.items() if owner == node]
-        self._batch(gone, "-force")  # those that have gone by themselves are no error
+        self._batch(gone, "-force")  # some ports may be gone already
 
     def cable(self, node: str, nic: str, *, plugged: bool) -> None:
-        """Cuts the cable of a node's NIC, or plugs it in again. It stays so when the node boots, also for the first time."""
+        """Disconnects or reconnects a node's NIC. The state persists across boots, including the first."""
         (self._cut.discard if plugged else self._cut.add)((node, nic))
         if (node, nic) in self._ports:
             self.ip(f"link set {self._ports[node, nic]} {'up' if plugged else 'down'}")

@@ -1,9 +1,8 @@
-"""The systems that a sandbox can be: folders of data below systems/, and how one becomes a layer of files.
+"""Loads the systems that a sandbox can simulate from the folders in systems/, and writes them as a file layer.
 
-``systems/NAME/system.toml`` says what the folder cannot; ``root/`` holds the files of a fresh installation;
-``units.toml`` the units; ``packages`` a line "name version-release" for each package that is installed;
-``owned`` a line "path package" for each configuration file that rpm knows to be a package's. What a system takes
-over from a neighbour is read by `described`.
+``systems/NAME/system.toml`` has the settings, ``root/`` the files of a fresh installation, and ``units.toml`` the
+units. ``packages`` has a line "name version-release" for each installed package. ``owned`` has a line "path package"
+for each configuration file that rpm assigns to a package. `read_definition` resolves inheritance between systems.
 """
 
 import functools
@@ -17,7 +16,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from .base import get_base_root
-from .described import SYSTEMS, described
+from .described import SYSTEMS, read_definition
 from .once import made_once
 
 HERE = Path(__file__).parent
@@ -34,7 +33,7 @@ OPAQUE = (
 )  # fmt: skip
 # Other top-level entries are hidden: in the virtual machine, the base root also has the tests.
 TOP_LEVEL = re.compile(r"bin|boot|dev|etc|home|lib\w*|media|mnt|opt|proc|root|run|sbin|srv|sys|tmp|usr|var")
-# Keys of a unit file that stand below [Service].
+# Keys of a unit file that belong in [Service].
 SERVICE = re.compile(
     r"Exec|Type$|RemainAfterExit|PIDFile|Restart|KillMode|Timeout|Environment|RuntimeDirectory|PrivateTmp|Standard"
 )
@@ -43,10 +42,10 @@ MODES = {"/root": 0o700, "/tmp": 0o1777, "/var/tmp": 0o1777, "/var/lib/standin":
 
 @dataclass(frozen=True)
 class System:
-    """One system, as its folder describes it.
+    """One system, as its folder defines it.
 
-    hosts: what stands in /etc/hosts, with {name} and {address} for the node's, where that hangs on the node.
-    borrowed: {path: file of an unpacked Debian package}, for programs that cannot be installed beside others.
+    hosts: the template of /etc/hosts, with {name} and {address}, if that file depends on the node.
+    borrowed: {path: file of an unpacked Debian package}, for programs that conflict with installed ones.
     """
 
     name: str
@@ -68,29 +67,29 @@ class System:
 
     @functools.cached_property
     def files(self) -> dict[str, tuple[bytes, int]]:
-        """{path: (content, mode)} of the stand-ins, their modules compiled too, and of root/, the latter winning."""
+        """{path: (content, mode)} of the mocks, their compiled modules, and root/, which takes precedence."""
         found: dict[str, tuple[bytes, int]] = {}
         for top in (MOCKS / name for name in self.mocks):
             for file in sorted(p for p in top.rglob("*") if p.is_file() and "__pycache__" not in p.parts):
-                found["/" + str(file.relative_to(top))] = self._file(file)
+                found["/" + str(file.relative_to(top))] = self._read_file(file)
         for path, file in {**self.own_files, **self.borrowed}.items():
-            found[path] = self._file(file, path)
+            found[path] = self._read_file(file, path)
         return found | made_once(f"compiled for {self.name}", lambda: compiled(found))
 
-    def _file(self, file: Path, path: str = "") -> tuple[bytes, int]:
-        """The content and mode of what lies in FILE and stands at PATH."""
+    def _read_file(self, file: Path, path: str = "") -> tuple[bytes, int]:
+        """Returns the content and mode of FILE when it is installed at PATH."""
         mode = 0o755 if file.stat().st_mode & 0o100 else 0o644
         return file.read_bytes(), self.modes.get(path, mode)
 
 
 def compiled(files: Mapping[str, tuple[bytes, int]]) -> dict[str, tuple[bytes, int]]:
-    """{path: (content, mode)} of the modules of FILES as the nodes' Python keeps them: each start compiles none anew."""
+    """Returns {path: (content, mode)} of the bytecode for the modules in FILES, so that nodes need not compile them."""
     modules = {path: text for path, (text, _) in files.items() if path.endswith(".py")}
     with tempfile.TemporaryDirectory() as top:
         for path, text in modules.items():
             Path(top + path).parent.mkdir(parents=True, exist_ok=True)
             Path(top + path).write_bytes(text)
-        # They hold whatever the times of the modules are.
+        # The bytecode stays valid regardless of the modules' timestamps.
         words = ["-q", "--invalidation-mode", "unchecked-hash", "-s", top, "-p", "/", top]
         subprocess.run(["/usr/bin/python3", "-ISm", "compileall", *words], check=True)
         return {str(file).removeprefix(top): (file.read_bytes(), 0o644) for file in Path(top).rglob("*.pyc")}
@@ -98,9 +97,9 @@ def compiled(files: Mapping[str, tuple[bytes, int]]) -> dict[str, tuple[bytes, i
 
 @functools.cache
 def load_system(name: str) -> System:
-    """Reads the system called NAME or NAME:VARIANT; FileNotFoundError or KeyError where there is none."""
+    """Reads the system NAME or NAME:VARIANT. Raises FileNotFoundError or KeyError if there is none."""
     base, _, variant = name.partition(":")
-    found = described(base)
+    found = read_definition(base)
     data = found.data
     changes = data["variant"][variant] if variant else {}
     return System(
@@ -123,8 +122,8 @@ def load_system(name: str) -> System:
     )
 
 
-def unit_file(name: str, unit: Mapping[str, object]) -> str:
-    """The text of the unit file of NAME: the keys that are given, under the headings where systemd has them."""
+def format_unit_file(name: str, unit: Mapping[str, object]) -> str:
+    """Returns the unit file of NAME, with each key in its systemd section."""
     headings: dict[str, list[str]] = {"Unit": [], "Service": [], "Install": []}
     install = {"WantedBy", "Alias"}
     for key, value in {"Description": name, **unit}.items():
@@ -135,7 +134,7 @@ def unit_file(name: str, unit: Mapping[str, object]) -> str:
 
 
 def standin_data(system: System, settings: Mapping[str, str], held: Sequence[str] = ()) -> dict[str, str]:
-    """{path below /var/lib/standin: text}: what the stand-ins of SYSTEM read; HELD as in Sandbox."""
+    """Returns {path below /var/lib/standin: text} of the data that the mocks of SYSTEM read. HELD is as in Sandbox."""
     owned = ((path, package, system.files[path][0]) for path, package in system.owned.items())
     return {
         "packages": system.packages,
@@ -154,7 +153,7 @@ class Layer:
     _made: set[str] = field(default_factory=lambda: {""})
 
     def path(self, path: str) -> str:
-        """PATH below the directory, the directories above it made as the machine's own have them."""
+        """Returns PATH below the layer's directory, and creates its parents with their usual modes."""
         parent = path.rpartition("/")[0]
         if parent not in self._made:
             self.mkdir(parent)
@@ -181,22 +180,22 @@ class Layer:
         os.symlink(target, where)
 
     def opaque(self, path: str) -> None:
-        """An empty directory, nothing of the machine's own seen through it."""
+        """Creates an empty directory that hides the contents of the base root."""
         self.mkdir(path)
         os.setxattr(self.directory + path, "trusted.overlay.opaque", b"y")
 
     def hide(self, path: str) -> None:
-        """Nothing at PATH, whatever the machine has there."""
+        """Hides whatever the base root has at PATH."""
         os.mknod(self.path(path), 0o020000)
 
 
-def hidden(path: str, system: System) -> bool:
+def is_hidden(path: str, system: System) -> bool:
     """Returns whether a sandbox hides what the base root has at PATH."""
     return any((path + "/").startswith(top + "/") for top in (*OPAQUE, *system.opaque, *system.absent))
 
 
 def write_layer(directory: str, system: System, extra: Mapping[str, tuple[bytes, int]], *, sh: str) -> None:
-    """Writes all files of a fresh node of SYSTEM below DIRECTORY; EXTRA {path: (content, mode)} wins over its own."""
+    """Writes all files of a fresh node of SYSTEM below DIRECTORY. EXTRA {path: (content, mode)} takes precedence."""
     layer = Layer(directory)
     for path in (*OPAQUE, *system.opaque):
         layer.opaque(path)
@@ -215,8 +214,8 @@ def write_layer(directory: str, system: System, extra: Mapping[str, tuple[bytes,
     write_units(layer, system.units, system.files)
 
 
-def stub_script(name: str) -> str:
-    """The SysV script of NAME in a sandbox, where the stand-in of systemctl does its work."""
+def format_stub_script(name: str) -> str:
+    """Returns the SysV script of NAME for a sandbox, which delegates to the systemctl mock."""
     return f'#!/bin/sh\nexec systemctl "$1" {name}\n'
 
 
@@ -225,12 +224,12 @@ def write_units(
     units: Mapping[str, Mapping[str, object]],
     files: Container[str],
     *,
-    script: Callable[[str], str] = stub_script,
+    script: Callable[[str], str] = format_stub_script,
     levels: str = "/etc/rc.d",
 ) -> None:
-    """Unit files, SysV scripts and the links that enabling makes, where systemd has them.
+    """Writes the unit files, the SysV scripts and the links that enable them.
 
-    A SysV script that FILES has is left alone, another one is SCRIPT of its name; LEVELS is where run levels are kept.
+    A SysV script in FILES is left unchanged, and SCRIPT generates the others. LEVELS is the run level directory.
     """
     for name, unit in units.items():
         keys = {key: value for key, value in unit.items() if key[0].isupper()}
@@ -238,7 +237,7 @@ def write_units(
             layer.link(f"/usr/lib/systemd/system/{name}.service", f"{unit['alias_of']}.service")
         elif unit.get("sysv"):
             path = f"/etc/init.d/{name}"
-            layer.write(f"/var/lib/standin/sysv/{name}.service", unit_file(name, keys))
+            layer.write(f"/var/lib/standin/sysv/{name}.service", format_unit_file(name, keys))
             if path not in files:
                 layer.write(path, script(name), 0o755)
             if unit.get("enabled"):
@@ -246,7 +245,7 @@ def write_units(
         else:
             if not unit.get("static"):
                 keys.setdefault("WantedBy", "multi-user.target")
-            layer.write(f"/usr/lib/systemd/system/{name}.service", unit_file(name, keys))
+            layer.write(f"/usr/lib/systemd/system/{name}.service", format_unit_file(name, keys))
             if unit.get("enabled"):
                 target = f"/usr/lib/systemd/system/{name}.service"
                 layer.link(f"/etc/systemd/system/{keys['WantedBy']}.wants/{name}.service", target)

@@ -1,4 +1,4 @@
-"""A command with a terminal of its own, as a person at the node's console has it."""
+"""Runs a command on its own terminal, as a user at the node's console would."""
 
 import contextlib
 import fcntl
@@ -20,7 +20,7 @@ _READ = 0 if platform.machine() == "x86_64" else 63  # the number of the system 
 
 
 def _open_terminal(pid: int) -> tuple[int, int]:
-    """Our and their end of a new terminal of the devpts that process PID has; echo is off."""
+    """Returns the master and slave of a new terminal in the devpts of process PID. Echo is off."""
     folder = f"/proc/{pid}/root/dev/pts"
     ours = os.open(f"{folder}/ptmx", os.O_RDWR | os.O_NOCTTY | os.O_CLOEXEC)
     fcntl.ioctl(ours, _UNLOCK, struct.pack("i", 0))
@@ -34,7 +34,7 @@ def _open_terminal(pid: int) -> tuple[int, int]:
 
 
 def _reads_terminal(process: str) -> bool:
-    """Whether a process of this machine is inside read(2) from a terminal."""
+    """Returns whether a process is blocked in read(2) on a terminal."""
     try:
         with open(f"/proc/{process}/syscall") as file:
             number, descriptor, *_ = file.read().split()
@@ -46,10 +46,11 @@ def _reads_terminal(process: str) -> bool:
     return path == "/dev/tty" or path.startswith("/dev/pts/")
 
 
-def _who_waits(pid: int) -> set[tuple[str, str]]:
-    """What waits for a line in the node whose first process is PID: processes, and how often each has slept before.
+def _find_waiting_readers(pid: int) -> set[tuple[str, str]]:
+    """Returns the processes that wait for a line on the node whose first process is PID, each with its sleep count.
 
-    Who has been typed a line and has not been woken yet is the same as before; who waits for the next one is not.
+    The count distinguishes a process that has not yet woken up for a typed line from one that waits for the next
+    line.
     """
     node = os.stat(f"/proc/{pid}/ns/pid").st_ino
     found = set()
@@ -67,9 +68,9 @@ def _who_waits(pid: int) -> set[tuple[str, str]]:
 
 
 class _Typist:
-    """Knows the line to type next: of TYPED the next one, or of ANSWERS the one whose prompt was just shown.
+    """Chooses the next line to type: the next one of TYPED, or the one of ANSWERS whose prompt was just shown.
 
-    An answer serves as often as it is asked for; None is that nobody types. Who waits and asks for nothing known gets the end of input.
+    An answer is reused for each matching prompt, and None types nothing. An unknown prompt gets end of input.
     """
 
     def __init__(self, typed: bytes, answers: Mapping[str, str | None] | None) -> None:
@@ -79,7 +80,9 @@ class _Typist:
         self._since: float | None = None
 
     def next(self, shown: bytes) -> bytes:
-        """What to type to who waits, after all that was SHOWN; nothing where it may still become clear."""
+        """Returns the input for a waiting process after the output SHOWN, or nothing if the prompt may be
+        incomplete.
+        """
         if self._answers is None:
             return self._lines.pop(0) if self._lines else _END_OF_INPUT
         asked = shown[self._seen :].decode(errors="backslashreplace")
@@ -94,7 +97,7 @@ class _Typist:
 
 
 class TerminalClosed(Exception):
-    """The terminal was closed under a command, as it was asked to be."""
+    """The terminal of a running command was closed, as the test requested."""
 
 
 def run_on_terminal(
@@ -106,13 +109,13 @@ def run_on_terminal(
     answers: Mapping[str, str | None] | None = None,
     closed_when: Callable[[], bool] | None = None,
 ) -> tuple[int, str, str]:
-    """Runs WORDS on a new terminal of the node whose first process is PID; gives (status, all that was shown, "").
+    """Runs WORDS on a new terminal of the node whose first process is PID, and returns (status, output, "").
 
-    A line of TYPED is typed each time somebody waits for one, never ahead: ssh and pvecm throw away what was typed
-    before they asked. Who waits after the last line gets the end of input.
-    ANSWERS {part of a prompt: line to type} are typed as they are asked for, instead of TYPED line by line.
+    A line of TYPED is typed only when a process waits for one, because ssh and pvecm discard earlier input. End of
+    input follows the last line. ANSWERS {part of a prompt: line to type} replaces TYPED, and is typed as the prompts
+    appear.
 
-    Raises subprocess.TimeoutExpired, with what was shown as its output; TerminalClosed as soon as CLOSED_WHEN holds.
+    Raises subprocess.TimeoutExpired with the output so far, or TerminalClosed as soon as CLOSED_WHEN returns true.
     """
     ours, theirs = _open_terminal(pid)
     process = subprocess.Popen(
@@ -132,7 +135,7 @@ def run_on_terminal(
         while True:
             if closed_when is not None and closed_when():
                 raise TerminalClosed
-            # What was written before the end may come a moment after it.
+            # Output may still arrive shortly after the process has exited.
             ended = process.poll() is not None
             if select.select([ours], [], [], 0.5 if ended else 0.02)[0]:
                 try:
@@ -143,11 +146,11 @@ def run_on_terminal(
                 break
             elif time.monotonic() > end:
                 raise subprocess.TimeoutExpired(words, timeout, shown)
-            elif (waiting := _who_waits(pid)) - served and not select.select([ours], [], [], 0)[0]:
+            elif (waiting := _find_waiting_readers(pid)) - served and not select.select([ours], [], [], 0)[0]:
                 if line := typist.next(shown):
                     os.write(ours, line)
                     served = waiting
-                time.sleep(0.02)  # time to take it
+                time.sleep(0.02)  # lets the process read the line
         status = process.wait(max(0.1, end - time.monotonic()))
     finally:
         os.close(ours)  # hangs up

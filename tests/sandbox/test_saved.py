@@ -1,4 +1,4 @@
-"""A node that was saved goes on in another sandbox as if it had been switched off and on; what is made once for all."""
+"""Tests of resuming a saved node in another sandbox, and of the cache that all workers share."""
 
 from __future__ import annotations
 
@@ -19,32 +19,36 @@ systemctl disable crond; systemctl enable ntpd
 
 
 @pytest.mark.sandbox
-def test_a_saved_node_goes_on() -> None:
+def test_saved_node_resumes_with_the_same_files_keys_and_settings() -> None:
     with Sandbox("alt-p8", "pve1", root_password="secret") as box:
         box.run(CHANGES)
         box.setting("mine", "yes")
         box.reboot()
         before = box.changes()
-        calls, marks, keys = box.calls(), seen(box), box.read(f"{box.system.settings['ssh-dir']}/ssh_host_rsa_key")
+        calls, marks, keys = (
+            box.calls(),
+            read_node_state(box),
+            box.read(f"{box.system.settings['ssh-dir']}/ssh_host_rsa_key"),
+        )
         saved = box.save()
     with Sandbox("alt-p8", "pve1", saved=saved) as other:
         assert [str(c) for c in diff_trees(before, other.changes()) if not c.path.startswith(("/var/l", "/run"))] == []
         assert not other.exists("/etc/hosts") and other.run("ls /etc/cron.d").stdout == "mine\n"
         assert other.read(f"{other.system.settings['ssh-dir']}/ssh_host_rsa_key") == keys
-        assert seen(other) == marks
+        assert read_node_state(other) == marks
         assert other.calls()[: len(calls)] == calls
         assert other.read("/var/lib/standin/settings/mine") == "yes"
         other.run("ping -c 1 -W 2 10.0.0.1").check()
 
 
-def seen(box: Sandbox) -> str:
+def read_node_state(box: Sandbox) -> str:
     return box.run(
         "cd /; getfacl etc/cron.d/mine; getfattr -d srv/kept; stat -c '%a %u %g' srv/kept; stat -c %h etc/cron.d/mine; "
         "cat etc/machine-id etc/shadow; ip -o -4 address; systemctl is-active crond ntpd sshd"
     ).stdout
 
 
-def test_what_is_made_once_is_made_by_the_first_alone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cached_value_is_computed_once_per_name(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(once, "_folder", tmp_path)
     made: list[int] = []
 
@@ -55,7 +59,7 @@ def test_what_is_made_once_is_made_by_the_first_alone(tmp_path: Path, monkeypatc
     assert [once.made_once("a", make), once.made_once("a", make), once.made_once("b", make)] == [[1], [1], [1, 1]]
 
 
-def test_what_fails_is_made_by_the_next(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_failed_computation_is_retried_by_the_next_caller(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(once, "_folder", tmp_path)
     with pytest.raises(ZeroDivisionError):
         once.made_once("a", lambda: 1 // 0)

@@ -1,4 +1,4 @@
-"""Tests that are run by nohup, or in the background of a script, send signals as on a terminal."""
+"""Signals work in tests as on a terminal, even if the tests run under nohup or in the background of a script."""
 
 import signal
 import subprocess
@@ -9,15 +9,15 @@ import pytest
 
 CHILD = """
 import signal, subprocess
-from sandbox.signals import ignore_for_ourselves_alone
-ignore_for_ourselves_alone()
+from sandbox.signals import restore_signals_for_children
+restore_signals_for_children()
 signal.raise_signal({number})
 print(subprocess.run(["dash", "-c", "kill -{number} $$"]).returncode, flush=True)
 """
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGQUIT, signal.SIGHUP])
-def test_what_is_ignored_here_is_not_ignored_in_what_is_started(number: int) -> None:
+def test_ignored_signal_is_not_ignored_in_child_processes(number: int) -> None:
     words = ["env", f"--ignore-signal={number:d}", sys.executable, "-c", CHILD.format(number=int(number))]
     done = subprocess.run(words, capture_output=True, text=True, check=False, cwd=Path(__file__).parents[1])
     assert (done.returncode, done.stdout) == (0, f"-{number:d}\n"), done.stderr

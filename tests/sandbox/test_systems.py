@@ -1,4 +1,4 @@
-"""The systems as data: what one takes over from its neighbour."""
+"""Tests of system definitions and their inheritance."""
 
 import pytest
 
@@ -8,8 +8,8 @@ from .systems import SYSTEMS, load_system
 NAMES = sorted(folder.name for folder in SYSTEMS.iterdir())
 
 
-def test_what_a_system_takes_over() -> None:
-    found = described.described("alt-p10")
+def test_system_inherits_and_overrides_its_base_system() -> None:
+    found = described.read_definition("alt-p10")
     assert found.data["network"] == "etcnet" and found.data["settings"]["ssh-dir"] == "/etc/openssh"
     assert {"/usr/sbin/brctl", "/etc/debian_version"} <= set(found.data["absent"])
     assert found.files["/etc/altlinux-release"].read_text() == "ALT Server V 10.2 (p10)\n"
@@ -20,10 +20,10 @@ def test_what_a_system_takes_over() -> None:
     assert next(iter(found.units)) == "network" and "networking" not in found.units
 
 
-def test_neighbour_has_what_is_left_out() -> None:
+def test_excluding_an_item_that_the_base_system_lacks_fails() -> None:
     with pytest.raises(AssertionError, match="nosuch"):
-        described._but({"a": 1}, ["nosuch"])
+        described._exclude({"a": 1}, ["nosuch"])
 
 
-def test_variant_has_its_own_hosts() -> None:
+def test_variant_overrides_the_hosts_file() -> None:
     assert "127.0.1.1" in load_system("pve-9").hosts and "127.0.1.1" not in load_system("pve-9:iso").hosts

@@ -1,4 +1,4 @@
-"""Pictures of directory trees, and what differs between two of them."""
+"""Snapshots of directory trees, and the differences between two snapshots."""
 
 import os
 import stat
@@ -10,10 +10,10 @@ from .inroot import Root
 
 @dataclass(frozen=True)
 class Entry:
-    """One thing in a tree.
+    """One entry of a tree.
 
-    kind: file, directory, link, fifo, socket, device, or "gone" (a removal, seen in an overlay's upper layer).
-    content: the bytes of a file, the target of a link, None of the rest.
+    kind: file, directory, link, fifo, socket, device, or "gone" (a removal in an overlay's upper layer).
+    content: the bytes of a file, the target of a link, or None for other kinds.
     """
 
     kind: str
@@ -51,7 +51,7 @@ class Change:
         return f"{self.what} {self.path}"
 
 
-def _kind(found: os.stat_result) -> str:
+def _get_kind(found: os.stat_result) -> str:
     if stat.S_ISREG(found.st_mode):
         return "file"
     if stat.S_ISDIR(found.st_mode):
@@ -65,8 +65,8 @@ def _kind(found: os.stat_result) -> str:
     return "socket" if stat.S_ISSOCK(found.st_mode) else "device"
 
 
-def _entry(found: os.stat_result, name: str, directory: int) -> Entry:
-    kind = _kind(found)
+def _read_entry(found: os.stat_result, name: str, directory: int) -> Entry:
+    kind = _get_kind(found)
     content: bytes | str | None = None
     if kind == "file":
         fd = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC, dir_fd=directory)
@@ -85,11 +85,11 @@ def _walk(directory: int, prefix: str, tree: Tree, skip: frozenset[str]) -> None
         if path in skip:
             continue
         try:
-            tree[path] = _entry(os.lstat(name, dir_fd=directory), name, directory)
+            tree[path] = _read_entry(os.lstat(name, dir_fd=directory), name, directory)
             if tree[path].kind != "directory":
                 continue
             fd = os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC, dir_fd=directory)
-        except FileNotFoundError:  # went away while we looked
+        except FileNotFoundError:  # removed during the scan
             tree.pop(path, None)
             continue
         try:
@@ -99,9 +99,9 @@ def _walk(directory: int, prefix: str, tree: Tree, skip: frozenset[str]) -> None
 
 
 def read_tree(root: Root, roots: Iterable[str], skip: Iterable[str] = (), *, prefix: str = "") -> Tree:
-    """All that is below each of ROOTS (which are in it themselves) as {path: Entry}.
+    """Returns {path: Entry} of ROOTS and everything below them.
 
-    A root that does not exist gives nothing; PREFIX is put before each path; SKIP are whole paths left out.
+    Missing roots are ignored. PREFIX is prepended to each path. SKIP lists full paths to omit.
     """
     tree: Tree = {}
     for top in roots:
@@ -111,7 +111,7 @@ def read_tree(root: Root, roots: Iterable[str], skip: Iterable[str] = (), *, pre
         path = prefix + top.rstrip("/")
         if not stat.S_ISDIR(found.st_mode):
             with root._parent(top) as (fd, name):
-                tree[path] = _entry(found, name, fd)
+                tree[path] = _read_entry(found, name, fd)
             continue
         if path:
             tree[path] = Entry("directory", stat.S_IMODE(found.st_mode), found.st_uid, found.st_gid)
@@ -124,7 +124,7 @@ def read_tree(root: Root, roots: Iterable[str], skip: Iterable[str] = (), *, pre
 
 
 def diff_trees(before: Tree, after: Tree) -> list[Change]:
-    """Every path that was added, removed or changed (kind, mode, owner, content), in the order of paths."""
+    """Returns every path that was added, removed or changed (kind, mode, owner, content), sorted by path."""
     return [
         Change(path, before.get(path), after.get(path))
         for path in sorted(before.keys() | after.keys())

@@ -1,4 +1,4 @@
-"""Waiting for what comes about by itself: looked for again and again, never slept through."""
+"""Waits for conditions by polling instead of sleeping for a fixed time."""
 
 import time
 from collections.abc import Callable
@@ -7,9 +7,10 @@ from .patience import LONGEST
 
 
 def until(holds: Callable[[], object], what: str, limit: float = 60, *, every: float = 0.2) -> float:
-    """Waits until HOLDS gives something true; gives the seconds it took, AssertionError with WHAT after LIMIT s.
+    """Waits until HOLDS returns true, and returns the elapsed seconds. Raises AssertionError with WHAT after LIMIT
+    seconds.
 
-    Where all takes longer (sandbox.patience) the limit is as much longer.
+    The limit is multiplied by the factor in sandbox.patience.
     """
     limit *= LONGEST
     start = time.monotonic()
@@ -20,8 +21,8 @@ def until(holds: Callable[[], object], what: str, limit: float = 60, *, every: f
     return time.monotonic() - start
 
 
-def stays(holds: Callable[[], object], what: str, seconds: float, *, every: float = 0.5) -> None:
-    """Sees that HOLDS stays true for that long."""
+def assert_stays_true(holds: Callable[[], object], what: str, seconds: float, *, every: float = 0.5) -> None:
+    """Asserts that HOLDS stays true for this many seconds."""
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         assert holds(), f"no longer so: {what}"

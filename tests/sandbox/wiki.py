@@ -1,7 +1,7 @@
-"""The procedure that node scripts replace: the wiki's commands, as a person types them at a fresh node.
+"""Runs the manual procedure that node scripts replace: the wiki's commands, typed on a fresh node.
 
-``wiki/commands-NODE.sh`` are the page's own commands word for word, the member's name put in for its placeholder.
-The address in the copy for /etc/network/interfaces is 10.0.0.254 there as well, though no node has it.
+``wiki/commands-NODE.sh`` has the page's commands verbatim, with the member's name in place of its placeholder. As on
+the page, the copy for /etc/network/interfaces has the address 10.0.0.254, although no node has it.
 """
 
 import shlex
@@ -12,7 +12,7 @@ from .harness import Sandbox
 
 FOLDER = Path(__file__).parent / "wiki"
 
-# Each command in the same shell, which goes on after a failure, as an interactive one does.
+# All commands run in one shell, which continues after a failure, as an interactive shell does.
 _TYPE = """
 i=0
 while [ -f "/run/wiki/$i.command" ]; do
@@ -25,7 +25,7 @@ done
 
 @dataclass(frozen=True)
 class Outcome:
-    """One command of the page and what came of it."""
+    """One command of the page and its result."""
 
     command: str
     status: int
@@ -33,8 +33,10 @@ class Outcome:
     stderr: str
 
 
-def commands(node: str) -> list[str]:
-    """The page's commands for NODE ("pve1" creates the cluster, "pve2" joins), a heredoc being a part of its own."""
+def read_commands(node: str) -> list[str]:
+    """Returns the page's commands for NODE ("pve1" creates the cluster, "pve2" joins). A heredoc is part of its
+    command.
+    """
     found: list[str] = []
     end = ""
     for line in (FOLDER / f"commands-{node}.sh").read_text().splitlines():
@@ -48,8 +50,8 @@ def commands(node: str) -> list[str]:
 
 
 def type_commands(node: Sandbox, typed: str = "", timeout: float = 120) -> list[Outcome]:
-    """Types the page's commands for the node's name at NODE; TYPED are the lines that answer what they ask."""
-    todo = commands(node.hostname)
+    """Types the page's commands for NODE's host name. TYPED has the answers to their prompts."""
+    todo = read_commands(node.hostname)
     for number, command in enumerate(todo):
         node.put(f"/run/wiki/{number}.command", command)
     node.run(["/bin/bash", "-c", _TYPE], tty=True, stdin=typed, timeout=timeout).check()
@@ -61,5 +63,5 @@ def type_commands(node: Sandbox, typed: str = "", timeout: float = 120) -> list[
 
 
 def failures(outcomes: list[Outcome]) -> list[str]:
-    """The first words of the commands that failed."""
+    """Returns the first two words of each failed command."""
     return [" ".join(shlex.split(o.command, posix=False)[:2]) for o in outcomes if o.status != 0]

@@ -1,1 +1,3 @@
-"""Node scripts run in sandboxes: in every shell, against the wiki's own commands, against traps, by hand."""
+"""Tests that run node scripts in sandboxes: in every shell, against the wiki's commands and known hazards, and
+manually.
+"""

@@ -1,4 +1,4 @@
-"""Tables of a description, and certificates, for the tests of ACME."""
+"""Description tables and certificates for the ACME tests."""
 
 from __future__ import annotations
 

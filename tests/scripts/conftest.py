@@ -1,4 +1,4 @@
-"""Sandboxes for node scripts, with the script of their own node in them."""
+"""Provides sandboxes that contain their node's script."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from . import support
 
 
 @functools.cache
-def root_key() -> dict[str, tuple[bytes, int]]:
-    """{path: (content, mode)} of a key pair of root's."""
+def generate_root_key_files() -> dict[str, tuple[bytes, int]]:
+    """Returns an SSH key pair for root as {path: (content, mode)}."""
     with tempfile.TemporaryDirectory() as folder:
         words = ["ssh-keygen", "-q", "-t", "rsa", "-b", "1024", "-N", "", "-C", "root@node", "-f", f"{folder}/id_rsa"]
         subprocess.run(words, check=True)
@@ -31,20 +31,21 @@ Make = Callable[..., Sandbox]
 
 @pytest.fixture
 def make() -> Iterator[Make]:
-    """make(text, node="pve1", system=..., **options): a booted sandbox with the node's script at /root/NODE.sh.
+    """Returns make(text, node="pve1", system=..., **options), which boots a sandbox with its script at
+    /root/NODE.sh.
 
-    text is a description; system is taken from it where none is named; OPTIONS are those of Sandbox. Root has a key
-    already, for making one takes seconds; key=False leaves that to the script. The description's other nodes are absent.
+    text is a description, and system defaults to its target. OPTIONS are passed to Sandbox. Root already has an SSH
+    key, because generating one takes seconds; key=False leaves that to the script. The other nodes are unreachable.
     """
     with ExitStack() as stack:
 
         def made(text: str = support.WIKI, node: str = "pve1", system: str | None = None, **options: Any) -> Sandbox:
             name = system or support.target_of(text)
-            options = {"hostname": node, "absent": [*support.others(text, node).values()], **options}
+            options = {"hostname": node, "absent": [*support.get_other_nodes(text, node).values()], **options}
             key = options.pop("key", True)
             box = stack.enter_context(Sandbox(name, **options))
             if key:
-                for path, (content, mode) in root_key().items():
+                for path, (content, mode) in generate_root_key_files().items():
                     box.put(path, content, mode)
             box.put(f"/root/{node}.sh", support.build(text)[node], 0o755)
             return box

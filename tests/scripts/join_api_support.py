@@ -16,26 +16,26 @@ NOBODY = ":".join(["AB"] * 32)
 
 
 def fingerprint(nodes: Nodes, name: str = "pve1") -> str:
-    """What the member's own script prints, as the option takes it."""
-    said = nodes.call(name, "fingerprint").expect(0).stdout
-    return said.split("--fingerprint ")[1].strip()
+    """Returns the fingerprint that the member's script prints, in the format of --fingerprint."""
+    output = nodes.call(name, "fingerprint").expect(0).stdout
+    return output.split("--fingerprint ")[1].strip()
 
 
 def join(nodes: Nodes, name: str, *words: str, member: str = "pve1", password: str = PASSWORD, **more: object) -> Run:
-    """Joins with the fingerprint that the member prints and the password on a descriptor."""
+    """Joins with the fingerprint that the member prints, and passes the password on a file descriptor."""
     known = ("--fingerprint", fingerprint(nodes, member)) if "--fingerprint" not in words else ()
     line = f"{password}\n" if password else ""
     return nodes.apply(name, *known, "--password-fd", "0", *words, stdin=line, **more)
 
 
 def adds(box: Sandbox) -> list[list[str]]:
-    """The joins that were tried."""
+    """Returns the `pvecm add` commands that were run."""
     return [words for words in box.calls("pvecm") if words[1] == "add"]
 
 
 @contextmanager
 def a_pair(**options: object) -> Iterator[Nodes]:
-    """pve1 with its cluster; pve2 with all that comes before the join."""
+    """Yields pve1 with its cluster, and pve2 with all steps before the join applied."""
     with Nodes(description("alt-p11", 2, cluster=BY_API), **options) as nodes:  # type: ignore[arg-type]
         nodes.apply("pve1").expect(0)
         stopped = join(nodes, "pve2", password="wrong")

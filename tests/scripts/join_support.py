@@ -16,7 +16,7 @@ Condition = Callable[[Nodes], Iterator[None]]
 
 
 def trusted(nodes: Nodes, joiner: str, member: str = "pve1") -> None:
-    """Lets root of the joiner into the member by key, as a first run that asked for the password leaves it."""
+    """Authorizes the joining node's root key on the member, as a first run with a password prompt does."""
     public = nodes[joiner].read("/root/.ssh/id_rsa.pub")
     nodes[member].run("cat >>/root/.ssh/authorized_keys", stdin=public).check()
     number = int(member.removeprefix("pve"))
@@ -24,8 +24,8 @@ def trusted(nodes: Nodes, joiner: str, member: str = "pve1") -> None:
 
 
 @contextmanager
-def a_pair(target: str, **options: object) -> Iterator[Nodes]:
-    """pve1 with its cluster; pve2 ready to join, its root trusted."""
+def start_pair(target: str, **options: object) -> Iterator[Nodes]:
+    """Yields pve1 with its cluster, and pve2 ready to join with its root key authorized."""
     with Nodes(description(target, 2), **options) as nodes:  # type: ignore[arg-type]
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
@@ -34,30 +34,30 @@ def a_pair(target: str, **options: object) -> Iterator[Nodes]:
 
 
 def adds(box: Sandbox) -> list[list[str]]:
-    """The joins that were tried."""
+    """Returns the `pvecm add` commands that were run."""
     return [words for words in box.calls("pvecm") if words[1] == "add"]
 
 
 def wait(box: Sandbox, condition: str, seconds: int = 10) -> None:
-    """Until a shell condition holds in the node."""
+    """Waits until a shell condition is true on the node."""
     script = f"i=0; until {condition}; do i=$((i+1)); [ $i -lt {seconds * LONGEST * 20} ] || exit 1; sleep 0.05; done"
     box.run(script, timeout=max(60, 6 * seconds)).check()
 
 
 def in_round_seconds(text: str) -> str:
-    """TEXT with a clock that is 300 s away, give or take the seconds that pass between the looks at one and the other."""
+    """Rounds a clock offset in TEXT to 300 s, because a few seconds pass between reading the two clocks."""
     return re.sub(r"differs by (29\d|30\d) s", "differs by 300 s", text)
 
 
 def listed(box: Sandbox, name: str, address: str) -> None:
-    """A node that a join was begun for is in the member's configuration, and is not there."""
+    """Adds an offline node to the member's configuration, as an unfinished join does."""
     box.run(f"printf '%s {name}\\n' {address} >>/etc/hosts").check()
     option = "--ring0_addr" if box.system.network == "etcnet" else "--link0"
     box.run(["pvecm", "addnode", name, option, address]).check()
 
 
 def quorate_alone(box: Sandbox) -> None:
-    """The way out that messages name, on the member."""
+    """Restores the quorum on the member in the way that the error messages recommend."""
     wait(box, "grep -q '\"quorate\": 0' /etc/pve/.members")
     box.run("pvecm expected 1").check()
     wait(box, "grep -q '\"quorate\": 1' /etc/pve/.members")
@@ -72,7 +72,7 @@ def unlisted(box: Sandbox, name: str) -> None:
 
 @contextmanager
 def under(condition: Condition, nodes: Nodes) -> Iterator[None]:
-    """The condition for the length of a with statement."""
+    """Sets up the condition for the duration of a with statement."""
     made = condition(nodes)
     next(made)
     try:
@@ -83,26 +83,26 @@ def under(condition: Condition, nodes: Nodes) -> Iterator[None]:
 
 @contextmanager
 def ready(target: str, **options: object) -> Iterator[Nodes]:
-    """A pair as above: made once, shut down and saved, and booted again from what is on its disks."""
-    saved = made_once(f"ready {target}", functools.partial(_saved_pair, target))
+    """Yields the same nodes as `start_pair`. They are built and saved once, then booted from their saved disks."""
+    saved = made_once(f"ready {target}", functools.partial(_save_pair, target))
     with Nodes(description(target, 2, **options), saved=saved) as nodes:  # type: ignore[arg-type]
         wait(nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
         yield nodes
 
 
-def _saved_pair(target: str) -> dict[str, Saved]:
-    with a_pair(target) as nodes:
+def _save_pair(target: str) -> dict[str, Saved]:
+    with start_pair(target) as nodes:
         return nodes.save()
 
 
 def joined(nodes: Nodes, count: int = 2) -> None:
-    """All nodes see all, verify is content, nothing of the join is left."""
+    """Asserts that all nodes see each other, that verify passes, and that the join has left nothing behind."""
     names = {f"pve{n}": True for n in range(1, count + 1)}
     for box in list(nodes.node.values())[:count]:
         wait(box, f'[ "$(grep -c \'"online": 1\' /etc/pve/.members)" -eq {count} ]')
         wait(box, "grep -q '\"quorate\": 1' /etc/pve/.members")
         assert members(box) == names
-        # Whoever joined has taken it away, and the others hear of it.
+        # The joining node has removed the lock, and the removal reaches the other nodes.
         wait(box, "[ ! -e /etc/pve/priv/pvegen-join ]")
         assert trash(box) == []
     for name in names:

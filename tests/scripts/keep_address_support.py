@@ -6,7 +6,7 @@ ZONE = "10.0.0.251 pve1.example.org pve1\n10.0.0.252 pve2.example.org pve2\n"
 
 
 def resolver(zone: str) -> str:
-    """A getent that answers out of a zone, as a name server would."""
+    """Returns a mock getent that answers from a zone, as a DNS server would."""
     return f"""#!/bin/sh
 zone='{zone}'
 [ "$1" = ahosts ] || [ "$1" = hosts ] || exec /usr/bin/getent "$@"

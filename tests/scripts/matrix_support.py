@@ -20,9 +20,11 @@ mtu = 9000
 [[node.bridge]]
 name = "vmbr2"
 """
-"""What each of three nodes has beside its address: a NIC of the second link, a bridge of large frames, one without port."""
+"""The extra interfaces of each of three nodes: a NIC for the second link, a jumbo-frame bridge and a portless
+bridge.
+"""
 
 
 def nics(size: int) -> dict[str, list[str]]:
-    """Options of a node's sandbox beside its first NIC."""
+    """Returns the NICs that a node's sandbox has in addition to the first."""
     return {} if size < 3 else {"eth1": [], "eth2": []}

@@ -1,4 +1,4 @@
-"""Ten moments of the join of pve2 through pve1, in the order in which they come, seen from outside."""
+"""The ten stages of the join of pve2 through pve1, in order, as observed from outside."""
 
 import contextlib
 import stat
@@ -18,7 +18,7 @@ def is_link(node: Machine, path: str) -> bool:
 
 
 def there(node: Machine, path: str) -> bool:
-    """Whether there is anything; below /etc/pve there is nothing while pmxcfs comes or goes."""
+    """Returns whether the path exists. Nothing exists below /etc/pve while pmxcfs starts or stops."""
     try:
         return node.exists(path)
     except OSError:
@@ -33,35 +33,37 @@ def lacks(name: str, path: str) -> Callable[[Nodes], bool]:
     return lambda nodes: not there(nodes[name], path)
 
 
-def key_sent(nodes: Nodes) -> bool:
+def is_key_sent(nodes: Nodes) -> bool:
     return f"root@{JOINER}" in nodes[MEMBER].read("/etc/pve/priv/authorized_keys")
 
 
-def listed(nodes: Nodes) -> bool:
+def is_listed(nodes: Nodes) -> bool:
     return f"name: {JOINER}" in nodes[MEMBER].read("/etc/corosync/corosync.conf")
 
 
-def joined(nodes: Nodes) -> bool:
+def has_joined(nodes: Nodes) -> bool:
     return there(nodes[JOINER], "/etc/pve/corosync.conf") and in_quorum(nodes[JOINER])
 
 
-def finished(nodes: Nodes) -> bool:
-    """What pvecm does last."""
+def has_finished(nodes: Nodes) -> bool:
+    """Returns whether pvecm has completed its last action."""
     own = f"/etc/pve/nodes/{JOINER}/ssh_known_hosts"  # from pve-cluster 8.0.6 on
-    return joined(nodes) and (is_link(nodes[JOINER], f"{nodes.ssh_dir}/ssh_known_hosts") or there(nodes[JOINER], own))
+    return has_joined(nodes) and (
+        is_link(nodes[JOINER], f"{nodes.ssh_dir}/ssh_known_hosts") or there(nodes[JOINER], own)
+    )
 
 
 MOMENTS: dict[str, Callable[[Nodes], bool]] = {
-    "key sent": key_sent,
+    "key sent": is_key_sent,
     "lock taken": has(MEMBER, "/etc/pve/priv/pvegen-join/node"),
-    "listed by the member": listed,
+    "listed by the member": is_listed,
     "key copied": has(JOINER, "/etc/corosync/authkey"),
     "pve-cluster stopped": lacks(JOINER, "/etc/pve/local"),
     "database gone": lacks(JOINER, "/var/lib/pve-cluster/config.db"),
     "pve-cluster started": has(JOINER, "/etc/pve/corosync.conf"),
     "corosync up": lambda nodes: members(nodes[MEMBER]).get(JOINER, False),
-    "in the quorum": joined,
-    "pvecm at its end": finished,
+    "in the quorum": has_joined,
+    "pvecm at its end": has_finished,
 }
 
 
@@ -70,16 +72,16 @@ CREATING: dict[str, Callable[[Nodes], bool]] = {
     "configuration written": has(MEMBER, "/etc/pve/corosync.conf"),
     "quorum of one": lambda nodes: in_quorum(nodes[MEMBER]),
 }
-"""Moments of the first node's `pvecm create`."""
+"""The stages of `pvecm create` on the first node."""
 
 
 def reach(nodes: Nodes, moment: str, goes: Callable[[], bool]) -> None:
-    """Waits for the moment of a run that goes on; where this process gets its turn too late, for the run's end."""
+    """Waits until a running script reaches the stage, or until it ends if this process was scheduled too late."""
     holds = (MOMENTS | CREATING)[moment]
 
-    def reached() -> bool:
-        with contextlib.suppress(OSError):  # a file of /etc/pve while pmxcfs comes or goes
+    def is_reached() -> bool:
+        with contextlib.suppress(OSError):  # a file of /etc/pve while pmxcfs starts or stops
             return holds(nodes)
         return False
 
-    until(lambda: reached() or not goes(), moment, 120, every=0.002)
+    until(lambda: is_reached() or not goes(), moment, 120, every=0.002)

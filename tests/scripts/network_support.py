@@ -11,7 +11,7 @@ from .nodes import Nodes, description
 
 
 def one(target: str, own: str = "", **more: str) -> str:
-    """A description of one local node."""
+    """Returns the description of one standalone node."""
     return description(target, [own], **more)
 
 
@@ -20,7 +20,7 @@ def bridge(nodes: Nodes, call: str = "apply", *words: str) -> support.Run:
 
 
 def addresses(box: Sandbox) -> dict[str, list[str]]:
-    """{interface: addresses with prefix length} as `ip -j` says, without loopback and what IPv6 makes by itself."""
+    """Returns {interface: addresses with prefix length} from `ip -j`, without loopback and automatic IPv6 addresses."""
     found = json.loads(box.run("ip -j addr show").check().stdout)
     return {
         link["ifname"]: [f"{a['local']}/{a['prefixlen']}" for a in link["addr_info"] if a["scope"] == "global"]
@@ -30,7 +30,7 @@ def addresses(box: Sandbox) -> dict[str, list[str]]:
 
 
 def links(box: Sandbox) -> dict[str, tuple[str | None, int]]:
-    """{interface: (its bridge, its MTU)}."""
+    """Returns {interface: (its bridge, its MTU)}."""
     found = json.loads(box.run("ip -j link show").check().stdout)
     return {link["ifname"]: (link.get("master"), link["mtu"]) for link in found if link["ifname"] != "lo"}
 

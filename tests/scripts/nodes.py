@@ -1,4 +1,4 @@
-"""Nodes of one cluster: descriptions in few words, their sandboxes on one switch, and what the nodes then see."""
+"""Helpers for cluster tests: short descriptions, sandboxes on one switch, and queries of the nodes' state."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ from .support import Run
 GATEWAY = "10.0.0.1"
 PASSWORD = "secret"
 ANSWERS = {"(yes/no": "yes", "assword": PASSWORD}
-"""To what ssh asks: whether the host key is right, and the password."""
+"""The answers to ssh's prompts for the host key and the password."""
 LIMITS = {
     name: seconds * LONGEST
     for name, seconds in {"unit": 10, "network": 8, "quorum": 15, "join": 60, "api": 15, "ssh": 10}.items()
 }
-"""The limits of scripts: only what hangs reaches them. A test that waits for one to pass states a short one."""
+"""The scripts' time limits, which only a hang reaches. A test that waits for a timeout sets a short one."""
 TARGETS = ("alt-p8", "alt-p11")
 
 
 def address(number: int) -> str:
-    """The address of the node numbered from 1, without prefix length."""
+    """Returns the address of a node, without prefix length. Nodes are numbered from 1."""
     return f"10.0.0.{250 + number}"
 
 
@@ -46,9 +46,9 @@ def description(
     limits: Mapping[str, int] | None = None,
     cluster: str = "",
 ) -> str:
-    """A description. nodes: a count, or further lines for each node's table; tables: whole tables.
+    """Returns a description. nodes is a count, or extra lines for each node's table; tables holds complete tables.
 
-    A node has its address and eth0 as its NIC unless its own lines say so.
+    Each node gets its default address and the NIC eth0, unless its own lines set them.
     """
     lines = ["format = 1", "[cluster]", 'name = "mypve"', f'target = "{target}"', 'domain = "example.org"', cluster]
     lines += [] if "timezone" in cluster else ['timezone = "UTC"']
@@ -66,11 +66,13 @@ def description(
 
 @functools.cache
 def root_key(name: str, bits: int = 1024) -> tuple[str, str]:
-    """A key pair of root's for the node: private and public; small, since the script's own takes seconds to make."""
-    return made_once(f"root's key on {name}, {bits} bits", functools.partial(_new_key, name, bits))
+    """Returns root's private and public key for the node. The key is short, because the script's takes seconds to
+    generate.
+    """
+    return made_once(f"root's key on {name}, {bits} bits", functools.partial(_generate_key, name, bits))
 
 
-def _new_key(name: str, bits: int) -> tuple[str, str]:
+def _generate_key(name: str, bits: int) -> tuple[str, str]:
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder, "key")
         words = ["ssh-keygen", "-q", "-t", "rsa", "-b", str(bits), "-N", "", "-C", f"root@{name}", "-f", str(path)]
@@ -79,11 +81,14 @@ def _new_key(name: str, bits: int) -> tuple[str, str]:
 
 
 class Nodes:
-    """Sandboxes pve1, pve2, ... of one description on one switch, each with its script at /root/NAME.sh.
+    """The sandboxes pve1, pve2, ... of one description on one switch, each with its script at /root/NAME.sh.
 
-    names: which of the description's nodes to make, all by default; key: whether root has a key pair before the
-    script makes one; saved: what `save` gave of earlier ones, from where they go on; more_nics: {name: addresses} of NICs
-    beside eth0; switch: what they are plugged into, a plain one by default; options: those of Sandbox, for all.
+    names: the nodes to create, all by default.
+    key: whether root has a key pair before the script generates one.
+    saved: the result of an earlier `save`, from which the nodes resume.
+    more_nics: {name: addresses} of the NICs other than eth0.
+    switch: the switch that they are plugged into, a plain one by default.
+    options: passed to every Sandbox.
     """
 
     def __init__(
@@ -121,15 +126,17 @@ class Nodes:
         self._stack.__exit__(*why)
 
     def add(self, name: str, **options: Any) -> Sandbox:
-        """One more node on the switch."""
+        """Adds a node to the switch."""
         number = int(name.removeprefix("pve"))
         saved = self._saved.pop(name, None)
         nics = {"eth0": [f"{address(number)}/24"], **self._more_nics}
         absent = [
-            place for other, place in support.others(self.text, name).items() if other not in {*self._names, *self.node}
+            place
+            for other, place in support.get_other_nodes(self.text, name).items()
+            if other not in {*self._names, *self.node}
         ]
         for other in self.node.values():
-            other.arrives(address(number))
+            other.mark_reachable(address(number))
         made = {"system": self.system, "nics": nics, "absent": absent, **self._options, **options, "saved": saved}
         box = Sandbox(hostname=name, switch=self.switch, **made)
         self.node[name] = self._stack.enter_context(box)
@@ -142,24 +149,24 @@ class Nodes:
 
     @property
     def ssh_dir(self) -> str:
-        """Where ssh keeps its files on the nodes."""
+        """The directory of the SSH configuration on the nodes."""
         return load_system(self.system).settings["ssh-dir"]
 
     def save(self) -> dict[str, Saved]:
-        """Shuts all nodes down, and gives what others need to go on from there."""
+        """Shuts down all nodes and returns the state from which other sandboxes can resume."""
         return {name: box.save() for name, box in self.node.items()}
 
     def __getitem__(self, name: str) -> Sandbox:
         return self.node[name]
 
     def rebuild(self, text: str) -> None:
-        """Carries the scripts of another description to the nodes."""
+        """Builds the scripts of another description and copies them to the nodes."""
         self.text, self.scripts = text, support.build(text)
         for name, box in self.node.items():
             box.put(f"/root/{name}.sh", self.scripts[name])
 
     def call(self, name: str, *words: str, **options: Any) -> Run:
-        """Runs a node's script there; options are those of support.run."""
+        """Runs a node's script on that node. The options are passed to support.run."""
         options.setdefault("tap", words[:1] in (("apply",), ("check",), ("verify",)) and "answers" not in options)
         return support.run(self.node[name], *words, path=f"/root/{name}.sh", **options)
 
@@ -170,17 +177,19 @@ class Nodes:
         return self.call(name, "verify")
 
     def prepare(self, name: str, **options: Any) -> None:
-        """Applies a joining node's script up to the join, where it stops for want of trust."""
+        """Applies a joining node's script up to the join, where it stops because it cannot log in to the member."""
         done = self.apply(name, **options)
         assert done.status == 1 and "cannot log in to" in bail(done), str(done)
 
     def join(self, name: str, member: str = "pve1", **options: Any) -> Run:
-        """Opens the member and joins by password on a terminal; gives the apply that did it."""
+        """Runs admit on the member, joins with a password on a terminal, and returns the result of that apply."""
         self.call(member, "admit", **options).expect(0)
         return self.apply(name, answers=ANSWERS, **options).expect(0)
 
     def form(self, shell: str = "dash") -> None:
-        """Brings all nodes into the cluster, one after the other, by scripts that SHELL runs; closes the first again."""
+        """Joins all nodes to the cluster one by one, running the scripts in SHELL. Then runs close on the first
+        node.
+        """
         first, *others = self.node
         self.apply(first, shell=shell).expect(0)
         for name in others:
@@ -189,14 +198,18 @@ class Nodes:
         self.call(first, "close", shell=shell).expect(0)
 
     def whole(self, shell: str = "dash") -> None:
-        """Fails unless all see all, in quorum, nothing is left over, and their scripts find all well and nothing to do."""
+        """Asserts that all nodes are quorate and see each other, have no leftovers, pass verify and have nothing to
+        do.
+        """
         self.agree()
         for name, box in self.node.items():
             assert trash(box) == [], name
             support.sound_and_nothing_to_do(box, shell, f"/root/{name}.sh")
 
     def agree(self) -> None:
-        """Fails unless each node sees all of them, and no other, in quorum: soon, for one whose network was switched."""
+        """Asserts that each node is quorate and sees exactly these nodes. Waits briefly, in case of a network
+        change.
+        """
         wanted = {name: (dict.fromkeys(self.node, True), True) for name in self.node}
         end = time.monotonic() + 15 * LONGEST
         while (found := {name: (members(box), in_quorum(box)) for name, box in self.node.items()}) != wanted:
@@ -204,7 +217,9 @@ class Nodes:
             time.sleep(0.1)
 
     def roll_back(self, shell: str = "dash") -> None:
-        """Rolls all back, the last one first: they stay in the cluster, and apply and verify hold again."""
+        """Rolls back all nodes in reverse order. Asserts that they stay in the cluster and that apply and verify
+        pass.
+        """
         for name in reversed(self.node):
             assert "pvecm delnode" in self.call(name, "rollback", shell=shell).expect(0).stdout
         for name in self.node:
@@ -214,13 +229,13 @@ class Nodes:
 
 
 def bail(done: Run) -> str:
-    """The reason on the line "Bail out!"; empty without one."""
+    """Returns the reason on the "Bail out!" line, or an empty string if there is none."""
     found = re.search(r"^Bail out! (.*)$", done.stdout, re.M)
     return found[1] if found else ""
 
 
 def members(box: Sandbox) -> dict[str, bool]:
-    """{name: online} of the nodes that a member sees in /etc/pve/.members."""
+    """Returns {name: online} of the nodes that a member sees in /etc/pve/.members."""
     text = box.read("/etc/pve/.members")
     return {name: online == "1" for name, online in re.findall(r'"(\w+)": \{ "id": \d+, "online": (\d)', text)}
 
@@ -230,14 +245,14 @@ def in_quorum(box: Sandbox) -> bool:
 
 
 def known_to_pve(box: Machine, name: str) -> list[str]:
-    """Words of ssh to a node as PVE itself gives them: from pve-cluster 8.0.6 on its host key is in a file of its own."""
+    """Returns the ssh options that PVE uses for a node. Since pve-cluster 8.0.6, each host key has its own file."""
     file = f"/etc/pve/nodes/{name}/ssh_known_hosts"
     words = [f"HostKeyAlias={name}", f"UserKnownHostsFile={file}", "GlobalKnownHostsFile=none"]
     return [word for one in words for word in ("-o", one)] if box.exists(file) else []
 
 
 def login(box: Sandbox) -> tuple[str, str]:
-    """PermitRootLogin and PasswordAuthentication for root of the sshd that runs, as it says itself."""
+    """Returns PermitRootLogin and PasswordAuthentication for root, as the running sshd reports them."""
     file = "tr '\\0' ' ' </proc/$(cat /run/sshd.pid)/cmdline | grep -o -e '-f [^ ]*'"
     text = box.run(f"sshd -T $({file}) -C user=root,host=localhost,addr=127.0.0.1").check().stdout
     found = dict(line.split(" ", 1) for line in text.splitlines() if " " in line)
@@ -245,5 +260,5 @@ def login(box: Sandbox) -> tuple[str, str]:
 
 
 def trash(box: Sandbox) -> list[str]:
-    """Temporary files of ours that are left anywhere on the node's disk."""
+    """Returns the temporary files of pvegen that remain on the node's disk."""
     return [path for path in box.changes() if re.search(r"\.pvegen$|\.(new|next)$", path)]

@@ -1,7 +1,7 @@
-"""Other releases of OpenSSH than the machine's: what a node's sshd and ssh say of their files is then theirs.
+"""Installs other OpenSSH releases in a sandbox, so that they evaluate the node's sshd and ssh configuration.
 
-Debian's own of other suites lie unpacked in .debian (.ci/install does it). Only questions go to them (-T, -t, -G, -V): the
-daemon that serves stays the machine's, whose libraries it is made for.
+.ci/install unpacks the packages of other Debian suites into .debian. They only answer queries (-T, -t, -G, -V). The
+running daemon remains the machine's own, because it matches the machine's libraries.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from sandbox.systems import UNPACKED
 
 HOME = "/usr/lib/openssh-other"
 VERSIONS = {"bullseye": "OpenSSH_8.4p1", "bookworm": "OpenSSH_9.2p1", "trixie": "OpenSSH_10."}
-"""{suite: how its ssh -V begins}; bookworm is the machine's own."""
+"""{suite: the start of its `ssh -V` output}. bookworm is the machine's own suite."""
 _WRAPPER = """#!/bin/sh
 for word in "$@"; do
     case $word in
@@ -50,57 +50,58 @@ os.execv("{home}/own-sshd", ["{home}/own-sshd", *words])
 
 
 BEFORE_8_2 = ("alt-p8", "alt-p8-pve5", "alt-p9", "pve-6")
-"""Targets whose OpenSSH is older than 8.2 (Debian 10 has 7.9; of ALT's branches p9 is of 2019)."""
+"""The targets whose OpenSSH is older than 8.2 (Debian 10 has 7.9; ALT's branch p9 dates from 2019)."""
 NEAREST = {"alt-p10": "bullseye", "alt-p11": "bookworm", "pve-7": "bullseye", "pve-8": "bookworm", "pve-9": "trixie"}
-"""{target: the suite whose OpenSSH is its own (Proxmox VE's), or comes nearest to it (ALT's)}."""
+"""{target: the suite with the same OpenSSH (for Proxmox VE) or the closest one (for ALT)}."""
 OF_EACH_SUITE = ("alt-p10", "alt-p11", "pve-9")
 """One target for each of those suites."""
 
 
 def bring_nearest(box: Sandbox, target: str, folder: str) -> None:
-    """Lets the OpenSSH that comes nearest to the target's answer; folder: where its configuration lies."""
+    """Installs the OpenSSH release that is closest to the target's. folder is its configuration directory."""
     if target in NEAREST:
-        bring(box, NEAREST[target])
+        install_suite(box, NEAREST[target])
     else:
-        bring_before_8_2(box, folder)
+        install_mock_before_8_2(box, folder)
 
 
-def bring(box: Sandbox, suite: str) -> None:
-    """Lets sshd and ssh of a suite of Debian answer on a node; skips the test where it is not unpacked."""
+def install_suite(box: Sandbox, suite: str) -> None:
+    """Installs sshd and ssh of a Debian suite on a node. Skips the test if the suite is not unpacked."""
     if suite != "bookworm":
         root = UNPACKED / f"openssh-{suite}"
         reason = f"OpenSSH of {suite} has to be unpacked, as .ci/install does it: there is no {root}"
         require(f"tests of OpenSSH of {suite}", None if root.exists() else reason)
-        for name, content in _files(root).items():
+        for name, content in _read_files(root).items():
             box.put(f"{HOME}/{name}", content, 0o755)
-        for name, path in _programs(box).items():
+        for name, path in _find_programs(box).items():
             _replace(box, path, f"{HOME}/own-{name}", _WRAPPER.format(home=HOME, name=name))
     assert VERSIONS[suite] in box.run("ssh -V").stderr
 
 
-def bring_before_8_2(box: Sandbox, folder: str) -> None:
-    """Lets sshd know no Include, as OpenSSH before 8.2, whose release notes have it as new, and -T need -C, as 7.9.
+def install_mock_before_8_2(box: Sandbox, folder: str) -> None:
+    """Makes sshd reject Include, which is new in the release notes of OpenSSH 8.2, and require -C with -T, as 7.9
+    does.
 
-    A stand-in: no such sshd is to be had here. folder: where sshd_config lies.
+    This is a mock, because no such sshd is available here. folder is the directory of sshd_config.
     """
-    path = _programs(box)["sshd"]
+    path = _find_programs(box)["sshd"]
     _replace(box, path, f"{HOME}/own-sshd", _BEFORE_8_2.format(home=HOME, folder=folder))
 
 
 def _replace(box: Sandbox, path: str, own: str, wrapper: str) -> None:
-    """Puts a wrapper in a program's place and keeps the program at OWN; one that runs cannot be written over."""
+    """Replaces a program with a wrapper and keeps the original at OWN. A running program cannot be overwritten."""
     box.put(own, box.root.read(path), 0o755)
     box.put(f"{path}.new", wrapper, 0o755)
     box.run(["mv", "-f", f"{path}.new", path]).check()
 
 
-def _programs(box: Sandbox) -> dict[str, str]:
+def _find_programs(box: Sandbox) -> dict[str, str]:
     return {name: box.run(f"readlink -f $(command -v {name})").check().stdout.strip() for name in ("sshd", "ssh")}
 
 
 @functools.cache
-def _files(root: Path) -> dict[str, bytes]:
-    """{name: content} of a suite's sshd and ssh, of the libraries that they load, and of what loads them."""
+def _read_files(root: Path) -> dict[str, bytes]:
+    """Returns {name: content} of a suite's sshd and ssh, their libraries and the dynamic loader."""
     places = [root / "lib/x86_64-linux-gnu", root / "usr/lib/x86_64-linux-gnu"]
     loader = next(place / "ld-linux-x86-64.so.2" for place in places if (place / "ld-linux-x86-64.so.2").exists())
     path = ":".join(map(str, places))
@@ -116,7 +117,7 @@ def _files(root: Path) -> dict[str, bytes]:
         found |= {
             library: Path(file).read_bytes() for library, file in re.findall(r"^\s*(\S+\.so\S*) => (\S+)", listed, re.M)
         }
-    # Who the user is and where its files lie, which the C library of bullseye loads on its own.
+    # The C library of bullseye loads this module at run time to look up the user and the home directory.
     for file in (file for place in places for file in place.glob("libnss_files.so.2")):
         found[file.name] = file.read_bytes()
     return found

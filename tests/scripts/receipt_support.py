@@ -10,7 +10,7 @@ APPLIED = "/var/log/pvegen/alone.apply.receipt"
 
 
 def lines(box: Sandbox, path: str = APPLIED) -> list[str]:
-    """A receipt's lines, whose digest was seen to be theirs."""
+    """Returns the lines of a receipt after checking its digest."""
     text = box.read(path)
     assert text.endswith("\n")
     rest, _, last = text[:-1].rpartition("\n")

@@ -14,7 +14,7 @@ RELEASED = support.ROOT / "tests/fixtures/released/runtime"
 
 
 def built(text: str, place: Path) -> str:
-    """The first node's script as pvegen 0.2.0 makes it of a description."""
+    """Returns the first node's script as pvegen 0.2.0 builds it from a description."""
     place.mkdir(exist_ok=True)
     (place / "cluster.toml").write_text(text, "utf-8")
     words = ["build", "--no-lint", str(place / "cluster.toml"), "-o", str(place / "dist")]
@@ -23,7 +23,7 @@ def built(text: str, place: Path) -> str:
 
 
 def copied(box: Sandbox, text: str, site: Path, name: str) -> None:
-    """Puts the script that a build makes of TEXT with a site's own copy of a released file of the runtime."""
+    """Installs the script that is built from TEXT with a site's own copy of a released runtime file."""
     (site / "runtime").mkdir(parents=True)
     (site / "runtime" / name).write_bytes((RELEASED / name).read_bytes())
     box.put(support.PLACE, built(text, site))

@@ -8,8 +8,8 @@ from sandbox import Sandbox, Tree, diff_trees
 from . import support
 
 STORE = f"{support.STATE}/alone"
-# What services write for themselves, and what stays on purpose: the log.
-OTHERS = (
+# The paths that services write themselves, and the log, which is kept on purpose.
+IGNORED_PATHS = (
     "/etc/iproute2", "/var/tmp", "/var/lib/pve-cluster", "/run", "/var/lock", "/etc/resolv.conf", support.LOG,
     "/var/lib/pve-manager", "/tmp", "/root/.ssh/known_hosts", "/var/log", "/root/.ssh/authorized_keys",
 )  # fmt: skip
@@ -20,33 +20,33 @@ def local(target: str) -> str:
 
 
 def disk(box: Sandbox) -> Tree:
-    """What stands where the script writes, without what is no work of it."""
+    """Returns the directories that the script writes to, without the files that other programs write."""
     tree = box.tree("/etc", "/root", support.STATE, "/var/lib/rrdcached")
     return {
         path: entry
         for path, entry in tree.items()
-        if not any(path == top or path.startswith(f"{top}/") for top in (*OTHERS, *support.NOT_OURS))
+        if not any(path == top or path.startswith(f"{top}/") for top in (*IGNORED_PATHS, *support.UNMANAGED_PATHS))
     }
 
 
 def units(box: Sandbox) -> dict[str, str]:
-    """How each unit of the script stands."""
+    """Returns the state of each unit that the script manages."""
     names = support.unit_names(box.read(support.PLACE))
     text = box.run(
         f"for u in {names}; do printf '%s ' $u $(systemctl is-enabled $u 2>&1) $(systemctl is-active $u); echo; done"
     ).stdout
-    return {unit: " ".join(stands) for unit, *stands in map(str.split, text.splitlines())}
+    return {unit: " ".join(states) for unit, *states in map(str.split, text.splitlines())}
 
 
 def fresh(target: str, **options: object) -> Sandbox:
     files = {path: text for path, text in ADMINS.items() if target == "alt-p8" or path == "/etc/hosts"}
-    # Whether p11's have failed yet, without a name for their node, is a matter of milliseconds.
+    # On p11 these units fail while the node's name does not resolve, and whether they have failed yet is a race.
     held = ["pve-cluster", "pveproxy"] if target == "alt-p11" else []
     return Sandbox(target, "pve1", files=files, held=held, **options)  # type: ignore[arg-type]
 
 
-# With the name of its node known and no example of corosync's there, PVE's services write to root's and sshd's files when
-# they start: that is no work of the script.
+# Once the node's name resolves and the example corosync.conf is gone, PVE's services write to root's and sshd's files
+# when they start. The script does not cause these changes.
 FIRST_START = """
 for file in /etc/hosts /etc/corosync/corosync.conf; do [ ! -e $file ] || cp -a $file $file.first; done
 rm -f /etc/corosync/corosync.conf

@@ -1,4 +1,4 @@
-"""What tests of node scripts share: scripts built in process, runs of them, and the pictures before and after."""
+"""Shared helpers for tests of node scripts: building them in process, running them, and taking disk snapshots."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .tap import Tap, parse
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = ROOT / "examples"
 WIKI = (EXAMPLES / "mypve.toml").read_text("utf-8")
-"""The wiki's two nodes on alt-p8, as the example has them."""
+"""The example description of the wiki's two nodes on alt-p8."""
 P11 = WIKI.replace('target = "alt-p8"', 'target = "alt-p11"')
 """The same two nodes on alt-p11."""
 TEXTS = {"alt-p8": WIKI, "alt-p11": P11}
@@ -38,36 +38,38 @@ name = "pve1"
 address = "10.0.0.251/24"
 nic = "eth0"
 """
-"""One local node; to be formatted with its target."""
+"""The description of one standalone node, with a placeholder for its target."""
 
 PLACE = "/root/pve1.sh"
 LOG = "/var/log/pvegen"
 STATE = "/var/lib/pvegen"
-# What is no work of a script: kernel file systems, the stand-ins' own state, and what a daemon keeps for itself.
-NOT_OURS = ("/proc", "/sys", "/dev", "/run/standin", "/var/lib/standin", "/etc/pve", "/run/lock", "/run/pvegen")
+# Paths that do not count as a script's changes: kernel file systems, the state of the mocks, and the data of daemons.
+UNMANAGED_PATHS = ("/proc", "/sys", "/dev", "/run/standin", "/var/lib/standin", "/etc/pve", "/run/lock", "/run/pvegen")
 
 
 def target_of(text: str) -> str:
-    """The target that a description's text names: its sandbox's system has the same name."""
+    """Returns the target of a description, which is also the name of its sandbox system."""
     return str(tomllib.loads(text)["cluster"]["target"])
 
 
 @functools.cache
 def view(text: str) -> Any:
-    """A description's text with all that is derived; AssertionError with the mistakes where it has some."""
+    """Returns the view of a description, with all derived values. Raises AssertionError with its errors if it is
+    invalid.
+    """
     from pvegen.describe.load import load_description
 
     with tempfile.TemporaryDirectory() as folder:
         path = os.path.join(folder, "cluster.toml")
         Path(path).write_text(text, "utf-8")
         loaded = load_description(path)
-    assert loaded.view is not None, [str(mistake) for mistake in loaded.mistakes]
+    assert loaded.view is not None, [str(error) for error in loaded.mistakes]
     return loaded.view
 
 
 @functools.cache
 def build(text: str) -> dict[str, str]:
-    """{node: script} of a description's text; AssertionError with the mistakes where it has some."""
+    """Returns {node: script} for a description. Raises AssertionError with its errors if it is invalid."""
     from pvegen import targets
     from pvegen.plan import plan_node_scripts
 
@@ -75,8 +77,8 @@ def build(text: str) -> dict[str, str]:
     return {script.node: renderer().render_script(script).text for script in plan_node_scripts(view(text), system)}
 
 
-def others(text: str, node: str) -> dict[str, str]:
-    """{name: address} of the nodes of a description beside one, as its script knows them."""
+def get_other_nodes(text: str, node: str) -> dict[str, str]:
+    """Returns {name: address} of the other nodes of a description, as NODE's script lists them."""
     found = re.search(r"^other_nodes='?([^'\n]*)", build(text)[node], re.M)
     assert found is not None
     return dict(word.split("=") for word in found[1].split())
@@ -90,7 +92,7 @@ def renderer() -> Any:
 
 
 def changed(text: str, *pairs: tuple[str, str]) -> str:
-    """TEXT with each (old, new) of PAIRS replaced; every old has to be there."""
+    """Returns TEXT with each (old, new) of PAIRS replaced. Asserts that every old text occurs."""
     for old, new in pairs:
         assert old in text, old
         text = text.replace(old, new)
@@ -98,9 +100,9 @@ def changed(text: str, *pairs: tuple[str, str]) -> str:
 
 
 def edit(box: Sandbox, *pairs: tuple[str, str], path: str = PLACE, to: str = "") -> None:
-    """Replaces each (old, new) of PAIRS in the script at PATH, and has it agree with its digest again.
+    """Replaces each (old, new) of PAIRS in the script at PATH, and updates the script's digest.
 
-    to: where to write it instead.
+    to: another path to write the result to.
     """
     from pvegen.shell.render import insert_script_digest
 
@@ -109,7 +111,7 @@ def edit(box: Sandbox, *pairs: tuple[str, str], path: str = PLACE, to: str = "")
 
 @dataclass
 class Run:
-    """One run of a script: exit status, output, and the output as TAP (None where it is none: help, wrong calls)."""
+    """One run of a script: its exit status, its output, and the parsed TAP (empty for help and usage errors)."""
 
     status: int
     stdout: str
@@ -120,19 +122,19 @@ class Run:
         return f"exit status {self.status}\n--- stdout\n{self.stdout}--- stderr\n{self.stderr}"
 
     def expect(self, status: int) -> Run:
-        """Itself where it ended with STATUS and wrote no error, else an AssertionError with all of the output."""
+        """Returns self if the status is STATUS and stderr is empty. Otherwise raises AssertionError with the output."""
         assert self.status == status, f"expected exit status {status}, found {self}"
         assert self.stderr == "", f"expected no errors, found {self}"
         return self
 
     @property
     def failures(self) -> list[str]:
-        """The descriptions of the points that failed."""
+        """The descriptions of the failed test points."""
         return [point.description for point in self.tap.failures()]
 
     @property
     def changes(self) -> int:
-        """The count of changes that an apply or a check says; 0 where it says that there is nothing to do."""
+        """The number of changes that apply or check reports, or 0 if there is nothing to do."""
         found = re.search(
             r"^# (?:Done\. )?(?:Changes|Pending changes|Changes to make): (\d+)", self.stdout, re.MULTILINE
         )
@@ -141,9 +143,10 @@ class Run:
 
 
 def run(box: Sandbox, *arguments: str, path: str = PLACE, shell: str = "dash", tap: bool = True, **more: Any) -> Run:
-    """Runs the script at PATH in BOX; MORE are options of Sandbox.run. The output is read as TAP unless told not to.
+    """Runs the script at PATH in BOX, and parses its output as TAP unless tap is False. MORE is passed to
+    Sandbox.run.
 
-    On a terminal it is to speak TAP, too: what it says to people has tests of its own.
+    TAP is requested on a terminal too, because the human-readable output has its own tests.
     """
     if "answers" in more and arguments[:1] in (("apply",), ("check",), ("verify",), ("rollback",)):
         arguments = (*arguments, "--tap")
@@ -170,14 +173,16 @@ def verify(box: Sandbox, **more: Any) -> Run:
 
 
 def until_free(box: Sandbox) -> None:
-    """Waits until nothing holds the lock: a command that a killed run has left does, for a moment."""
+    """Waits until the lock is free. A child process of a killed run can hold it for a moment."""
     box.run(f"[ ! -e /run/pvegen/lock ] || flock -w {20 * LONGEST} /run/pvegen/lock true").check()
 
 
 def picture(box: Sandbox, *, skip: Sequence[str] = ()) -> Tree:
-    """All of the node's disk that differs from a fresh installation, and /run; but for the copies of a cluster's state."""
+    """Returns /run and all files that differ from a fresh installation, except for the copies of the cluster's
+    state.
+    """
     tree = box.changes() | box.tree("/run")
-    left_out = (*NOT_OURS, *skip)
+    left_out = (*UNMANAGED_PATHS, *skip)
     return {
         path: entry
         for path, entry in tree.items()
@@ -186,33 +191,42 @@ def picture(box: Sandbox, *, skip: Sequence[str] = ()) -> Tree:
 
 
 def says_room(box: Sandbox) -> None:
-    """From now on df says that there is room: a disk that fills up after the script has looked."""
+    """Makes df report free space from now on, to simulate a disk that fills up after the script has checked it."""
     box.put("/usr/sbin/df", "#!/bin/sh\nprintf 'head\\nnode 1 0 1000000 0%% /\\n'\n", 0o755)
 
 
 def untouched(before: Tree, after: Tree) -> list[Change]:
-    """What differs between two pictures, for `assert untouched(a, b) == []`."""
+    """Returns the differences between two snapshots."""
     return diff_trees(before, after)
 
 
-# Verbs of systemctl that touch nothing.
-_LOOKS = {"show", "status", "is-active", "is-enabled", "is-failed", "cat", "list-unit-files", "is-system-running"}
+# The systemctl commands that change nothing.
+_READ_ONLY_VERBS = {
+    "show",
+    "status",
+    "is-active",
+    "is-enabled",
+    "is-failed",
+    "cat",
+    "list-unit-files",
+    "is-system-running",
+}
 
 
 def unit_calls(box: Sandbox) -> list[list[str]]:
-    """The calls of systemctl since `forget_calls` that did more than look."""
-    return [words for words in box.calls("systemctl") if not _LOOKS & set(words[1:])]
+    """Returns the state-changing systemctl calls since `forget_calls`."""
+    return [words for words in box.calls("systemctl") if not _READ_ONLY_VERBS & set(words[1:])]
 
 
 def unit_names(script: str) -> str:
-    """The units that a script's own part names."""
+    """Returns the units that the node-specific part of a script names."""
     own = script.partition("\n# RUNTIME ")[0]
     words = re.findall(r"\b(?:need_no_rival|want_units \w+ \w+|want_time_service '[^']*')((?: [\w.-]+)+)", own)
     return " ".join(dict.fromkeys("".join(words).split()))
 
 
 def sound_and_nothing_to_do(box: Sandbox, shell: str = "dash", path: str = PLACE) -> None:
-    """Verifies, and applies the script again, which changes nothing at all."""
+    """Asserts that verify passes and that another apply changes nothing."""
     verify(box, path=path, shell=shell).expect(0)
     before = picture(box, skip=[LOG])
     box.forget_calls()
@@ -222,7 +236,7 @@ def sound_and_nothing_to_do(box: Sandbox, shell: str = "dash", path: str = PLACE
 
 
 def neutral(text: str) -> str:
-    """TEXT without what two runs cannot have in common: times, numbers of processes, digests of receipts."""
+    """Masks the values in TEXT that differ between runs: times, process IDs and receipt digests."""
     text = re.sub(r"digest [2-9ACFHJKPRX-]{25}$", "digest DIGEST", text, flags=re.MULTILINE)
     text = re.sub(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d\S*", "TIME", text)
     return re.sub(r"(pid|PID) \d+", r"\1 N", text)

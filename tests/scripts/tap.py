@@ -1,8 +1,9 @@
-"""A strict reader of TAP version 14, as node scripts write it; InvalidTap where the text is not that.
+"""A strict parser for TAP version 14 as node scripts write it. It raises InvalidTap for any other text.
 
-What is checked: the version line; numbers that count up from 1 without a gap; one plan at each level, right where
-there is no "Bail out!"; subtests at four blanks, closed by a point of their parent that names them; YAML blocks
-at two blanks behind their point, of keys with literal text; "#" in a description only as TODO or SKIP.
+It checks the version line, and that points are numbered from 1 without gaps. Each level has one plan, which must be
+correct unless there is a "Bail out!". Subtests are indented by four spaces and closed by a parent point that names
+them. YAML blocks follow their point, are indented by two spaces, and contain keys with literal text. A "#" in a
+description must start TODO or SKIP.
 """
 
 from __future__ import annotations
@@ -19,12 +20,12 @@ _SUBTEST = re.compile(r"# Subtest: (\S+)")
 
 
 class InvalidTap(AssertionError):
-    """The text is not TAP 14: what is wrong, with the number of the line."""
+    """The text is not TAP 14. The message gives the fault and its line number."""
 
 
 @dataclass
 class Point:
-    """One test point; yaml is its block as {key: text}, subtest what it sums up."""
+    """One test point. yaml is its block as {key: text}, and subtest is the subtest that it summarizes."""
 
     ok: bool
     number: int
@@ -36,7 +37,7 @@ class Point:
 
     @property
     def failed(self) -> bool:
-        """Whether a harness counts it as a failure: what is TODO is none."""
+        """Whether a harness counts the point as a failure. A TODO point is not one."""
         return not self.ok and self.directive != "TODO"
 
     def __str__(self) -> str:
@@ -46,7 +47,7 @@ class Point:
 
 @dataclass
 class Tap:
-    """One stream, or one subtest, of it. bail: the words after "Bail out!", None where there is none."""
+    """A TAP stream or one of its subtests. bail is the text after "Bail out!", or None."""
 
     points: list[Point] = field(default_factory=list)
     plan: int | None = None
@@ -54,70 +55,70 @@ class Tap:
     comments: list[str] = field(default_factory=list)
 
     def walk(self) -> Iterator[Point]:
-        """All points, those of subtests before the point that sums them up."""
+        """Yields all points. The points of a subtest come before its summary point."""
         for point in self.points:
             if point.subtest is not None:
                 yield from point.subtest.walk()
             yield point
 
     def leaves(self) -> list[Point]:
-        """The points that are not sums of others."""
+        """Returns the points that do not summarize a subtest."""
         return [point for point in self.walk() if point.subtest is None]
 
     def failures(self) -> list[Point]:
-        """The points, not sums, that failed."""
+        """Returns the failed leaf points."""
         return [point for point in self.leaves() if point.failed]
 
     def todo(self) -> list[Point]:
-        """The points, not sums, that wait for a change."""
+        """Returns the leaf points that report a pending change."""
         return [point for point in self.leaves() if point.directive == "TODO"]
 
     def find(self, part: str) -> Point:
-        """The one point, not a sum, that has PART in its description."""
+        """Returns the only leaf point whose description contains PART."""
         found = [point for point in self.leaves() if part in point.description]
         assert len(found) == 1, f"{len(found)} points with {part!r}: {[str(p) for p in found]}"
         return found[0]
 
     def step(self, name: str) -> Point:
-        """The point that sums up the step NAME."""
+        """Returns the summary point of the step NAME."""
         found = [p for p in self.points if p.description == name or p.description.startswith(f"{name}: ")]
         assert len(found) == 1, f"{len(found)} points of step {name}"
         return found[0]
 
     def said(self, part: str) -> bool:
-        """Whether a comment of any level has PART in it."""
+        """Returns whether a comment at any level contains PART."""
         below = (p.subtest for p in self.points if p.subtest is not None)
         return any(part in comment for comment in self.comments) or any(tap.said(part) for tap in below)
 
 
 def parse(text: str) -> Tap:
-    """Reads a whole output; InvalidTap where it is not TAP 14."""
+    """Parses the complete output of a run. Raises InvalidTap if it is not TAP 14."""
     lines = text.split("\n")
     if lines.pop() != "":
         raise InvalidTap("the last line has no end")
     if not lines or lines[0] != "TAP version 14":
         raise InvalidTap(f"line 1 is not the version: {lines[:1]}")
     reader = _Reader(lines, 1)
-    tap = reader.stream("")
+    tap = reader.parse_level("")
     if tap.bail is None and tap.plan is None:
         raise InvalidTap("there is no plan")
     return tap
 
 
 class _Reader:
-    """Goes through the lines once; `at` is the index of the next one."""
+    """Reads the lines in one pass. `at` is the index of the next line."""
 
     def __init__(self, lines: list[str], at: int) -> None:
         self.lines = lines
         self.at = at
         self.bail: str | None = None
 
-    def wrong(self, what: str) -> InvalidTap:
+    def make_error(self, what: str) -> InvalidTap:
         around = "\n".join(f"  {n + 1}: {self.lines[n]}" for n in range(max(0, self.at - 3), self.at))
         return InvalidTap(f"line {self.at}: {what}\n{around}")
 
-    def stream(self, blanks: str) -> Tap:
-        """One level; ends at a line of a lower level or at the end of the text."""
+    def parse_level(self, blanks: str) -> Tap:
+        """Parses one level, up to a line with less indentation or the end of the text."""
         tap = Tap()
         below: Tap | None = None  # a subtest that waits for its point
         name = ""
@@ -128,62 +129,62 @@ class _Reader:
             rest = line[len(blanks) :]
             if rest.startswith("    "):
                 if self.bail is not None or below is not None or not name:
-                    raise self.wrong("a subtest without its comment, or after another one, or after bailing out")
-                below = self.stream(blanks + "    ")
+                    raise self.make_error("a subtest without its comment, or after another one, or after bailing out")
+                below = self.parse_level(blanks + "    ")
                 continue
             self.at += 1
             if rest.startswith("Bail out!"):
                 if self.bail is not None:
-                    raise self.wrong("bailed out already")
+                    raise self.make_error("bailed out already")
                 self.bail = tap.bail = rest.removeprefix("Bail out!").strip()
             elif rest.startswith("#"):
                 if found := _SUBTEST.fullmatch(rest):
                     if name:
-                        raise self.wrong(f"subtest {name} is not closed yet")
+                        raise self.make_error(f"subtest {name} is not closed yet")
                     name = found.group(1)
                 else:
                     tap.comments.append(rest.removeprefix("#").strip())
             elif self.bail is not None:
-                raise self.wrong("more than a comment after bailing out")
+                raise self.make_error("more than a comment after bailing out")
             elif found := _PLAN.fullmatch(rest):
                 if tap.plan is not None:
-                    raise self.wrong("a second plan")
+                    raise self.make_error("a second plan")
                 tap.plan = int(found.group(1))
                 if below is not None or tap.plan != len(tap.points):
-                    raise self.wrong(f"the plan is {tap.plan} after {len(tap.points)} points")
+                    raise self.make_error(f"the plan is {tap.plan} after {len(tap.points)} points")
             elif found := _POINT.fullmatch(rest):
-                point = self.point(found, len(tap.points) + 1)
+                point = self.parse_point(found, len(tap.points) + 1)
                 if tap.plan is not None:
-                    raise self.wrong("a point after the plan")
+                    raise self.make_error("a point after the plan")
                 if name and below is None:
-                    raise self.wrong(f"subtest {name} has no lines")
+                    raise self.make_error(f"subtest {name} has no lines")
                 if name and point.description.partition(":")[0] != name:
-                    raise self.wrong(f"subtest {name} is closed by another point")
+                    raise self.make_error(f"subtest {name} is closed by another point")
                 point.subtest, below, name = below, None, ""
-                point.yaml = self.yaml(blanks + "  ")
+                point.yaml = self.parse_yaml(blanks + "  ")
                 tap.points.append(point)
             else:
-                raise self.wrong("not a line of TAP")
+                raise self.make_error("not a line of TAP")
         if (below is not None or name) and self.bail is None:
-            raise self.wrong(f"subtest {name} is not closed")
+            raise self.make_error(f"subtest {name} is not closed")
         if tap.plan is None and self.bail is None:
-            raise self.wrong("a level without a plan")
+            raise self.make_error("a level without a plan")
         return tap
 
-    def point(self, found: re.Match[str], number: int) -> Point:
+    def parse_point(self, found: re.Match[str], number: int) -> Point:
         if int(found.group(2)) != number:
-            raise self.wrong(f"the number should be {number}")
+            raise self.make_error(f"the number should be {number}")
         description, directive, reason = found.group(3), "", ""
         if marked := _DIRECTIVE.search(description):
             if not marked.group(1) or description[marked.start() - 1] != " ":
-                raise self.wrong("a # that is no directive is to be written \\#")
+                raise self.make_error("a # that is no directive is to be written \\#")
             directive, reason = marked.group(1).upper(), (marked.group(2) or "").strip()
             description = description[: marked.start()].rstrip()
         description = re.sub(r"\\([\\#])", r"\1", description)
         return Point(found.group(1) == "ok", number, description, directive, reason)
 
-    def yaml(self, blanks: str) -> dict[str, str]:
-        """The block behind a point, if there is one: keys, each with literal text."""
+    def parse_yaml(self, blanks: str) -> dict[str, str]:
+        """Parses the YAML block after a point, if there is one, into {key: literal text}."""
         block: dict[str, list[str]] = {}
         if self.at >= len(self.lines) or self.lines[self.at] != f"{blanks}---":
             return {}
@@ -194,21 +195,21 @@ class _Reader:
             self.at += 1
             if line == f"{blanks}...":
                 if not block:
-                    raise self.wrong("an empty block")
+                    raise self.make_error("an empty block")
                 return {name: "".join(f"{text}\n" for text in lines) for name, lines in block.items()}
             if line.startswith(f"{blanks}  ") or (line.strip() == "" and key):
                 if not key:
-                    raise self.wrong("text before a key")
+                    raise self.make_error("text before a key")
                 text = line[len(blanks) + 2 :]
                 # Blanks at the start of the first line would count as the indentation of all.
                 if not explicit and text.startswith(" ") and not any(block[key]):
-                    raise self.wrong("the first line of a literal text begins with a blank")
+                    raise self.make_error("the first line of a literal text begins with a blank")
                 block[key].append(text)
             elif line.startswith(blanks) and (found := _KEY.fullmatch(line[len(blanks) :])):
                 key, explicit = found.group(1), bool(found.group(2))
                 if key in block:
-                    raise self.wrong(f"the key {key} twice")
+                    raise self.make_error(f"the key {key} twice")
                 block[key] = []
             else:
-                raise self.wrong("not a line of a YAML block")
-        raise self.wrong("a YAML block without an end")
+                raise self.make_error("not a line of a YAML block")
+        raise self.make_error("a YAML block without an end")

@@ -12,7 +12,7 @@ SCREEN = 24
 
 
 def said(box: Sandbox, words: str, **options: Any) -> Result:
-    """One call on a terminal; its output is such that every console can show it."""
+    """Runs the script on a terminal, and asserts that every console can display its output."""
     options = {"tty": True, "timeout": 120, **options}
     done = box.run(f"sh /root/pve1.sh {words}", **options)
     text = done.stdout

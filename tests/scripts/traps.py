@@ -12,17 +12,17 @@ HERE = Path(__file__).parent
 
 
 def items() -> dict[str, dict[str, str]]:
-    """{item: {"wrong": ..., "ours": ...}} in the order of the file."""
-    return {name: item for name, item in _data().items() if name != "groups"}
+    """Returns {item: {"wrong": ..., "ours": ...}} in file order."""
+    return {name: item for name, item in _load_data().items() if name != "groups"}
 
 
-def _data() -> dict[str, dict[str, str]]:
+def _load_data() -> dict[str, dict[str, str]]:
     return tomllib.loads((HERE / "traps.toml").read_text("utf-8"))
 
 
 @functools.cache
-def _tests() -> dict[str, list[ast.expr]]:
-    """{test as FILE::NAME: what it is decorated with}"""
+def _find_tests() -> dict[str, list[ast.expr]]:
+    """Returns {FILE::NAME of a test: its decorators}."""
     return {
         f"{path.name}::{node.name}": node.decorator_list
         for path in sorted(HERE.glob("test_*.py"))
@@ -33,9 +33,9 @@ def _tests() -> dict[str, list[ast.expr]]:
 
 @functools.cache
 def guards() -> dict[str, list[str]]:
-    """{item: tests that are marked with it}"""
+    """Returns {item: the tests that are marked with it}."""
     found: dict[str, list[str]] = defaultdict(list)
-    for test, marks in _tests().items():
+    for test, marks in _find_tests().items():
         for mark in marks:
             if isinstance(mark, ast.Call) and ast.unparse(mark.func) == "pytest.mark.trap":
                 for word in mark.args:
@@ -44,7 +44,10 @@ def guards() -> dict[str, list[str]]:
 
 
 def of_each_submission() -> set[str]:
-    """The tests that each submission has to pass."""
+    """Returns the tests that every submission must pass."""
     return {
-        test for test, marks in _tests().items() for mark in marks if ast.unparse(mark).startswith("pytest.mark.ci")
+        test
+        for test, marks in _find_tests().items()
+        for mark in marks
+        if ast.unparse(mark).startswith("pytest.mark.ci")
     }

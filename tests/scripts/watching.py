@@ -1,4 +1,4 @@
-"""What tests of the watch share: looks at a node, and root's mail there."""
+"""Shared helpers for tests of drift detection: they run scheduled checks on a node and read root's mail."""
 
 from __future__ import annotations
 
@@ -9,39 +9,39 @@ from contextlib import contextmanager
 from sandbox.machine import Machine, Result
 
 WATCH = "[watch]\npatience = 0\n"
-"""What a look has found is told at once."""
-BOX = "/var/lib/standin/mail"
+"""With these settings, the findings of a check are reported immediately."""
+MAILBOX = "/var/lib/standin/mail"
 
 
 def mails(box: Machine) -> list[str]:
-    """Root's mails since the last call, the oldest first."""
-    files = sorted(box.run(f"ls {BOX}").stdout.split(), key=int)
-    found = [box.read(f"{BOX}/{name}") for name in files]
-    box.remove(BOX)
+    """Returns root's mails since the last call, oldest first."""
+    files = sorted(box.run(f"ls {MAILBOX}").stdout.split(), key=int)
+    found = [box.read(f"{MAILBOX}/{name}") for name in files]
+    box.remove(MAILBOX)
     return found
 
 
 def subjects(box: Machine) -> list[str]:
-    """Their subjects."""
+    """Returns the subjects of root's mails since the last call."""
     return [found for mail in mails(box) for found in re.findall("^Subject: (.*)$", mail, re.M)]
 
 
 def look(box: Machine) -> Result:
-    """One look, as systemd's timer has it."""
+    """Runs one check, as the systemd timer does."""
     return box.run("systemctl start pvegen-watch", timeout=240)
 
 
 def told(box: Machine) -> list[str]:
-    """The subjects of what root hears after one more look."""
+    """Runs one more check and returns the subjects of root's new mails."""
     look(box)
     return subjects(box)
 
 
 @contextmanager
-def broken(box: Machine, breaks: str, mends: str) -> Iterator[None]:
-    """For a while something is not as described."""
+def broken(box: Machine, breaks: str, fixes: str) -> Iterator[None]:
+    """Makes the node differ from its description for the duration of a with statement."""
     box.run(breaks).check()
     try:
         yield
     finally:
-        box.run(mends).check()
+        box.run(fixes).check()

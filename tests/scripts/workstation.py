@@ -1,4 +1,4 @@
-"""A desk that real sshds of nodes let in: `pvegen run` is called there."""
+"""A workstation that runs `pvegen run` against the real sshd of each node."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from scripts.support import ROOT
 
 
 class Desk:
-    """A desk on the nodes' network, with an ssh of its own configuration, and what is built in a folder."""
+    """A workstation on the nodes' network, with its own ssh configuration and a folder with the built scripts."""
 
     def __init__(self, nodes: Nodes, folder: Path, address: Callable[[int], str] = address) -> None:
         self.folder, self._nodes = folder, nodes
@@ -24,7 +24,7 @@ class Desk:
         (folder / "key").write_text(private)
         (folder / "key").chmod(0o600)
         for name, box in nodes.node.items():
-            self.lets_in(box, address(int(name.removeprefix("pve"))))
+            self.authorize_on(box, address(int(name.removeprefix("pve"))))
         config = f"IdentityFile {folder}/key\nIdentitiesOnly yes\nUserKnownHostsFile {folder}/known\n"
         (folder / "config").write_text(config)
         (folder / "bin").mkdir()
@@ -33,8 +33,8 @@ class Desk:
         (folder / "cluster.toml").write_text(nodes.text, "utf-8")
         self.pvegen("build", "--no-lint").check_returncode()
 
-    def lets_in(self, box: Machine, address: str) -> None:
-        """Root of the node lets the desk in by key, and the desk knows the node's host key."""
+    def authorize_on(self, box: Machine, address: str) -> None:
+        """Authorizes the workstation's key for root on the node, and records the node's host key."""
         box.run("mkdir -p -m 700 /root/.ssh && cat >>/root/.ssh/authorized_keys", stdin=self._public).check()
         with (self.folder / "known").open("a") as known:
             known.write(f"{address} {box.read(f'{self._nodes.ssh_dir}/ssh_host_rsa_key.pub')}")
