@@ -1,4 +1,4 @@
-"""What holds for every test: nobody's real home is touched, and messages are in English."""
+"""Hooks and fixtures for all tests: tiers, requirements, reports, and protection of the real home directory."""
 
 from __future__ import annotations
 
@@ -19,57 +19,54 @@ from sandbox.signals import ignore_for_ourselves_alone
 __all__ = ["folder_of_this_run"]
 
 
-GITS_OWN = {"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_PREFIX", "GIT_OBJECT_DIRECTORY"}
+GIT_REPOSITORY_VARIABLES = {"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_PREFIX", "GIT_OBJECT_DIRECTORY"}
 
 
 class TouchedTheRealHome(Exception):
-    """A test asked for the home of whoever runs it; give it a tmp_path instead."""
+    """A test asked for the real home directory. Give it a tmp_path instead."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--renew", action="store_true", help="write the expected files anew instead of comparing")
+    parser.addoption("--renew", action="store_true", help="rewrite the expected files instead of comparing them")
     parser.addoption(
-        "--tier", choices=tiers.TIERS, help="which tests to run (tests/tiers.py); of what is named by its path all"
+        "--tier", choices=tiers.TIERS, help="the tier to run (tests/tiers.py); by default quick, or all tests of the given paths"
     )
     real.check_root()  # in the earliest hook, because the lab's modules read the root when they are imported
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_cmdline_main(config: pytest.Config) -> None:
-    """`pytest` alone keeps all processors busy: while a test waits for something, another runs.
-
-    Workers are told the tier, and have no workers of their own.
-    """
+    """Runs the quick tier in parallel by default. Workers inherit the tier, and start no workers of their own."""
     if hasattr(config, "workerinput"):
         return
-    config.option.tier = tiers.wanted(config)
+    config.option.tier = tiers.get_requested_tier(config)
     if config.option.tier == "quick" and getattr(config.option, "numprocesses", 0) is None:
-        config.option.numprocesses, config.option.dist = tiers.processors() + 1, "worksteal"
+        config.option.numprocesses, config.option.dist = tiers.count_processors() + 1, "worksteal"
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
-    """One more than processors where all is of the third tier: nodes that join or take back a network wait most of the time."""
+    """Adds one worker in the tiers whose nodes often wait, for a join or a network change."""
     if "PYTEST_XDIST_AUTO_NUM_WORKERS" in os.environ:
         return None
-    return tiers.processors() + (tiers.wanted(config) == "rest")
+    return tiers.count_processors() + (tiers.get_requested_tier(config) in ("ci", "weekly"))
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     real.select(config, items)
-    tiers.select(config, items)
-    worker_groups.keep_together(items)
+    tiers.select_tests(config, items)
+    worker_groups.assign_groups(items)
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """The table of faults and the lab's record are put together by the one process to which all workers report."""
+    """Registers the reports that the controller assembles from the results of all workers."""
     ignore_for_ourselves_alone()
-    # Within a hook, or a rebase that runs the tests, git tells its children of its repository: tests make their own.
-    for name in GITS_OWN:
+    # In a hook or a rebase, git passes its repository to child processes. Tests create their own repositories.
+    for name in GIT_REPOSITORY_VARIABLES:
         os.environ.pop(name, None)
     if not hasattr(config, "workerinput"):
         config.pluginmanager.register(table.Collector(), "faults")
         config.pluginmanager.register(record.Collector(), "lab-record")
-        config.pluginmanager.register(failure_summary.Collector(), "last-words")
+        config.pluginmanager.register(failure_summary.Collector(), "failure-summary")
 
 
 def pytest_report_header() -> str:
@@ -78,10 +75,10 @@ def pytest_report_header() -> str:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    """What needs more than is here says in plain words why it is skipped, before any fixture makes anything."""
+    """Skips a test whose requirements are missing, with the reason, before any fixture is set up."""
     if item.get_closest_marker("sandbox"):
         require_sandbox()
-        require("this test", missing_shells(tiers.shells_of(item)))
+        require("this test", missing_shells(tiers.get_shells(item)))
     for mark in item.iter_markers("needs"):
         require("this test", missing(*mark.args))
     failure_summary.forget()
@@ -89,7 +86,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport() -> Iterator[None]:
-    """In CI nothing is skipped. A failure says why while its nodes are still there."""
+    """Turns skips into failures in CI, and summarizes a failure while its nodes still exist."""
     report: pytest.TestReport = yield  # type: ignore[misc]
     if report.skipped and os.environ.get("CI") == "true" and not hasattr(report, "wasxfail"):
         report.outcome, report.longrepr = "failed", f"skipped, though it must run here: {report.longrepr}"
@@ -100,7 +97,7 @@ def pytest_runtest_makereport() -> Iterator[None]:
 
 @pytest.fixture(scope="session", autouse=True)
 def _own_cache(folder_of_this_run: Path) -> Iterator[None]:
-    """What builds keep is kept for the run of the tests, and nowhere else."""
+    """Keeps pvegen's build cache in the folder of this test run."""
     with pytest.MonkeyPatch.context() as patched:
         patched.setenv("XDG_CACHE_HOME", str(folder_of_this_run / "cache"))
         yield
@@ -123,8 +120,8 @@ def _english(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def renew(request: pytest.FixtureRequest) -> bool:
-    """Whether expected files are to be written anew; never in CI."""
+    """Returns whether the expected files are to be rewritten. That is refused in CI."""
     wanted = bool(request.config.getoption("--renew"))
     if wanted and os.environ.get("CI"):
-        pytest.fail("--renew is not for CI: expected files are renewed by people, who read them")
+        pytest.fail("--renew is not for CI: a developer must read the new expected files")
     return wanted

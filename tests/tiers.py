@@ -1,69 +1,91 @@
-"""The tiers of the tests. What runs in each is chosen here; the commands stand in the Makefile.
+"""Sorts the tests into tiers. The Makefile has the command for each.
 
-quick: `pytest` alone. What Python and /bin/sh are enough for.
-ci: what each submission has to pass beside it. Of what needs more, the tests that are marked `ci`, in dash.
-rest: each promise that is left: further shells and targets, every kind of fault, the browser, the lab.
+quick   Needs only Python, git and /bin/sh. `pytest` without arguments runs it.
+core    The variants that are marked `core`, and unmarked tests outside the quick tier's folders. With the quick tier,
+        it is the check before a commit.
+ci      One variant of every other test function, unless the function needs a booted lab.
+weekly  All remaining variants, and the lab.
 
-In none are the tests of the emulated machine (docs/lab-vm.md), which run by their path.
+Tests in the virtual machine (docs/lab-vm.md) are in no tier: they run only when their path is given.
 """
 
 from __future__ import annotations
 
 import os
+from collections import defaultdict
+from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
+from sandbox.shells import SHELLS
 
-TIERS = ("quick", "ci", "rest")
-MORE = ("sandbox", "lab", "faults", "browser", "shells", "needs", "slow")
-"""The marks of tests that need more than Python: root, programs, Debian packages, the network, or more time."""
-FIRST_SHELL = "dash"
-
-
-def wanted(config: pytest.Config) -> str:
-    """The tier that is asked for: of `pytest` alone the quick one, of what is named by its path all ("")."""
-    alone = config.args_source is not pytest.Config.ArgsSource.ARGS
-    return str(config.option.tier or ("quick" if alone else ""))
+TIERS = ("quick", "core", "ci", "weekly")
+REQUIREMENT_MARKERS = ("sandbox", "lab", "faults", "browser", "shells", "needs", "slow")
+"""The markers that keep a test out of the quick tier."""
+DEFAULT_SHELL = "dash"
 
 
-def tier(item: pytest.Item) -> str:
-    """The tier that a test is in; "" of one that is in none."""
+def get_requested_tier(config: pytest.Config) -> str:
+    """Returns the tier to run: quick by default, or "" for all tests of the paths on the command line."""
+    has_paths = config.args_source is pytest.Config.ArgsSource.ARGS
+    return str(config.option.tier or ("" if has_paths else "quick"))
+
+
+def assign_tiers(items: Sequence[pytest.Item]) -> dict[pytest.Item, str]:
+    """Returns the tier of each test, or "" if it is in none."""
+    tiers = {item: _get_declared_tier(item) for item in items}
+    functions: dict[tuple[object, str], list[pytest.Item]] = defaultdict(list)
+    for item in items:
+        functions[item.parent, getattr(item, "originalname", item.name)].append(item)
+    for variants in functions.values():
+        if any(tiers[item] in ("quick", "core", "ci") for item in variants):
+            continue
+        candidates = [item for item in variants if tiers[item] and not item.get_closest_marker("lab")]
+        if candidates:
+            tiers[min(candidates, key=_uses_other_shell)] = "ci"
+    return tiers
+
+
+def _get_declared_tier(item: pytest.Item) -> str:
     if item.get_closest_marker("vm"):
         return ""
-    if not any(item.get_closest_marker(name) for name in MORE):
-        everybodys = [item.config.rootpath / path for path in item.config.getini("testpaths")]
-        return "quick" if {item.path, *item.path.parents} & set(everybodys) else "ci"
-    return "ci" if any(_picks(mark, item) for mark in item.iter_markers("ci")) else "rest"
+    if not any(item.get_closest_marker(name) for name in REQUIREMENT_MARKERS):
+        quick_folders = {item.config.rootpath / path for path in item.config.getini("testpaths")}
+        return "quick" if quick_folders & set(item.path.parents) else "core"
+    for tier in ("core", "ci"):
+        if any(_selects_variant(marker, item) for marker in item.iter_markers(tier)):
+            return tier
+    return "weekly"
 
 
-def _picks(mark: pytest.Mark, item: pytest.Item) -> bool:
-    """Whether a mark `ci` is for this variant of a test: in dash, and with all that the mark names in its id."""
-
+def _selects_variant(marker: pytest.Mark, item: pytest.Item) -> bool:
+    """Returns whether the variant runs in the default shell, and its ID contains all arguments of the marker."""
     variant = getattr(item, "callspec", None)
-    return variant is None or (shells_of(item) <= {FIRST_SHELL} and all(word in variant.id for word in mark.args))
+    return variant is None or (not _uses_other_shell(item) and all(word in variant.id for word in marker.args))
 
 
-def shells_of(item: pytest.Item) -> set[str]:
-    """The shells that this variant of a test runs scripts in, beside the first one."""
-    from sandbox.shells import SHELLS
+def _uses_other_shell(item: pytest.Item) -> bool:
+    return not get_shells(item) <= {DEFAULT_SHELL}
 
+
+def get_shells(item: pytest.Item) -> set[str]:
+    """Returns the shells that the parameters of this variant name."""
     variant = getattr(item, "callspec", None)
     return {value for value in variant.params.values() if isinstance(value, str)} & SHELLS.keys() if variant else set()
 
 
-def select(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Leaves the tests that are in the tier that is asked for."""
-    left = [item for item in items if tier(item) != wanted(config)] if wanted(config) else []
-    if left:
-        gone = set(left)
-        items[:] = [item for item in items if item not in gone]
-        config.hook.pytest_deselected(items=left)
-    # What takes longest begins first, or the others would have ended long before it.
+def select_tests(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Deselects the tests outside the requested tier."""
+    if requested := get_requested_tier(config):
+        tiers = assign_tiers(items)
+        config.hook.pytest_deselected(items=[item for item in items if tiers[item] != requested])
+        items[:] = [item for item in items if tiers[item] == requested]
+    # The longest tests start first, so that all workers finish at about the same time.
     items.sort(key=lambda item: item.get_closest_marker("lab") is None)
 
 
-def processors() -> int:
-    """How many processors this run may use: a container may have fewer than the machine."""
+def count_processors() -> int:
+    """Returns how many processors this run may use. A container may have fewer than the machine."""
     count = len(os.sched_getaffinity(0))
     for files in (
         ("/sys/fs/cgroup/cpu.max",),

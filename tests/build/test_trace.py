@@ -276,7 +276,7 @@ def test_a_utf_16_description_is_found(tmp_path: Path) -> None:
     assert done.returncode == 0 and "step      names" in done.stdout, done.stderr
 
 
-@pytest.mark.parametrize("project", ["118", "time", "not ok 5 - names: host names of all nodes"])
+@pytest.mark.parametrize("position", ["118", "time", "not ok 5 - names: host names of all nodes"])
 @pytest.mark.parametrize("file", ["dist/mypve/pve1.sh", "C:\\dist\\mypve\\pve1.sh", "c:/dist/mypve/pve1.sh"])
-def test_the_argument_is_split_into_file_and_position(file: str, project: str) -> None:
-    assert split_file_and_position(f"{file}:{project}") == (file, project)
+def test_the_argument_is_split_into_file_and_position(file: str, position: str) -> None:
+    assert split_file_and_position(f"{file}:{position}") == (file, position)
