@@ -13,13 +13,20 @@ from faults import sample, table
 from lab import real, record
 from sandbox import failure_summary
 from sandbox.once import folder_of_this_run
-from sandbox.requirements import missing, missing_shells, require, require_sandbox
-from sandbox.signals import ignore_for_ourselves_alone
+from sandbox.requirements import describe_missing_needs, describe_missing_shells, require, require_sandbox
+from sandbox.signals import restore_signals_for_children
 
 __all__ = ["folder_of_this_run"]
 
 
-GIT_REPOSITORY_VARIABLES = {"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_PREFIX", "GIT_OBJECT_DIRECTORY"}
+GIT_REPOSITORY_VARIABLES = {
+    "GIT_DIR",
+    "GIT_WORK_TREE",
+    "GIT_INDEX_FILE",
+    "GIT_COMMON_DIR",
+    "GIT_PREFIX",
+    "GIT_OBJECT_DIRECTORY",
+}
 
 
 class TouchedTheRealHome(Exception):
@@ -29,7 +36,9 @@ class TouchedTheRealHome(Exception):
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--renew", action="store_true", help="rewrite the expected files instead of comparing them")
     parser.addoption(
-        "--tier", choices=tiers.TIERS, help="the tier to run (tests/tiers.py); by default quick, or all tests of the given paths"
+        "--tier",
+        choices=tiers.TIERS,
+        help="the tier to run (tests/tiers.py); by default quick, or all tests of the given paths",
     )
     real.check_root()  # in the earliest hook, because the lab's modules read the root when they are imported
 
@@ -59,7 +68,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def pytest_configure(config: pytest.Config) -> None:
     """Registers the reports that the controller assembles from the results of all workers."""
-    ignore_for_ourselves_alone()
+    restore_signals_for_children()
     # In a hook or a rebase, git passes its repository to child processes. Tests create their own repositories.
     for name in GIT_REPOSITORY_VARIABLES:
         os.environ.pop(name, None)
@@ -70,7 +79,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_report_header() -> str:
-    return sample.told()
+    return sample.format_header()
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -78,9 +87,9 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     """Skips a test whose requirements are missing, with the reason, before any fixture is set up."""
     if item.get_closest_marker("sandbox"):
         require_sandbox()
-        require("this test", missing_shells(tiers.get_shells(item)))
+        require("this test", describe_missing_shells(tiers.get_shells(item)))
     for mark in item.iter_markers("needs"):
-        require("this test", missing(*mark.args))
+        require("this test", describe_missing_needs(*mark.args))
     failure_summary.forget()
 
 
@@ -90,7 +99,7 @@ def pytest_runtest_makereport() -> Iterator[None]:
     report: pytest.TestReport = yield  # type: ignore[misc]
     if report.skipped and os.environ.get("CI") == "true" and not hasattr(report, "wasxfail"):
         report.outcome, report.longrepr = "failed", f"skipped, though it must run here: {report.longrepr}"
-    if report.failed and (why := failure_summary.told(report)):
+    if report.failed and (why := failure_summary.format_failure(report)):
         report.user_properties.append(("why", why))
     return report  # type: ignore[return-value]
 

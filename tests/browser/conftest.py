@@ -13,7 +13,7 @@ from helpers.browser import Browser, find_browser
 def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
     program = find_browser()
     if program is None:
-        workstation.absent("there is no chromium here: apt-get install chromium")
+        workstation.skip_or_fail_in_ci("there is no chromium here: apt-get install chromium")
     one = Browser(program, tmp_path_factory.mktemp("browser"))
     yield one
     one.close()

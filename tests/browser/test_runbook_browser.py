@@ -135,7 +135,10 @@ FIND_OVERLAPS = """(() => {
 def views(tmp_path_factory: pytest.TempPathFactory) -> dict[str, View]:
     long = LONG_CLUSTER + "".join(LONG_NODE.format(name="x" * 61, i=i) for i in (1, 2))
     folder = tmp_path_factory.mktemp("views")
-    return {name: workstation.view(path) if path else workstation.view_of(long, folder) for name, path in CASES.items()}
+    return {
+        name: workstation.load_view(path) if path else workstation.load_view_from_text(long, folder)
+        for name, path in CASES.items()
+    }
 
 
 @pytest.fixture(scope="module")
@@ -233,7 +236,7 @@ def test_the_checklist_fits_on_two_printed_pages(browser: Browser, tmp_path: Pat
     """The remaining sections are printed on separate pages."""
     path = tmp_path / "company.html"
     path.write_text(
-        build_runbook(workstation.view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8"
+        build_runbook(workstation.load_view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8"
     )
     browser.open(path)
     total_pages = _count_pages(browser.print_to_pdf())
@@ -249,7 +252,7 @@ def _count_pages(pdf: bytes) -> int:
 def test_no_word_is_broken_in_the_middle(browser: Browser, files: dict[str, Path], tmp_path: Path) -> None:
     company = tmp_path / "company.html"
     company.write_text(
-        build_runbook(workstation.view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8"
+        build_runbook(workstation.load_view(workstation.ROOT / "examples" / "company.toml")).pages[HTML], "utf-8"
     )
     for path in (company, files["3"], files["long"]):
         browser.emulate(1280)

@@ -34,7 +34,7 @@ FIREWALL = '[firewall]\nmanagement = ["10.0.0.0/24"]\n'
 
 def describe(second: str = "", tables: str = ACCOUNT + PLUGIN, target: str = "pve-9") -> str:
     """Returns a description of two nodes, with these lines for the second one and these cluster-wide tables."""
-    return workstation.small(target=target, nodes=("pve1", "pve2")) + second + tables
+    return workstation.describe_small_cluster(target=target, nodes=("pve1", "pve2")) + second + tables
 
 
 def format_entries(count: int) -> str:
@@ -123,7 +123,7 @@ def test_the_firewall_lets_the_http_challenge_in(second: str, allow: str, rules:
 
 
 def test_show_has_all_acme_tables(tmp_path: Path) -> None:
-    shown = expand_description(workstation.view_of(describe(BY_HTTP + BY_DNS), tmp_path)).data
+    shown = expand_description(workstation.load_view_from_text(describe(BY_HTTP + BY_DNS), tmp_path)).data
     assert shown["acme"] == tomllib.loads(ACCOUNT + PLUGIN)["acme"]
     assert shown["node"][1]["acme"] == {"account": "default", "domains": ["pve1.example.org"], "order": True}
     assert shown["node"][1]["acmedomain"] == [{"domain": "web.example.org", "plugin": "zone"}]
@@ -148,19 +148,24 @@ def test_show_has_all_acme_tables(tmp_path: Path) -> None:
     ids=lambda value: value if isinstance(value, str) and "\n" not in value else "",
 )
 def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, risk: str, run: list[str]) -> None:
-    comparison = compare_views(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
+    comparison = compare_views(
+        workstation.load_view_from_text(old, tmp_path), workstation.load_view_from_text(new, tmp_path)
+    )
     assert ([change.risk for change in comparison.changes], comparison.run) == ([risk], run)
 
 
 def test_diff_warns_when_a_node_changes_between_acme_and_a_custom_certificate(tmp_path: Path) -> None:
-    by_acme, custom = (workstation.view_of(describe(own), tmp_path) for own in (BY_HTTP, "custom_certificate = true\n"))
+    by_acme, custom = (
+        workstation.load_view_from_text(describe(own), tmp_path) for own in (BY_HTTP, "custom_certificate = true\n")
+    )
     assert "would replace the custom certificate" in format_comparison(compare_views(by_acme, custom), custom)
     assert "pvenode cert delete 1" in format_comparison(compare_views(custom, by_acme), by_acme)
 
 
 def test_the_change_runbook_has_the_commands_that_verify_depends_on(tmp_path: Path) -> None:
     old, new = (
-        workstation.view_of(text, tmp_path) for text in (describe("custom_certificate = true\n", ""), describe(BY_DNS))
+        workstation.load_view_from_text(text, tmp_path)
+        for text in (describe("custom_certificate = true\n", ""), describe(BY_DNS))
     )
     text = render_change_runbook(old, new, load_builtin_target("pve-9"), ["pve1", "pve2"], [], {})["CHANGE.md"]
     assert re.findall(r"(?:pvenode|sh pve\d.sh) [^`]*", text.partition("sh pve2.sh apply")[2])[:4] == [
@@ -172,13 +177,13 @@ def test_the_change_runbook_has_the_commands_that_verify_depends_on(tmp_path: Pa
 
 
 def test_the_runbook_has_no_second_apply_for_a_node_without_a_plugin(tmp_path: Path) -> None:
-    text = workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + ACCOUNT + PLUGIN
-    assert "--only acme-certificate" not in get_markdown(build_runbook(workstation.view_of(text, tmp_path)))
+    text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + BY_HTTP + ACCOUNT + PLUGIN
+    assert "--only acme-certificate" not in get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path)))
 
 
 def test_the_runbook_sets_the_credentials_before_the_first_order(tmp_path: Path) -> None:
-    text = workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + BY_DNS + ACCOUNT + PLUGIN
-    runbook = get_markdown(build_runbook(workstation.view_of(text, tmp_path)))
+    text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + BY_HTTP + BY_DNS + ACCOUNT + PLUGIN
+    runbook = get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path)))
     commands = re.findall(r"sh pve1.sh ((?:apply|secret|verify)[^`]*)`", extract_section(runbook, "Procedure"))
     assert commands == ["apply", "secret acme/zone --data-file zone.env", "apply --only acme-certificate", "verify"]
     assert all(

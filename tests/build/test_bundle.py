@@ -28,7 +28,7 @@ from pvegen.output.manifest import compute_sha256sums
 def build_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Returns the output folder of a build."""
     place = tmp_path_factory.mktemp("built")
-    view = workstation.view_of(workstation.small(), place)
+    view = workstation.load_view_from_text(workstation.describe_small_cluster(), place)
     build.build_clusters([view], place / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
     return place / "dist" / "small"
 
@@ -81,7 +81,7 @@ def test_a_bundle_does_not_depend_on_time_zone_or_hash_seed(build_folder: Path, 
     made = []
     for number, zone in enumerate(("UTC", "Asia/Tokyo", "America/Caracas")):
         env = {"TZ": zone, "PYTHONHASHSEED": str(number), "LC_ALL": "C", "HOME": str(tmp_path)}
-        done = workstation.pvegen("bundle", build_folder, "--iso", "-o", tmp_path / zone, env=env)
+        done = workstation.run_pvegen("bundle", build_folder, "--iso", "-o", tmp_path / zone, env=env)
         assert done.returncode == 0, done.stderr
         data = (tmp_path / zone / f"small.{kind}").read_bytes()
         assert hashlib.sha256(data).hexdigest() in done.stdout
@@ -188,7 +188,7 @@ def test_a_modified_build_folder_is_not_bundled(
     assert message in _expect_user_error(lambda: create_bundle_from_folder(folder))
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.slow
 def test_a_flipped_bit_in_a_tar_bundle_is_detected(tar: bytes) -> None:
     """Even without a signature, one wrong bit is detected in a header, a script, the padding or the trailer."""
@@ -301,7 +301,7 @@ def test_an_image_supports_the_longest_node_names(tmp_path: Path, monkeypatch: p
 
     monkeypatch.chdir(tmp_path)
     nodes = ["n" * 62 + last for last in "abc"]
-    Path("cluster.toml").write_text(workstation.small(nodes=nodes))
+    Path("cluster.toml").write_text(workstation.describe_small_cluster(nodes=nodes))
     assert run(["build", "--no-lint"]) == 0 and run(["bundle", "--iso"]) == 0
     data = Path("small.iso").read_bytes()
     assert {f"{node}.sh" for node in nodes} <= set(_unpack(data, "small.iso").files)
@@ -329,7 +329,7 @@ def test_a_missing_pycdlib_is_reported_with_the_install_command(
 
 def test_the_start_page_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
     """It lists all of them in the same order, including those for the firewall and for secrets."""
-    company = workstation.view(workstation.ROOT / "examples" / "company.toml")
+    company = workstation.load_view(workstation.ROOT / "examples" / "company.toml")
     build.build_clusters([company], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
     files = create_bundle_from_folder(tmp_path / "company").files
     ticked = files["RUNBOOK.md"].decode().partition("## Procedure")[2].partition("### Final verification")[0]
@@ -343,11 +343,11 @@ def test_the_start_page_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
     assert "       sh update.sh\n" in files[START].decode()
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.slow
 def test_the_start_page_fits_a_console_and_lists_nodes_in_run_order(tmp_path: Path) -> None:
     for path in [*workstation.EXAMPLES, *workstation.FIXTURES]:
-        view = workstation.view(path)
+        view = workstation.load_view(path)
         build.build_clusters([view], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
         folder = tmp_path / view.description.cluster.name
         text = create_bundle_from_folder(folder).files[START].decode("ascii")

@@ -26,7 +26,7 @@ def describe(
     disks: Mapping[str, Sequence[str]] = ONE_EACH, monitors: Sequence[str] = NODES[:3], pools: Sequence[str] = ("guests",),
     more: str = "", network: str = "10.0.0.0/24", nodes: Sequence[str] = NODES,
 ) -> str:  # fmt: skip
-    text = workstation.small(target="pve-9", nodes=nodes)
+    text = workstation.describe_small_cluster(target="pve-9", nodes=nodes)
     for node, names in disks.items():
         paths = [f"/dev/disk/by-id/ata-{name}" for name in names]
         text = text.replace(f'name = "{node}"\n', f'name = "{node}"\nceph_disks = {paths}\n')
@@ -44,7 +44,7 @@ def describe(
         (describe(more=RBD.format(pool="guests") + 'data_pool = "data"\n'), []),
         (describe(more=RBD.format(pool="other") + 'monhost = ["10.9.0.1"]\n'), []),
         (describe(more=RBD.format(pool="other") + "disable = true\n"), []),
-        (workstation.small(target="pve-9") + RBD.format(pool="other"), []),
+        (workstation.describe_small_cluster(target="pve-9") + RBD.format(pool="other"), []),
     ],
     ids=[
         "sound",
@@ -93,26 +93,28 @@ def test_check_warns_about_too_few_disk_hosts_and_unknown_pools(text: str, codes
 def test_diff_gives_each_change_its_risk(
     tmp_path: Path, old: str, new: str, effects: dict[str, list[str]], run: list[str]
 ) -> None:
-    comparison = compare_views(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
+    comparison = compare_views(
+        workstation.load_view_from_text(old, tmp_path), workstation.load_view_from_text(new, tmp_path)
+    )
     (change,) = comparison.changes
     assert ({effect.risk: effect.nodes for effect in change.effects}, comparison.run) == (effects, run)
 
 
 def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Path) -> None:
-    before = workstation.view_of(workstation.small(target="pve-9", nodes=NODES), tmp_path)
-    text = format_comparison(compare_views(before, workstation.view_of(describe(), tmp_path)), before)
+    before = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9", nodes=NODES), tmp_path)
+    text = format_comparison(compare_views(before, workstation.load_view_from_text(describe(), tmp_path)), before)
     assert all(f"  {node}: ceph (Ceph): each added disk is erased" in text for node in ONE_EACH), text
     assert "order of nodes" not in text
-    before = workstation.view_of(describe(nodes=NODES[:3]), tmp_path)
+    before = workstation.load_view_from_text(describe(nodes=NODES[:3]), tmp_path)
     text = format_comparison(
-        compare_views(before, workstation.view_of(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before
+        compare_views(before, workstation.load_view_from_text(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before
     )
     assert "  pve4: ceph (Ceph): each added disk is erased" in text, text
 
 
 def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None:
     text = get_markdown(
-        build_runbook(workstation.view_of(describe(more='cluster_network = "10.9.0.0/24"\n'), tmp_path))
+        build_runbook(workstation.load_view_from_text(describe(more='cluster_network = "10.9.0.0/24"\n'), tmp_path))
     )
     before = extract_section(text, "Prerequisites")
     assert "`pveceph install --repository no-subscription`" in before and "erased" in before
@@ -128,7 +130,9 @@ def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None
 
 
 def test_a_runbook_without_ceph_does_not_mention_it(tmp_path: Path) -> None:
-    assert "Ceph" not in get_markdown(build_runbook(workstation.view_of(workstation.small(target="pve-9"), tmp_path)))
+    assert "Ceph" not in get_markdown(
+        build_runbook(workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9"), tmp_path))
+    )
 
 
 def describe_pool(settings: str, disks: Mapping[str, Sequence[str]] = ONE_EACH) -> str:
@@ -181,7 +185,9 @@ def test_check_warns_about_unsafe_pool_settings_and_file_systems(text: str, code
     ],
 )
 def test_diff_gives_pool_settings_and_file_systems_their_risk(tmp_path: Path, old: str, new: str, risk: str) -> None:
-    comparison = compare_views(workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path))
+    comparison = compare_views(
+        workstation.load_view_from_text(old, tmp_path), workstation.load_view_from_text(new, tmp_path)
+    )
     assert [change.risk for change in comparison.changes if change.effects] == [risk]
     assert comparison.run == ([] if risk == "left" else ["pve1", "pve2", "pve3"])
 
@@ -197,7 +203,7 @@ def test_the_change_runbook_repeats_the_risks_of_pool_changes(tmp_path: Path) ->
 
 def test_the_runbook_lists_pool_settings_with_their_risk(tmp_path: Path) -> None:
     text = describe(more=SERVERS + FS + '[[ceph.pool]]\nname = "fast"\nsize = 2\ndevice_class = "ssd"\n')
-    ceph = extract_section(get_markdown(build_runbook(workstation.view_of(text, tmp_path))), "Ceph")
+    ceph = extract_section(get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path))), "Ceph")
     assert "| `fast` | `size=2`, `device_class=ssd` |" in ceph and "reduces redundancy" in ceph and "moves data" in ceph
     assert "metadata server | guests, fast |" in ceph and "CephFS: `files`" in ceph
 
@@ -212,5 +218,7 @@ def test_the_runbook_lists_pool_settings_with_their_risk(tmp_path: Path) -> None
     ],
 )
 def test_a_script_has_only_the_ceph_code_that_it_uses(tmp_path: Path, more: str, chapters: set[str]) -> None:
-    script = workstation.rendered(workstation.view_of(describe(more=more, nodes=NODES[:3]), tmp_path))[0]
+    script = workstation.render_scripts(
+        workstation.load_view_from_text(describe(more=more, nodes=NODES[:3]), tmp_path)
+    )[0]
     assert {chapter.name for chapter in script.chapters if chapter.name.startswith("ceph")} == {"ceph", *chapters}

@@ -18,13 +18,13 @@ CHAPTERS = {"own-certificate", "web-certificate", "secret-files", "secret-comman
 
 def describe(folder: Path, custom: bool) -> View:
     """Returns a cluster of pve1 and pve2, in which only pve2 can have a custom certificate."""
-    text = workstation.small(target="pve-9", nodes=["pve1", "pve2"])
-    return workstation.view_of(text + "custom_certificate = true\n" * custom, folder)
+    text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+    return workstation.load_view_from_text(text + "custom_certificate = true\n" * custom, folder)
 
 
 def test_only_the_scripts_that_need_the_code_contain_it(tmp_path: Path) -> None:
     def list_chapters(custom: bool) -> list[set[str]]:
-        scripts = workstation.rendered(describe(tmp_path, custom))
+        scripts = workstation.render_scripts(describe(tmp_path, custom))
         return [{chapter.name for chapter in script.chapters} & {*CHAPTERS, "secrets"} for script in scripts]
 
     assert list_chapters(False) == [set(), set()]
@@ -56,7 +56,11 @@ def test_the_first_node_knows_which_joiners_get_a_custom_or_acme_certificate(tmp
     """It takes such a certificate as a sign of an existing cluster, and then creates no second one."""
     by_acme = '[[node]]\nname = "pve3"\naddress = "10.0.0.3/24"\n[node.acme]\ndomains = ["pve3.example.org"]\n'
     by_acme += '[[acme.account]]\nname = "default"\ncontact = ["ops@example.org"]\n'
-    text = workstation.small(target="pve-9", nodes=["pve1", "pve2"]) + "custom_certificate = true\n" + by_acme
-    first, *others = workstation.rendered(workstation.view_of(text, tmp_path))
+    text = (
+        workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+        + "custom_certificate = true\n"
+        + by_acme
+    )
+    first, *others = workstation.render_scripts(workstation.load_view_from_text(text, tmp_path))
     assert "certified_joiners='pve2 pve3'" in first.head
     assert not any("certified_joiners" in script.head for script in others)

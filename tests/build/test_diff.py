@@ -33,17 +33,22 @@ WITH_CLUSTER_TABLES = (workstation.ROOT / "tests" / "fixtures" / "descriptions" 
 )
 WITH_CLUSTER_TABLES = WITH_CLUSTER_TABLES.replace('name = "prometheus"\n', 'name = "prometheus"\nprivsep = true\n')
 WITH_POOLS = (
-    workstation.small(target="pve-9", nodes=["pve1"])
+    workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
     + format_pool_table("zfs", "tank", "ab", raidlevel="mirror", add_storage=False)
     + format_pool_table("lvmthin", "fast", "c", add_storage=False)
     + format_pool_table("directory", "files", "d", add_storage=False)
 )
-WITH_CEPH = workstation.small(target="pve-9") + (
+WITH_CEPH = workstation.describe_small_cluster(target="pve-9") + (
     '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1", "pve2"]\nmetadata_servers = ["pve1"]\n[[ceph.fs]]\nname = "files"\n'
     '[[ceph.pool]]\nname = "fast"\nsize = 3\nmin_size = 2\npg_autoscale_mode = "warn"\ndevice_class = "ssd"\n'
 )
 WITH_ACME = (
-    workstation.small(target="pve-9", nodes=["pve1"]) + BY_HTTP + "acme.order = false\n" + BY_DNS + ACCOUNT + PLUGIN
+    workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
+    + BY_HTTP
+    + "acme.order = false\n"
+    + BY_DNS
+    + ACCOUNT
+    + PLUGIN
 )
 MYPVE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
@@ -66,7 +71,7 @@ def get_table_name(description: Description, path: vary.Path) -> str:
 
 @pytest.fixture(scope="module")
 def rich(tmp_path_factory: pytest.TempPathFactory) -> View:
-    return workstation.view_of(RICH, tmp_path_factory.mktemp("rich"))
+    return workstation.load_view_from_text(RICH, tmp_path_factory.mktemp("rich"))
 
 
 def check_changed_keys_are_reported(
@@ -77,7 +82,7 @@ def check_changed_keys_are_reported(
     `once` changes each key only in the first table of its kind. `own` skips the tables that every description has,
     and keys that this description does not set. `only` lists the tables to change; the default is all.
     """
-    right = {script.node: script.text for script in workstation.rendered(rich)}
+    right = {script.node: script.text for script in workstation.render_scripts(rich)}
     seen = set()
     for leaf in vary.list_leaf_keys(rich.description):
         if own and (
@@ -104,7 +109,7 @@ def check_changed_keys_are_reported(
             else:
                 assert len(key) == 1 and key[0].kind == "changed", (leaf.path, report)
                 assert f"{key[0].key}: " in report
-            made = {script.node: script.text for script in workstation.rendered(view)}
+            made = {script.node: script.text for script in workstation.render_scripts(view)}
             differing = {node for node in made if made[node] != right.get(node)}
             assert differing == set(comparison.run), leaf.path
             effects = {node for one in comparison.changes for effect in one.effects for node in effect.nodes}
@@ -113,18 +118,20 @@ def check_changed_keys_are_reported(
     return seen
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.slow
 def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path: Path) -> None:
     seen = check_changed_keys_are_reported(rich, once=True) | check_changed_keys_are_reported(
-        workstation.view_of(WITH_CLUSTER_TABLES, tmp_path), own=True, once=True
+        workstation.load_view_from_text(WITH_CLUSTER_TABLES, tmp_path), own=True, once=True
     )
     seen |= check_changed_keys_are_reported(
-        workstation.view_of(WITH_POOLS, tmp_path), only=("Zfs", "LvmThin", "Directory")
+        workstation.load_view_from_text(WITH_POOLS, tmp_path), only=("Zfs", "LvmThin", "Directory")
     )
-    seen |= check_changed_keys_are_reported(workstation.view_of(WITH_CEPH, tmp_path), only=("CephPool", "CephFs"))
     seen |= check_changed_keys_are_reported(
-        workstation.view_of(WITH_ACME, tmp_path), only=("AcmeAccount", "NodeAcme", "AcmeDomain")
+        workstation.load_view_from_text(WITH_CEPH, tmp_path), only=("CephPool", "CephFs")
+    )
+    seen |= check_changed_keys_are_reported(
+        workstation.load_view_from_text(WITH_ACME, tmp_path), only=("AcmeAccount", "NodeAcme", "AcmeDomain")
     )
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in list_model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}
@@ -138,7 +145,7 @@ def test_every_risk_has_a_message_and_every_step_has_metadata() -> None:
     steps = {
         step.name
         for path in workstation.EXAMPLES
-        for view in [workstation.view(path)]
+        for view in [workstation.load_view(path)]
         for script in workstation.plan_node_scripts(view, targets.load_builtin_target(view.description.cluster.target))
         for step in script.steps
     }
@@ -151,7 +158,7 @@ def test_every_risk_has_a_message_and_every_step_has_metadata() -> None:
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
     """Returns a folder with a description and its build."""
-    return workstation.built(MYPVE, tmp_path)
+    return workstation.write_build(MYPVE, tmp_path)
 
 
 def edit_description(project: Path, *pairs: tuple[str, str]) -> None:
@@ -164,7 +171,7 @@ def edit_description(project: Path, *pairs: tuple[str, str]) -> None:
 
 
 def run_diff(project: Path, *arguments: str, status: int = 0) -> str:
-    done = workstation.pvegen("diff", *arguments, cwd=project)
+    done = workstation.run_pvegen("diff", *arguments, cwd=project)
     assert (done.returncode, done.stderr) == (status, "")
     return done.stdout
 
@@ -198,7 +205,7 @@ def test_the_suggested_runbook_command_works_as_printed(project: Path) -> None:
     shown = run_diff(project, "--since", "HEAD", "--format", "markdown")
     call = re.search(r"`(pvegen diff .*)`", shown)
     assert call and call[1] == "pvegen diff --since HEAD --runbook change"
-    assert workstation.pvegen(*call[1].split()[1:], cwd=project).returncode == 0
+    assert workstation.run_pvegen(*call[1].split()[1:], cwd=project).returncode == 0
     assert (project / "change" / "CHANGE.md").is_file()
 
 
@@ -220,7 +227,7 @@ def test_a_later_release_is_an_upgrade_and_another_distribution_is_refused(proje
     edit_description(project, ('target = "alt-p8"', 'target = "pve-8"'))
     shown = run_diff(project)
     assert "pve1, pve2: host (host requirements): refused: this cannot be changed on a running cluster" in shown
-    assert workstation.pvegen("build", "--no-lint", cwd=project).returncode == 0
+    assert workstation.run_pvegen("build", "--no-lint", cwd=project).returncode == 0
     edit_description(project, ('target = "pve-8"', 'target = "pve-9"'))
     shown = run_diff(project)
     assert "pve1, pve2: host (host requirements): the nodes must be upgraded first, one at a time" in shown
@@ -230,7 +237,7 @@ def test_a_later_release_is_an_upgrade_and_another_distribution_is_refused(proje
 def test_a_changed_token_coefficient_applies_only_at_cluster_creation(project: Path) -> None:
     """pvecm sets it when it creates a cluster. On a running cluster, verify reports a different value."""
     edit_description(project, ('target = "alt-p8"', 'target = "pve-9"\ntoken_coefficient = 200'))
-    assert workstation.pvegen("build", "--no-lint", cwd=project).returncode == 0
+    assert workstation.run_pvegen("build", "--no-lint", cwd=project).returncode == 0
     edit_description(project, ("token_coefficient = 200", "token_coefficient = 650"))
     message = "set only when the cluster is created; on a running cluster, apply and verify report a different value"
     assert f"  pve1: create (pvecm create): {message}" in run_diff(project)
@@ -360,7 +367,7 @@ def test_a_different_runtime_is_reported_separately_from_description_changes(pro
     """Scripts that differ only in the pvegen version do not change the cluster and do not need to be run."""
     script, manifest = project / "dist/mypve/pve2.sh", project / "dist/mypve/manifest.toml"
     old = script.read_bytes()
-    new = workstation.of_version(old, "0.0.9")
+    new = workstation.replace_version(old, "0.0.9")
     script.write_bytes(new)
     text = manifest.read_text("utf-8").replace(f'pvegen = "{__version__}"', 'pvegen = "0.0.9"')
     manifest.write_text(text.replace(hashlib.sha256(old).hexdigest(), hashlib.sha256(new).hexdigest()), "utf-8")
@@ -420,9 +427,9 @@ def test_since_compares_with_a_git_revision(project: Path) -> None:
     assert "Changes from HEAD:cluster.toml to cluster.toml:" in run_diff(
         project, "--since", "HEAD", "--exit-code", status=4
     )
-    done = workstation.pvegen("diff", "--since", "nowhere", cwd=project)
+    done = workstation.run_pvegen("diff", "--since", "nowhere", cwd=project)
     assert done.returncode == 1 and "git cannot find nowhere:cluster.toml" in done.stderr
-    done = workstation.pvegen("diff", "--since", "--output=stray", cwd=project)
+    done = workstation.run_pvegen("diff", "--since", "--output=stray", cwd=project)
     assert done.returncode == 1 and not (project / "stray").exists()
 
 
@@ -433,7 +440,7 @@ def test_since_works_in_a_git_hook(project: Path) -> None:
     create_repository(project, ["add", "site"])
     edit_description(project / "site", ("Europe/Moscow", "Europe/Oslo"))
     hook = {"GIT_DIR": ".git", "GIT_INDEX_FILE": ".git/index"}
-    done = workstation.pvegen("diff", "--since", "HEAD", "site/cluster.toml", cwd=project, env=hook)
+    done = workstation.run_pvegen("diff", "--since", "HEAD", "site/cluster.toml", cwd=project, env=hook)
     assert (done.returncode, done.stderr) == (0, "") and "Europe/Oslo" in done.stdout
 
 
@@ -452,12 +459,12 @@ def test_a_description_missing_from_the_revision_is_reported_as_new(project: Pat
 
 @pytest.mark.parametrize(("named", "within"), [("dist/mypve", "."), (".", "dist/mypve")])
 def test_dist_accepts_the_folder_of_a_single_cluster(project: Path, named: str, within: str) -> None:
-    done = workstation.pvegen("diff", "--dist", named, str(project / "cluster.toml"), cwd=project / within)
+    done = workstation.run_pvegen("diff", "--dist", named, str(project / "cluster.toml"), cwd=project / within)
     assert (done.returncode, done.stderr) == (0, "") and "nothing changes on any node" in done.stdout
 
 
 def test_a_missing_build_is_reported_with_a_hint_to_build_first(project: Path) -> None:
-    done = workstation.pvegen("diff", "--dist", "nowhere", cwd=project)
+    done = workstation.run_pvegen("diff", "--dist", "nowhere", cwd=project)
     assert (
         done.returncode == 1 and "nowhere/ contains no build to compare with. Run `pvegen build` first" in done.stderr
     )
@@ -478,12 +485,12 @@ def test_an_unusable_manifest_is_reported(project: Path, old: str, new: str, mes
     assert old in text
     text = text.replace("[stated", "[stated_not") if "stated_not" in new else text.replace(old, new)
     manifest.write_text(text, "utf-8")
-    done = workstation.pvegen("diff", cwd=project)
+    done = workstation.run_pvegen("diff", cwd=project)
     assert (done.returncode, done.stdout) == (1, "") and message in done.stderr, done.stderr
 
 
 def test_since_and_against_are_mutually_exclusive(project: Path) -> None:
-    done = workstation.pvegen("diff", "--since", "HEAD", "--against", "x.toml", cwd=project)
+    done = workstation.run_pvegen("diff", "--since", "HEAD", "--against", "x.toml", cwd=project)
     assert done.returncode == 2 and "give one of them" in done.stderr
 
 

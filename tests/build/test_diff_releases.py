@@ -11,13 +11,13 @@ from history import RELEASES, build_with_release
 
 from pvegen.review.parts import compare_script_parts
 
-DESCRIPTION = workstation.small(target="alt-p8", nodes=["pve1"])
+DESCRIPTION = workstation.describe_small_cluster(target="alt-p8", nodes=["pve1"])
 RELEASED_VERSIONS = dict(zip(RELEASES, ("", "0.2.0", "0.3.0", "0.3.0", "0.4.0"), strict=True))
 
 
 @pytest.fixture
 def current(tmp_path: Path) -> str:
-    return workstation.rendered(workstation.view_of(DESCRIPTION, tmp_path))[0].text
+    return workstation.render_scripts(workstation.load_view_from_text(DESCRIPTION, tmp_path))[0].text
 
 
 def edit_function(script: str, name: str) -> str:

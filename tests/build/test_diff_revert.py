@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-ORIGINAL = workstation.small(target="pve-9")
+ORIGINAL = workstation.describe_small_cluster(target="pve-9")
 CHANGED = ORIGINAL.replace('name = "pve2"\n', 'name = "pve2"\nnic = "eth1"\n')
 
 
@@ -22,14 +22,14 @@ def git(folder: Path, *words: str) -> str:
 
 def commit(folder: Path, description: str, *paths: str) -> str:
     """Builds the description, commits it with PATHS, and returns the abbreviated commit."""
-    workstation.built(description, folder)
+    workstation.write_build(description, folder)
     git(folder, "add", "cluster.toml", *paths)
     git(folder, "commit", "-q", "-m", "Change")
     return git(folder, "rev-parse", "--short", "HEAD")
 
 
 def diff(folder: Path, *options: str) -> str:
-    done = workstation.pvegen("diff", *options, cwd=folder)
+    done = workstation.run_pvegen("diff", *options, cwd=folder)
     assert (done.returncode, done.stderr) == (0, "")
     return done.stdout
 

@@ -62,13 +62,15 @@ def describe_for_target(cluster: str, name: str) -> str:
 def views(tmp_path_factory: pytest.TempPathFactory) -> dict[tuple[str, str], View]:
     folder = tmp_path_factory.mktemp("golden")
     return {
-        (c, name): workstation.view_of(describe_for_target(c, name), folder) for c in CLUSTERS for name in TARGET_NAMES
+        (c, name): workstation.load_view_from_text(describe_for_target(c, name), folder)
+        for c in CLUSTERS
+        for name in TARGET_NAMES
     }
 
 
 def render_target_scripts(view: View, system: Target | None = None) -> list[RenderedScript]:
     system = system or targets.load_builtin_target(view.description.cluster.target)
-    return [workstation.renderer().render_script(script) for script in plan_node_scripts(view, system)]
+    return [workstation.get_renderer().render_script(script) for script in plan_node_scripts(view, system)]
 
 
 def extract_node_part(script: RenderedScript) -> str:
@@ -118,9 +120,9 @@ def test_there_is_exactly_one_golden_folder_per_target() -> None:
 # ------------------------------------------------------------ all targets
 
 
-@pytest.mark.ci("alt-p8")
-@pytest.mark.ci("pve-6")
-@pytest.mark.ci("pve-9")
+@pytest.mark.core("alt-p8")
+@pytest.mark.core("pve-6")
+@pytest.mark.core("pve-9")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TARGET_NAMES)
 def test_scripts_of_every_target_pass_shellcheck(name: str, views: dict[tuple[str, str], View]) -> None:
@@ -128,10 +130,10 @@ def test_scripts_of_every_target_pass_shellcheck(name: str, views: dict[tuple[st
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", [pytest.param("alt-p9", marks=pytest.mark.ci), "pve-9"])
+@pytest.mark.parametrize("name", [pytest.param("alt-p9", marks=pytest.mark.core), "pve-9"])
 def test_scripts_of_nodes_that_join_through_the_api_pass_shellcheck(name: str, tmp_path: Path) -> None:
     text = describe_for_target("small", name).replace("[cluster]\n", '[cluster]\njoin = "api"\n', 1)
-    found = render_target_scripts(workstation.view_of(text, tmp_path))
+    found = render_target_scripts(workstation.load_view_from_text(text, tmp_path))
     assert any("\njoin_by_api() {" in script.text for script in found)
     assert [str(finding) for finding in lint.lint_scripts(found)] == []
 
@@ -270,7 +272,7 @@ FUTURE_TARGETS = {
 }  # fmt: skip
 
 
-@pytest.mark.ci("alt-p12")
+@pytest.mark.core("alt-p12")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FUTURE_TARGETS)
 def test_a_new_target_needs_only_one_new_file(name: str, tmp_path: Path) -> None:
@@ -286,12 +288,12 @@ def test_a_new_target_needs_only_one_new_file(name: str, tmp_path: Path) -> None
         describe_for_target("rich", neighbour).replace(f'"{neighbour}"', f'"{name}"'), "utf-8"
     )
 
-    without = workstation.pvegen("build", cwd=tmp_path)
+    without = workstation.run_pvegen("build", cwd=tmp_path)
     assert without.returncode == 1 and f'error PVE502: Unknown target "{name}"' in without.stderr
-    assert workstation.pvegen("check", "--targets", "mine", cwd=tmp_path).returncode == 0
-    difference = workstation.pvegen("targets", "diff", neighbour, name, "--targets", "mine", cwd=tmp_path)
+    assert workstation.run_pvegen("check", "--targets", "mine", cwd=tmp_path).returncode == 0
+    difference = workstation.run_pvegen("targets", "diff", neighbour, name, "--targets", "mine", cwd=tmp_path)
     assert f"\n{len(changes) - 1} of " in difference.stdout, difference.stdout
-    built = workstation.pvegen("build", "--targets", "mine", cwd=tmp_path)
+    built = workstation.run_pvegen("build", "--targets", "mine", cwd=tmp_path)
     # The rich cluster has an address in a VLAN of a bridge's port, on purpose.
     assert built.returncode == 0 and set(re.findall(r"PVE\d+", built.stderr)) <= {"PVE927"}, built.stderr
     made = [(tmp_path / "dist" / "rich" / f"pve{number}.sh").read_text("utf-8") for number in (1, 2, 3)]
@@ -299,19 +301,19 @@ def test_a_new_target_needs_only_one_new_file(name: str, tmp_path: Path) -> None
         assert [part for part in shown if part not in script] == [] and [part for part in gone if part in script] == []
         assert f"target='{name}'" in script
     assert f'target = "{name}"' in (tmp_path / "dist" / "rich" / "manifest.toml").read_text("utf-8")
-    again = workstation.pvegen("show", "--targets", "mine", cwd=tmp_path)
+    again = workstation.run_pvegen("show", "--targets", "mine", cwd=tmp_path)
     assert again.returncode == 0 and name in again.stdout
 
 
 def test_a_changed_target_file_is_rebuilt(tmp_path: Path) -> None:
     """No cached result of the previous build is used instead."""
-    (tmp_path / "cluster.toml").write_text(workstation.small(target="pve-10"), "utf-8")
+    (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster(target="pve-10"), "utf-8")
     (tmp_path / "mine").mkdir()
     text = targets.get_builtin_targets().read_text("pve-9")
     for pattern in ("14.*", "14.1*"):
         (tmp_path / "mine" / "pve-10.toml").write_text(text.replace('"13.*"', f'"{pattern}"'), "utf-8")
-        built = workstation.pvegen("build", "--no-lint", "--targets", "mine", cwd=tmp_path)
+        built = workstation.run_pvegen("build", "--no-lint", "--targets", "mine", cwd=tmp_path)
         assert built.returncode == 0, built.stderr
         assert f"'{pattern}'" in (tmp_path / "dist" / "small" / "pve1.sh").read_text("utf-8")
     (tmp_path / "mine" / "pve-10.toml").write_text(text.replace('"14.1*"', '"14.2*"'), "utf-8")
-    assert workstation.pvegen("build", "--check", "--no-lint", "--targets", "mine", cwd=tmp_path).returncode == 4
+    assert workstation.run_pvegen("build", "--check", "--no-lint", "--targets", "mine", cwd=tmp_path).returncode == 4

@@ -32,5 +32,7 @@ EVPN = '[[sdn.controller]]\ncontroller = "evpn"\ntype = "evpn"\nasn = 65000\npee
     ],
 )
 def test_sdn_zones_open_the_ports_that_they_need(tmp_path: Path, tables: str, wanted: list[str]) -> None:
-    view = workstation.view_of(workstation.small(target="pve-9") + FIREWALL + tables, tmp_path)
+    view = workstation.load_view_from_text(
+        workstation.describe_small_cluster(target="pve-9") + FIREWALL + tables, tmp_path
+    )
     assert plan_firewall_step(view)["lines"] == [f"IN ACCEPT {rule}" for rule in wanted]

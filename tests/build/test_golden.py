@@ -40,7 +40,7 @@ def test_an_example_has_comments_and_its_build_command(path: Path) -> None:
 
 
 def test_dist_matches_a_fresh_build_of_the_examples(capsys: pytest.CaptureFixture[str]) -> None:
-    views = [workstation.view(path) for path in workstation.COMMITTED_EXAMPLES]
+    views = [workstation.load_view(path) for path in workstation.COMMITTED_EXAMPLES]
     status = build_clusters(views, workstation.DIST, check=True, lint=False, snippets=None)
     assert status == 0, f"{RENEW_HINT}\n\n{capsys.readouterr().out[:5000]}"
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import tomli_w
 from helpers import workstation
-from helpers.properties import examples
+from helpers.properties import limit_examples
 from helpers.strategies import descriptions
 from hypothesis import given
 from hypothesis import strategies as st
@@ -180,13 +180,13 @@ def draw_unusual_network(draw: st.DrawFn) -> dict[str, Any]:
     return data
 
 
-@examples(40, 300)
+@limit_examples(40, 300)
 @given(data=st.one_of(descriptions(), draw_unusual_network()), has_more=st.booleans())
 def test_an_imported_description_builds_the_same_configuration(
     data: dict[str, Any], has_more: bool, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     folder = tmp_path_factory.getbasetemp()
-    view = workstation.view_of(tomli_w.dumps(data), folder)
+    view = workstation.load_view_from_text(tomli_w.dumps(data), folder)
     texts = [format_probe_output(view, node) for node in view.nodes]
     if has_more:
         texts = [
@@ -195,4 +195,4 @@ def test_an_imported_description_builds_the_same_configuration(
         ]
     random.Random(len(texts[0])).shuffle(texts)
     text = import_description(texts)
-    assert summarize_desired_state(workstation.view_of(text, folder)) == summarize_desired_state(view), text
+    assert summarize_desired_state(workstation.load_view_from_text(text, folder)) == summarize_desired_state(view), text

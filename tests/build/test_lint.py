@@ -43,7 +43,7 @@ def _write_custom_snippet(folder: Path, name: str, text: str) -> Path:
 
 @pytest.mark.parametrize("path", [p for p in workstation.FIXTURES if p.stem in SHAPE_COUNTS], ids=lambda p: p.stem)
 def test_nodes_with_the_same_steps_share_one_script_shape(path: Path) -> None:
-    scripts = workstation.rendered(workstation.view(path))
+    scripts = workstation.render_scripts(workstation.load_view(path))
     assert len({script.own for script in scripts}) == SHAPE_COUNTS[path.stem]
 
 
@@ -51,7 +51,7 @@ def test_each_shape_is_checked_once(tmp_path: Path, monkeypatch: pytest.MonkeyPa
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     checked: list[str] = []
     monkeypatch.setattr(lint, "_run_shellcheck", lambda script: checked.append(script.node) or [])
-    lint.lint_scripts(workstation.rendered(workstation.view(SIXTEEN_NODES)))
+    lint.lint_scripts(workstation.render_scripts(workstation.load_view(SIXTEEN_NODES)))
     assert sorted(checked) == ["node01", "node02"]
 
 
@@ -67,7 +67,7 @@ def shared_part(script: RenderedScript) -> str:
     return "#!/bin/sh\n" + build_stub_function(assigned, read, [], "steps") + chapters + script.runtime.text + END
 
 
-@pytest.mark.ci("shared_part-plain")
+@pytest.mark.core("shared_part-plain")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("example", "half", "analysis"),
@@ -86,7 +86,7 @@ def test_the_shipped_shell_code_passes_shellcheck(
         word for word in lint.build_shellcheck_command() if analysis == "plain" or word != "--extended-analysis=false"
     ]
     assert (len(words) < len(lint.build_shellcheck_command())) == (analysis == "deeper")
-    script = workstation.rendered(workstation.view(workstation.ROOT / f"examples/{example}.toml"))[1]
+    script = workstation.render_scripts(workstation.load_view(workstation.ROOT / f"examples/{example}.toml"))[1]
     done = subprocess.run(words, input=half(script).encode(), capture_output=True, check=False)
     assert json.loads(done.stdout)["comments"] == []
 
@@ -95,7 +95,7 @@ def test_a_clean_result_is_cached(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     log = tmp_path / "log"
     _mock_shellcheck(monkeypatch, f"echo once >>{log}; echo '{{\"comments\": []}}'")
-    scripts = workstation.rendered(workstation.view(SIXTEEN_NODES))
+    scripts = workstation.render_scripts(workstation.load_view(SIXTEEN_NODES))
     assert (lint.lint_scripts(scripts), log.read_text()) == ([], "once\n" * 2)
     assert (lint.lint_scripts(scripts), log.read_text()) == ([], "once\n" * 2)
     assert lint.lint_scripts([scripts[0]._replace(own="another")]) == [] and log.read_text() == "once\n" * 3
@@ -107,7 +107,7 @@ def test_a_result_with_findings_is_not_cached(tmp_path: Path, monkeypatch: pytes
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     log, fault = tmp_path / "log", {"line": 3, "column": 1, "code": 2086, "level": "info", "message": "x"}
     _mock_shellcheck(monkeypatch, f"echo once >>{log}; echo '{json.dumps({'comments': [fault]})}'")
-    scripts = workstation.rendered(workstation.view(workstation.ROOT / "examples/local.toml"))
+    scripts = workstation.render_scripts(workstation.load_view(workstation.ROOT / "examples/local.toml"))
     first = lint.lint_scripts(scripts)
     checks = log.read_text()
     assert first and lint.lint_scripts(scripts) == first and log.read_text() == 2 * checks
@@ -116,7 +116,7 @@ def test_a_result_with_findings_is_not_cached(tmp_path: Path, monkeypatch: pytes
 def test_no_shellcheck_directive_covers_more_than_one_command() -> None:
     seen = set()
     for path in (*workstation.EXAMPLES, *workstation.FIXTURES):
-        for script in workstation.rendered(workstation.view(path)):
+        for script in workstation.render_scripts(workstation.load_view(path)):
             if script.own in seen:
                 continue
             seen.add(script.own)
@@ -139,13 +139,13 @@ def test_no_shellcheck_directive_covers_more_than_one_command() -> None:
 # Findings in node-specific code.
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.slow
 def test_a_fault_in_one_node_of_sixteen_is_found(tmp_path: Path) -> None:
     ours = Path(snippets.find_snippets_folder(), "steps", "services.sh").read_text("utf-8")
     fault = '{% if node == "node07" %}\n    printf %s $1\n{% endif %}\n}\n'
     site = _write_custom_snippet(tmp_path, "steps/services.sh", ours.rstrip().removesuffix("}") + fault)
-    found = lint.lint_scripts(workstation.rendered(workstation.view(SIXTEEN_NODES), site))
+    found = lint.lint_scripts(workstation.render_scripts(workstation.load_view(SIXTEEN_NODES), site))
     assert {one.node for one in found} == {"node07"}
     assert [one.snippet for one in found if one.code == 2086] == ["steps/services.sh"]
 
@@ -193,11 +193,11 @@ def test_quoted_data_never_causes_a_shellcheck_finding() -> None:
 # Errors in custom snippets and in built-in snippets.
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.slow
 def test_a_finding_in_a_custom_snippet_is_a_user_error(tmp_path: Path) -> None:
     site = _write_custom_snippet(tmp_path, "steps/stub.sh", "step_stub() {\n    rm -rf $1/\n}\n")
-    done = workstation.pvegen(
+    done = workstation.run_pvegen(
         "build", workstation.ROOT / "examples/local.toml", "-o", tmp_path / "dist", "--snippets", site
     )
     assert done.returncode == EXIT_FAILURE
@@ -213,13 +213,13 @@ def test_a_finding_in_a_built_in_snippet_is_an_internal_error(tmp_path: Path) ->
         f"make = b.Renderer; b.Renderer = lambda site: make({str(site)!r})\nmain()"
     )
     words = ["build", str(workstation.ROOT / "examples/local.toml"), "-o", str(tmp_path / "dist")]
-    done = workstation.python(code, *words)
+    done = workstation.run_python(code, *words)
     assert done.returncode == EXIT_BUG
     assert "(from snippets/steps/stub.sh)" in done.stderr and "bug in pvegen" in done.stderr
     assert not (tmp_path / "dist").exists()
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text", "message"),
@@ -276,7 +276,7 @@ def test_an_invalid_custom_snippet_is_reported_without_a_traceback(
     tmp_path: Path, name: str, text: str, message: str
 ) -> None:
     site = _write_custom_snippet(tmp_path, name, text)
-    done = workstation.pvegen(
+    done = workstation.run_pvegen(
         "build", workstation.ROOT / "examples/local.toml", "-o", tmp_path / "dist", "--snippets", site
     )
     assert done.returncode == EXIT_FAILURE, done.stderr
@@ -289,7 +289,7 @@ STUB = "step_stub() {\n    :\n}\n"
 
 def _build_with_snippets(site: Path, tmp_path: Path) -> subprocess.CompletedProcess[str]:
     example = workstation.ROOT / "examples/local.toml"
-    return workstation.pvegen("build", "--no-lint", example, "-o", tmp_path / "dist", "--snippets", site)
+    return workstation.run_pvegen("build", "--no-lint", example, "-o", tmp_path / "dist", "--snippets", site)
 
 
 @pytest.mark.parametrize(
@@ -331,14 +331,14 @@ def test_a_snippets_folder_may_contain_included_and_unrelated_files(tmp_path: Pa
 
 
 def test_a_missing_snippets_folder_is_an_error(tmp_path: Path) -> None:
-    done = workstation.pvegen(
+    done = workstation.run_pvegen(
         "build", workstation.ROOT / "examples/local.toml", "-o", tmp_path / "d", "--snippets", tmp_path / "no"
     )
     assert done.returncode == EXIT_FAILURE and "the snippets folder" in done.stderr
 
 
 def test_a_line_is_traced_to_its_snippet() -> None:
-    script = workstation.rendered(workstation.view(workstation.ROOT / "examples/mypve.toml"))[0]
+    script = workstation.render_scripts(workstation.load_view(workstation.ROOT / "examples/mypve.toml"))[0]
     lines = script.text.split("\n")
     where = {name: lines.index(text) + 1 for name, text in [
         ("script.sh", "#!/bin/sh"), ("steps/host.sh", "step_host() {"), ("steps/manager.sh", "    need_root"),

@@ -30,7 +30,7 @@ ZFS_STORAGE = '[[storage]]\nid = "{}"\ntype = "zfspool"\npool = "{}"\n'
 
 def describe(first: str = "", second: str = "", more: str = "", target: str = "pve-9") -> str:
     """Returns a description of two nodes, with these lines for each of them and MORE at the end."""
-    text = workstation.small(target=target, nodes=("pve1", "pve2"))
+    text = workstation.describe_small_cluster(target=target, nodes=("pve1", "pve2"))
     return text.replace('[[node]]\nname = "pve2"', f'{first}[[node]]\nname = "pve2"') + second + more
 
 
@@ -119,7 +119,7 @@ def test_a_storage_on_the_pool_replaces_the_added_one(dataset: str, is_required:
 
 
 def test_show_has_the_pools(tmp_path: Path) -> None:
-    shown = expand_description(workstation.view_of(describe(ARC + TANK), tmp_path)).data["node"][0]
+    shown = expand_description(workstation.load_view_from_text(describe(ARC + TANK), tmp_path)).data["node"][0]
     assert (shown["zfs_arc_max"], shown["zfs"]) == (
         8 << 30,
         [tomllib.loads(TANK)["node"]["zfs"][0] | {"add_storage": True}],
@@ -144,7 +144,9 @@ def test_show_has_the_pools(tmp_path: Path) -> None:
     ids=lambda value: value if re.fullmatch(r"\w+", value) else "",
 )
 def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, risk: str) -> None:
-    comparison = compare_views(*(workstation.view_of(describe(second=tables), tmp_path) for tables in (old, new)))
+    comparison = compare_views(
+        *(workstation.load_view_from_text(describe(second=tables), tmp_path) for tables in (old, new))
+    )
     (change,) = comparison.changes
     assert [(effect.risk, effect.nodes) for effect in change.effects] == [(risk, ["pve2"])]
     assert comparison.run == ([] if risk == "left" else ["pve2"])
@@ -152,19 +154,19 @@ def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, ris
 
 def test_diff_says_that_the_disks_of_a_new_node_are_formatted(tmp_path: Path) -> None:
     node = '[[node]]\nname = "pve3"\naddress = "10.0.0.3/24"\n'
-    views = (workstation.view_of(describe(more=more), tmp_path) for more in ("", node + TANK))
+    views = (workstation.load_view_from_text(describe(more=more), tmp_path) for more in ("", node + TANK))
     (change,) = compare_views(*views).changes
     assert ("formats", ["pve3"]) in [(effect.risk, effect.nodes) for effect in change.effects]
 
 
 def test_the_runbook_lists_each_disk_as_irreversible(tmp_path: Path) -> None:
-    text = get_markdown(build_runbook(workstation.view_of(describe(TANK, THIN), tmp_path)))
+    text = get_markdown(build_runbook(workstation.load_view_from_text(describe(TANK, THIN), tmp_path)))
     heading, _, *rows = (line for line in extract_section(text, "Local disks").splitlines() if line.startswith("|"))
     assert "irreversible" in heading
     for row, (node, serial) in zip(rows, [("pve1", "a"), ("pve1", "b"), ("pve2", "c")], strict=True):
         assert node in row and f"`{get_disk_path(serial)}`" in row
     assert f"irreversibly formats `{get_disk_path('c')}` for `thin`." in text
-    assert "Local disks" not in get_markdown(build_runbook(workstation.view_of(describe(ARC), tmp_path)))
+    assert "Local disks" not in get_markdown(build_runbook(workstation.load_view_from_text(describe(ARC), tmp_path)))
 
 
 @pytest.mark.parametrize("awk", AWKS)

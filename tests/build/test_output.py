@@ -38,7 +38,7 @@ NEW = [_make_folder("one", "a.sh", "b.sh"), _make_folder("two", "c.sh")]
 
 def _contains_exactly(place: Path, folders: list[Folder]) -> bool:
     wanted = {f"{folder.name}/{name}": content for folder in folders for name, content in folder.files.items()}
-    return workstation.tree(place) == wanted and not [p for p in place.iterdir() if p.name.startswith(".")]
+    return workstation.read_tree(place) == wanted and not [p for p in place.iterdir() if p.name.startswith(".")]
 
 
 @pytest.fixture
@@ -138,11 +138,11 @@ def test_files_that_no_build_created_are_detected(dist: Path, make: object, foun
 
 
 def test_a_foreign_file_stops_a_build_and_a_check(tmp_path: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(workstation.small())
-    assert workstation.pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
+    (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster())
+    assert workstation.run_pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
     (tmp_path / "dist" / "small" / "notes.txt").write_text("mine")
     for call in (["build", "--no-lint"], ["build", "--no-lint", "--check"]):
-        done = workstation.pvegen(*call, cwd=tmp_path)
+        done = workstation.run_pvegen(*call, cwd=tmp_path)
         assert done.returncode == EXIT_FAILURE
         assert "dist/small/notes.txt" in done.stderr and "Move them away" in done.stderr
     assert (tmp_path / "dist" / "small" / "notes.txt").read_text() == "mine"
@@ -150,23 +150,23 @@ def test_a_foreign_file_stops_a_build_and_a_check(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("where", ["dist", "dist/small", "."], ids=["output", "cluster", "above"])
 def test_a_file_in_place_of_an_output_folder_is_reported_and_kept(tmp_path: Path, where: str) -> None:
-    (tmp_path / "cluster.toml").write_text(workstation.small())
+    (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster())
     place = "dist"
     if where == ".":
         place = "cluster.toml/dist"
     else:
         (tmp_path / where).parent.mkdir(exist_ok=True)
         (tmp_path / where).write_text("mine")
-    before = workstation.tree(tmp_path)
-    done = workstation.pvegen("build", "--no-lint", "-o", place, cwd=tmp_path)
+    before = workstation.read_tree(tmp_path)
+    done = workstation.run_pvegen("build", "--no-lint", "-o", place, cwd=tmp_path)
     assert done.returncode == EXIT_FAILURE and "Traceback" not in done.stderr
     assert str(Path(place)) in done.stderr
-    assert workstation.tree(tmp_path) == before
+    assert workstation.read_tree(tmp_path) == before
 
 
 def test_an_unwritable_output_folder_is_reported(tmp_path: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(workstation.small())
-    done = workstation.pvegen("build", "--no-lint", "-o", "/proc/nowhere/dist", cwd=tmp_path)
+    (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster())
+    done = workstation.run_pvegen("build", "--no-lint", "-o", "/proc/nowhere/dist", cwd=tmp_path)
     assert done.returncode == EXIT_FAILURE
     assert "cannot write /proc/nowhere/dist" in done.stderr and "Nothing was changed" in done.stderr
 
@@ -251,7 +251,7 @@ def small_disk(tmp_path: Path) -> Iterator[Path]:
     subprocess.run(["umount", str(place)], check=True)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.needs("root")
 def test_a_full_disk_leaves_the_old_build_intact(small_disk: Path) -> None:
     fits = [Folder("one", {"a.sh": b"x" * 70_000, MANIFEST: b"", SUMS: b""})]
@@ -261,7 +261,7 @@ def test_a_full_disk_leaves_the_old_build_intact(small_disk: Path) -> None:
     assert _contains_exactly(small_disk, fits)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.needs("root")
 def test_an_unchanged_build_succeeds_on_a_read_only_disk(small_disk: Path) -> None:
     folders = [Folder("one", {"a.sh": b"x", MANIFEST: b"", SUMS: b""})]
@@ -347,8 +347,8 @@ def test_a_killed_build_leaves_the_old_or_new_folder_and_the_next_build_cleans_u
 
 
 def test_concurrent_builds_of_one_folder_wait_for_each_other(tmp_path: Path) -> None:
-    (tmp_path / "a.toml").write_text(workstation.small())
-    (tmp_path / "b.toml").write_text(workstation.small(nodes=["pve4", "pve5"]))
+    (tmp_path / "a.toml").write_text(workstation.describe_small_cluster())
+    (tmp_path / "b.toml").write_text(workstation.describe_small_cluster(nodes=["pve4", "pve5"]))
     env = {**os.environ, "PYTHONPATH": str(workstation.ROOT)}
     words = [sys.executable, "-m", "pvegen", "build", "--no-lint"]
     builds = [
@@ -411,30 +411,31 @@ def test_waiting_for_another_build_times_out_with_an_error(dist: Path, monkeypat
 
 
 def test_check_reports_stale_files_and_writes_nothing(tmp_path: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(workstation.small())
+    (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster())
     check = ["build", "--no-lint", "--check"]
-    none = workstation.pvegen(*check, cwd=tmp_path)
+    none = workstation.run_pvegen(*check, cwd=tmp_path)
     assert none.returncode == EXIT_CHANGES and not (tmp_path / "dist").exists()
     assert "dist/small/pve1.sh: missing\n" in none.stdout
     assert (
-        "--- /dev/null\n+++ dist/small/pve1.sh (built now)" in workstation.pvegen(*check, "--diff", cwd=tmp_path).stdout
+        "--- /dev/null\n+++ dist/small/pve1.sh (built now)"
+        in workstation.run_pvegen(*check, "--diff", cwd=tmp_path).stdout
     )
-    assert workstation.pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
-    current = workstation.pvegen(*check, cwd=tmp_path)
+    assert workstation.run_pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
+    current = workstation.run_pvegen(*check, cwd=tmp_path)
     assert (current.returncode, current.stderr) == (0, "")
     script = tmp_path / "dist" / "small" / "pve2.sh"
     script.write_text(script.read_text().replace("need_release ", "need_relaese "))
-    before = workstation.tree(tmp_path)
-    named = workstation.pvegen(*check, cwd=tmp_path)
+    before = workstation.read_tree(tmp_path)
+    named = workstation.run_pvegen(*check, cwd=tmp_path)
     assert (named.returncode, named.stdout) == (
         EXIT_CHANGES,
         "dist/small/pve2.sh: differs from what would be built now\n",
     )
-    stale = workstation.pvegen(*check, "--diff", cwd=tmp_path)
+    stale = workstation.run_pvegen(*check, "--diff", cwd=tmp_path)
     assert stale.returncode == EXIT_CHANGES
     assert "-    need_relaese " in stale.stdout and "+    need_release " in stale.stdout and "is stale" in stale.stderr
     assert "pve1.sh" not in stale.stdout
-    assert workstation.tree(tmp_path) == before
+    assert workstation.read_tree(tmp_path) == before
 
 
 @pytest.mark.parametrize(
@@ -470,14 +471,14 @@ def test_check_of_several_descriptions_reports_a_folder_that_none_of_them_builds
     dist = tmp_path / "dist"
     files = [tmp_path / "a.toml", tmp_path / "b.toml"]
     for file in files:
-        file.write_text(workstation.small(name=file.stem))
-    assert workstation.pvegen("build", "--no-lint", *files, "-o", dist).returncode == 0
-    both = workstation.pvegen("build", "--no-lint", "--check", *files, "-o", dist)
+        file.write_text(workstation.describe_small_cluster(name=file.stem))
+    assert workstation.run_pvegen("build", "--no-lint", *files, "-o", dist).returncode == 0
+    both = workstation.run_pvegen("build", "--no-lint", "--check", *files, "-o", dist)
     assert (both.returncode, both.stderr) == (0, "")
     shutil.copytree(dist / "a", dist / "old")
-    stale = workstation.pvegen("build", "--no-lint", "--check", *files, "-o", dist)
+    stale = workstation.run_pvegen("build", "--no-lint", "--check", *files, "-o", dist)
     assert stale.returncode == EXIT_CHANGES and f"none of the given descriptions builds {dist}/old/" in stale.stderr
-    one = workstation.pvegen("build", "--no-lint", "--check", files[0], "-o", dist)
+    one = workstation.run_pvegen("build", "--no-lint", "--check", files[0], "-o", dist)
     assert one.returncode == 0 and f"not checked, built from other descriptions: {dist}/b/, {dist}/old/" in one.stderr
 
 

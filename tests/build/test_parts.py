@@ -15,7 +15,7 @@ from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE
 from pvegen.output.parts import assemble_script, is_script_part_file, split_scripts_into_part_files
 
 CHECK = ("build", "--no-lint", "--check")
-DESCRIPTION = workstation.small(target="pve-9")
+DESCRIPTION = workstation.describe_small_cluster(target="pve-9")
 
 
 @pytest.fixture
@@ -25,7 +25,7 @@ def repository(tmp_path: Path) -> Repository:
 
 @pytest.mark.parametrize("example", workstation.EXAMPLES, ids=lambda path: path.stem)
 def test_scripts_are_their_parts_and_no_part_is_repeated(example: Path) -> None:
-    scripts = workstation.rendered(workstation.view(example))
+    scripts = workstation.render_scripts(workstation.load_view(example))
     files = split_scripts_into_part_files(scripts)
     assert [assemble_script(files, script.node) for script in scripts] == [script.text.encode() for script in scripts]
     assert all(map(is_script_part_file, files))
@@ -34,7 +34,9 @@ def test_scripts_are_their_parts_and_no_part_is_repeated(example: Path) -> None:
 
 def test_different_runtimes_share_their_common_files(tmp_path: Path) -> None:
     scripts = [
-        workstation.rendered(workstation.view_of(workstation.small(target=target, nodes=[node]), tmp_path))[0]
+        workstation.render_scripts(
+            workstation.load_view_from_text(workstation.describe_small_cluster(target=target, nodes=[node]), tmp_path)
+        )[0]
         for target, node in (("pve-9", "a"), ("alt-p8", "b"))
     ]
     files = split_scripts_into_part_files(scripts)
@@ -105,7 +107,9 @@ def test_foreign_files_stop_a_build(repository: Repository, command: str, path: 
 
 
 def test_the_parts_of_a_removed_node_are_removed(repository: Repository) -> None:
-    (repository.place / "cluster.toml").write_text(workstation.small(target="pve-9", nodes=["pve1", "pve2"]))
+    (repository.place / "cluster.toml").write_text(
+        workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+    )
     assert "parts/node-pve3.sh: no longer part of the build" in repository.pvegen(*CHECK, status=EXIT_CHANGES)
     repository.pvegen("build", "--no-lint")
     assert list(repository.place.glob("dist/small/parts/*pve3*")) == []
@@ -149,9 +153,9 @@ def test_a_site_can_commit_only_the_parts(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("options", [[], ["--parts-only"]], ids=["default", "parts only"])
 def test_a_build_lists_every_file_that_it_writes(tmp_path: Path, options: list[str]) -> None:
-    qdevice = workstation.small("two", "pve-9", ["pve1", "pve2"]) + '[qdevice]\naddress = "10.0.0.9"\n'
+    qdevice = workstation.describe_small_cluster("two", "pve-9", ["pve1", "pve2"]) + '[qdevice]\naddress = "10.0.0.9"\n'
     for name, description in {"two": qdevice, "small": DESCRIPTION}.items():
         (tmp_path / "cluster.toml").write_text(description)
-        printed = workstation.pvegen("build", "--no-lint", *options, cwd=tmp_path).stdout.partition("Next steps")[0]
+        printed = workstation.run_pvegen("build", "--no-lint", *options, cwd=tmp_path).stdout.partition("Next steps")[0]
         listed = {line.split()[0].rstrip("/") for line in printed.splitlines() if line.startswith("  ")}
         assert listed == {path.name for path in (tmp_path / "dist" / name).iterdir()}

@@ -17,7 +17,7 @@ from history import LAST_RELEASE, export_release
 from pvegen.errors import EXIT_CHANGES
 
 CLUSTER = (
-    workstation.small("office", "pve-9")
+    workstation.describe_small_cluster("office", "pve-9")
     + """
 [[storage]]
 id = "backups"
@@ -71,7 +71,7 @@ def copy_pvegen_with_edit(folder: Path, function: str) -> Path:
     return folder
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.slow
 def test_size_of_the_first_commit_a_new_node_and_a_fix_in_pvegen(tmp_path: Path) -> None:
     repository = Repository(tmp_path / "site", CLUSTER)
@@ -93,7 +93,7 @@ def test_size_of_the_first_commit_a_new_node_and_a_fix_in_pvegen(tmp_path: Path)
     assert visible.count(ADDED_LINE) == 1 and shown < 100
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.slow
 def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     repository = Repository(tmp_path / "site", CLUSTER)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from helpers import workstation
 from helpers.read_only_code_support import (
-    changes,
+    find_modifications,
 )
 
 from pvegen.shell.call_graph import split_functions
@@ -30,7 +30,7 @@ from pvegen.shell.runtime import CHANGE_FOLDER, INSPECT_FOLDER
     ],
 )
 def test_modifying_commands_are_detected(shell: str, is_change: bool) -> None:
-    assert bool(changes(shell)) == is_change
+    assert bool(find_modifications(shell)) == is_change
 
 
 @pytest.mark.parametrize("example", ["local", "office"])
@@ -38,12 +38,14 @@ def test_only_state_changing_functions_modify_the_node(example: str) -> None:
     """Code that modifies a node is in snippets/runtime/change/ or a chapter's *-change.sh. Other code only requests
     changes.
     """
-    script = workstation.rendered(workstation.view(workstation.ROOT / f"examples/{example}.toml"))[0]
+    script = workstation.render_scripts(workstation.load_view(workstation.ROOT / f"examples/{example}.toml"))[0]
     runtime = script.runtime
     texts = {"steps": "\n".join(text for name, text in split_functions(script.head) if name.startswith("step_"))}
     texts |= {piece.name: piece.text for piece in runtime.pieces if piece.name.startswith(INSPECT_FOLDER)}
     pieces = [piece for chapter in runtime.chapters for piece in chapter.pieces]
     texts |= {piece.name: piece.text for piece in pieces if not piece.name.endswith("-change.sh")}
-    found = {(name, function): what for name, shell in texts.items() for function, what in changes(shell).items()}
+    found = {
+        (name, function): what for name, shell in texts.items() for function, what in find_modifications(shell).items()
+    }
     assert found == {}
-    assert any(changes(piece.text) for piece in runtime.pieces if piece.name.startswith(CHANGE_FOLDER))
+    assert any(find_modifications(piece.text) for piece in runtime.pieces if piece.name.startswith(CHANGE_FOLDER))

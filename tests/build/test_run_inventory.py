@@ -11,8 +11,10 @@ import pytest
 from helpers import workstation
 
 INVENTORY = workstation.ROOT / "examples" / "ansible" / "inventory.py"
-BY_API = workstation.small("api").replace('domain = "example.org"', 'domain = "example.org"\njoin = "api"')
-WITH_KEPT_ADDRESS = workstation.small("kept").replace(
+BY_API = workstation.describe_small_cluster("api").replace(
+    'domain = "example.org"', 'domain = "example.org"\njoin = "api"'
+)
+WITH_KEPT_ADDRESS = workstation.describe_small_cluster("kept").replace(
     'address = "10.0.0.2/24"', 'address = "keep"\nhosts_address = "10.0.0.9"'
 )
 
@@ -21,7 +23,7 @@ WITH_KEPT_ADDRESS = workstation.small("kept").replace(
 def test_the_inventory_lists_each_clusters_nodes_and_the_member_that_each_joins(tmp_path: Path, dist: str) -> None:
     for number, text in enumerate((BY_API, WITH_KEPT_ADDRESS)):
         (tmp_path / f"{number}.toml").write_text(text, "utf-8")
-    built = workstation.pvegen("build", "--no-lint", "-o", dist, "0.toml", "1.toml", cwd=tmp_path)
+    built = workstation.run_pvegen("build", "--no-lint", "-o", dist, "0.toml", "1.toml", cwd=tmp_path)
     assert built.returncode == 0, built.stderr
     words = [sys.executable, INVENTORY, "--list"]
     done = subprocess.run(words, cwd=tmp_path, env={"DIST": dist}, capture_output=True, text=True, check=True)

@@ -33,12 +33,14 @@ from pvegen.shell.render import Renderer
 
 PROFILE = settings(max_examples=15, deadline=None, database=None, derandomize=True)
 DESCRIPTIONS = [*workstation.EXAMPLES, *workstation.FIXTURES]
-BY_API = workstation.small(nodes=["pve1", "pve2", "pve3"]).replace("domain =", 'join = "api"\ndomain =', 1)
+BY_API = workstation.describe_small_cluster(nodes=["pve1", "pve2", "pve3"]).replace(
+    "domain =", 'join = "api"\ndomain =', 1
+)
 
 
 @cache
 def load_runbook(path: Path) -> BuiltRunbook:
-    return build_runbook(workstation.view(path))
+    return build_runbook(workstation.load_view(path))
 
 
 class ParsedPage(HTMLParser):
@@ -125,7 +127,9 @@ def test_storages_are_in_the_diagram_of_the_nodes_that_have_them(tmp_path: Path)
     """Each storage is connected to the network of its server."""
     text = (workstation.ROOT / "examples/company.toml").read_text("utf-8")
     one = '[[storage]]\nid = "scratch"\ntype = "dir"\npath = "/srv/scratch"\nnodes = ["pve2"]\n'
-    runbook = build_runbook(workstation.view_of(text.replace("[[storage]]", f"{one}\n[[storage]]", 1), tmp_path))
+    runbook = build_runbook(
+        workstation.load_view_from_text(text.replace("[[storage]]", f"{one}\n[[storage]]", 1), tmp_path)
+    )
     outlines = runbook.pages[MARKDOWN].split("```text\n")[1:4]
     assert ["scratch: dir storage, /srv/scratch\n" in outline for outline in outlines] == [False, True, False]
     assert all("guests: nfs storage, /srv/guests, 10.10.10.9\n" in outline for outline in outlines)
@@ -215,7 +219,7 @@ def test_the_fingerprint_command_lists_every_host_key_type(tmp_path: Path) -> No
 
 
 def test_a_join_through_the_api_asks_for_the_password_and_needs_the_fingerprint(tmp_path: Path) -> None:
-    one = build_runbook(workstation.view_of(BY_API, tmp_path))
+    one = build_runbook(workstation.load_view_from_text(BY_API, tmp_path))
     order = extract_section(get_markdown(one), "Procedure")
     typed = list_commands(order)
     assert "sh pve1.sh fingerprint" in typed and "sh pve2.sh apply --fingerprint AA:BB:..." in typed
@@ -223,15 +227,15 @@ def test_a_join_through_the_api_asks_for_the_password_and_needs_the_fingerprint(
     assert "`Root's password on pve1`" in extract_section(get_markdown(one), "Expected prompts and output")
     stated = ":".join(["AB"] * 32)
     text = BY_API.replace('name = "pve1"', f'name = "pve1"\nfingerprint = "{stated}"')
-    order = extract_section(get_markdown(build_runbook(workstation.view_of(text, tmp_path))), "Procedure")
+    order = extract_section(get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path))), "Procedure")
     assert "sh pve2.sh apply" in list_commands(order) and stated in order
 
 
 def test_nodes_that_join_by_keys_create_and_print_them_first(tmp_path: Path) -> None:
-    text = workstation.small(nodes=["a", "b"]) + ""
+    text = workstation.describe_small_cluster(nodes=["a", "b"]) + ""
     text = text.replace("[network]", '[ssh]\ntrust = "keys"\n[network]', 1)
     typed = list_commands(
-        extract_section(get_markdown(build_runbook(workstation.view_of(text, tmp_path))), "Procedure")
+        extract_section(get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path))), "Procedure")
     )
     assert typed[:4] == ["sh a.sh apply --only trust", "sh a.sh keys", "sh b.sh apply --only trust", "sh b.sh keys"]
     with_all_keys = workstation.ROOT / "tests" / "fixtures" / "descriptions" / "trust_by_keys.toml"
@@ -242,11 +246,16 @@ def test_nodes_that_join_by_keys_create_and_print_them_first(tmp_path: Path) -> 
 
 def test_the_ports_match_the_corosync_version_of_the_target(tmp_path: Path) -> None:
     for name, ports in (("alt-p8", "udp ports 5404-5405 (multicast)"), ("pve-8", "udp ports 5405-5412")):
-        text = get_markdown(build_runbook(workstation.view_of(workstation.small(target=name), tmp_path)))
+        text = get_markdown(
+            build_runbook(workstation.load_view_from_text(workstation.describe_small_cluster(target=name), tmp_path))
+        )
         assert f"| `{ports}` |" in extract_section(text, "Ports to open"), name
         assert ("multicast" in extract_section(text, "Prerequisites")) == (name == "alt-p8")
     alone = extract_section(
-        get_markdown(build_runbook(workstation.view_of(workstation.small(nodes=["pve1"]), tmp_path))), "Ports to open"
+        get_markdown(
+            build_runbook(workstation.load_view_from_text(workstation.describe_small_cluster(nodes=["pve1"]), tmp_path))
+        ),
+        "Ports to open",
     )
     assert "corosync" not in alone and "`tcp 8006`" in alone
 
@@ -261,8 +270,8 @@ def test_the_exit_statuses_match_the_scripts() -> None:
 
 
 def test_the_timeouts_match_the_script(tmp_path: Path) -> None:
-    text = workstation.small() + "[limits]\njoin = 777\nquorum = 333\napi = 222\nunit = 111\n"
-    one = build_runbook(workstation.view_of(text, tmp_path))
+    text = workstation.describe_small_cluster() + "[limits]\njoin = 777\nquorum = 333\napi = 222\nunit = 111\n"
+    one = build_runbook(workstation.load_view_from_text(text, tmp_path))
     order = extract_section(get_markdown(one), "Expected prompts and output")
     within = re.search(r"confirm_within=(\d+)", one.scripts[0].text)
     assert within and f"{within[1]} s for the new network" in order
@@ -272,7 +281,7 @@ def test_the_timeouts_match_the_script(tmp_path: Path) -> None:
 def test_custom_messages_appear_escaped_in_the_runbook(tmp_path: Path) -> None:
     (tmp_path / "messages").mkdir()
     (tmp_path / "messages" / "en.toml").write_text('"end.verify" = "Alles <b>gut</b> | hier."\n')
-    view = workstation.view(workstation.ROOT / "examples" / "mypve.toml")
+    view = workstation.load_view(workstation.ROOT / "examples" / "mypve.toml")
     system = targets.load_builtin_target(view.description.cluster.target)
     own = Renderer(tmp_path)
     scripts = plan_node_scripts(view, system)
@@ -307,7 +316,7 @@ def assert_fits(tile: Tile) -> None:
 def test_the_runbook_is_complete_and_well_formed_for_any_description(
     data: dict[str, Any], chance: int, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
-    one = build_runbook(workstation.view_of(tomli_w.dumps(data), tmp_path_factory.mktemp("any")))
+    one = build_runbook(workstation.load_view_from_text(tomli_w.dumps(data), tmp_path_factory.mktemp("any")))
     text = get_markdown(one)
     scripts = {f"{script.node}.sh": script.text for script in one.scripts}
     for command in list_commands(text):
@@ -365,11 +374,13 @@ def replace_all_strings(value: Any, text: str) -> Any:
 
 @cache
 def build_trio_values() -> dict[str, Any]:
-    view = workstation.view(workstation.ROOT / "examples" / "trio.toml")
+    view = workstation.load_view(workstation.ROOT / "examples" / "trio.toml")
     system = targets.load_builtin_target(view.description.cluster.target)
     scripts = plan_node_scripts(view, system)
-    rendered = [workstation.renderer().render_script(script) for script in scripts]
-    return build_runbook_values(view, system, scripts, rendered, compute_checksums(rendered), workstation.renderer())
+    rendered = [workstation.get_renderer().render_script(script) for script in scripts]
+    return build_runbook_values(
+        view, system, scripts, rendered, compute_checksums(rendered), workstation.get_renderer()
+    )
 
 
 def list_line_prefixes(text: str) -> list[str]:
@@ -414,7 +425,7 @@ def test_hostile_text_cannot_change_the_structure_of_a_runbook(text: str) -> Non
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_no_placeholder_is_left_unfilled(path: Path) -> None:
     """Only COUNT and STEP, which the runbook explains, and arguments in usage lines may appear in capitals."""
-    placeholders = {name.upper() for names in workstation.renderer().messages.fields.values() for name in names}
+    placeholders = {name.upper() for names in workstation.get_renderer().messages.fields.values() for name in names}
     usage = (
         r"(--token-file|pvegen plan) FILE|--confirm-within SECONDS|(quorum|guests) NODE|(unpack|restore) DATE( FOLDER)?"
     )

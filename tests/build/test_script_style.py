@@ -38,7 +38,7 @@ def is_too_long(line: str) -> bool:
 
 
 def test_no_line_exceeds_the_maximum_length() -> None:
-    lines = {line for script in workstation.scripts_of_nodes() for line in script.read_text("utf-8").split("\n")}
+    lines = {line for script in workstation.list_example_scripts() for line in script.read_text("utf-8").split("\n")}
     assert lines and sorted(filter(is_too_long, lines)) == []
 
 
@@ -117,7 +117,7 @@ def test_an_or_list_used_as_a_conditional_is_detected(shell: str, count: int) ->
 
 @pytest.mark.parametrize("manager", ["etcnet", "ifupdown2", "none"])
 def test_state_changing_functions_use_if_instead_of_or_lists(manager: str) -> None:
-    runtime = workstation.renderer().get_runtime(manager)
+    runtime = workstation.get_renderer().get_runtime(manager)
     pieces = [*runtime.pieces, *(piece for chapter in runtime.chapters for piece in chapter.pieces)]
     functions = [
         function

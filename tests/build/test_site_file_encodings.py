@@ -28,13 +28,15 @@ def test_the_encoding_of_a_custom_snippet_does_not_affect_the_scripts(
         .replace("step_time() {", "step_time() {\n    : ours")
     )
     one, scripts = (
-        workstation.view_of(workstation.small().replace("domain =", 'timezone = "UTC"\ndomain ='), tmp_path),
+        workstation.load_view_from_text(
+            workstation.describe_small_cluster().replace("domain =", 'timezone = "UTC"\ndomain ='), tmp_path
+        ),
         [],
     )
     for name, data in {"clean": text.encode(), "saved": saved(text)}.items():
         site = tmp_path / name / "steps"
         site.mkdir(parents=True)
         (site / "time.sh").write_bytes(data)
-        scripts.append([script.text for script in workstation.rendered(one, tmp_path / name)])
+        scripts.append([script.text for script in workstation.render_scripts(one, tmp_path / name)])
     assert scripts[0] == scripts[1]
     assert ": ours" in scripts[0][0] and "\r" not in scripts[0][0]

@@ -34,13 +34,17 @@ def views(release: Path) -> list[View]:
     # Only pve-9 supports every key of this description.
     rich = release / "tests/golden/rich.toml"
     rich.write_text(rich.read_text("utf-8").replace('"alt-p11"', '"pve-9"'), "utf-8")
-    ceph = workstation.small(target="pve-9").replace('/24"\n', '/24"\nceph_disks = ["/dev/disk/by-id/ata-DISK_1"]\n')
+    ceph = workstation.describe_small_cluster(target="pve-9").replace(
+        '/24"\n', '/24"\nceph_disks = ["/dev/disk/by-id/ata-DISK_1"]\n'
+    )
     ceph += '[ceph]\nmonitors = ["pve1", "pve2", "pve3"]\nnetwork = "10.0.0.0/24"\n'
-    qdevice = workstation.small(target="pve-9", nodes=["pve1", "pve2"]) + '[qdevice]\naddress = "10.0.0.9"\n'
+    qdevice = (
+        workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]) + '[qdevice]\naddress = "10.0.0.9"\n'
+    )
     for name, text in {"ceph.toml": ceph, "qdevice.toml": qdevice}.items():
         (release / name).write_text(text, "utf-8")
     paths = [path for path in sorted(release.rglob("*.toml")) if "snippets" not in path.relative_to(release).parts]
-    return [view for view in map(workstation.view, paths) if len(view.nodes) <= 5]
+    return [view for view in map(workstation.load_view, paths) if len(view.nodes) <= 5]
 
 
 def copy_snippets(release: Path, site: Path, folders: Iterable[str] = OVERRIDABLE) -> Path:
@@ -82,7 +86,7 @@ def test_released_snippets_render_complete_scripts(
     site = copy_snippets(release, tmp_path / "site", folders)
     functions = list_shared_functions(release / "snippets")
     renderer = workstation.Renderer(site)
-    scripts = {script.own: script for view in views for script in workstation.rendered(view, renderer)}
+    scripts = {script.own: script for view in views for script in workstation.render_scripts(view, renderer)}
     for script in scripts.values():
         steps = script.own.partition("\neach_step() {")[2]
         assert steps and (functions & {*find_shell_command_names(steps)}) - {*FUNCTION.findall(script.text)} == set()
@@ -92,5 +96,5 @@ def test_released_snippets_render_complete_scripts(
 
 def test_released_snippets_build_runbooks_and_helper_scripts(release: Path, tmp_path: Path) -> None:
     site = copy_snippets(release, tmp_path / "site")
-    views = [workstation.view(release / "examples" / name) for name in ("company.toml", "mypve.toml")]
+    views = [workstation.load_view(release / "examples" / name) for name in ("company.toml", "mypve.toml")]
     assert build_clusters(views, tmp_path / "dist", check=False, lint=False, snippets=site) == 0

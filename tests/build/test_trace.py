@@ -27,13 +27,13 @@ BRIDGE = {"network.bridge_name", "node[pve2].bridge_name"}
 
 @cache
 def load_example(example: str) -> View:
-    return workstation.view(workstation.ROOT / "examples" / f"{example}.toml")
+    return workstation.load_view(workstation.ROOT / "examples" / f"{example}.toml")
 
 
 @cache
 def create_tracer(example: str, index: int) -> Tracer:
     one = load_example(example)
-    return Tracer(one, index, targets.load_builtin_target(one.description.cluster.target), workstation.renderer())
+    return Tracer(one, index, targets.load_builtin_target(one.description.cluster.target), workstation.get_renderer())
 
 
 ADDRESS = re.compile(r"(?<![\w.:])(?:\d+\.\d+\.\d+\.\d+|[0-9a-f]+:[0-9a-f:]+)(?![\w.:])")
@@ -43,7 +43,7 @@ def list_node_specific_lines(one: Tracer) -> range:
     return range(1, len(one._own) + 1)
 
 
-@pytest.mark.ci("local")
+@pytest.mark.core("local")
 @pytest.mark.slow
 @pytest.mark.parametrize(("example", "index"), SCRIPTS)
 def test_a_line_with_an_address_is_traced_to_the_key_that_holds_it(example: str, index: int) -> None:
@@ -70,7 +70,7 @@ def test_a_line_with_an_address_is_traced_to_the_key_that_holds_it(example: str,
     assert seen > 5
 
 
-@pytest.mark.ci("company")
+@pytest.mark.core("company")
 @pytest.mark.slow
 @pytest.mark.parametrize(("example", "index"), SCRIPTS)
 def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: int) -> None:
@@ -166,7 +166,7 @@ def test_exactly_the_keys_and_facts_that_set_a_line_are_reported(line: str, keys
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
     """Returns a folder with a description and its build."""
-    return workstation.built((workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8"), tmp_path)
+    return workstation.write_build((workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8"), tmp_path)
 
 
 def find_line_number(project: Path, text: str) -> int:
@@ -175,13 +175,15 @@ def find_line_number(project: Path, text: str) -> int:
 
 def test_trace_reports_the_source_file_and_line(project: Path) -> None:
     line = find_line_number(project, "vmbr0/ipv4address:10.0.0.252/24 broadcast +")
-    done = workstation.pvegen("trace", f"dist/mypve/pve2.sh:{line}", cwd=project)
+    done = workstation.run_pvegen("trace", f"dist/mypve/pve2.sh:{line}", cwd=project)
     stated = (project / "cluster.toml").read_text("utf-8").split("\n").index('address = "10.0.0.252/24"') + 1
     assert (done.returncode, done.stderr) == (0, "")
     assert f'cluster.toml:{stated}:11: node[pve2].address = "10.0.0.252/24"' in done.stdout
     assert "step      bridge: " in done.stdout and "snippets/steps/bridge_etcnet.sh:" in done.stdout
     assert "targets/alt-p8.toml:" in done.stdout
-    data = json.loads(workstation.pvegen("trace", f"dist/mypve/pve2.sh:{line}", "--format", "json", cwd=project).stdout)
+    data = json.loads(
+        workstation.run_pvegen("trace", f"dist/mypve/pve2.sh:{line}", "--format", "json", cwd=project).stdout
+    )
     assert (
         data["lines"] == [line, line] and stated in [key["line"] for key in data["keys"]] and data["step"] == "bridge"
     )
@@ -189,7 +191,7 @@ def test_trace_reports_the_source_file_and_line(project: Path) -> None:
 
 @pytest.mark.parametrize("where", ["names", "not ok 5 - names: host names of all nodes", "ok 5 - names"])
 def test_a_step_can_be_traced_by_its_name_or_its_tap_line(project: Path, where: str) -> None:
-    done = workstation.pvegen("trace", f"dist/mypve/pve2.sh:{where}", cwd=project)
+    done = workstation.run_pvegen("trace", f"dist/mypve/pve2.sh:{where}", cwd=project)
     assert done.returncode == 0, done.stderr
     assert "step      names: host names of all nodes" in done.stdout and "node[pve1].address" in done.stdout
     assert "network.gateway" not in done.stdout
@@ -198,7 +200,7 @@ def test_a_step_can_be_traced_by_its_name_or_its_tap_line(project: Path, where: 
 def test_an_edited_script_is_refused(project: Path) -> None:
     script = project / "dist/mypve/pve2.sh"
     script.write_text(script.read_text("utf-8").replace("10.0.0.252", "10.0.0.253"), "utf-8")
-    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
+    done = workstation.run_pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
     assert (done.returncode, done.stdout) == (1, "")
     assert "dist/mypve/pve2.sh was changed after it was built" in done.stderr
 
@@ -206,7 +208,7 @@ def test_an_edited_script_is_refused(project: Path) -> None:
 def test_a_script_built_by_another_version_is_refused(project: Path) -> None:
     manifest = project / "dist/mypve/manifest.toml"
     script = project / "dist/mypve/pve2.sh"
-    other = workstation.of_version(script.read_bytes(), "0.0.9")
+    other = workstation.replace_version(script.read_bytes(), "0.0.9")
     import hashlib
 
     text = manifest.read_text("utf-8").replace(f'pvegen = "{__version__}"', 'pvegen = "0.0.9"')
@@ -214,24 +216,25 @@ def test_a_script_built_by_another_version_is_refused(project: Path) -> None:
         text.replace(hashlib.sha256(script.read_bytes()).hexdigest(), hashlib.sha256(other).hexdigest())
     )
     script.write_bytes(other)
-    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
+    done = workstation.run_pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
     assert done.returncode == 1 and "was built by pvegen 0.0.9" in done.stderr
 
 
 def test_a_description_changed_since_the_build_is_refused(project: Path) -> None:
     path = project / "cluster.toml"
     path.write_text(path.read_text("utf-8").replace("10.0.0.252", "10.0.0.62"), "utf-8")
-    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
+    done = workstation.run_pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
     assert done.returncode == 1 and "does not match cluster.toml" in done.stderr
 
 
 def test_a_description_in_another_folder_must_be_specified(project: Path) -> None:
     (project / "far" / "away").mkdir(parents=True)
     (project / "cluster.toml").rename(project / "far" / "away" / "mine.toml")
-    done = workstation.pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
+    done = workstation.run_pvegen("trace", "dist/mypve/pve2.sh:100", cwd=project)
     assert done.returncode == 1 and "Specify it with --description FILE" in done.stderr
     assert (
-        workstation.pvegen("trace", "dist/mypve/pve2.sh:100", "-d", "far/away/mine.toml", cwd=project).returncode == 0
+        workstation.run_pvegen("trace", "dist/mypve/pve2.sh:100", "-d", "far/away/mine.toml", cwd=project).returncode
+        == 0
     )
 
 
@@ -247,7 +250,7 @@ def test_a_description_in_another_folder_must_be_specified(project: Path) -> Non
     ],
 )
 def test_a_missing_line_step_or_script_is_reported(project: Path, where: str, status: int, message: str) -> None:
-    done = workstation.pvegen("trace", where, cwd=project)
+    done = workstation.run_pvegen("trace", where, cwd=project)
     assert (done.returncode, done.stdout) == (status, "")
     assert message in done.stderr
 
@@ -261,7 +264,7 @@ def test_a_shellcheck_finding_names_the_key(project: Path) -> None:
     (mine / "time.sh").write_text(
         text.replace("step_time() {\n", "step_time() {\n    echo $zone {{ timezone }}\n"), "utf-8"
     )
-    done = workstation.pvegen("build", "--snippets", "mine", cwd=project)
+    done = workstation.run_pvegen("build", "--snippets", "mine", cwd=project)
     assert done.returncode == 1
     assert re.search(r"\[SC2086\] \(from snippets/steps/time\.sh\) \(set by cluster\.timezone\)", done.stderr), (
         done.stderr
@@ -270,9 +273,9 @@ def test_a_shellcheck_finding_names_the_key(project: Path) -> None:
 
 def test_a_utf_16_description_is_found(tmp_path: Path) -> None:
     """PowerShell's > operator writes UTF-16."""
-    (tmp_path / "lab.toml").write_bytes(workstation.small().replace("\n", "\r\n").encode("utf-16"))
-    assert workstation.pvegen("build", "--no-lint", "lab.toml", cwd=tmp_path).returncode == 0
-    done = workstation.pvegen("trace", "dist/small/pve1.sh:names", cwd=tmp_path)
+    (tmp_path / "lab.toml").write_bytes(workstation.describe_small_cluster().replace("\n", "\r\n").encode("utf-16"))
+    assert workstation.run_pvegen("build", "--no-lint", "lab.toml", cwd=tmp_path).returncode == 0
+    done = workstation.run_pvegen("trace", "dist/small/pve1.sh:names", cwd=tmp_path)
     assert done.returncode == 0 and "step      names" in done.stdout, done.stderr
 
 

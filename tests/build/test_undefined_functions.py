@@ -15,7 +15,7 @@ DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
 
 def test_every_called_function_is_defined() -> None:
     """Functions are recognized by the "_" in their names, which system commands do not have."""
-    runtimes = [workstation.renderer().get_runtime(manager) for manager in ("etcnet", "ifupdown2")]
+    runtimes = [workstation.get_renderer().get_runtime(manager) for manager in ("etcnet", "ifupdown2")]
     shared = "\n".join([one.text + "".join(chapter.text for chapter in one.chapters) for one in runtimes])
     own = [SNIPPETS / "script.sh", *(SNIPPETS / "steps").rglob("*.sh")]
     there = {*DEFINED.findall(shared), *(name for path in own for name in DEFINED.findall(path.read_text("utf-8")))}
@@ -32,8 +32,8 @@ def test_every_called_function_is_defined() -> None:
 
 
 def test_runtime_without_network_code_calls_only_its_own_functions() -> None:
-    runtime = workstation.renderer().get_runtime("none")
-    network = set(DEFINED.findall(workstation.renderer().get_runtime("ifupdown2").text))
+    runtime = workstation.get_renderer().get_runtime("none")
+    network = set(DEFINED.findall(workstation.get_renderer().get_runtime("ifupdown2").text))
     network -= set(DEFINED.findall(runtime.text))
     called = set()
     for _, function in split_functions(runtime.text):

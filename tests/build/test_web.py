@@ -23,7 +23,9 @@ from pvegen.plan.web import plan_web_access
 def test_networks_are_written_in_a_form_that_pveproxy_accepts(
     stated: str, allow: str, deny: str, policy: str, tmp_path: Path
 ) -> None:
-    made = plan_web_access(workstation.view_of(f"{workstation.small()}\n[web]\n{stated}\n", tmp_path))
+    made = plan_web_access(
+        workstation.load_view_from_text(f"{workstation.describe_small_cluster()}\n[web]\n{stated}\n", tmp_path)
+    )
     assert made is not None
     first, second, third = made["text"].splitlines()
     own = "127.0.0.0/8,::1/128"

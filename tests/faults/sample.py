@@ -24,14 +24,14 @@ def is_default() -> bool:
     return not EVERY and SEED == DEFAULT_SEED
 
 
-def told() -> str:
+def format_header() -> str:
     """Returns the line that describes the sample in the test report."""
     if EVERY:
         return "faults: every point"
     return f'faults: the sample of seed {SEED} (PVEGEN_SEED=N takes another, PVEGEN_EVERY=1 or "make faults" all)'
 
 
-def chance(*key: object) -> random.Random:
+def make_rng(*key: object) -> random.Random:
     """Returns a random generator that gives the same values in each run with the same seed."""
     return random.Random(" ".join(map(str, (SEED, *key))))
 
@@ -40,7 +40,7 @@ def pick(points: Sequence[Point], count: int, *key: object) -> list[Point]:
     """Returns COUNT points, one at random from each equal section of POINTS, or all of them if EVERY is set."""
     if EVERY or count >= len(points):
         return list(points)
-    by_chance = chance(*key)
+    by_chance = make_rng(*key)
     edges = _compute_edges(len(points), count)
     return [points[by_chance.randrange(low, high)] for low, high in itertools.pairwise(edges)]
 
@@ -55,7 +55,7 @@ def pick_named(groups: Mapping[Name, Sequence[Point]], count: int, *key: object)
     for (name, points), (low, high) in zip(
         groups.items(), itertools.pairwise(_compute_edges(count, len(groups))), strict=True
     ):
-        by_chance = sorted(points, key=lambda point: chance(*key, name, point).random())
+        by_chance = sorted(points, key=lambda point: make_rng(*key, name, point).random())
         found += [(name, point) for point in (points if EVERY else by_chance[: high - low])]
     return found
 
@@ -65,6 +65,6 @@ def _compute_edges(length: int, parts: int) -> list[int]:
     return [length * n // parts for n in range(parts + 1)]
 
 
-def share(points: Sequence[Point], part: int) -> list[Point]:
+def select_part(points: Sequence[Point], part: int) -> list[Point]:
     """Returns the points that belong to part PART of PARTS."""
     return list(points[part::PARTS])

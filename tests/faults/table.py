@@ -78,19 +78,19 @@ class Collector:
                 cell.tried += tried
                 cell.seen.add(part)
 
-    def is_whole(self) -> bool:
+    def is_complete(self) -> bool:
         """Returns whether all parts of every cell have run and passed."""
         wanted = {(row, column) for row, columns in ROWS.items() for column in columns}
         return wanted == {name for name, cell in self.cells.items() if len(cell.seen) == sample.PARTS}
 
     def pytest_sessionfinish(self, session: pytest.Session) -> None:
-        if not self.is_whole():
+        if not self.is_complete():
             return
         old = PAGE.read_text("utf-8") if PAGE.exists() else ""
         if not sample.is_default():
             self.message = format_table(self.cells)
             return
-        new = put_into(old, format_table(self.cells))
+        new = insert_table(old, format_table(self.cells))
         if new == old:
             return
         if session.config.getoption("--renew") and not os.environ.get("CI"):
@@ -117,7 +117,7 @@ def format_table(cells: dict[tuple[str, str], Cell]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def put_into(page: str, table: str) -> str:
+def insert_table(page: str, table: str) -> str:
     """Returns the page with the table between its two markers. Creates the section or the page if it is missing."""
     if BEGIN not in page:
         page = (page.rstrip("\n") + "\n\n" if page else "# Safety\n\n") + f"{SECTION}{BEGIN}\n{END}\n"

@@ -23,12 +23,12 @@ from .killed_support import list_cell_params
 from .table import COLUMNS, ETCNET, report_points
 from .trials import (
     Trial,
-    end_state,
     get_reference_state,
+    read_end_state,
     record_reference_run,
     select_points,
+    start_trial,
     strip_state_contents,
-    trial,
 )
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.faults]
@@ -184,17 +184,18 @@ def test_next_apply_recovers_after_a_command_fails_hangs_or_prints_garbage(
     mine = select_points(row, column, part, SAMPLE[row][column], POINTS[row])
     for role, target, place in mine:
         why = f"{row}: {place}: {role} {target}"
-        with trial(role, target) as tried:
-            before, untouched = tried.files(), end_state(tried.box)
+        with start_trial(role, target) as tried:
+            before, untouched = tried.files(), read_end_state(tried.box)
             install_faulty_command(tried, row, place)
             ran = apply_and_interrupt(tried) if row == HANGS else tried.apply()
             restore_command(tried, place)
             done = Run(ran.status, ran.stdout, ran.stderr)
-            now = end_state(tried.box)
+            now = read_end_state(tried.box)
             if done.status == 0:
                 tried.settle()
                 lost = diff_trees(
-                    strip_state_contents(get_reference_state(role, target)), strip_state_contents(end_state(tried.box))
+                    strip_state_contents(get_reference_state(role, target)),
+                    strip_state_contents(read_end_state(tried.box)),
                 )
                 assert lost == [], (why, str(done), [(str(c), c.before, c.after) for c in lost])
             elif done.status == 130 and row == HANGS:

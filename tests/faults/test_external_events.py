@@ -8,12 +8,12 @@ import threading
 import pytest
 from sandbox import Result
 from sandbox.terminal import TerminalClosed
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 
 from faults.killed_support import list_cell_params
 from faults.system_calls_support import assert_clean_failure
 from faults.table import ETCNET, report_points
-from faults.trials import Trial, record_reference_run, select_points, trial
+from faults.trials import Trial, record_reference_run, select_points, start_trial
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.faults]
 
@@ -41,7 +41,7 @@ def close_terminal(tried: Trial, moment: int) -> None:
     with contextlib.suppress(TerminalClosed):
         tried.apply(tty=True, closed_when=lambda: tried.count_log_lines() >= at)
     over = ["pgrep", "-f", f"^/bin/sh {tried.path} apply"]
-    until(lambda: tried.box.run(over).status != 0, "the run has ended", 100)
+    wait_until(lambda: tried.box.run(over).status != 0, "the run has ended", 100)
 
 
 def run_twice(tried: Trial, moment: int) -> None:
@@ -50,7 +50,7 @@ def run_twice(tried: Trial, moment: int) -> None:
     found: list[Result] = []
     first, second = (threading.Thread(target=lambda: found.append(tried.apply())) for _ in range(2))
     first.start()
-    until(lambda: tried.count_log_lines() >= at or not first.is_alive(), f"line {at} of the log", 300, every=0.01)
+    wait_until(lambda: tried.count_log_lines() >= at or not first.is_alive(), f"line {at} of the log", 300, every=0.01)
     second.start()
     for thread in (first, second):
         thread.join()
@@ -92,7 +92,7 @@ def test_next_apply_recovers_after_a_closed_terminal_second_run_or_clock_jump(
 ) -> None:
     mine = select_points(row, column, part, SAMPLE[row][column], list_progress_points)
     for role, target, moment in mine:
-        with trial(role, target) as tried:
+        with start_trial(role, target) as tried:
             DISTURB[row](tried, moment)
             tried.finish(f"{row}: {moment} of 40: {role} {target}", booted=True)
     report_points(request, row, column, len(mine), part)

@@ -11,13 +11,13 @@ from typing import Any
 
 import pytest
 from sandbox import diff_trees
-from scripts.nodes import trash
+from scripts.nodes import list_leftover_files
 
 from faults.killed_support import list_cell_params
 
 from . import sample
 from .table import COLUMNS, LOCAL, report_points
-from .trials import ADMINS, Trial, end_state, list_kill_points, select_points, trial
+from .trials import ADMIN_FILES, Trial, list_kill_points, read_end_state, select_points, start_trial
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.faults]
 
@@ -50,7 +50,7 @@ def test_next_apply_recovers_after_a_kill_or_power_loss_before_any_command(
     """After a power loss, the node first boots from its disk."""
     mine = select_points(row, column, part, SAMPLE[row][column], list_kill_points)
     for role, target, point in mine:
-        with trial(role, target) as tried:
+        with start_trial(role, target) as tried:
             died = apply_until_signal(tried, point)
             # A run that polls less often may end before it reaches the last points.
             made = tried.box.read(FORKS).count(f"{point[0]}(")
@@ -68,23 +68,23 @@ def test_signal_before_any_command_ends_the_run_cleanly(
     """The run reports the signal and exits with its status, or finishes if it must not be interrupted."""
     mine = select_points(row, column, part, SAMPLE[row][column], list_kill_points)
     for role, target, point in mine:
-        name = sample.chance(row, column, point).choice(sorted(STATUS))
-        with trial(role, target) as tried:
-            before = end_state(tried.box)
+        name = sample.make_rng(row, column, point).choice(sorted(STATUS))
+        with start_trial(role, target) as tried:
+            before = read_end_state(tried.box)
             done = apply_until_signal(tried, point, name)
             why = f"{name}: {role} {target} {point}"
             # Until the script has set its traps, it has changed nothing and may exit silently.
             assert done.status in (0, STATUS[name]), (why, done)
-            if done.status and diff_trees(before, end_state(tried.box)):
+            if done.status and diff_trees(before, read_end_state(tried.box)):
                 assert re.search(r"^Bail out! INTERRUPTED", done.stdout, re.M), (why, done)
-            assert [path for path in trash(tried.box) if path.endswith(".pvegen")] == [], why
+            assert [path for path in list_leftover_files(tried.box) if path.endswith(".pvegen")] == [], why
             tried.finish(why)
     report_points(request, row, column, len(mine), part)
 
 
 def test_sighup_after_the_network_change_does_not_stop_the_run() -> None:
     """sshd may close a session minutes after the network change has cut it off, while pvecm is running."""
-    with trial("first", "alt-p8") as tried:
+    with start_trial("first", "alt-p8") as tried:
         done = apply_until_signal(tried, list_kill_points("first", "alt-p8")[-40], "HUP")
         assert done.status == 0 and "pvecm create" in done.stdout, done
         tried.finish("hang-up after the switch")
@@ -92,8 +92,8 @@ def test_sighup_after_the_network_change_does_not_stop_the_run() -> None:
 
 def test_repeatedly_killed_apply_finishes_and_keeps_the_original_files() -> None:
     """Each run is killed a little later than the last. The copies of the first state keep the administrator's files."""
-    with trial("alone", "alt-p8") as tried:
-        before = {path: tried.box.read(path) for path in ADMINS if tried.box.exists(path)}
+    with start_trial("alone", "alt-p8") as tried:
+        before = {path: tried.box.read(path) for path in ADMIN_FILES if tried.box.exists(path)}
         points = list_kill_points("alone", "alt-p8")[60:]
         for point in points[:: 1 if sample.EVERY else len(points) // 5]:
             apply_until_signal(tried, point)

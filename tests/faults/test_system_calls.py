@@ -15,7 +15,7 @@ from scripts.support import Run
 from faults.killed_support import list_cell_params
 from faults.system_calls_support import assert_clean_failure, find_partial_files
 from faults.table import LOCAL, report_points
-from faults.trials import KINDS, end_state, get_reference_state, record_reference_run, select_points, trial
+from faults.trials import KINDS, get_reference_state, read_end_state, record_reference_run, select_points, start_trial
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.faults]
 
@@ -86,7 +86,7 @@ def test_failed_system_call_is_reported_and_leaves_no_partial_file(
     mine = select_points(row, column, part, SAMPLE[row][column], list_call_faults)
     for role, target, (kind, path, error) in mine:
         why = f"{error} on {kind} of {path}: {role} {target}"
-        with trial(role, target) as tried:
+        with start_trial(role, target) as tried:
             before = tried.files()
             calls = KINDS[kind]
             paths = [path.replace(PID, f".{n}") for n in (range(2, 1000) if path.endswith(PID) else [0])]
@@ -99,7 +99,7 @@ def test_failed_system_call_is_reported_and_leaves_no_partial_file(
             elif done.status != 0 or kind == "sync":
                 assert_clean_failure(done, why)
                 assert path.startswith("/") is False or mentions_path(done, path.removesuffix(PID)), (why, str(done))
-            assert find_partial_files(before, get_reference_state(role, target), end_state(tried.box)) == [], (
+            assert find_partial_files(before, get_reference_state(role, target), read_end_state(tried.box)) == [], (
                 why,
                 str(done),
             )
@@ -123,7 +123,7 @@ def test_full_disk_is_reported_and_leaves_no_partial_file(
     mine = select_points(row, column, part, SAMPLE[row][column], list_free_sizes)
     for role, target, free in mine:
         why = f"{free} bytes free: {role} {target}"
-        with trial(role, target) as tried:
+        with start_trial(role, target) as tried:
             before = tried.files()
             tried.box.fill_disk(free)
             ran = tried.apply()
@@ -132,7 +132,7 @@ def test_full_disk_is_reported_and_leaves_no_partial_file(
             if done.status:
                 assert_clean_failure(done, why)
                 assert re.search(r"cannot write|No space left|free", done.stdout + done.stderr), (why, str(done))
-            assert find_partial_files(before, get_reference_state(role, target), end_state(tried.box)) == [], (
+            assert find_partial_files(before, get_reference_state(role, target), read_end_state(tried.box)) == [], (
                 why,
                 str(done),
             )

@@ -14,11 +14,11 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
-from sandbox import SHELLS, Entry, Result, Sandbox, Saved, Tree, diff_trees, made_once
+from sandbox import SHELLS, Entry, Result, Sandbox, Saved, Tree, diff_trees, make_once
 from scripts import support
 from scripts.join_support import start_pair, wait
 from scripts.nodes import LIMITS as SECONDS
-from scripts.nodes import Nodes, bail, description, trash
+from scripts.nodes import Nodes, description, get_bail_reason, list_leftover_files
 from scripts.support import Run
 
 from . import sample
@@ -26,7 +26,7 @@ from .table import COLUMNS
 
 LIMITS = "\n".join(["[limits]", *(f"{name} = {SECONDS[name]}" for name in ("unit", "network", "api")), ""])
 # The administrator's files in places that the script writes to. They must survive.
-ADMINS = {
+ADMIN_FILES = {
     "/etc/hosts": "127.0.0.1 localhost.localdomain localhost\n10.0.0.9 printer # second floor\n",
     "/etc/net/ifaces/eth0/wpa.conf": "mine\n",
     "/etc/sysconfig/clock": "# by hand\nZONE=Asia/Omsk\nUTC=true\n",
@@ -108,12 +108,12 @@ class Trial:
         """
         self._apply_to_the_end(why)
         self.settle()
-        wanted, found = get_reference_state(self.role, self.target), end_state(self.box)
+        wanted, found = get_reference_state(self.role, self.target), read_end_state(self.box)
         if booted:
             wanted, found = strip_state_contents(wanted), strip_state_contents(found)
         changes = diff_trees(wanted, found)
         assert changes == [], f"after {why}: {[(str(c), c.before, c.after) for c in changes]}"
-        assert trash(self.box) == [], why
+        assert list_leftover_files(self.box) == [], why
         support.run(self.box, "verify", path=self.path, shell=self.shell).expect(0)
 
     def _apply_to_the_end(self, why: object) -> None:
@@ -148,7 +148,7 @@ class Trial:
             self.nodes["pve1"].run("pvecm expected 1").check()
             wait(self.nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
         else:
-            return bool(re.search("has no quorum", bail(done)))
+            return bool(re.search("has no quorum", get_bail_reason(done)))
         return True
 
     def settle(self) -> None:
@@ -160,9 +160,9 @@ class Trial:
 
 
 @contextlib.contextmanager
-def trial(role: str, target: str) -> Iterator[Trial]:
+def start_trial(role: str, target: str) -> Iterator[Trial]:
     """Yields a fresh trial. A joiner is authorized and ready to join, and its first node is quorate."""
-    files = {path: text for path, text in ADMINS.items() if target == "alt-p8" or path == "/etc/hosts"}
+    files = {path: text for path, text in ADMIN_FILES.items() if target == "alt-p8" or path == "/etc/hosts"}
     if role == "alone":
         with Sandbox(target, "pve1", files=files) as box:
             box.put(support.PLACE, support.build(support.ONE.format(target=target) + LIMITS)["pve1"])
@@ -171,7 +171,7 @@ def trial(role: str, target: str) -> Iterator[Trial]:
         with Nodes(description(target, 2), ["pve1"], files=files) as nodes:
             yield Trial(role, target, nodes["pve1"], nodes)
     else:
-        saved = made_once(f"joiner {target}", functools.partial(_save_joiner, target, files))
+        saved = make_once(f"joiner {target}", functools.partial(_save_joiner, target, files))
         with Nodes(description(target, 2), saved=saved) as nodes:
             wait(nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
             yield Trial(role, target, nodes["pve2"], nodes)
@@ -182,7 +182,7 @@ def _save_joiner(target: str, files: dict[str, str]) -> dict[str, Saved]:
         return nodes.save()
 
 
-def end_state(box: Sandbox) -> Tree:
+def read_end_state(box: Sandbox) -> Tree:
     """Returns the changes on the disk, with the lists in the script's state files sorted."""
     found = {}
     for path, entry in box.changes().items():
@@ -240,21 +240,21 @@ def record_reference_run(role: str, target: str) -> ReferenceRun:
     """Runs apply once under strace, and returns the record that all tests share."""
 
     def make() -> ReferenceRun:
-        with trial(role, target) as tried:
+        with start_trial(role, target) as tried:
             words = ["strace", "-f", "-D", "-qq", "-y", "--decode-pids=comm", "--seccomp-bpf", "-o", "/dev/shm/calls"]
             tried.apply(*words, "-e", f"trace=execve,vfork,clone,{WRITING}", "-e", "signal=none").check()
             lines = tried.box.read("/dev/shm/calls").splitlines()
             log_lines = tried.count_log_lines()
             tried.settle()
             support.run(tried.box, "verify", path=tried.path).expect(0)
-            state = end_state(tried.box)
+            state = read_end_state(tried.box)
         shell = lines[0].partition("<")[0]
         calls = [found[1] for line in lines if (found := re.match(rf"{shell}<[^>]*>\s+(vfork|clone)\(", line))]
         return ReferenceRun(
             state, [(call, calls[: at + 1].count(call)) for at, call in enumerate(calls)], lines, log_lines
         )
 
-    return made_once(f"undisturbed {role} {target}", make)
+    return make_once(f"undisturbed {role} {target}", make)
 
 
 def select_points(
@@ -265,4 +265,4 @@ def select_points(
     """
     points = {role_and_target: of(*role_and_target) for role_and_target in ROLES[column]}
     picked = [(*group, point) for group, point in sample.pick_named(points, count, row, column)]
-    return sample.share(picked, part)
+    return sample.select_part(picked, part)

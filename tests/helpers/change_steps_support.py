@@ -6,7 +6,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from helpers.change_support import change
+from helpers.change_support import build_change_runbook
 from pvegen.runbook.change import SCRIPT
 
 MOCKS = {
@@ -39,7 +39,7 @@ MOCKS = {
 }
 
 
-class Cluster:
+class MockCluster:
     """A folder that replaces /etc/pve and has the same files. Each command runs as the node that the test names."""
 
     shell: tuple[str, ...] = ("sh",)
@@ -96,15 +96,15 @@ class Cluster:
         """Returns the arguments of each pvecm call."""
         return (self.folder / "calls").read_text().splitlines()
 
-    def set(self, old: str, new: str) -> None:
+    def edit_members(self, old: str, new: str) -> None:
         """Replaces text in the pmxcfs member list (.members)."""
         path = self.pve / ".members"
         assert old in path.read_text()
         path.write_text(path.read_text().replace(old, new))
 
-    def off(self, node: str) -> None:
+    def set_offline(self, node: str) -> None:
         number = node.removeprefix("pve")
-        self.set(f'"{node}": {{ "id": {number}, "online": 1', f'"{node}": {{ "id": {number}, "online": 0')
+        self.edit_members(f'"{node}": {{ "id": {number}, "online": 1', f'"{node}": {{ "id": {number}, "online": 0')
 
     def call(self, host: str, *words: str) -> tuple[int, str]:
         (self.folder / "host").write_text(host)
@@ -113,11 +113,11 @@ class Cluster:
         )
         return done.returncode, done.stdout + done.stderr
 
-    def due(self) -> str:
+    def get_due_step(self) -> str:
         """Returns the next due step and the node to run it on, or "" if all steps are done."""
         out = self.call("pve1")[1]
         return next((" ".join(line.split()[1:3]) for line in out.splitlines() if line.startswith("  DUE")), "")
 
 
-def cluster(folder: Path, old: str, new: str, *replaced: str) -> Cluster:
-    return Cluster(folder, change(folder, old, new, *replaced)[1][SCRIPT], old.count("[[node]]"))
+def create_mock_cluster(folder: Path, old: str, new: str, *replaced: str) -> MockCluster:
+    return MockCluster(folder, build_change_runbook(folder, old, new, *replaced)[1][SCRIPT], old.count("[[node]]"))

@@ -9,12 +9,14 @@ from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.targets import Targets
 
-TABLES = '[[storage]]\nid = "tank"\ntype = "dir"\npath = "/srv/tank"\n[[user]]\nname = "petr@pve"\n'
-DEVICE = '[qdevice]\naddress = "10.0.0.9"\n'
-SECOND = '[[link]]\nnetwork = "10.1.0.0/24"\n'
+STORAGE_AND_USER = '[[storage]]\nid = "tank"\ntype = "dir"\npath = "/srv/tank"\n[[user]]\nname = "petr@pve"\n'
+QDEVICE = '[qdevice]\naddress = "10.0.0.9"\n'
+SECOND_LINK = '[[link]]\nnetwork = "10.1.0.0/24"\n'
 
 
-def described(*nodes: int, target: str = "pve-9", more: str = "", own: str = "10.0.0", second: str = "10.1.0") -> str:
+def describe_cluster(
+    *nodes: int, target: str = "pve-9", more: str = "", own: str = "10.0.0", second: str = "10.1.0"
+) -> str:
     head = f'format = 1\n[cluster]\nname = "mypve"\ntarget = "{target}"\ndomain = "example.org"\n[network]\n'
     tables = "".join(
         f'[[node]]\nname = "pve{number}"\naddress = "{own}.{number}/24"\n'
@@ -24,9 +26,9 @@ def described(*nodes: int, target: str = "pve-9", more: str = "", own: str = "10
     return f'{head}gateway = "{own}.254"\nnic = "eth0"\n{more}{tables}'
 
 
-def change(tmp_path: Path, old: str, new: str, *replaced: str) -> tuple[list[str], dict[str, str]]:
+def build_change_runbook(tmp_path: Path, old: str, new: str, *replaced: str) -> tuple[list[str], dict[str, str]]:
     """Returns the kinds of the manual operations, and the files of the change runbook."""
-    before, after = workstation.view_of(old, tmp_path), workstation.view_of(new, tmp_path)
+    before, after = workstation.load_view_from_text(old, tmp_path), workstation.load_view_from_text(new, tmp_path)
     target = Targets(None).load(after.description.cluster.target)
     kinds = [
         f"{part.kind} {part.facts.get('node', '')}".strip()

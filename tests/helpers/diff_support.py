@@ -16,7 +16,7 @@ def compare_views(old: View, new: View) -> Comparison:
         targets.load_builtin_target(old.description.cluster.target),
         new,
         targets.load_builtin_target(new.description.cluster.target),
-        workstation.renderer(),
+        workstation.get_renderer(),
     )
 
 

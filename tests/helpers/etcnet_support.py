@@ -34,8 +34,8 @@ def build_network_variables(node: str, network: str) -> str:
     if "gateway =" not in network:
         network += '\ngateway = "10.0.0.1"'
     with tempfile.TemporaryDirectory() as folder:
-        view = workstation.view_of(DESCRIPTION.format(network=network) + node, Path(folder))
-        script = workstation.rendered(view)[0].head
+        view = workstation.load_view_from_text(DESCRIPTION.format(network=network) + node, Path(folder))
+        script = workstation.render_scripts(view)[0].head
     pattern = r"^network_interfaces=[^\n]*\n|^network_state='[^']*'\n|^network_file\(\) \{.*?\n\}\n"
     return "".join(re.findall(pattern, script, re.M | re.S))
 

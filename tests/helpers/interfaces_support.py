@@ -37,7 +37,7 @@ def format_description(node: str, network: str = 'gateway = "10.0.0.1"', address
 def list_described_lines(description: str) -> tuple[str, ...]:
     """Return the stanzas that the script of the first node passes to want_interfaces."""
     with tempfile.TemporaryDirectory() as folder:
-        view = workstation.view_of(description, Path(folder))
+        view = workstation.load_view_from_text(description, Path(folder))
     return tuple(network.render_interfaces_file(view, view.nodes[0], whole=False))
 
 

@@ -9,14 +9,18 @@ import os
 
 from hypothesis import HealthCheck, settings
 
-WAY = os.environ.get("PVEGEN_PROPERTIES", "")
+PROPERTIES_MODE = os.environ.get("PVEGEN_PROPERTIES", "")
 
 settings.register_profile(
-    "pvegen", deadline=None, database=None, derandomize=WAY != "search", suppress_health_check=list(HealthCheck)
+    "pvegen",
+    deadline=None,
+    database=None,
+    derandomize=PROPERTIES_MODE != "search",
+    suppress_health_check=list(HealthCheck),
 )
 settings.load_profile("pvegen")
 
 
-def examples(few: int, many: int = 0) -> settings:
+def limit_examples(few: int, many: int = 0) -> settings:
     """Returns settings for FEW examples, or, if PVEGEN_PROPERTIES is set, for MANY (by default ten times FEW)."""
-    return settings(settings.get_profile("pvegen"), max_examples=(many or 10 * few) if WAY else few)
+    return settings(settings.get_profile("pvegen"), max_examples=(many or 10 * few) if PROPERTIES_MODE else few)

@@ -158,7 +158,7 @@ def find_modification(node: Node) -> str:
     return ""
 
 
-def changes(shell: str) -> dict[str, list[str]]:
+def find_modifications(shell: str) -> dict[str, list[str]]:
     """Returns the modifying commands of each function in the shell code. The key "" is for code outside functions."""
     found: dict[str, list[str]] = {}
     for name, function in split_functions(shell):

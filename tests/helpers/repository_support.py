@@ -25,7 +25,7 @@ class Repository:
             "GIT_COMMITTER_NAME": "a", "GIT_COMMITTER_EMAIL": "a@example.org",
         }  # fmt: skip
         self.run("git init -q -b main .")
-        workstation.built(description, place)
+        workstation.write_build(description, place)
         if build_options:
             self.pvegen("build", "--no-lint", *build_options)
         self.commit()
@@ -38,7 +38,7 @@ class Repository:
 
     def pvegen(self, *arguments: object, status: int = 0) -> str:
         """Runs pvegen in the repository, checks its exit status, and returns its output."""
-        done = workstation.pvegen(*arguments, cwd=self.place)
+        done = workstation.run_pvegen(*arguments, cwd=self.place)
         assert done.returncode == status, (arguments, done.stdout, done.stderr)
         return done.stdout + done.stderr
 

@@ -12,7 +12,7 @@ import tomli_w
 from sandbox.patience import LONGEST
 
 from helpers import preloaded_cli
-from helpers.workstation import ROOT, Done
+from helpers.workstation import ROOT, CommandResult
 from pvegen.receipts import digest
 
 # A mock ssh that runs commands in one folder per node. A file "cut" there drops one connection partway through.
@@ -94,7 +94,7 @@ def build_receipt(node: str, call: str, script_checksum: str) -> bytes:
     return body + f"digest {digest.compute_short_digest(body)}\n".encode()
 
 
-class Desk:
+class MockSshWorkstation:
     """A folder with a build, and one folder per node that is reached through a mock ssh at the start of PATH."""
 
     def __init__(self, folder: Path) -> None:
@@ -109,7 +109,7 @@ class Desk:
             (built / f"{name}.sh").write_bytes(text)
             joins = {"joins": "pve1"} if number > 1 else {}
             scripts.append({"file": f"{name}.sh", "node": name, "sha256": hashlib.sha256(text).hexdigest(), **joins})
-            box = self.box(name)
+            box = self.get_node_folder(name)
             for place in ("root/.ssh", "run", "etc/ssh", "etc/pve/priv"):
                 (box / place).mkdir(parents=True)
             (box / "etc/ssh/ssh_host_rsa_key.pub").write_text(f"ssh-rsa HOST{number} root@{name}\n")
@@ -123,42 +123,42 @@ class Desk:
             "script": scripts, "runbook": [], "stated": {"node": stated, "limits": {"join": 600, "quorum": 120}},
         }  # fmt: skip
         (built / "manifest.toml").write_text(tomli_w.dumps(manifest), "utf-8")
-        self.login("sh")
-        self.program("id", "#!/bin/sh\necho 0\n")
+        self.set_login_shell("sh")
+        self.install_program("id", "#!/bin/sh\necho 0\n")
 
-    def login(self, shell: str) -> None:
+    def set_login_shell(self, shell: str) -> None:
         """Sets root's login shell on every node."""
-        self.program("ssh", SSH.replace("LOGIN", shell))
+        self.install_program("ssh", SSH.replace("LOGIN", shell))
 
-    def program(self, name: str, text: str) -> None:
+    def install_program(self, name: str, text: str) -> None:
         (self.folder / "bin" / name).write_text(text)
         (self.folder / "bin" / name).chmod(0o755)
 
-    def box(self, name: str) -> Path:
+    def get_node_folder(self, name: str) -> Path:
         return self.folder / f"10.0.0.{name.removeprefix('pve')}"
 
     @property
     def env(self) -> dict[str, str]:
         return {**os.environ, "PYTHONPATH": str(ROOT), "PATH": f"{self.folder}/bin:{os.environ['PATH']}"}
 
-    def begin(self, *arguments: str) -> subprocess.Popen[str]:
+    def start_run(self, *arguments: str) -> subprocess.Popen[str]:
         return subprocess.Popen(
             [sys.executable, "-m", "pvegen", "run", *arguments], cwd=self.folder, env=self.env, text=True,
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
         )  # fmt: skip
 
-    def run(self, *arguments: str, given: str = "") -> Done:
+    def run(self, *arguments: str, given: str = "") -> CommandResult:
         if preloaded_cli.is_usable(self.env, {}):
             return preloaded_cli.run_pvegen(["run", *arguments], self.env, self.folder, given)
-        process = self.begin(*arguments)
+        process = self.start_run(*arguments)
         out, err = process.communicate(given, timeout=120 * LONGEST)
-        return Done(process.args, process.returncode, out, err)
+        return CommandResult(process.args, process.returncode, out, err)
 
-    def calls(self) -> dict[str, list[str]]:
+    def list_calls(self) -> dict[str, list[str]]:
         """Returns the arguments of each script call by node, without the --receipt option that every call has."""
         found = {}
         for name in NODES:
-            path = self.box(name) / "calls"
+            path = self.get_node_folder(name) / "calls"
             lines = path.read_text().splitlines() if path.exists() else []
             found[name] = [line.partition(" --receipt /")[0] for line in lines]
         return found

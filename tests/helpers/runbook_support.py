@@ -23,11 +23,11 @@ class BuiltRunbook(NamedTuple):
 def build_runbook(view: View) -> BuiltRunbook:
     system = targets.load_builtin_target(view.description.cluster.target)
     scripts = plan_node_scripts(view, system)
-    rendered = [workstation.renderer().render_script(script) for script in scripts]
+    rendered = [workstation.get_renderer().render_script(script) for script in scripts]
     return BuiltRunbook(
         view,
         rendered,
-        render_runbook(view, system, scripts, rendered, compute_checksums(rendered), workstation.renderer()),
+        render_runbook(view, system, scripts, rendered, compute_checksums(rendered), workstation.get_renderer()),
     )
 
 

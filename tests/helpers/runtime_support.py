@@ -11,7 +11,7 @@ from helpers.awk_support import AWKS, get_awk_command
 
 def run_runtime(commands: str, manager: str = "etcnet", awk: str = AWKS[0], *, ifaces: str = "") -> str:
     """Run shell commands after the runtime's definitions and return the output. `ifaces` replaces /etc/net/ifaces."""
-    runtime = workstation.renderer().get_runtime(manager).text
+    runtime = workstation.get_renderer().get_runtime(manager).text
     if ifaces:
         runtime = runtime.replace("/etc/net/ifaces", ifaces)
     wrapper = f'awk() {{ command {shlex.join(get_awk_command(awk))} "$@"; }}'

@@ -19,10 +19,10 @@ _SCRIPTS: dict[str, str] = {}
 
 def build_script(folder: Path, **described: object) -> str:
     """Return the update.sh of a small description, or "" if it has none."""
-    text = workstation.small(**described)  # type: ignore[arg-type]
+    text = workstation.describe_small_cluster(**described)  # type: ignore[arg-type]
     if text not in _SCRIPTS:
-        values = plan_update_script(workstation.view_of(text, folder), get_builtin_targets())
-        _SCRIPTS[text] = workstation.renderer().render_auxiliary_script(UPDATE, values[UPDATE]) if values else ""
+        values = plan_update_script(workstation.load_view_from_text(text, folder), get_builtin_targets())
+        _SCRIPTS[text] = workstation.get_renderer().render_auxiliary_script(UPDATE, values[UPDATE]) if values else ""
     return _SCRIPTS[text]
 
 

@@ -23,7 +23,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import RenderedScript, Renderer
 
-Done = subprocess.CompletedProcess[str]
+CommandResult = subprocess.CompletedProcess[str]
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = sorted((ROOT / "examples").glob("*.toml"))
 FIXTURES = sorted((ROOT / "tests" / "fixtures" / "descriptions").glob("*.toml"))
@@ -43,7 +43,9 @@ nic = "eth0"
 """
 
 
-def small(name: str = "small", target: str = "alt-p11", nodes: Sequence[str] = ("pve1", "pve2", "pve3")) -> str:
+def describe_small_cluster(
+    name: str = "small", target: str = "alt-p11", nodes: Sequence[str] = ("pve1", "pve2", "pve3")
+) -> str:
     """Returns a description of a few identically configured nodes."""
     tables = [f'[[node]]\nname = "{node}"\naddress = "10.0.0.{i}/24"\n' for i, node in enumerate(nodes, 1)]
     return SMALL_TEMPLATE.format(name=name, target=target) + "".join(tables)
@@ -54,46 +56,46 @@ def build_examples() -> Path:
     """Builds all examples once per process, and returns the output folder. Tests must not modify it."""
     folder = TemporaryDirectory()
     atexit.register(folder.cleanup)
-    views = [view(path) for path in EXAMPLES]
+    views = [load_view(path) for path in EXAMPLES]
     build_clusters(views, Path(folder.name), check=False, lint=False, snippets=None, stream=io.StringIO())
     return Path(folder.name)
 
 
-def scripts_of_nodes() -> list[Path]:
+def list_example_scripts() -> list[Path]:
     """Returns the node scripts of all examples."""
     return [path.parents[1] / f"{path.stem}.sh" for path in sorted(build_examples().glob("*/parts/*.list"))]
 
 
-def absent(what: str) -> NoReturn:
+def skip_or_fail_in_ci(what: str) -> NoReturn:
     """Skips the test because a requirement is missing. Fails it instead if the variable CI is "true"."""
     if os.environ.get("CI") == "true":
         pytest.fail(f"this test must run here: {what}", pytrace=False)
     pytest.skip(what)
 
 
-def view(path: Path) -> View:
+def load_view(path: Path) -> View:
     """Loads a description that must have no errors, and returns it with all derived settings."""
     loaded = description.load_description(path)
     assert loaded.view is not None, [diagnostic.code for diagnostic in loaded.mistakes]
     return loaded.view
 
 
-def view_of(text: str, folder: Path) -> View:
+def load_view_from_text(text: str, folder: Path) -> View:
     """Writes the description to a file in the folder, and loads it with all derived settings."""
     path = folder / "description.toml"
     path.write_text(text, "utf-8")
-    return view(path)
+    return load_view(path)
 
 
 @cache
-def renderer() -> Renderer:
+def get_renderer() -> Renderer:
     """Returns the renderer that all tests share, so that each snippet is read only once."""
     return Renderer()
 
 
-def rendered(one: View, by: Renderer | Path | None = None) -> list[RenderedScript]:
+def render_scripts(one: View, by: Renderer | Path | None = None) -> list[RenderedScript]:
     """Returns all node scripts of a description. `by` is another renderer, or a folder of custom snippets."""
-    chosen = by if isinstance(by, Renderer) else Renderer(by) if by else renderer()
+    chosen = by if isinstance(by, Renderer) else Renderer(by) if by else get_renderer()
     return [
         chosen.render_script(script)
         for script in plan_node_scripts(one, targets.load_builtin_target(one.description.cluster.target))
@@ -105,11 +107,11 @@ def _build_files(text: str) -> dict[str, bytes]:
     """Runs `pvegen build` on a description, and returns all files including the description."""
     with TemporaryDirectory() as folder:
         Path(folder, "cluster.toml").write_text(text, "utf-8")
-        assert pvegen("build", "--no-lint", cwd=folder).returncode == 0
-        return tree(Path(folder))
+        assert run_pvegen("build", "--no-lint", cwd=folder).returncode == 0
+        return read_tree(Path(folder))
 
 
-def built(text: str, folder: Path) -> Path:
+def write_build(text: str, folder: Path) -> Path:
     """Writes a description and its build to the folder, and returns the folder."""
     for name, content in _build_files(text).items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
@@ -117,7 +119,7 @@ def built(text: str, folder: Path) -> Path:
     return folder
 
 
-def pvegen(*arguments: object, env: Mapping[str, str] | None = None, **options: Any) -> Done:
+def run_pvegen(*arguments: object, env: Mapping[str, str] | None = None, **options: Any) -> CommandResult:
     """Runs the pvegen command. A non-zero exit status does not raise an exception."""
     full = {**os.environ, "PYTHONPATH": str(ROOT), **(env or {})}
     if preloaded_cli.is_usable(full, options):
@@ -125,22 +127,22 @@ def pvegen(*arguments: object, env: Mapping[str, str] | None = None, **options: 
     return _run([sys.executable, "-m", "pvegen", *map(str, arguments)], env, options)
 
 
-def python(code: str, *arguments: object, env: Mapping[str, str] | None = None, **options: Any) -> Done:
+def run_python(code: str, *arguments: object, env: Mapping[str, str] | None = None, **options: Any) -> CommandResult:
     """Runs Python code in a separate process."""
     return _run([sys.executable, "-c", code, *map(str, arguments)], env, options)
 
 
-def _run(words: list[str], env: Mapping[str, str] | None, options: Mapping[str, Any]) -> Done:
+def _run(words: list[str], env: Mapping[str, str] | None, options: Mapping[str, Any]) -> CommandResult:
     full = {**os.environ, "PYTHONPATH": str(ROOT), **(env or {})}
     return subprocess.run(words, capture_output=True, text=True, check=False, env=full, timeout=300, **options)
 
 
-def tree(folder: Path) -> dict[str, bytes]:
+def read_tree(folder: Path) -> dict[str, bytes]:
     """Returns the content of every file below a folder, by relative path."""
     return {str(path.relative_to(folder)): path.read_bytes() for path in sorted(folder.rglob("*")) if path.is_file()}
 
 
-def of_version(script: bytes, version: str) -> bytes:
+def replace_version(script: bytes, version: str) -> bytes:
     """Returns the script with its version markers replaced, as if another pvegen version had built it."""
     found = script.replace(f"\n# RUNTIME {__version__} ".encode(), f"\n# RUNTIME {version} ".encode())
     found = found.replace(f" 'pvegen {__version__}' ".encode(), f" 'pvegen {version}' ".encode())

@@ -15,7 +15,7 @@ def adapt_description(text: str) -> tuple[str, list[str]]:
     """Returns the description that the nodes' scripts are built from, and a note for the user on each change."""
     notes = []
     root = real.find_root()
-    if root and support.target_of(text) != root.target:
+    if root and support.get_target(text) != root.target:
         text = _TARGET.sub(rf'\1"{root.target}"', text, count=1)
         notes.append(f'ROOT has Proxmox VE {root.version}: the scripts are built with target = "{root.target}".')
     if _VLAN_AWARE.search(text) and not has_vlan_filtering():

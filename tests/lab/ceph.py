@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 
 from . import addons, disks, real, states, system
 from .cluster import Lab
@@ -91,7 +91,7 @@ class CephLab(Lab):
                 return False
             return bool(status["mgrmap"]["available"]) and self.read_pg_states(node) == {"active+clean"}
 
-        until(is_healthy, "Ceph is healthy", 300)
+        wait_until(is_healthy, "Ceph is healthy", 300)
 
     def stop_daemon(self, kind: str, name: str) -> None:
         """Stops the monitor ("mon"), manager ("mgr"), metadata server ("mds") or OSD ("osd") of a node."""

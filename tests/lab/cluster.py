@@ -11,10 +11,10 @@ from typing import Any, ClassVar
 
 from sandbox import Switch, keys, waiting, workdir
 from sandbox import network as installer
-from sandbox.harness import encrypted
+from sandbox.harness import hash_password
 from sandbox.systems import System, load_system
 from scripts import support
-from scripts.nodes import PASSWORD, Nodes, in_quorum, members, root_key
+from scripts.nodes import PASSWORD, Nodes, get_root_key, is_quorate, read_members
 
 from . import container, real, rootfs, system
 from .node import Node
@@ -43,7 +43,7 @@ class FreshInstallation:
             "/etc/hostname": (f"{self.hostname}\n".encode(), 0o644),
             "/etc/machine-id": (_generate_machine_id(), 0o444),
         }
-        files |= {path: (text.encode(), 0o644) for path, text in installer.files(self).items()}
+        files |= {path: (text.encode(), 0o644) for path, text in installer.build_files(self).items()}
         made = keys.make(2048).files
         return files | {f"{self.system.settings['ssh-dir']}/{name}": file for name, file in made.items()}
 
@@ -100,7 +100,7 @@ class Lab(Nodes):
         super().__init__(text, names, key=key)
         self._state = state or {}
         self._systems = systems or {}
-        self._view = support.view(text)
+        self._view = support.load_view(text)
         self._networks: dict[int, Switch] = {}
         self.node: dict[str, Node] = {}
         self.is_real = real.is_real()
@@ -171,9 +171,9 @@ class Lab(Nodes):
         """Returns root's key pair, and the shared root file system's /etc/shadow with root's password set."""
         lines = (root / "etc/shadow").read_text().splitlines(keepends=True)
         rest = "".join(line for line in lines if not line.startswith("root:"))
-        found = {"/etc/shadow": (f"root:{encrypted(PASSWORD)}:17000:0:99999:7:::\n{rest}".encode(), 0o640)}
+        found = {"/etc/shadow": (f"root:{hash_password(PASSWORD)}:17000:0:99999:7:::\n{rest}".encode(), 0o640)}
         if self._key:
-            private, public = root_key(name, 2048)
+            private, public = get_root_key(name, 2048)
             found |= {"/root/.ssh/id_rsa": (private.encode(), 0o600), "/root/.ssh/id_rsa.pub": (public.encode(), 0o644)}
         return found
 
@@ -193,7 +193,7 @@ class Lab(Nodes):
 
     def rebuild(self, text: str) -> None:
         super().rebuild(text)
-        self._view = support.view(text)
+        self._view = support.load_view(text)
 
     def start(self, *names: str) -> None:
         """Powers nodes on in parallel, waits until they are up, and copies their scripts to them."""
@@ -224,7 +224,7 @@ class Lab(Nodes):
 
     def reinstall(self, name: str, text: str) -> None:
         """Replaces a node with a freshly installed one, or adds a new node, according to this description."""
-        view = support.view(text)
+        view = support.load_view(text)
         if name not in [node.name for node in view.nodes]:
             raise ValueError(f"the description has no node {name}")
         self.text, self.scripts, self._view = text, support.build(text), view
@@ -242,11 +242,11 @@ class Lab(Nodes):
 
     def _sees_online(self, node: Node, wanted: Mapping[str, bool]) -> bool:
         with contextlib.suppress(OSError):
-            seen = members(node)
-            return in_quorum(node) and all(seen.get(name) for name in wanted)
+            seen = read_members(node)
+            return is_quorate(node) and all(seen.get(name) for name in wanted)
         return False
 
-    until = staticmethod(waiting.until)
+    until = staticmethod(waiting.wait_until)
 
     def until_whole(self, *names: str, limit: float = 90) -> None:
-        waiting.until(lambda: self.is_healthy(*names), "the cluster is healthy", limit)
+        waiting.wait_until(lambda: self.is_healthy(*names), "the cluster is healthy", limit)

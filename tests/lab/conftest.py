@@ -30,7 +30,7 @@ def _is_deselected(item: pytest.Item) -> bool:
     target = getattr(item, "callspec", None) and item.callspec.params.get("target")  # type: ignore[attr-defined]
     if target is None or not item.path.name.startswith("test_wrong_") or item.get_closest_marker("both_targets"):
         return False
-    return bool(target != sample.chance("target", item.originalname).choice(TARGETS))  # type: ignore[attr-defined]
+    return bool(target != sample.make_rng("target", item.originalname).choice(TARGETS))  # type: ignore[attr-defined]
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -6,7 +6,7 @@ Other nodes can mount it only if the machine's kernel has an NFS client. `showmo
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 
 from . import addons, disks, rootfs, system
 from .cluster import Lab
@@ -69,5 +69,5 @@ def start_nfs_server(lab: Lab) -> Iterator[Node]:
             assert server.run("pgrep -x ganesha.nfsd").status == 0, server.read("/var/log/ganesha.log")
             return READ_ONLY in server.run(["showmount", "-e", ADDRESS]).stdout
 
-        until(lists_exports, "the NFS server lists its exports", every=1)
+        wait_until(lists_exports, "the NFS server lists its exports", every=1)
         yield server

@@ -17,7 +17,7 @@ from sandbox.holder import Holder
 from sandbox.inroot import Root
 from sandbox.machine import PATH
 from sandbox.patience import LONGEST
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 
 from . import real
 from .groups import Group
@@ -63,7 +63,7 @@ class Node(Machine):
         for part in ("upper", "work", "root"):
             (folder / part).mkdir(parents=True, exist_ok=True)
         os.chmod(folder / "upper", 0o755)
-        failure_summary.begins(name, folder / "upper")
+        failure_summary.register_node(name, folder / "upper")
 
     # Power ------------------------------------------------------------------------------------------------------
 
@@ -154,7 +154,7 @@ class Node(Machine):
         """Waits until no unit is starting, stopping or about to restart, and systemd has no queued jobs."""
         still = "systemctl list-units --all --plain --no-legend --state=activating,deactivating,reloading"
         still += "; systemctl list-jobs --no-legend"
-        until(lambda: self.run(still).check().stdout == "", "no unit starts or stops", limit)
+        wait_until(lambda: self.run(still).check().stdout == "", "no unit starts or stops", limit)
 
     def stop(self, limit: float = 60 * LONGEST) -> None:
         """Shuts the node down cleanly (facts: "Poweroff: RTMIN+4 to PID 1")."""
@@ -205,7 +205,7 @@ class Node(Machine):
     def discard(self) -> None:
         """Ends the node and removes its disk."""
         self.cut_power()
-        failure_summary.ends(self.folder / "upper", failed=False)
+        failure_summary.unregister_node(self.folder / "upper", failed=False)
         shutil.rmtree(self.folder, ignore_errors=True)
 
     # Cables -----------------------------------------------------------------------------------------------------

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 
 import pytest
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 
 from .cluster import Lab
 from .node import Node
@@ -84,7 +84,7 @@ class Pebble:
         with self._log.open("a") as log:
             server = subprocess.Popen([*self._enter, *tied, *words], cwd=self._folder, stdout=log, stderr=log)
         try:
-            until(lambda: self._request(url).returncode == 0, f"{words[0]} responds")
+            wait_until(lambda: self._request(url).returncode == 0, f"{words[0]} responds")
             yield
         finally:
             server.kill()

@@ -15,7 +15,7 @@ from pathlib import Path
 from types import ModuleType
 
 from sandbox import workdir
-from scripts.nodes import PASSWORD, bail
+from scripts.nodes import PASSWORD, get_bail_reason
 
 from . import real
 from .cluster import Lab, make_base_layers
@@ -59,7 +59,9 @@ def prepared(lab: Lab) -> None:
         early = {name: pool.submit(lab.apply, name) for name in others}
         lab.apply(first).expect(0)
         for name, done in early.items():
-            if "cannot log in to" not in bail(done.result()):  # it ran during the first node's network change
+            if "cannot log in to" not in get_bail_reason(
+                done.result()
+            ):  # it ran during the first node's network change
                 lab.prepare(name)
 
 

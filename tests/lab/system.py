@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from sandbox import workdir
-from sandbox.systems import MOCKS, Layer, System, compiled, load_system, standin_data, write_units
+from sandbox.systems import MOCKS, Layer, System, build_mock_data, compile_modules, load_system, write_units
 
 HERE = Path(__file__).parent
 # Sandbox mocks of programs that are real in the lab.
@@ -143,7 +143,7 @@ def _write(directory: Path, system: System) -> None:
     made.link("/usr/bin/sh", system.sh)
     for path, target in system.links.items():
         made.link(path, target)
-    for path, text in standin_data(system, get_mock_settings(system)).items():
+    for path, text in build_mock_data(system, get_mock_settings(system)).items():
         made.write(f"/var/lib/standin/{path}", text)
     made.mkdir("/var/lib/standin/fail")
     write_units(made, own, files, script=render_sysv_script, levels="/etc")
@@ -163,7 +163,7 @@ def _collect_files(system: System) -> dict[str, tuple[bytes, int]]:
             mode = 0o755 if os.access(path, os.X_OK) else 0o644
             found["/" + str(path.relative_to(top))] = (path.read_bytes(), mode)
     found["/usr/lib/tmpfiles.d/standin.conf"] = (b"".join(b"d /run/standin%b 0755\n" % d for d in DIRECTORIES), 0o644)
-    return found | compiled(found)
+    return found | compile_modules(found)
 
 
 DIRECTORIES = (b"", b"/log", b"/pids")

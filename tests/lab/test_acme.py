@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 from scripts.import_cluster_support import PROBE
-from scripts.join_api_support import fingerprint
+from scripts.join_api_support import read_fingerprint
 from scripts.nodes import PASSWORD
 from scripts.support import Run
 
@@ -78,7 +78,9 @@ def test_a_cluster_orders_its_certificates_once_and_is_imported(cluster: tuple[L
     assert first.run("ls /etc/pve/priv/acme").check().stdout == "plugins.cfg\n"
     first.run("pvesh set /cluster/firewall/options --enable 1", timeout=120).check()
     nodes.rebuild(describe([BY_HTTP, BY_DNS], tables + FIREWALL.format("true")))
-    until(lambda: "--dport 80 " in first.run("iptables-save").stdout, "the firewall has the rule for port 80", every=1)
+    wait_until(
+        lambda: "--dport 80 " in first.run("iptables-save").stdout, "the firewall has the rule for port 80", every=1
+    )
 
     with server.serve():
         server.add_address("pve1.example.org", "10.0.0.11")
@@ -91,7 +93,7 @@ def test_a_cluster_orders_its_certificates_once_and_is_imported(cluster: tuple[L
 
         nodes.apply("pve1", "--plan", "/root/plan").expect(0)
         nodes.call("pve1", "secret", "acme/zone", "--data-file", "/dev/stdin", stdin=CREDENTIALS).expect(0)
-        join = ("--plan", "/root/plan", "--fingerprint", fingerprint(nodes))
+        join = ("--plan", "/root/plan", "--fingerprint", read_fingerprint(nodes))
         nodes.apply("pve2", *join, answers={"assword": PASSWORD}).expect(0)
         assert server.count_requests("/order-plz") >= 2
         for node in (first, second):
@@ -99,7 +101,7 @@ def test_a_cluster_orders_its_certificates_once_and_is_imported(cluster: tuple[L
             assert node.run(f"grep -r -l {TOKEN} /root /var/log /var/lib/pvegen").stdout == ""
 
         second.run("pvenode acme cert renew --force 1", timeout=300).check()
-        until(lambda: nodes.call("pve2", "check").status == 0, "pveproxy presents the renewed certificate")
+        wait_until(lambda: nodes.call("pve2", "check").status == 0, "pveproxy presents the renewed certificate")
         requests = server.count_requests()
         for name in nodes.node:
             assert nodes.apply(name).expect(0).changes == 0

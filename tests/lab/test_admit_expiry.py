@@ -1,8 +1,8 @@
 """A systemd timer closes root's login again after `admit`. So does the next boot, because nothing is stored on disk."""
 
 import pytest
-from sandbox.waiting import until
-from scripts.nodes import login
+from sandbox.waiting import wait_until
+from scripts.nodes import read_root_login_settings
 
 from lab.conftest import MakeLab
 from lab.descriptions import TARGETS, description
@@ -19,8 +19,8 @@ def assert_login_closed(node: Node) -> None:
     """Asserts that sshd is configured for and enforces key-only root logins, and that `admit` has left nothing
     behind.
     """
-    assert login(node) == CLOSED
-    until(lambda: not can_log_in_by_password(node), "sshd has read its file", 15)
+    assert read_root_login_settings(node) == CLOSED
+    wait_until(lambda: not can_log_in_by_password(node), "sshd has read its file", 15)
     assert not node.exists(ADMISSION)
     assert (
         node.run(
@@ -51,8 +51,8 @@ def test_admit_closes_the_password_login_after_its_timeout(lab: MakeLab, target:
     # A failed unit remains from an earlier `admit` that could not close the login.
     node.run("systemd-run --unit=pvegen-close --wait false")
     nodes.call("pve1", "admit").expect(0)
-    assert login(node) == OPEN
-    until(lambda: can_log_in_by_password(node), "sshd has read its file", 15)
+    assert read_root_login_settings(node) == OPEN
+    wait_until(lambda: can_log_in_by_password(node), "sshd has read its file", 15)
     assert "pvegen-close.timer" in node.run("systemctl list-timers").stdout
     assert node.run("systemctl show -p AccuracyUSec pvegen-close.timer").stdout == "AccuracyUSec=1s\n"
     # One minute, plus a margin for a busy machine.

@@ -4,7 +4,7 @@ import re
 
 import pytest
 from sandbox import workdir
-from scripts.nodes import known_to_pve
+from scripts.nodes import get_pve_ssh_options
 
 from pvegen.receipts import text_report
 from pvegen.receipts.parser import parse_receipt
@@ -46,7 +46,14 @@ def assert_root_can_log_in(node: Node, name: str, address: str) -> None:
     on.
     """
     for where in (name, address):
-        words = ["ssh", "-o", "BatchMode=yes", *known_to_pve(node, name), where, 'echo "$(hostname) $LC_PVE_TICKET"']
+        words = [
+            "ssh",
+            "-o",
+            "BatchMode=yes",
+            *get_pve_ssh_options(node, name),
+            where,
+            'echo "$(hostname) $LC_PVE_TICKET"',
+        ]
         done = node.run(words, env={"LC_PVE_TICKET": "ticket"})
         assert done.stdout == f"{name} ticket\n", str(done)
 
@@ -81,7 +88,7 @@ def assert_apply_changes_nothing(lab: Lab) -> None:
     assert {name: read_service_starts(node) for name, node in lab.node.items()} == before
 
 
-@pytest.mark.ci("alt-p11")
+@pytest.mark.core("alt-p11")
 @pytest.mark.parametrize("target", ["alt-p11", PVE])
 def test_three_node_cluster_needs_no_changes_and_survives_a_full_reboot(lab: MakeLab, target: str) -> None:
     """A second apply changes nothing on three nodes. After all reboot at once, they are healthy and as described."""

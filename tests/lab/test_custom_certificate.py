@@ -9,9 +9,9 @@ import pytest
 from scripts import support
 from scripts.certificate_support import CUSTOM, PEM, RSA, Authority, Pair, find_leaks, install, list_served_certificates
 from scripts.import_cluster_support import PROBE
-from scripts.join_api_support import BY_API, fingerprint, join
+from scripts.join_api_support import BY_API, join, read_fingerprint
 from scripts.nodes import PASSWORD
-from scripts.workstation import Desk
+from scripts.workstation import SSHWorkstation
 
 from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.probe.cluster import import_cluster
@@ -54,7 +54,7 @@ def check_installation_and_renewal(nodes: Lab, authority: Authority) -> list[Pai
 
     assert install_on(nodes, "pve1", second).expect(0).changes == 1
     assert {list_served_certificates(node) for _ in range(10)} == {second.pem}, "old workers still answer"
-    assert fingerprint(nodes) == second.fingerprint
+    assert read_fingerprint(nodes) == second.fingerprint
     return [first, second]
 
 
@@ -90,7 +90,7 @@ def test_nodes_join_through_members_with_custom_certificates(lab: MakeLab, tmp_p
 
     nodes["pve3"].put("/usr/local/share/ca-certificates/test.crt", authority.root.pem)
     nodes["pve3"].run("update-ca-certificates && openssl s_client -verify_return_error -connect 10.0.0.12:8006").check()
-    workstation = Desk(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
+    workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
     for call in ("apply", "verify"):
         done = workstation.pvegen("run", call, given=f"{PASSWORD}\n")
         assert done.returncode == 0, done.stdout + done.stderr

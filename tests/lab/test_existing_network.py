@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from scripts.workstation import Desk
+from scripts.workstation import SSHWorkstation
 
 from .conftest import MakeLab
 from .descriptions import PVE, description
@@ -37,7 +37,7 @@ def test_two_installed_nodes_become_a_cluster(lab: MakeLab, tmp_path: Path) -> N
     nodes = lab(description(PVE, 2), fresh)
     nodes.rebuild(WITHOUT_NIC)
     before = {name: node.run(READ_NETWORK).check().stdout for name, node in nodes.node.items()}
-    workstation = Desk(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
+    workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
     applied = workstation.pvegen("run", "apply")
     assert applied.returncode == 0, applied.stdout + applied.stderr
     verified = workstation.pvegen("run", "verify")

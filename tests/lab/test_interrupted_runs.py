@@ -7,14 +7,14 @@ from sandbox import diff_trees
 from sandbox.patience import LONGEST
 from sandbox.trees import Tree
 from scripts import support
-from scripts.moments import there
+from scripts.join_stages import path_exists
 from scripts.rollback_support import FIRST_START
 
 from lab.cluster import Lab
 from lab.conftest import MakeLab
 from lab.descriptions import PVE, TARGETS
+from lab.network_change_support import Administrator, assert_no_leftovers, kill_run, read_network, start_without_bridge
 from lab.node import Node
-from lab.switching import Administrator, assert_no_leftovers, kill_run, read_network, start_without_bridge
 
 pytestmark = pytest.mark.lab
 
@@ -35,7 +35,7 @@ def snapshot_disk(node: Node) -> Tree:
 
 def read_unit_states(nodes: Lab) -> dict[str, str]:
     """Returns whether each unit of the script is enabled and active."""
-    names = support.unit_names(nodes.scripts["pve1"])
+    names = support.extract_unit_names(nodes.scripts["pve1"])
     show = f"for u in {names}; do echo $u $(systemctl is-enabled $u 2>&1) $(systemctl is-active $u); done"
     text = nodes["pve1"].run(show).stdout
     return {line.split()[0]: line.split(" ", 1)[1] for line in text.splitlines()}
@@ -83,7 +83,7 @@ def test_killed_apply_is_finished_by_the_next_apply(lab: MakeLab, target: str) -
     # Proxmox VE's installer leaves /etc/hosts correct and pmxcfs running, so its runs do not pass the last two points.
     for path in POINTS[:2] if target == PVE else POINTS:
         node.run("setsid sh /root/pve1.sh apply >/run/said 2>&1 &").check()
-        nodes.until(partial(there, node, path), path)
+        nodes.until(partial(path_exists, node, path), path)
         kill_run(node)
     nodes.apply("pve1", timeout=150).expect(0)
     assert_no_leftovers(node)

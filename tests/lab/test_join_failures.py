@@ -1,7 +1,7 @@
 """Failed joins: each is refused without changes, repaired by the next run, or reported with a fix that works."""
 
 import pytest
-from scripts.nodes import ANSWERS, in_quorum, members
+from scripts.nodes import ANSWERS, is_quorate, read_members
 
 from lab.conftest import MakeLab
 from lab.failure_support import apply_until_repaired, assert_cluster_is_healthy, start_prepared_lab
@@ -19,8 +19,8 @@ def test_advice_repairs_a_half_joined_node(lab: MakeLab) -> None:
     nodes["pve2"].put("/var/lib/standin/fail/pvecm-add-copy", "")
     stopped = nodes.apply("pve2", answers=ANSWERS, timeout=200)
     assert stopped.status == 1, str(stopped)
-    assert "pve2" in members(nodes["pve1"])
-    nodes.until(lambda: not in_quorum(nodes["pve1"]), "the member waits for a second vote")
+    assert "pve2" in read_members(nodes["pve1"])
+    nodes.until(lambda: not is_quorate(nodes["pve1"]), "the member waits for a second vote")
     nodes["pve2"].remove("/var/lib/standin/fail/pvecm-add-copy")
     done = apply_until_repaired(nodes, "pve2")
     assert "pve1: pvecm expected 1; sleep 3; pvecm delnode pve2" in done

@@ -5,7 +5,7 @@ All writes from before the cut reach the disk: the processes die, but the host's
 
 import pytest
 from faults import sample
-from scripts.moments import JOINER, MEMBER, MOMENTS, reach
+from scripts.join_stages import JOIN_STAGES, JOINER, MEMBER, wait_for_stage
 
 from lab.conftest import MakeLab
 from lab.descriptions import TARGETS
@@ -26,7 +26,7 @@ def select_cases() -> list[object]:
         pytest.param(target, who, moment, id=f"{target}-{who}-{moment.replace(' ', '_')}")
         for target in (TARGETS if sample.EVERY else TARGETS[1:])
         for who in ((JOINER, MEMBER) if sample.EVERY else (JOINER,))
-        for moment in sample.pick(list(MOMENTS), 1, "lab", target, who)
+        for moment in sample.pick(list(JOIN_STAGES), 1, "lab", target, who)
     ]
 
 
@@ -37,7 +37,7 @@ def test_join_is_completed_after_a_power_cut(lab: MakeLab, target: str, power_of
     nodes = start_prepared_lab(lab, target, MEMBER, JOINER)
     shorten_quorum_timeout(nodes, quorum=40)
     background = BackgroundApply(nodes, JOINER)
-    reach(nodes, cut_at, background.is_running)
+    wait_for_stage(nodes, cut_at, background.is_running)
     nodes[power_of].cut_power()
     if power_of == JOINER:
         background.wait_until_aborted()

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from sandbox import debian_root, workdir
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 
 from . import record, requirements, rootfs
 
@@ -138,7 +138,9 @@ def test_lab_commands_start_control_and_stop_nodes(lab_folder: Path) -> None:
     assert run_lab_command("reboot", "pve3", lab=lab_folder).returncode == 0
     assert "pve3         on" in run_lab_command("list", lab=lab_folder).stdout and before
     run_lab_command("enter", "pve3", "systemctl", "poweroff", "--force", lab=lab_folder)
-    until(lambda: "pve3         off" in run_lab_command("list", lab=lab_folder).stdout, "pve3 has turned itself off")
+    wait_until(
+        lambda: "pve3         off" in run_lab_command("list", lab=lab_folder).stdout, "pve3 has turned itself off"
+    )
     (lab_folder / "cluster.toml").write_text(
         (lab_folder / "cluster.toml").read_text().replace("10.0.0.13/", "10.0.0.14/")
     )
@@ -148,7 +150,7 @@ def test_lab_commands_start_control_and_stop_nodes(lab_folder: Path) -> None:
     assert run_lab_command("up", lab=lab_folder).stderr == "Error: a lab is up already; `down` ends it\n"
     assert run_lab_command("down", lab=lab_folder).returncode == 0
     assert run_lab_command("list", lab=lab_folder).stdout == "no lab is up\n"
-    until(lambda: list((lab_folder / "nodes").iterdir()) == [], "the nodes' disks are gone")
+    wait_until(lambda: list((lab_folder / "nodes").iterdir()) == [], "the nodes' disks are gone")
 
 
 # The record -------------------------------------------------------------------------------------------------------

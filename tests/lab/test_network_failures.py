@@ -6,7 +6,7 @@ from sandbox import diff_trees
 from lab.advice import extract_command
 from lab.conftest import MakeLab
 from lab.descriptions import TARGETS
-from lab.switching import (
+from lab.network_change_support import (
     SILENT,
     Administrator,
     apply_in_background,

@@ -5,7 +5,7 @@ from sandbox import diff_trees
 
 from lab.conftest import MakeLab
 from lab.descriptions import TARGETS
-from lab.switching import (
+from lab.network_change_support import (
     DIRECTORY,
     SILENT,
     apply_in_background,

@@ -7,7 +7,7 @@ import re
 
 import pytest
 from scripts import support
-from scripts.watching import WATCH, look
+from scripts.scheduled_check_support import WATCH, run_scheduled_check
 
 from pvegen import targets
 from pvegen.plan.auxiliary import DEAD_CLUSTER, plan_auxiliary_scripts
@@ -39,7 +39,7 @@ def open_cluster(text: str) -> Lab:
 
 def install_change(node: Node, old: str, new: str) -> None:
     made = render_change_runbook(
-        support.view(old), support.view(new), targets.load_builtin_target(real.get_target()), [], [], {}
+        support.load_view(old), support.load_view(new), targets.load_builtin_target(real.get_target()), [], [], {}
     )
     node.put(f"/root/{SCRIPT}", made[SCRIPT])
 
@@ -68,7 +68,9 @@ def test_frozen_ha_guest_of_a_lost_node_is_recovered_and_links_can_change() -> N
 
         pve1.put(
             f"/root/{DEAD_CLUSTER}",
-            support.renderer().render_auxiliary_script(DEAD_CLUSTER, plan_auxiliary_scripts(nodes.view)[DEAD_CLUSTER]),
+            support.get_renderer().render_auxiliary_script(
+                DEAD_CLUSTER, plan_auxiliary_scripts(nodes.view)[DEAD_CLUSTER]
+            ),
         )
         nodes.until(lambda: '"online": 0' in pve1.read("/etc/pve/.members"), "pve3 is offline")
         assert "100  HA does not recover it: it is frozen" in run(pve1, f"sh {DEAD_CLUSTER} guests pve3")
@@ -125,7 +127,7 @@ def test_proxmox_ve_accepts_the_migration_commands_that_change_sh_prints(lab: Ma
 def take_mail(node: Node) -> tuple[str, str]:
     """Runs a scheduled check, and returns the subject and the text of its mail; empty strings if it sends none."""
     node.put(MAILBOX, "")
-    look(node)
+    run_scheduled_check(node)
     mail = node.read(MAILBOX)
     return "".join(re.findall("(?m)^Subject: (.*)", mail)), " ".join(mail.split())
 

@@ -6,7 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
-from scripts.workstation import Desk
+from scripts.workstation import SSHWorkstation
 
 from .conftest import MakeLab
 from .descriptions import PVE, description
@@ -44,7 +44,7 @@ storage = "scratch"
 def test_three_fresh_nodes_are_planned_and_then_applied(lab: MakeLab, tmp_path: Path) -> None:
     """An edit of /etc/hosts on the last node is refused before any node changes; an unrelated edit is not."""
     nodes = lab(description(PVE, 3) + CLUSTER_OBJECTS)
-    workstation = Desk(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
+    workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
 
     def run(status: int, *arguments: str) -> str:
         result = workstation.pvegen(*arguments)

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from sandbox.patience import LONGEST
-from scripts.workstation import Desk
+from scripts.workstation import SSHWorkstation
 
 from .cluster import Lab
 from .conftest import MakeLab
@@ -22,11 +22,11 @@ from .updating import auto_restart_nodes, guest, running
 pytestmark = pytest.mark.lab
 
 
-def make_workstation(nodes: Lab, folder: Path) -> Desk:
-    return Desk(nodes, folder, lambda number: f"10.0.0.{10 + number}")
+def make_workstation(nodes: Lab, folder: Path) -> SSHWorkstation:
+    return SSHWorkstation(nodes, folder, lambda number: f"10.0.0.{10 + number}")
 
 
-def run_and_confirm(workstation: Desk) -> subprocess.CompletedProcess[str]:
+def run_and_confirm(workstation: SSHWorkstation) -> subprocess.CompletedProcess[str]:
     """Run the update on a terminal, and answer one question with yes."""
     keyboard, terminal = pty.openpty()
     with open(keyboard, "wb"), open(terminal, "rb"):

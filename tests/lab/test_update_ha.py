@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from scripts.workstation import Desk
+from scripts.workstation import SSHWorkstation
 
 from lab.update_ha_support import MEMORY, install_old_version, prepare
 
@@ -28,7 +28,7 @@ def test_run_update_returns_every_guest_to_its_node(lab: MakeLab, tmp_path: Path
     add_to_ha(nodes, "vm:100", "vm:103")
     nodes["pve1"].run("qm suspend 101").check()
     before = running(nodes)
-    workstation = Desk(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
+    workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
     with auto_restart_nodes(nodes), workstation.begin("run", "update") as process:
         output = process.communicate()[0]
     print(output)

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 from scripts.import_cluster_support import PROBE
-from scripts.join_api_support import fingerprint
+from scripts.join_api_support import read_fingerprint
 from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
 from scripts.nodes import PASSWORD
 from scripts.support import Run
-from scripts.workstation import Desk
+from scripts.workstation import SSHWorkstation
 
 from pvegen.describe.writing import commented_toml
 from pvegen.probe.cluster import import_cluster
@@ -104,7 +104,7 @@ def test_deleted_pmxcfs_log_blocks_apply_until_the_advised_repair(
     node = nodes["pve1"]
     node.run("sqlite3 /var/lib/pve-cluster/config.db 'PRAGMA quick_check' && echo kept >/etc/pve/later").check()
     assert not node.exists("/var/lib/pve-cluster/config.db-wal")
-    workstation = Desk(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
+    workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
     refused = workstation.pvegen("run", "apply")
     assert refused.returncode != 0 and "pve1: apply ended with 78" in refused.stdout, refused.stdout
     assert "Done" not in refused.stdout and "systemctl restart pve-cluster" in refused.stdout
@@ -201,7 +201,7 @@ def test_zfs_node_joining_an_lvm_node_is_warned_about_its_storages(lab: MakeLab,
     if join == "ssh":
         joined = nodes.join("pve2")
     else:
-        joined = nodes.apply("pve2", "--fingerprint", fingerprint(nodes), answers={"assword": PASSWORD}).expect(0)
+        joined = nodes.apply("pve2", "--fingerprint", read_fingerprint(nodes), answers={"assword": PASSWORD}).expect(0)
     notes = list_notes(joined.stdout.partition("pvecm add")[0])
     assert "removes storage local-zfs" in notes[0] and notes[-1].endswith("pvesm set local-lvm --nodes pve1")
     assert "storage local-lvm is inactive on this node" in verify_step(nodes, "pve2", "manager").expect(0).stdout

@@ -6,8 +6,14 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 import pytest
-from scripts.nodes import in_quorum, members
-from scripts.watching import WATCH, look, mails, subjects, told
+from scripts.nodes import is_quorate, read_members
+from scripts.scheduled_check_support import (
+    WATCH,
+    check_and_fetch_subjects,
+    fetch_mails,
+    fetch_subjects,
+    run_scheduled_check,
+)
 
 from .cluster import Lab
 from .conftest import MakeLab
@@ -103,20 +109,20 @@ def test_each_fault_and_its_recovery_are_reported_once(lab: MakeLab) -> None:
     nodes = lab(description("alt-p11", [OWN.format(n) for n in (1, 2)], tables=LINK + WATCH), formed)
     nodes.until_whole()
     for node in nodes.node.values():
-        assert (look(node).status, mails(node)) == (0, [])
+        assert (run_scheduled_check(node).status, fetch_mails(node)) == (0, [])
     for name, fault in FAULTS.items():
         fault.inject(nodes)
         wait_on_all_nodes(nodes, fault.seen)
-        assert look(nodes["pve1"]).status == 1
-        (mail,) = mails(nodes["pve1"]) + mails(nodes["pve2"])
+        assert run_scheduled_check(nodes["pve1"]).status == 1
+        (mail,) = fetch_mails(nodes["pve1"]) + fetch_mails(nodes["pve2"])
         flat = " ".join(mail.split())
         assert f"Subject: pve1 (mypve): {fault.subject}\n" in mail
         assert [words for words in fault.mail if words not in flat] == [], mail
-        assert told(nodes["pve1"]) + told(nodes["pve2"]) == [], name
+        assert check_and_fetch_subjects(nodes["pve1"]) + check_and_fetch_subjects(nodes["pve2"]) == [], name
         fault.repair(nodes)
         wait_on_all_nodes(nodes, fault.gone)
-        assert told(nodes["pve1"]) == ["pve1 (mypve): as described again"], name
-        assert told(nodes["pve1"]) + told(nodes["pve2"]) == [], name
+        assert check_and_fetch_subjects(nodes["pve1"]) == ["pve1 (mypve): as described again"], name
+        assert check_and_fetch_subjects(nodes["pve1"]) + check_and_fetch_subjects(nodes["pve2"]) == [], name
 
 
 @pytest.mark.mock_only
@@ -136,7 +142,7 @@ def test_a_month_with_updates_and_reboots_sends_no_mail(lab: MakeLab) -> None:
             node.reboot()
         if day == 19:
             node.run("systemctl restart pve-cluster pvedaemon pveproxy pvestatd cron ssh").check()
-        assert (look(node).status, mails(node)) == (0, []), (
+        assert (run_scheduled_check(node).status, fetch_mails(node)) == (0, []), (
             f"day {day}: {node.run('journalctl -u pvegen-watch -n 40').stdout}"
         )
 
@@ -149,7 +155,7 @@ def test_transient_faults_are_not_reported_but_persistent_ones_are(lab: MakeLab)
     # The test decides when the ten minutes are over.
     node.put("/usr/sbin/sleep", WAITS, 0o755)
     other.stop()
-    nodes.until(lambda: not in_quorum(node), "the other one is missed")
+    nodes.until(lambda: not is_quorate(node), "the other one is missed")
     node.run("systemctl stop crond; systemctl start --no-block pvegen-watch").check()
     nodes.until(lambda: node.exists("/run/waits"), "something new was found")
     assert "It will be reported if it persists for 10 minutes." in node.run("journalctl -u pvegen-watch").stdout
@@ -157,7 +163,7 @@ def test_transient_faults_are_not_reported_but_persistent_ones_are(lab: MakeLab)
     nodes.until_whole()
     node.put("/run/ten-minutes-later", "")
     nodes.until(lambda: node.run("systemctl is-active pvegen-watch").stdout != "activating\n", "the check has ended")
-    assert subjects(node) == ["pve2 (mypve): not as described: services"], "a persistent fault is reported"
+    assert fetch_subjects(node) == ["pve2 (mypve): not as described: services"], "a persistent fault is reported"
 
 
 @pytest.mark.target("alt-p11")
@@ -168,18 +174,18 @@ def test_full_var_is_reported_by_mail_once_space_is_free(lab: MakeLab) -> None:
     nodes.apply("pve1").expect(0)
     own_disk = "mkdir /run/var && mount -t tmpfs -o size=1g var /run/var && cp -a /var/. /run/var && mount --bind /run/var /var"
     node.run(f"{own_disk} && systemctl restart systemd-journald").check()
-    assert (look(node).status, mails(node)) == (0, [])
+    assert (run_scheduled_check(node).status, fetch_mails(node)) == (0, [])
     full = "mount -o remount,size=$(df -B 1 --output=used /var | tail -n 1) /run/var"
     node.run(full).check()
     assert node.run("echo x >/var/x").status != 0
-    assert (look(node).status, mails(node)) == (1, [])
+    assert (run_scheduled_check(node).status, fetch_mails(node)) == (1, [])
     assert "pvegen-watch.service" in node.run("systemctl --failed --no-legend").stdout
     journal = " ".join(node.run("journalctl -u pvegen-watch -o cat").stdout.split())
     assert "less than 32 MB free" in journal and "The mail to root was not sent: sendmail: fatal" in journal
     node.run("mount -o remount,size=1g /run/var").check()
-    (mail,) = mails(node) if look(node).status == 0 else [""]
+    (mail,) = fetch_mails(node) if run_scheduled_check(node).status == 0 else [""]
     assert "Subject: pve1 (mypve): as described again" in mail and "32 MB free" in mail
-    assert (look(node).status, mails(node)) == (0, [])
+    assert (run_scheduled_check(node).status, fetch_mails(node)) == (0, [])
 
 
 @pytest.mark.target("alt-p11")
@@ -187,22 +193,22 @@ def test_timer_survives_a_reboot_and_the_unit_fails_while_drift_persists(lab: Ma
     nodes = lab(description("alt-p11", 1, tables=WATCH))
     node = nodes["pve1"]
     nodes.apply("pve1").expect(0)
-    assert (look(node).status, mails(node)) == (0, [])
+    assert (run_scheduled_check(node).status, fetch_mails(node)) == (0, [])
     node.run("sed -i '1i 10.0.0.99 pve1' /etc/hosts").check()
-    assert told(node) == ["pve1 (mypve): not as described: names"]
+    assert check_and_fetch_subjects(node) == ["pve1 (mypve): not as described: names"]
     node.reboot()
     node.until_settled()
     assert node.run("systemctl list-timers --no-legend pvegen-watch.timer").stdout.strip(), "it is due again"
-    assert (look(node).status, mails(node)) == (1, []), "a boot is no news"
+    assert (run_scheduled_check(node).status, fetch_mails(node)) == (1, []), "a boot is no news"
     assert "pvegen-watch.service" in node.run("systemctl --failed --no-legend").stdout
     nodes.apply("pve1").expect(0)
-    assert told(node) == ["pve1 (mypve): as described again"]
+    assert check_and_fetch_subjects(node) == ["pve1 (mypve): as described again"]
     assert node.run("systemctl --failed --no-legend").stdout == ""
     node.put("/usr/sbin/sleep", WAITS, 0o755)
     node.run("systemctl stop crond; systemctl start --no-block pvegen-watch").check()
     nodes.until(lambda: node.exists("/run/waits"), "a running check has found a fault")
     nodes.call("pve1", "watch", "off").expect(0)
-    assert (node.run("systemctl list-units --all --no-legend 'pvegen-watch*'").stdout, mails(node)) == ("", [])
+    assert (node.run("systemctl list-units --all --no-legend 'pvegen-watch*'").stdout, fetch_mails(node)) == ("", [])
 
 
 @pytest.mark.target("alt-p11")
@@ -210,19 +216,19 @@ def test_offline_nodes_are_reported_by_the_remaining_nodes(lab: MakeLab) -> None
     """The last node reports its lost quorum, as no other can. The node that reported the first failure is also off."""
     nodes = lab(description("alt-p11", 3, tables=WATCH), formed)
     for name in nodes.node:
-        assert told(nodes[name]) == []
+        assert check_and_fetch_subjects(nodes[name]) == []
     nodes["pve1"].cut_power()
     nodes.until(lambda: nodes.is_healthy("pve2", "pve3"), "the others go on")
-    assert told(nodes["pve3"]) == ["pve3 (mypve): pve1 is offline"]
-    assert told(nodes["pve2"]) == []
+    assert check_and_fetch_subjects(nodes["pve3"]) == ["pve3 (mypve): pve1 is offline"]
+    assert check_and_fetch_subjects(nodes["pve2"]) == []
     nodes["pve3"].cut_power()
     nodes.until(lambda: '"quorate": 0' in nodes["pve2"].read("/etc/pve/.members"), "the last one has lost the quorum")
-    look(nodes["pve2"])
-    (mail,) = mails(nodes["pve2"])
+    run_scheduled_check(nodes["pve2"])
+    (mail,) = fetch_mails(nodes["pve2"])
     assert "Subject: pve2 (mypve): pve2 has no quorum, pve3 is offline\n" in mail and "pve1 is offline" not in mail
     nodes.start("pve1", "pve3")
     nodes.until_whole()
-    assert [told(nodes[name]) for name in ("pve2", "pve3")] == [
+    assert [check_and_fetch_subjects(nodes[name]) for name in ("pve2", "pve3")] == [
         [f"{name} (mypve): as described again"] for name in ("pve2", "pve3")
     ]
 
@@ -242,8 +248,13 @@ def test_postfix_delivers_one_mail_about_an_offline_node(lab: MakeLab) -> None:
     node = nodes["pve1"]
     node.remove("/root/.forward")  # it hands root's mail to Proxmox's notification system
     nodes.apply("pve1").expect(0)
-    assert (look(node).status, read_delivered_subjects(node)) == (0, []), node.run("journalctl -u pvegen-watch").stdout
+    assert (run_scheduled_check(node).status, read_delivered_subjects(node)) == (0, []), node.run(
+        "journalctl -u pvegen-watch"
+    ).stdout
     nodes["pve3"].cut_power()
-    nodes.until(lambda: in_quorum(node) and not members(node)["pve3"], "pve3 is seen offline")
+    nodes.until(lambda: is_quorate(node) and not read_members(node)["pve3"], "pve3 is seen offline")
     for _ in range(2):
-        assert (look(node).status, read_delivered_subjects(node)) == (1, ["pve1 (mypve): pve3 is offline"])
+        assert (run_scheduled_check(node).status, read_delivered_subjects(node)) == (
+            1,
+            ["pve1 (mypve): pve3 is offline"],
+        )

@@ -221,8 +221,8 @@ def format_apt_repository(suite: str, where: str = f"copy:{MIRROR}") -> str:
 
 def carry(lab: Lab) -> None:
     """Copy the update.sh of the lab's description to each node."""
-    script = support.renderer().render_auxiliary_script(
-        UPDATE, plan_update(support.view(lab.text), get_builtin_targets())[UPDATE]
+    script = support.get_renderer().render_auxiliary_script(
+        UPDATE, plan_update(support.load_view(lab.text), get_builtin_targets())[UPDATE]
     )
     for node in lab.node.values():
         node.put("/root/update.sh", script)

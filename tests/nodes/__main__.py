@@ -19,10 +19,10 @@ from history import check_out_release
 
 from . import kernel
 from .compare import Violation
-from .needless import run_trial_against_release
-from .smaller import shrink_node
-from .told import TrialResult
-from .words import NodeSpec, generate_spec, words_of
+from .needless_refusals import run_trial_against_release
+from .shrink import shrink_node
+from .trial_result import TrialResult
+from .words import NodeSpec, generate_spec, parse_spec
 
 
 def attempt(release: Path, words: NodeSpec, *, with_plan: bool = False) -> TrialResult:
@@ -58,7 +58,7 @@ def main() -> int:
     asked = parser.parse_args()
     try:
         nodes = (
-            [words_of(asked.node)]
+            [parse_spec(asked.node)]
             if asked.node
             else list(map(generate_spec, range(asked.seed, asked.seed + asked.count)))
         )

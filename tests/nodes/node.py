@@ -98,7 +98,7 @@ class Node:
             for path, text in form.scripts.items():
                 found[self.fill(path)] = self.fill(text).lstrip("\n").encode(), 0o755
         for program in self.programs:
-            found |= unpacked(program)
+            found |= read_unpacked_programs(program)
         if system.network == "etcnet":
             own_etcnet = [form.etcnet for form in forms if form.etcnet]
             new = int(system.settings["pve-version"].partition(".")[0]) >= 7
@@ -114,7 +114,7 @@ class Node:
 
 
 @functools.cache
-def unpacked(name: str) -> dict[str, tuple[bytes, int]]:
+def read_unpacked_programs(name: str) -> dict[str, tuple[bytes, int]]:
     """Returns {path: (content, mode)} of the programs that .ci/install has unpacked into .debian/NAME."""
     top = UNPACKED / name
     found = {}

@@ -10,13 +10,13 @@ import pytest
 
 from . import interfaces
 from .compare import Violation, load_rules
-from .needless import RULE, check_refusal
+from .needless_refusals import RULE, check_refusal
 from .node import Node
 from .parts import Interfaces, load_parts
-from .smaller import shrink_node
+from .shrink import shrink_node
 from .state import FINDERS
-from .told import TrialResult
-from .words import SYSTEMS, NodeSpec, generate_spec, hash_to_fraction, load_additions, words_of
+from .trial_result import TrialResult
+from .words import SYSTEMS, NodeSpec, generate_spec, hash_to_fraction, load_additions, parse_spec
 
 
 def test_seed_gives_the_same_number_in_every_python_version() -> None:
@@ -42,7 +42,7 @@ def test_generated_nodes_do_not_depend_on_the_hash_seed() -> None:
 def test_node_spec_round_trips_through_its_text() -> None:
     for seed in range(200):
         words = generate_spec(seed)
-        assert words_of(str(words)) == words
+        assert parse_spec(str(words)) == words
 
 
 def test_seeds_cover_every_form_system_and_addition() -> None:
@@ -60,7 +60,7 @@ def test_seeds_cover_every_form_system_and_addition() -> None:
 )
 def test_unknown_or_conflicting_spec_words_are_rejected(text: str) -> None:
     with pytest.raises(ValueError, match=r"called|together"):
-        words_of(text)
+        parse_spec(text)
 
 
 def test_each_rule_has_a_finder() -> None:
@@ -82,14 +82,14 @@ def test_interfaces_lines_are_placed_where_their_part_specifies() -> None:
 
 
 def test_interface_names_are_substituted_in_paths_and_contents() -> None:
-    node = Node(words_of("alt-p8 short bridge.vmbr5 vlan.with-address sysctl.by-etcnet"))
+    node = Node(parse_spec("alt-p8 short bridge.vmbr5 vlan.with-address sysctl.by-etcnet"))
     assert node.files["/etc/net/ifaces/vmbr5/sysctl.conf"] == "net.ipv4.conf.vmbr5.rp_filter=2\n"
     assert node.files["/etc/net/ifaces/vmbr5.20/options"] == "TYPE=vlan\nHOST=vmbr5\nVID=20\nBOOTPROTO=static\n"
 
 
 def test_shrinking_keeps_only_the_parts_that_cause_the_violation() -> None:
     """Every unneeded part is removed, however many parts remain."""
-    words = words_of("pve-9 short bridge.vmbr0 mtu.small mac.plain route.by-hand")
+    words = parse_spec("pve-9 short bridge.vmbr0 mtu.small mac.plain route.by-hand")
     violation = Violation("MTU", "eth0 1400 -> 1500")
 
     def attempt(tried: NodeSpec) -> TrialResult:
@@ -113,6 +113,7 @@ def test_refusal_is_needless_if_the_last_release_loses_nothing(
     now: str, then: str, broken: list[str], *, is_needless: bool
 ) -> None:
     result = check_refusal(
-        TrialResult(words_of(""), now), lambda words: TrialResult(words, then, [Violation(rule, "") for rule in broken])
+        TrialResult(parse_spec(""), now),
+        lambda words: TrialResult(words, then, [Violation(rule, "") for rule in broken]),
     )
     assert [one.rule for one in result.violations] == [RULE] * is_needless

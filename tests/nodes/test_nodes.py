@@ -9,8 +9,8 @@ from lab.inside.networks import NODES as IN_THE_MACHINE
 
 from .__main__ import format_rerun_command
 from .parts import load_parts
-from .trial import trial
-from .words import words_of
+from .trial import run_trial
+from .words import parse_spec
 
 LINES = Path(__file__).with_name("each-submission.txt").read_text("utf-8").splitlines()
 NODES = {words: named.split(", ") if named else [] for words, _, named in (line.partition(" | ") for line in LINES)}
@@ -18,10 +18,10 @@ NODES = {words: named.split(", ") if named else [] for words, _, named in (line.
 
 
 @pytest.mark.sandbox
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.parametrize("text", NODES)
 def test_node_is_set_up_without_loss_or_refused_as_expected(text: str) -> None:
-    result = trial(words_of(text))
+    result = run_trial(parse_spec(text))
     assert result.violations == [], f"{result.end}\n{format_rerun_command(result.words)}"
     assert result.end.startswith("refused: " if NODES[text] else "went through"), result.end
     assert [named for named in NODES[text] if named not in result.end] == [], result.end
@@ -29,5 +29,5 @@ def test_node_is_set_up_without_loss_or_refused_as_expected(text: str) -> None:
 
 def test_each_part_is_on_a_tested_node() -> None:
     """A new part must be added to one of the nodes."""
-    tried = {form.part for text in (*NODES, *IN_THE_MACHINE) for form in words_of(text).forms}
+    tried = {form.part for text in (*NODES, *IN_THE_MACHINE) for form in parse_spec(text).forms}
     assert set(load_parts()) - tried == set()

@@ -7,14 +7,14 @@ from collections.abc import Iterator
 import pytest
 from sandbox import Sandbox
 
-from .cables import IsolatingSwitch
 from .compare import find_losses, find_main_interface, load_rules
 from .node import Node
 from .state import State, read_state
-from .trial import trial
-from .words import words_of
+from .switches import IsolatingSwitch
+from .trial import run_trial
+from .words import parse_spec
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 WITH_ALL = (
     "pve-9 storage-nic.jumbo guest-bridge.with-address route.with-its-end rule.of-arrival neighbour.permanent queue.longer "
@@ -27,7 +27,7 @@ MORE = "tc qdisc replace dev eth0 root tbf rate 100mbit burst 32k latency 50ms"
 
 @pytest.fixture(scope="module")
 def node() -> Iterator[Sandbox]:
-    made = Node(words_of(WITH_ALL))
+    made = Node(parse_spec(WITH_ALL))
     held = ["pve-cluster", "pveproxy"]
     with (
         IsolatingSwitch() as switch,
@@ -72,10 +72,10 @@ BROKEN = {
 
 @pytest.mark.parametrize("promise", BROKEN)
 def test_script_that_breaks_a_guarantee_causes_a_violation(promise: str) -> None:
-    result = trial(words_of("pve-9 short route.with-its-end"), build=lambda _: f"#!/bin/sh\n{BROKEN[promise]}\n")
+    result = run_trial(parse_spec("pve-9 short route.with-its-end"), build=lambda _: f"#!/bin/sh\n{BROKEN[promise]}\n")
     assert promise in [violation.rule for violation in result.violations], result
 
 
 def test_script_that_changes_nothing_causes_no_violation() -> None:
-    result = trial(words_of("pve-9 short route.with-its-end"), build=lambda _: "echo Nothing to do\n")
+    result = run_trial(parse_spec("pve-9 short route.with-its-end"), build=lambda _: "echo Nothing to do\n")
     assert (result.violations, result.end) == ([], "went through")

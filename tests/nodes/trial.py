@@ -10,13 +10,13 @@ from sandbox import Sandbox
 from sandbox.patience import LONGEST
 from scripts import support
 
-from . import described
-from .cables import DHCPSwitch, IsolatingSwitch
+from . import descriptions
 from .compare import OWN_ADDRESSES, find_losses, find_main_interface, find_orphans, find_removed_addresses
 from .node import Node
-from .planned import PlanCheck
+from .plan_check import PlanCheck
 from .state import State, read_state
-from .told import TrialResult, summarize_output
+from .switches import DHCPSwitch, IsolatingSwitch
+from .trial_result import TrialResult, summarize_output
 from .words import NodeSpec, load_additions
 
 PLACE = "/root/pve1.sh"
@@ -45,9 +45,9 @@ CLUSTER_FILES = "/etc/pve"
 """A rollback never changes these files."""
 
 
-def trial(
+def run_trial(
     words: NodeSpec,
-    build: Callable[[str], str] = described.build_script,
+    build: Callable[[str], str] = descriptions.build_script,
     seconds: int = CONFIRM_SECONDS,
     *,
     with_plan: bool = False,
@@ -63,7 +63,7 @@ def trial(
     ):
         try:
             _Trial(node, box, build, result, ("--confirm-within", str(seconds)), with_plan).run()
-        except described.Refused as refused:
+        except descriptions.Refused as refused:
             result.end = f"refused on the workstation: {refused}"
     return result
 
@@ -98,13 +98,13 @@ class _Trial:
         plan = PlanCheck(self.box, self.result, self.call) if self.with_plan else None
         if not all(form.confirms for form in self.node.words.forms):
             self.apply_unconfirmed(before)
-        disk = support.picture(self.box, skip=[support.LOG])
+        disk = support.take_snapshot(self.box, skip=[support.LOG])
         status, text = self.call("apply", *self.in_time, *(plan.apply_options if plan else ()))
         if plan:
             plan.compare_with_apply(status, text, disk)
         if status == 78:
             self.check_refusal(before, text)
-            for change in support.untouched(disk, support.picture(self.box, skip=[support.LOG])):
+            for change in support.diff_snapshots(disk, support.take_snapshot(self.box, skip=[support.LOG])):
                 self.result.add("a refusal changes nothing", str(change)[:200])
             return
         if status:
@@ -149,14 +149,14 @@ class _Trial:
         if not self.node.imported:
             return self.node.description, "$^"
         try:
-            text = described.import_description(self.box)
+            text = descriptions.import_description(self.box)
             self.box.put(PLACE, self.build(text), 0o755)
-        except described.Refused as refused:
+        except descriptions.Refused as refused:
             self.result.add("a node can be imported, and what is imported built", str(refused)[:300])
             raise
         self.check_nothing_to_do("an imported node has nothing to do")
         addition = load_additions()[self.node.words.way]
-        return described.merge_addition(text, addition.description), addition.changes
+        return descriptions.merge_addition(text, addition.description), addition.changes
 
     def check_nothing_to_do(self, rule: str) -> None:
         status, text = self.call("check")

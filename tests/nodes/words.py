@@ -62,7 +62,7 @@ class NodeSpec:
         return NodeSpec(self.system, self.way, tuple(other for other in self.forms if other != form))
 
 
-def words_of(text: str) -> NodeSpec:
+def parse_spec(text: str) -> NodeSpec:
     """Returns the node that a text specifies. Raises ValueError for an unknown word or conflicting parts."""
     forms, system, way = [], "pve-9", SHORT
     for word in text.split():

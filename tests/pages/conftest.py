@@ -15,7 +15,7 @@ from sandbox.requirements import require_sandbox
 from scripts.nodes import Nodes
 from scripts.support import ROOT
 
-from .walk import Console, Host, PageWorkstation
+from .runner import Console, Host, PageWorkstation
 
 # The description that pages use unless they write their own.
 DEFAULT_CLUSTER = Path(__file__).with_name("cluster.toml")

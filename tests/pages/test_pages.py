@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from scripts.support import ROOT
 
-from .walk import Host, PageRunner, PageWorkstation, compare
+from .runner import Host, PageRunner, PageWorkstation, compare
 
 ON_THE_WORKSTATION = ("targets", "review", "bundle", "commands", "install")
 ON_A_NODE = ("../README", "node-script", "watch")
@@ -19,8 +19,8 @@ ON_A_CLUSTER = ("air-gapped", "ru/README")
 @pytest.mark.parametrize(
     "name",
     [
-        *(pytest.param(name, marks=pytest.mark.ci) for name in ON_THE_WORKSTATION),
-        *(pytest.param(name, marks=[pytest.mark.ci, pytest.mark.sandbox]) for name in ON_A_NODE),
+        *(pytest.param(name, marks=pytest.mark.core) for name in ON_THE_WORKSTATION),
+        *(pytest.param(name, marks=[pytest.mark.core, pytest.mark.sandbox]) for name in ON_A_NODE),
         *(pytest.param(name, marks=pytest.mark.sandbox) for name in ON_A_CLUSTER),
     ],
 )

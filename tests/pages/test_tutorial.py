@@ -13,7 +13,7 @@ import pytest
 from scripts.support import ROOT
 
 from .blocks import parse_events
-from .walk import Host, PageRunner, PageWorkstation, compare
+from .runner import Host, PageRunner, PageWorkstation, compare
 
 PAGE = ROOT / "docs" / "tutorial.md"
 URL = "https://git.example.org/pvegen"

@@ -2,7 +2,7 @@
 
 from .harness import Sandbox
 from .machine import Machine, Result
-from .once import made_once
+from .once import make_once
 from .requirements import missing_requirement, require_sandbox
 from .saved import Saved
 from .shells import KINDS, SHELLS
@@ -21,7 +21,7 @@ __all__ = [
     "Switch",
     "Tree",
     "diff_trees",
-    "made_once",
+    "make_once",
     "missing_requirement",
     "require_sandbox",
 ]

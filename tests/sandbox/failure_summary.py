@@ -19,12 +19,12 @@ _running: dict[Path, str] = {}
 _ended: list[tuple[str, list[str]]] = []
 
 
-def begins(name: str, disk: Path) -> None:
+def register_node(name: str, disk: Path) -> None:
     """Records that a node has started. DISK is the folder with everything that it writes."""
     _running[disk] = name
 
 
-def ends(disk: Path, *, failed: bool) -> None:
+def unregister_node(disk: Path, *, failed: bool) -> None:
     """Records that a node and its disk are being removed. failed is true if the test's failure is the cause."""
     name = _running.pop(disk, None)
     if name and failed:
@@ -36,7 +36,7 @@ def forget() -> None:
     _ended.clear()
 
 
-def told(report: pytest.TestReport) -> str:
+def format_failure(report: pytest.TestReport) -> str:
     """Returns the summary of a failed test, or an empty string if it had no node."""
     logs = [*_ended, *((name, _read_last_run(disk)) for disk, name in _running.items())]
     if not logs:

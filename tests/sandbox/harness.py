@@ -16,12 +16,12 @@ from .base import get_base_root
 from .holder import Holder
 from .inroot import Root
 from .machine import Machine
-from .once import made_once
+from .once import make_once
 from .patience import LONGEST
 from .saved import Saved, pack, unpack
 from .shells import get_shell_command
 from .switch import Switch
-from .systems import HERE, format_unit_file, is_hidden, load_system, standin_data, write_layer
+from .systems import HERE, build_mock_data, format_unit_file, is_hidden, load_system, write_layer
 from .trees import Entry, Tree, read_tree
 
 _DISK = """
@@ -131,7 +131,7 @@ class Sandbox(Machine):
         )
         self._disk_path = f"/proc/{self._disk.pid}/root{self._box}"
         self._disk_root = Root(self._disk_path)
-        failure_summary.begins(self.hostname, Path(self._disk_path, "upper"))
+        failure_summary.register_node(self.hostname, Path(self._disk_path, "upper"))
         self._given = self._saved.files if self._saved else self._build_extra_files()
         write_layer(f"{self._disk_path}/layer", self.system, self._given, sh=self._sh)
         if self._saved:
@@ -145,7 +145,7 @@ class Sandbox(Machine):
         """Removes the node with its processes, namespaces and disk. failed is true if its test has failed."""
         self.power_off()
         if self._disk is not None:
-            failure_summary.ends(Path(self._disk_path, "upper"), failed=failed)
+            failure_summary.unregister_node(Path(self._disk_path, "upper"), failed=failed)
             self._disk_root.close()
             self._disk.close()
             self._disk = None
@@ -290,8 +290,8 @@ class Sandbox(Machine):
 
     def _get_network_state(self) -> dict[str, tuple[bytes, int]]:
         """Returns {path: (content, mode)} of the files that a real boot with this configuration writes."""
-        text = network.files(self)[self._interfaces_file]
-        return made_once(f"network of {self.system.name}: {text}", self._boot_real_network)
+        text = network.build_files(self)[self._interfaces_file]
+        return make_once(f"network of {self.system.name}: {text}", self._boot_real_network)
 
     def _boot_real_network(self) -> dict[str, tuple[bytes, int]]:
         others = [name for name in self.system.units if name != "networking"]
@@ -323,7 +323,7 @@ class Sandbox(Machine):
         }
         if self.system.hosts:
             extra["/etc/hosts"] = (self._format_hosts().encode(), 0o644)
-        extra |= {path: (text.encode(), 0o644) for path, text in network.files(self).items()}
+        extra |= {path: (text.encode(), 0o644) for path, text in network.build_files(self).items()}
         extra |= {f"{self.system.settings['ssh-dir']}/{name}": file for name, file in self._key.files.items()}
         for path, content in self._files.items():
             plain = content.encode() if isinstance(content, str) else content
@@ -339,7 +339,7 @@ class Sandbox(Machine):
 
     def _write_mock_data(self) -> None:
         root = self._disk_root
-        for path, text in standin_data(self.system, self._settings, self._held).items():
+        for path, text in build_mock_data(self.system, self._settings, self._held).items():
             root.write(f"/standin/{path}", text.encode())
         for name in ("settings", "fail"):
             root.mkdir(f"/standin/{name}")
@@ -365,14 +365,14 @@ def find_mount_point() -> str:
 
 def _format_shadow(password: str | None) -> bytes:
     """Returns /etc/shadow of the base root with this password for root."""
-    secret = "*" if password is None else encrypted(password)
+    secret = "*" if password is None else hash_password(password)
     with open(get_base_root() / "etc/shadow") as file:
         rest = [line for line in file if not line.startswith("root:")]
     return "".join([f"root:{secret}:17000:0:99999:7:::\n", *rest]).encode()
 
 
 @functools.cache
-def encrypted(password: str) -> str:
+def hash_password(password: str) -> str:
     """Returns the password hash for /etc/shadow."""
     words = ["openssl", "passwd", "-5", "-stdin"]
     return subprocess.run(words, input=password, capture_output=True, text=True, check=True).stdout.strip()

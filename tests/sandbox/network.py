@@ -7,7 +7,7 @@ if TYPE_CHECKING:
     from .harness import Sandbox
 
 
-def files(node: "Sandbox") -> dict[str, str]:
+def build_files(node: "Sandbox") -> dict[str, str]:
     """Returns {path: text} of the configuration of NODE's interfaces."""
     return {"etcnet": _build_etcnet, "ifupdown2": _build_interfaces, "ifupdown": _build_interfaces}[
         node.system.network

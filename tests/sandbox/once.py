@@ -28,7 +28,7 @@ def folder_of_this_run(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return _folder
 
 
-def made_once(name: str, make: Callable[[], Made]) -> Made:
+def make_once(name: str, make: Callable[[], Made]) -> Made:
     """Returns the result of MAKE, which must be picklable. The first caller for NAME computes it, and the others
     wait.
 

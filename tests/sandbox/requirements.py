@@ -65,13 +65,13 @@ def require(what: str, reason: str | None) -> None:
     pytest.skip(reason)
 
 
-def missing_shells(names: set[str]) -> str | None:
+def describe_missing_shells(names: set[str]) -> str | None:
     """Returns a message with the Debian packages of the missing shells, or None."""
     lacking = {SHELL_PACKAGES.get(name, name) for name in names if shutil.which(SHELLS[name][0]) is None}
     return f"it needs the Debian packages: {', '.join(sorted(lacking))}" if lacking else None
 
 
-def missing(*needs: str) -> str | None:
+def describe_missing_needs(*needs: str) -> str | None:
     """Returns a message with the missing NEEDS (root, or a program), or None. A test checks other needs itself."""
     lacking = [need for need in needs if need == "root" and os.geteuid() != 0]
     lacking += [need for need in needs if need != "root" and " " not in need and shutil.which(need) is None]

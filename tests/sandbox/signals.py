@@ -5,7 +5,7 @@ import signal
 _TERMINAL_SIGNALS = (signal.SIGINT, signal.SIGQUIT, signal.SIGHUP)
 
 
-def ignore_for_ourselves_alone() -> None:
+def restore_signals_for_children() -> None:
     """Keeps ignoring these signals in this process, but lets child processes start with the defaults, as on a
     terminal.
 

@@ -16,8 +16,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from .base import get_base_root
-from .described import SYSTEMS, read_definition
-from .once import made_once
+from .once import make_once
+from .system_definitions import SYSTEMS, read_definition
 
 HERE = Path(__file__).parent
 MOCKS = HERE.parent / "mocks"
@@ -74,7 +74,7 @@ class System:
                 found["/" + str(file.relative_to(top))] = self._read_file(file)
         for path, file in {**self.own_files, **self.borrowed}.items():
             found[path] = self._read_file(file, path)
-        return found | made_once(f"compiled for {self.name}", lambda: compiled(found))
+        return found | make_once(f"compiled for {self.name}", lambda: compile_modules(found))
 
     def _read_file(self, file: Path, path: str = "") -> tuple[bytes, int]:
         """Returns the content and mode of FILE when it is installed at PATH."""
@@ -82,7 +82,7 @@ class System:
         return file.read_bytes(), self.modes.get(path, mode)
 
 
-def compiled(files: Mapping[str, tuple[bytes, int]]) -> dict[str, tuple[bytes, int]]:
+def compile_modules(files: Mapping[str, tuple[bytes, int]]) -> dict[str, tuple[bytes, int]]:
     """Returns {path: (content, mode)} of the bytecode for the modules in FILES, so that nodes need not compile them."""
     modules = {path: text for path, (text, _) in files.items() if path.endswith(".py")}
     with tempfile.TemporaryDirectory() as top:
@@ -133,7 +133,7 @@ def format_unit_file(name: str, unit: Mapping[str, object]) -> str:
     return "\n\n".join(parts) + "\n"
 
 
-def standin_data(system: System, settings: Mapping[str, str], held: Sequence[str] = ()) -> dict[str, str]:
+def build_mock_data(system: System, settings: Mapping[str, str], held: Sequence[str] = ()) -> dict[str, str]:
     """Returns {path below /var/lib/standin: text} of the data that the mocks of SYSTEM read. HELD is as in Sandbox."""
     owned = ((path, package, system.files[path][0]) for path, package in system.owned.items())
     return {
@@ -208,6 +208,9 @@ def write_layer(directory: str, system: System, extra: Mapping[str, tuple[bytes,
             layer.hide(path)
     for path, (data, mode) in files.items():
         layer.write(path, data, mode)
+    # pam_loginuid would end every SSH session, because /proc is read-only.
+    session = (get_base_root() / "etc/pam.d/sshd").read_text()
+    layer.write("/etc/pam.d/sshd", re.sub(r"(?m)^.*pam_loginuid.*\n", "", session))
     layer.link("/usr/bin/sh", sh)
     for path, target in system.links.items():
         layer.link(path, target)

@@ -56,11 +56,11 @@ def test_cached_value_is_computed_once_per_name(tmp_path: Path, monkeypatch: pyt
         made.append(1)
         return made
 
-    assert [once.made_once("a", make), once.made_once("a", make), once.made_once("b", make)] == [[1], [1], [1, 1]]
+    assert [once.make_once("a", make), once.make_once("a", make), once.make_once("b", make)] == [[1], [1], [1, 1]]
 
 
 def test_failed_computation_is_retried_by_the_next_caller(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(once, "_folder", tmp_path)
     with pytest.raises(ZeroDivisionError):
-        once.made_once("a", lambda: 1 // 0)
-    assert once.made_once("a", lambda: 2) == 2
+        once.make_once("a", lambda: 1 // 0)
+    assert once.make_once("a", lambda: 2) == 2

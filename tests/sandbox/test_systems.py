@@ -2,14 +2,14 @@
 
 import pytest
 
-from . import described
+from . import system_definitions
 from .systems import SYSTEMS, load_system
 
 NAMES = sorted(folder.name for folder in SYSTEMS.iterdir())
 
 
 def test_system_inherits_and_overrides_its_base_system() -> None:
-    found = described.read_definition("alt-p10")
+    found = system_definitions.read_definition("alt-p10")
     assert found.data["network"] == "etcnet" and found.data["settings"]["ssh-dir"] == "/etc/openssh"
     assert {"/usr/sbin/brctl", "/etc/debian_version"} <= set(found.data["absent"])
     assert found.files["/etc/altlinux-release"].read_text() == "ALT Server V 10.2 (p10)\n"
@@ -22,7 +22,7 @@ def test_system_inherits_and_overrides_its_base_system() -> None:
 
 def test_excluding_an_item_that_the_base_system_lacks_fails() -> None:
     with pytest.raises(AssertionError, match="nosuch"):
-        described._exclude({"a": 1}, ["nosuch"])
+        system_definitions._exclude({"a": 1}, ["nosuch"])
 
 
 def test_variant_overrides_the_hosts_file() -> None:

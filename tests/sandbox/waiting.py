@@ -6,7 +6,7 @@ from collections.abc import Callable
 from .patience import LONGEST
 
 
-def until(holds: Callable[[], object], what: str, limit: float = 60, *, every: float = 0.2) -> float:
+def wait_until(holds: Callable[[], object], what: str, limit: float = 60, *, every: float = 0.2) -> float:
     """Waits until HOLDS returns true, and returns the elapsed seconds. Raises AssertionError with WHAT after LIMIT
     seconds.
 

@@ -62,6 +62,6 @@ def type_commands(node: Sandbox, typed: str = "", timeout: float = 120) -> list[
     return found
 
 
-def failures(outcomes: list[Outcome]) -> list[str]:
+def list_failed_commands(outcomes: list[Outcome]) -> list[str]:
     """Returns the first two words of each failed command."""
     return [" ".join(shlex.split(o.command, posix=False)[:2]) for o in outcomes if o.status != 0]

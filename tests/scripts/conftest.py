@@ -40,7 +40,7 @@ def make() -> Iterator[Make]:
     with ExitStack() as stack:
 
         def made(text: str = support.WIKI, node: str = "pve1", system: str | None = None, **options: Any) -> Sandbox:
-            name = system or support.target_of(text)
+            name = system or support.get_target(text)
             options = {"hostname": node, "absent": [*support.get_other_nodes(text, node).values()], **options}
             key = options.pop("key", True)
             box = stack.enter_context(Sandbox(name, **options))

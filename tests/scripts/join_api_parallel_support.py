@@ -9,7 +9,7 @@ from .nodes import Nodes
 from .support import Run
 
 
-def in_the_background(nodes: Nodes, name: str, known: str) -> tuple[threading.Thread, list[Run]]:
+def start_background_join(nodes: Nodes, name: str, known: str) -> tuple[threading.Thread, list[Run]]:
     ended: list[Run] = []
     thread = threading.Thread(target=lambda: ended.append(join(nodes, name, "--fingerprint", known)))
     thread.start()

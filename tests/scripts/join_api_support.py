@@ -7,15 +7,15 @@ from contextlib import contextmanager
 
 from sandbox import Sandbox
 
-from .nodes import PASSWORD, Nodes, bail, description
+from .nodes import PASSWORD, Nodes, description, get_bail_reason
 from .support import Run
 
 BY_API = 'join = "api"'
-NOBODY = ":".join(["AB"] * 32)
+UNKNOWN_FINGERPRINT = ":".join(["AB"] * 32)
 """A fingerprint that no certificate has."""
 
 
-def fingerprint(nodes: Nodes, name: str = "pve1") -> str:
+def read_fingerprint(nodes: Nodes, name: str = "pve1") -> str:
     """Returns the fingerprint that the member's script prints, in the format of --fingerprint."""
     output = nodes.call(name, "fingerprint").expect(0).stdout
     return output.split("--fingerprint ")[1].strip()
@@ -23,23 +23,23 @@ def fingerprint(nodes: Nodes, name: str = "pve1") -> str:
 
 def join(nodes: Nodes, name: str, *words: str, member: str = "pve1", password: str = PASSWORD, **more: object) -> Run:
     """Joins with the fingerprint that the member prints, and passes the password on a file descriptor."""
-    known = ("--fingerprint", fingerprint(nodes, member)) if "--fingerprint" not in words else ()
+    known = ("--fingerprint", read_fingerprint(nodes, member)) if "--fingerprint" not in words else ()
     line = f"{password}\n" if password else ""
     return nodes.apply(name, *known, "--password-fd", "0", *words, stdin=line, **more)
 
 
-def adds(box: Sandbox) -> list[list[str]]:
+def list_join_calls(box: Sandbox) -> list[list[str]]:
     """Returns the `pvecm add` commands that were run."""
     return [words for words in box.calls("pvecm") if words[1] == "add"]
 
 
 @contextmanager
-def a_pair(**options: object) -> Iterator[Nodes]:
+def start_pair(**options: object) -> Iterator[Nodes]:
     """Yields pve1 with its cluster, and pve2 with all steps before the join applied."""
     with Nodes(description("alt-p11", 2, cluster=BY_API), **options) as nodes:  # type: ignore[arg-type]
         nodes.apply("pve1").expect(0)
         stopped = join(nodes, "pve2", password="wrong")
-        assert stopped.status == 1 and "rejected the root password" in bail(stopped), str(stopped)
+        assert stopped.status == 1 and "rejected the root password" in get_bail_reason(stopped), str(stopped)
         yield nodes
 
 

@@ -7,15 +7,15 @@ import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
-from sandbox import Sandbox, Saved, made_once
+from sandbox import Sandbox, Saved, make_once
 from sandbox.patience import LONGEST
 
-from .nodes import Nodes, description, in_quorum, members, trash
+from .nodes import Nodes, description, is_quorate, list_leftover_files, read_members
 
 Condition = Callable[[Nodes], Iterator[None]]
 
 
-def trusted(nodes: Nodes, joiner: str, member: str = "pve1") -> None:
+def authorize_joiner(nodes: Nodes, joiner: str, member: str = "pve1") -> None:
     """Authorizes the joining node's root key on the member, as a first run with a password prompt does."""
     public = nodes[joiner].read("/root/.ssh/id_rsa.pub")
     nodes[member].run("cat >>/root/.ssh/authorized_keys", stdin=public).check()
@@ -29,11 +29,11 @@ def start_pair(target: str, **options: object) -> Iterator[Nodes]:
     with Nodes(description(target, 2), **options) as nodes:  # type: ignore[arg-type]
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
-        trusted(nodes, "pve2")
+        authorize_joiner(nodes, "pve2")
         yield nodes
 
 
-def adds(box: Sandbox) -> list[list[str]]:
+def list_join_calls(box: Sandbox) -> list[list[str]]:
     """Returns the `pvecm add` commands that were run."""
     return [words for words in box.calls("pvecm") if words[1] == "add"]
 
@@ -44,34 +44,34 @@ def wait(box: Sandbox, condition: str, seconds: int = 10) -> None:
     box.run(script, timeout=max(60, 6 * seconds)).check()
 
 
-def in_round_seconds(text: str) -> str:
+def round_clock_offset(text: str) -> str:
     """Rounds a clock offset in TEXT to 300 s, because a few seconds pass between reading the two clocks."""
     return re.sub(r"differs by (29\d|30\d) s", "differs by 300 s", text)
 
 
-def listed(box: Sandbox, name: str, address: str) -> None:
+def register_offline_node(box: Sandbox, name: str, address: str) -> None:
     """Adds an offline node to the member's configuration, as an unfinished join does."""
     box.run(f"printf '%s {name}\\n' {address} >>/etc/hosts").check()
     option = "--ring0_addr" if box.system.network == "etcnet" else "--link0"
     box.run(["pvecm", "addnode", name, option, address]).check()
 
 
-def quorate_alone(box: Sandbox) -> None:
+def force_quorum(box: Sandbox) -> None:
     """Restores the quorum on the member in the way that the error messages recommend."""
     wait(box, "grep -q '\"quorate\": 0' /etc/pve/.members")
     box.run("pvecm expected 1").check()
     wait(box, "grep -q '\"quorate\": 1' /etc/pve/.members")
 
 
-def unlisted(box: Sandbox, name: str) -> None:
-    if not in_quorum(box):
-        quorate_alone(box)
+def unregister_offline_node(box: Sandbox, name: str) -> None:
+    if not is_quorate(box):
+        force_quorum(box)
     box.run(["pvecm", "delnode", name])
     box.run(f"sed -i '/ {name}$/{{ /^10.0.0.99/d; }}' /etc/hosts").check()
 
 
 @contextmanager
-def under(condition: Condition, nodes: Nodes) -> Iterator[None]:
+def apply_condition(condition: Condition, nodes: Nodes) -> Iterator[None]:
     """Sets up the condition for the duration of a with statement."""
     made = condition(nodes)
     next(made)
@@ -82,9 +82,9 @@ def under(condition: Condition, nodes: Nodes) -> Iterator[None]:
 
 
 @contextmanager
-def ready(target: str, **options: object) -> Iterator[Nodes]:
+def restore_pair(target: str, **options: object) -> Iterator[Nodes]:
     """Yields the same nodes as `start_pair`. They are built and saved once, then booted from their saved disks."""
-    saved = made_once(f"ready {target}", functools.partial(_save_pair, target))
+    saved = make_once(f"ready {target}", functools.partial(_save_pair, target))
     with Nodes(description(target, 2, **options), saved=saved) as nodes:  # type: ignore[arg-type]
         wait(nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
         yield nodes
@@ -95,15 +95,15 @@ def _save_pair(target: str) -> dict[str, Saved]:
         return nodes.save()
 
 
-def joined(nodes: Nodes, count: int = 2) -> None:
+def assert_joined(nodes: Nodes, count: int = 2) -> None:
     """Asserts that all nodes see each other, that verify passes, and that the join has left nothing behind."""
     names = {f"pve{n}": True for n in range(1, count + 1)}
     for box in list(nodes.node.values())[:count]:
         wait(box, f'[ "$(grep -c \'"online": 1\' /etc/pve/.members)" -eq {count} ]')
         wait(box, "grep -q '\"quorate\": 1' /etc/pve/.members")
-        assert members(box) == names
+        assert read_members(box) == names
         # The joining node has removed the lock, and the removal reaches the other nodes.
         wait(box, "[ ! -e /etc/pve/priv/pvegen-join ]")
-        assert trash(box) == []
+        assert list_leftover_files(box) == []
     for name in names:
         nodes.verify(name).expect(0)

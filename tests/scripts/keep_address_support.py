@@ -5,7 +5,7 @@ from __future__ import annotations
 ZONE = "10.0.0.251 pve1.example.org pve1\n10.0.0.252 pve2.example.org pve2\n"
 
 
-def resolver(zone: str) -> str:
+def format_mock_getent(zone: str) -> str:
     """Returns a mock getent that answers from a zone, as a DNS server would."""
     return f"""#!/bin/sh
 zone='{zone}'

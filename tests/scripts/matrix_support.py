@@ -7,7 +7,7 @@ from pvegen import targets
 TARGETS = targets.list_builtin_target_names()
 SHELLS = ("dash", "bash", "busybox")
 LINK = '[[link]]\nnetwork = "10.1.0.0/24"\n'
-OWN = """
+EXTRA_INTERFACES = """
 address6 = "fd00::{number}/64"
 [[node.interface]]
 name = "eth1"
@@ -25,6 +25,6 @@ bridge.
 """
 
 
-def nics(size: int) -> dict[str, list[str]]:
+def get_extra_nics(size: int) -> dict[str, list[str]]:
     """Returns the NICs that a node's sandbox has in addition to the first."""
     return {} if size < 3 else {"eth1": [], "eth2": []}

@@ -12,7 +12,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
-from sandbox import Sandbox, Saved, Switch, made_once
+from sandbox import Sandbox, Saved, Switch, make_once
 from sandbox.machine import Machine
 from sandbox.patience import LONGEST
 from sandbox.systems import load_system
@@ -32,7 +32,7 @@ LIMITS = {
 TARGETS = ("alt-p8", "alt-p11")
 
 
-def address(number: int) -> str:
+def get_node_address(number: int) -> str:
     """Returns the address of a node, without prefix length. Nodes are numbered from 1."""
     return f"10.0.0.{250 + number}"
 
@@ -58,18 +58,18 @@ def description(
     for number, own in enumerate([""] * nodes if isinstance(nodes, int) else nodes, 1):
         lines += ["[[node]]", f'name = "pve{number}"']
         table = own.partition("[[")[0]
-        lines += [] if re.search(r"^address =", table, re.M) else [f'address = "{address(number)}/24"']
+        lines += [] if re.search(r"^address =", table, re.M) else [f'address = "{get_node_address(number)}/24"']
         lines += [] if re.search(r"^nic =", table, re.M) else ['nic = "eth0"']
         lines += [own]
     return "\n".join(line for line in lines if line) + "\n"
 
 
 @functools.cache
-def root_key(name: str, bits: int = 1024) -> tuple[str, str]:
+def get_root_key(name: str, bits: int = 1024) -> tuple[str, str]:
     """Returns root's private and public key for the node. The key is short, because the script's takes seconds to
     generate.
     """
-    return made_once(f"root's key on {name}, {bits} bits", functools.partial(_generate_key, name, bits))
+    return make_once(f"root's key on {name}, {bits} bits", functools.partial(_generate_key, name, bits))
 
 
 def _generate_key(name: str, bits: int) -> tuple[str, str]:
@@ -103,7 +103,7 @@ class Nodes:
         **options: Any,
     ) -> None:
         self.text, self.scripts = text, support.build(text)
-        self.system = support.target_of(text)
+        self.system = support.get_target(text)
         self.node: dict[str, Sandbox] = {}
         self._names = names or list(self.scripts)
         self._key = key
@@ -129,20 +129,20 @@ class Nodes:
         """Adds a node to the switch."""
         number = int(name.removeprefix("pve"))
         saved = self._saved.pop(name, None)
-        nics = {"eth0": [f"{address(number)}/24"], **self._more_nics}
+        nics = {"eth0": [f"{get_node_address(number)}/24"], **self._more_nics}
         absent = [
             place
             for other, place in support.get_other_nodes(self.text, name).items()
             if other not in {*self._names, *self.node}
         ]
         for other in self.node.values():
-            other.mark_reachable(address(number))
+            other.mark_reachable(get_node_address(number))
         made = {"system": self.system, "nics": nics, "absent": absent, **self._options, **options, "saved": saved}
         box = Sandbox(hostname=name, switch=self.switch, **made)
         self.node[name] = self._stack.enter_context(box)
         box.put(f"/root/{name}.sh", self.scripts[name])
         if self._key and saved is None:
-            private, public = root_key(name)
+            private, public = get_root_key(name)
             box.put("/root/.ssh/id_rsa", private, 0o600)
             box.put("/root/.ssh/id_rsa.pub", public)
         return box
@@ -179,7 +179,7 @@ class Nodes:
     def prepare(self, name: str, **options: Any) -> None:
         """Applies a joining node's script up to the join, where it stops because it cannot log in to the member."""
         done = self.apply(name, **options)
-        assert done.status == 1 and "cannot log in to" in bail(done), str(done)
+        assert done.status == 1 and "cannot log in to" in get_bail_reason(done), str(done)
 
     def join(self, name: str, member: str = "pve1", **options: Any) -> Run:
         """Runs admit on the member, joins with a password on a terminal, and returns the result of that apply."""
@@ -197,14 +197,14 @@ class Nodes:
             self.join(name, first, shell=shell)
         self.call(first, "close", shell=shell).expect(0)
 
-    def whole(self, shell: str = "dash") -> None:
+    def assert_healthy(self, shell: str = "dash") -> None:
         """Asserts that all nodes are quorate and see each other, have no leftovers, pass verify and have nothing to
         do.
         """
         self.agree()
         for name, box in self.node.items():
-            assert trash(box) == [], name
-            support.sound_and_nothing_to_do(box, shell, f"/root/{name}.sh")
+            assert list_leftover_files(box) == [], name
+            support.assert_converged(box, shell, f"/root/{name}.sh")
 
     def agree(self) -> None:
         """Asserts that each node is quorate and sees exactly these nodes. Waits briefly, in case of a network
@@ -212,7 +212,7 @@ class Nodes:
         """
         wanted = {name: (dict.fromkeys(self.node, True), True) for name in self.node}
         end = time.monotonic() + 15 * LONGEST
-        while (found := {name: (members(box), in_quorum(box)) for name, box in self.node.items()}) != wanted:
+        while (found := {name: (read_members(box), is_quorate(box)) for name, box in self.node.items()}) != wanted:
             assert time.monotonic() < end, found
             time.sleep(0.1)
 
@@ -228,30 +228,30 @@ class Nodes:
             self.call(name, "verify", shell=shell).expect(0)
 
 
-def bail(done: Run) -> str:
+def get_bail_reason(done: Run) -> str:
     """Returns the reason on the "Bail out!" line, or an empty string if there is none."""
     found = re.search(r"^Bail out! (.*)$", done.stdout, re.M)
     return found[1] if found else ""
 
 
-def members(box: Sandbox) -> dict[str, bool]:
+def read_members(box: Sandbox) -> dict[str, bool]:
     """Returns {name: online} of the nodes that a member sees in /etc/pve/.members."""
     text = box.read("/etc/pve/.members")
     return {name: online == "1" for name, online in re.findall(r'"(\w+)": \{ "id": \d+, "online": (\d)', text)}
 
 
-def in_quorum(box: Sandbox) -> bool:
+def is_quorate(box: Sandbox) -> bool:
     return '"quorate": 1' in box.read("/etc/pve/.members")
 
 
-def known_to_pve(box: Machine, name: str) -> list[str]:
+def get_pve_ssh_options(box: Machine, name: str) -> list[str]:
     """Returns the ssh options that PVE uses for a node. Since pve-cluster 8.0.6, each host key has its own file."""
     file = f"/etc/pve/nodes/{name}/ssh_known_hosts"
     words = [f"HostKeyAlias={name}", f"UserKnownHostsFile={file}", "GlobalKnownHostsFile=none"]
     return [word for one in words for word in ("-o", one)] if box.exists(file) else []
 
 
-def login(box: Sandbox) -> tuple[str, str]:
+def read_root_login_settings(box: Sandbox) -> tuple[str, str]:
     """Returns PermitRootLogin and PasswordAuthentication for root, as the running sshd reports them."""
     file = "tr '\\0' ' ' </proc/$(cat /run/sshd.pid)/cmdline | grep -o -e '-f [^ ]*'"
     text = box.run(f"sshd -T $({file}) -C user=root,host=localhost,addr=127.0.0.1").check().stdout
@@ -259,6 +259,6 @@ def login(box: Sandbox) -> tuple[str, str]:
     return found["permitrootlogin"].replace("without-password", "prohibit-password"), found["passwordauthentication"]
 
 
-def trash(box: Sandbox) -> list[str]:
+def list_leftover_files(box: Sandbox) -> list[str]:
     """Returns the temporary files of pvegen that remain on the node's disk."""
     return [path for path in box.changes() if re.search(r"\.pvegen$|\.(new|next)$", path)]

@@ -53,11 +53,11 @@ BEFORE_8_2 = ("alt-p8", "alt-p8-pve5", "alt-p9", "pve-6")
 """The targets whose OpenSSH is older than 8.2 (Debian 10 has 7.9; ALT's branch p9 dates from 2019)."""
 NEAREST = {"alt-p10": "bullseye", "alt-p11": "bookworm", "pve-7": "bullseye", "pve-8": "bookworm", "pve-9": "trixie"}
 """{target: the suite with the same OpenSSH (for Proxmox VE) or the closest one (for ALT)}."""
-OF_EACH_SUITE = ("alt-p10", "alt-p11", "pve-9")
+ONE_TARGET_PER_SUITE = ("alt-p10", "alt-p11", "pve-9")
 """One target for each of those suites."""
 
 
-def bring_nearest(box: Sandbox, target: str, folder: str) -> None:
+def install_nearest(box: Sandbox, target: str, folder: str) -> None:
     """Installs the OpenSSH release that is closest to the target's. folder is its configuration directory."""
     if target in NEAREST:
         install_suite(box, NEAREST[target])

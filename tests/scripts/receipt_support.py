@@ -9,7 +9,7 @@ from sandbox import Sandbox
 APPLIED = "/var/log/pvegen/alone.apply.receipt"
 
 
-def lines(box: Sandbox, path: str = APPLIED) -> list[str]:
+def read_receipt_lines(box: Sandbox, path: str = APPLIED) -> list[str]:
     """Returns the lines of a receipt after checking its digest."""
     text = box.read(path)
     assert text.endswith("\n")
@@ -20,5 +20,5 @@ def lines(box: Sandbox, path: str = APPLIED) -> list[str]:
     return rest.split("\n")
 
 
-def value(found: list[str], key: str) -> str:
+def get_receipt_value(found: list[str], key: str) -> str:
     return next(line.removeprefix(f"{key} ") for line in found if line.startswith(f"{key} "))

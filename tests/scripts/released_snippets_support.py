@@ -13,7 +13,7 @@ from . import support
 RELEASED = support.ROOT / "tests/fixtures/released/runtime"
 
 
-def built(text: str, place: Path) -> str:
+def build_legacy_script(text: str, place: Path) -> str:
     """Returns the first node's script as pvegen 0.2.0 builds it from a description."""
     place.mkdir(exist_ok=True)
     (place / "cluster.toml").write_text(text, "utf-8")
@@ -22,8 +22,8 @@ def built(text: str, place: Path) -> str:
     return next(iter(sorted(place.glob("dist/*/*.sh")))).read_text("utf-8")
 
 
-def copied(box: Sandbox, text: str, site: Path, name: str) -> None:
+def install_with_site_copy(box: Sandbox, text: str, site: Path, name: str) -> None:
     """Installs the script that is built from TEXT with a site's own copy of a released runtime file."""
     (site / "runtime").mkdir(parents=True)
     (site / "runtime" / name).write_bytes((RELEASED / name).read_bytes())
-    box.put(support.PLACE, built(text, site))
+    box.put(support.PLACE, build_legacy_script(text, site))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from faults.trials import ADMINS, LIMITS
+from faults.trials import ADMIN_FILES, LIMITS
 from sandbox import Sandbox, Tree, diff_trees
 
 from . import support
@@ -15,11 +15,11 @@ IGNORED_PATHS = (
 )  # fmt: skip
 
 
-def local(target: str) -> str:
+def build_standalone_script(target: str) -> str:
     return support.build(support.ONE.format(target=target) + LIMITS)["pve1"]
 
 
-def disk(box: Sandbox) -> Tree:
+def snapshot_managed_files(box: Sandbox) -> Tree:
     """Returns the directories that the script writes to, without the files that other programs write."""
     tree = box.tree("/etc", "/root", support.STATE, "/var/lib/rrdcached")
     return {
@@ -29,17 +29,17 @@ def disk(box: Sandbox) -> Tree:
     }
 
 
-def units(box: Sandbox) -> dict[str, str]:
+def read_managed_units(box: Sandbox) -> dict[str, str]:
     """Returns the state of each unit that the script manages."""
-    names = support.unit_names(box.read(support.PLACE))
+    names = support.extract_unit_names(box.read(support.PLACE))
     text = box.run(
         f"for u in {names}; do printf '%s ' $u $(systemctl is-enabled $u 2>&1) $(systemctl is-active $u); echo; done"
     ).stdout
     return {unit: " ".join(states) for unit, *states in map(str.split, text.splitlines())}
 
 
-def fresh(target: str, **options: object) -> Sandbox:
-    files = {path: text for path, text in ADMINS.items() if target == "alt-p8" or path == "/etc/hosts"}
+def make_fresh_sandbox(target: str, **options: object) -> Sandbox:
+    files = {path: text for path, text in ADMIN_FILES.items() if target == "alt-p8" or path == "/etc/hosts"}
     # On p11 these units fail while the node's name does not resolve, and whether they have failed yet is a race.
     held = ["pve-cluster", "pveproxy"] if target == "alt-p11" else []
     return Sandbox(target, "pve1", files=files, held=held, **options)  # type: ignore[arg-type]
@@ -57,14 +57,14 @@ for file in /etc/hosts /etc/corosync/corosync.conf; do [ ! -e $file.first ] || m
 """
 
 
-def same(before: Tree, box: Sandbox) -> None:
-    changes = diff_trees(before, disk(box))
+def assert_same_files(before: Tree, box: Sandbox) -> None:
+    changes = diff_trees(before, snapshot_managed_files(box))
     assert changes == [], [(str(c), c.before, c.after) for c in changes]
 
 
-def rollback(box: Sandbox, *words: str, **more: object) -> support.Run:
+def run_rollback(box: Sandbox, *words: str, **more: object) -> support.Run:
     return support.run(box, "rollback", *words, **more)  # type: ignore[arg-type]
 
 
-def addresses(box: Sandbox) -> str:
+def read_addresses_and_routes(box: Sandbox) -> str:
     return box.run("ip -o -4 addr show | awk '{ print $2, $4 }'; ip route").check().stdout

@@ -47,13 +47,13 @@ STATE = "/var/lib/pvegen"
 UNMANAGED_PATHS = ("/proc", "/sys", "/dev", "/run/standin", "/var/lib/standin", "/etc/pve", "/run/lock", "/run/pvegen")
 
 
-def target_of(text: str) -> str:
+def get_target(text: str) -> str:
     """Returns the target of a description, which is also the name of its sandbox system."""
     return str(tomllib.loads(text)["cluster"]["target"])
 
 
 @functools.cache
-def view(text: str) -> Any:
+def load_view(text: str) -> Any:
     """Returns the view of a description, with all derived values. Raises AssertionError with its errors if it is
     invalid.
     """
@@ -73,8 +73,10 @@ def build(text: str) -> dict[str, str]:
     from pvegen import targets
     from pvegen.plan import plan_node_scripts
 
-    system = targets.load_builtin_target(view(text).description.cluster.target)
-    return {script.node: renderer().render_script(script).text for script in plan_node_scripts(view(text), system)}
+    system = targets.load_builtin_target(load_view(text).description.cluster.target)
+    return {
+        script.node: get_renderer().render_script(script).text for script in plan_node_scripts(load_view(text), system)
+    }
 
 
 def get_other_nodes(text: str, node: str) -> dict[str, str]:
@@ -85,13 +87,13 @@ def get_other_nodes(text: str, node: str) -> dict[str, str]:
 
 
 @functools.cache
-def renderer() -> Any:
+def get_renderer() -> Any:
     from pvegen.shell.render import Renderer
 
     return Renderer()
 
 
-def changed(text: str, *pairs: tuple[str, str]) -> str:
+def replace_each(text: str, *pairs: tuple[str, str]) -> str:
     """Returns TEXT with each (old, new) of PAIRS replaced. Asserts that every old text occurs."""
     for old, new in pairs:
         assert old in text, old
@@ -106,7 +108,7 @@ def edit(box: Sandbox, *pairs: tuple[str, str], path: str = PLACE, to: str = "")
     """
     from pvegen.shell.render import insert_script_digest
 
-    box.put(to or path, insert_script_digest(changed(box.read(path), *pairs)))
+    box.put(to or path, insert_script_digest(replace_each(box.read(path), *pairs)))
 
 
 @dataclass
@@ -172,12 +174,12 @@ def verify(box: Sandbox, **more: Any) -> Run:
     return run(box, "verify", **more)
 
 
-def until_free(box: Sandbox) -> None:
+def wait_for_lock_release(box: Sandbox) -> None:
     """Waits until the lock is free. A child process of a killed run can hold it for a moment."""
     box.run(f"[ ! -e /run/pvegen/lock ] || flock -w {20 * LONGEST} /run/pvegen/lock true").check()
 
 
-def picture(box: Sandbox, *, skip: Sequence[str] = ()) -> Tree:
+def take_snapshot(box: Sandbox, *, skip: Sequence[str] = ()) -> Tree:
     """Returns /run and all files that differ from a fresh installation, except for the copies of the cluster's
     state.
     """
@@ -190,12 +192,12 @@ def picture(box: Sandbox, *, skip: Sequence[str] = ()) -> Tree:
     }
 
 
-def says_room(box: Sandbox) -> None:
+def mock_free_space(box: Sandbox) -> None:
     """Makes df report free space from now on, to simulate a disk that fills up after the script has checked it."""
     box.put("/usr/sbin/df", "#!/bin/sh\nprintf 'head\\nnode 1 0 1000000 0%% /\\n'\n", 0o755)
 
 
-def untouched(before: Tree, after: Tree) -> list[Change]:
+def diff_snapshots(before: Tree, after: Tree) -> list[Change]:
     """Returns the differences between two snapshots."""
     return diff_trees(before, after)
 
@@ -213,29 +215,29 @@ _READ_ONLY_VERBS = {
 }
 
 
-def unit_calls(box: Sandbox) -> list[list[str]]:
+def list_unit_changes(box: Sandbox) -> list[list[str]]:
     """Returns the state-changing systemctl calls since `forget_calls`."""
     return [words for words in box.calls("systemctl") if not _READ_ONLY_VERBS & set(words[1:])]
 
 
-def unit_names(script: str) -> str:
+def extract_unit_names(script: str) -> str:
     """Returns the units that the node-specific part of a script names."""
     own = script.partition("\n# RUNTIME ")[0]
     words = re.findall(r"\b(?:need_no_rival|want_units \w+ \w+|want_time_service '[^']*')((?: [\w.-]+)+)", own)
     return " ".join(dict.fromkeys("".join(words).split()))
 
 
-def sound_and_nothing_to_do(box: Sandbox, shell: str = "dash", path: str = PLACE) -> None:
+def assert_converged(box: Sandbox, shell: str = "dash", path: str = PLACE) -> None:
     """Asserts that verify passes and that another apply changes nothing."""
     verify(box, path=path, shell=shell).expect(0)
-    before = picture(box, skip=[LOG])
+    before = take_snapshot(box, skip=[LOG])
     box.forget_calls()
     assert apply(box, path=path, shell=shell).expect(0).changes == 0
-    assert (unit_calls(box), box.calls("pvecm")) == ([], [])
-    assert untouched(before, picture(box, skip=[LOG])) == []
+    assert (list_unit_changes(box), box.calls("pvecm")) == ([], [])
+    assert diff_snapshots(before, take_snapshot(box, skip=[LOG])) == []
 
 
-def neutral(text: str) -> str:
+def mask_volatile_values(text: str) -> str:
     """Masks the values in TEXT that differ between runs: times, process IDs and receipt digests."""
     text = re.sub(r"digest [2-9ACFHJKPRX-]{25}$", "digest DIGEST", text, flags=re.MULTILINE)
     text = re.sub(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d\S*", "TIME", text)

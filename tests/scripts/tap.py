@@ -85,10 +85,10 @@ class Tap:
         assert len(found) == 1, f"{len(found)} points of step {name}"
         return found[0]
 
-    def said(self, part: str) -> bool:
+    def has_comment(self, part: str) -> bool:
         """Returns whether a comment at any level contains PART."""
         below = (p.subtest for p in self.points if p.subtest is not None)
-        return any(part in comment for comment in self.comments) or any(tap.said(part) for tap in below)
+        return any(part in comment for comment in self.comments) or any(tap.has_comment(part) for tap in below)
 
 
 def parse(text: str) -> Tap:

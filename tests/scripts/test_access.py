@@ -10,7 +10,7 @@ from sandbox import Sandbox
 from . import support
 from .conftest import Make
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 ACCESS = """
 [[storage]]
@@ -121,7 +121,7 @@ def test_the_next_run_completes_a_run_that_was_killed_halfway(make: Make) -> Non
         "sh /root/pve1.sh apply >/dev/null 2>&1 & run=$!\n"
         "until grep -q groupadd /var/lib/standin/calls; do sleep 0.02; done; kill -9 $run; wait $run"
     )
-    support.until_free(box)
+    support.wait_for_lock_release(box)
     box.run("rm -rf /etc/pve/priv/lock/*").check()  # PVE's own locks expire after two minutes
     support.apply(box).expect(0)
     assert support.apply(box).expect(0).changes == 0

@@ -64,7 +64,7 @@ def install_certificate(box: Sandbox, pair: tuple[str, str]) -> None:
     box.run("systemctl restart pveproxy").check()
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_certificate_is_planned_ordered_once_and_imported(box: Sandbox) -> None:
     box.put(CONFIG, "acmedomain4: old.example.org\nwakeonlan: 02:00:00:00:00:09\n")
     describe(box, BY_HTTP + BY_DNS + ACCOUNT + PLUGIN)

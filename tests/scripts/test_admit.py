@@ -9,7 +9,7 @@ from sandbox import Sandbox
 
 from . import support
 from .join_support import wait
-from .nodes import Nodes, description, login, trash
+from .nodes import Nodes, description, list_leftover_files, read_root_login_settings
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -41,13 +41,13 @@ def box(member: Nodes) -> Iterator[Sandbox]:
     """
     node = member["pve1"]
     before = node.read(SSHD)
-    assert login(node) == CLOSED
+    assert read_root_login_settings(node) == CLOSED
     yield node
     run_script(node, "close").expect(0)
-    assert login(node) == CLOSED
+    assert read_root_login_settings(node) == CLOSED
     assert node.read(SSHD) == before
     assert not node.exists(ADMISSION) and node.run("systemctl is-active pvegen-close.timer").status != 0
-    assert trash(node) == []
+    assert list_leftover_files(node) == []
 
 
 def run_script(node: Sandbox, *words: str, path: str = "/root/pve1.sh") -> Run:
@@ -68,7 +68,7 @@ def expire_timer(node: Sandbox) -> None:
     """Lets the timer expire, and asserts that the admission closes automatically."""
     node.put(EXPIRED_FLAG, "")
     wait(node, f"[ ! -e {ADMISSION} ]")
-    assert login(node) == CLOSED
+    assert read_root_login_settings(node) == CLOSED
 
 
 def can_log_in_by_password(node: Sandbox) -> bool:
@@ -81,10 +81,10 @@ def test_admit_allows_password_login_and_close_disables_it(box: Sandbox) -> None
     assert not can_log_in_by_password(box)
     output = run_script(box, "admit").expect(0).stdout
     assert "Root may log in by password for 15 minutes" in output and "sh /root/pve1.sh close" in output
-    assert login(box) == OPEN
+    assert read_root_login_settings(box) == OPEN
     assert can_log_in_by_password(box)
     run_script(box, "close").expect(0)
-    assert login(box) == CLOSED
+    assert read_root_login_settings(box) == CLOSED
     assert not can_log_in_by_password(box)
 
 
@@ -93,13 +93,13 @@ def test_admit_starts_the_timer_before_it_allows_password_login(box: Sandbox) ->
     box.put("/usr/sbin/systemd-run", "#!/bin/sh\nexit 1\n", 0o755)
     result = run_script(box, "admit")
     box.remove("/usr/sbin/systemd-run")
-    assert result.status == 1 and "nothing was changed" in result.stdout and login(box) == CLOSED
+    assert result.status == 1 and "nothing was changed" in result.stdout and read_root_login_settings(box) == CLOSED
 
 
 def test_the_admission_closes_when_the_timer_expires(box: Sandbox) -> None:
     pause_timer(box)
     run_script(box, "admit").expect(0)
-    assert login(box) == OPEN
+    assert read_root_login_settings(box) == OPEN
     expire_timer(box)
     box.remove("/usr/sbin/sleep")
 
@@ -108,7 +108,7 @@ def test_a_reboot_closes_the_admission(box: Sandbox) -> None:
     run_script(box, "admit").expect(0)
     box.power_off()
     box.boot()
-    assert login(box) == CLOSED
+    assert read_root_login_settings(box) == CLOSED
 
 
 def test_the_admission_closes_even_if_admit_is_killed(box: Sandbox) -> None:
@@ -121,8 +121,8 @@ def test_the_admission_closes_even_if_admit_is_killed(box: Sandbox) -> None:
         inject = f"inject=clone,vfork:signal=KILL:when={n}"
         done = box.run(["strace", "-qq", "-o", "/dev/null", "-e", inject, "dash", "/root/pve1.sh", "admit"])
         assert box.read(SSHD) == before
-        opened += login(box) == OPEN
-        if login(box) == OPEN or done.status == 0:
+        opened += read_root_login_settings(box) == OPEN
+        if read_root_login_settings(box) == OPEN or done.status == 0:
             expire_timer(box)
             box.remove(EXPIRED_FLAG)
         if done.status == 0:
@@ -152,7 +152,7 @@ def test_a_second_admit_extends_the_admission(box: Sandbox) -> None:
     run_script(box, "admit").expect(0)
     box.put(EXPIRED_FLAG, "")
     box.run("/usr/bin/sleep 1")
-    assert login(box) == OPEN
+    assert read_root_login_settings(box) == OPEN
 
 
 def test_close_while_closed_does_nothing(box: Sandbox) -> None:
@@ -160,18 +160,18 @@ def test_close_while_closed_does_nothing(box: Sandbox) -> None:
     box.forget_calls()
     run_script(box, "close").expect(0)
     assert box.read(SSHD) == before
-    assert [words for words in support.unit_calls(box) if "sshd" in words] == []
+    assert [words for words in support.list_unit_changes(box) if "sshd" in words] == []
 
 
 def test_admit_temporarily_enables_password_authentication(box: Sandbox) -> None:
     original = box.read(SSHD)
     box.put(SSHD, original + "PasswordAuthentication no\n")
     box.run("systemctl reload sshd").check()
-    assert login(box) == ("prohibit-password", "no")
+    assert read_root_login_settings(box) == ("prohibit-password", "no")
     run_script(box, "admit").expect(0)
-    assert login(box) == OPEN and can_log_in_by_password(box)
+    assert read_root_login_settings(box) == OPEN and can_log_in_by_password(box)
     run_script(box, "close").expect(0)
-    assert login(box) == ("prohibit-password", "no") and not can_log_in_by_password(box)
+    assert read_root_login_settings(box) == ("prohibit-password", "no") and not can_log_in_by_password(box)
     box.put(SSHD, original)
     box.run("systemctl reload sshd").check()
 
@@ -180,7 +180,7 @@ def test_apply_leaves_the_admission_open(box: Sandbox) -> None:
     run_script(box, "admit").expect(0)
     support.verify(box).expect(0)
     assert support.apply(box).expect(0).changes == 0
-    assert login(box) == OPEN
+    assert read_root_login_settings(box) == OPEN
     run_script(box, "close").expect(0)
     support.verify(box).expect(0)
 
@@ -195,7 +195,7 @@ def test_close_waits_for_a_run_that_may_be_writing_sshd_config(box: Sandbox) -> 
     box.run("{ /usr/bin/sleep 1.5; echo >/run/go; } >/dev/null 2>&1 &").check()
     run_script(box, "close").expect(0)
     assert box.run("flock -n /run/pvegen/lock true").status == 0
-    assert login(box) == CLOSED
+    assert read_root_login_settings(box) == CLOSED
 
 
 def test_a_broken_sshd_config_is_refused(box: Sandbox) -> None:
@@ -221,7 +221,7 @@ def test_admit_is_refused_before_the_cluster_exists() -> None:
         assert refused.status == 78 and "not in cluster mypve yet" in refused.stderr
         # It is also refused if the reason cannot be printed.
         assert nodes["pve1"].run("sh /root/pve1.sh admit 2>/dev/full").status == 78
-        assert login(nodes["pve1"])[0] != "yes"
+        assert read_root_login_settings(nodes["pve1"])[0] != "yes"
 
 
 @pytest.mark.trap("S8")
@@ -240,15 +240,15 @@ def test_the_root_login_policy_is_restored_after_pvecm(target: str, policy: str,
         box.put(SSHD, f"{text}{before}\n", 0o600)
         box.run("systemctl restart sshd").check()
         nodes.apply("pve1").expect(0)
-        assert login(box)[0] == after
+        assert read_root_login_settings(box)[0] == after
         assert box.tree(SSHD)[SSHD].mode == 0o600
         run_script(box, "admit").expect(0)
-        assert login(box) == OPEN
+        assert read_root_login_settings(box) == OPEN
         run_script(box, "close").expect(0)
-        assert login(box)[0] == after
+        assert read_root_login_settings(box)[0] == after
         box.run(f"sed -i 's/^#*PermitRootLogin.*/PermitRootLogin yes/' {SSHD}").check()
         nodes.apply("pve1").expect(0)
-        assert login(box)[0] == after
+        assert read_root_login_settings(box)[0] == after
         nodes.verify("pve1").expect(0)
 
 

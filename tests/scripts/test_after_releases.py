@@ -11,8 +11,16 @@ from history import RELEASES, build_with_release
 from sandbox import Sandbox
 
 from . import support
-from .nodes import trash
-from .rollback_support import FIRST_START, addresses, disk, fresh, rollback, same, units
+from .nodes import list_leftover_files
+from .rollback_support import (
+    FIRST_START,
+    assert_same_files,
+    make_fresh_sandbox,
+    read_addresses_and_routes,
+    read_managed_units,
+    run_rollback,
+    snapshot_managed_files,
+)
 
 pytestmark = pytest.mark.sandbox
 
@@ -32,17 +40,17 @@ def run_release(box: Sandbox, commit: str, target: str, command: str) -> support
 @contextmanager
 def expect_restored(target: str, description: str = "", *, with_units: bool = True) -> Iterator[Sandbox]:
     """Yields a fresh node that has the current script, and asserts at the end that it is in its original state."""
-    with fresh(target) as box:
+    with make_fresh_sandbox(target) as box:
         box.put(support.PLACE, support.build(description or describe(target))["pve1"])
         box.run(FIRST_START).check()
-        files, services, network = disk(box), units(box), addresses(box)
+        files, services, network = snapshot_managed_files(box), read_managed_units(box), read_addresses_and_routes(box)
         yield box
-        same(files, box)
-        assert addresses(box) == network and (not with_units or units(box) == services)
-        assert trash(box) == [] and not box.exists(support.STATE)
+        assert_same_files(files, box)
+        assert read_addresses_and_routes(box) == network and (not with_units or read_managed_units(box) == services)
+        assert list_leftover_files(box) == [] and not box.exists(support.STATE)
 
 
-@pytest.mark.ci("e5175a1", "pve-9")
+@pytest.mark.core("e5175a1", "pve-9")
 @pytest.mark.parametrize("target", TARGETS)
 @pytest.mark.parametrize("commit", RELEASES)
 def test_apply_verify_and_rollback_succeed_after_a_released_script(commit: str, target: str) -> None:
@@ -50,7 +58,7 @@ def test_apply_verify_and_rollback_succeed_after_a_released_script(commit: str, 
         run_release(box, commit, target, "apply").expect(0)
         support.apply(box).expect(0)
         support.verify(box).expect(0)
-        rollback(box).expect(0)
+        run_rollback(box).expect(0)
 
 
 @pytest.mark.parametrize("target", TARGETS)
@@ -58,18 +66,18 @@ def test_apply_verify_and_rollback_succeed_after_a_released_script(commit: str, 
 def test_rollback_reverts_a_released_script_without_a_new_apply(commit: str, target: str) -> None:
     with expect_restored(target) as box:
         run_release(box, commit, target, "apply").expect(0)
-        rollback(box).expect(0)
+        run_rollback(box).expect(0)
 
 
 @pytest.mark.parametrize("target", TARGETS)
 def test_rollback_reverts_all_releases_and_a_later_network_change(target: str) -> None:
-    moved = support.changed(describe(target), ("10.0.0.251", "10.0.0.61"), ("Europe/Moscow", "Asia/Omsk"))
+    moved = support.replace_each(describe(target), ("10.0.0.251", "10.0.0.61"), ("Europe/Moscow", "Asia/Omsk"))
     with expect_restored(target, moved) as box:
         for commit in RELEASES:
             run_release(box, commit, target, "apply").expect(0)
         support.apply(box).expect(0)
         support.verify(box).expect(0)
-        rollback(box).expect(0)
+        run_rollback(box).expect(0)
 
 
 @pytest.mark.parametrize("next_step", ["rollback", "apply", "reboot"])
@@ -85,4 +93,4 @@ def test_rollback_completes_the_failed_rollback_of_a_released_script(next_step: 
         elif next_step == "apply":
             support.apply(box).expect(0)
             support.verify(box).expect(0)
-        rollback(box).expect(0)
+        run_rollback(box).expect(0)

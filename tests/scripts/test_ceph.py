@@ -73,7 +73,7 @@ def run_ceph(pair: Nodes, *commands: str) -> None:
         pair["pve1"].run(f"ceph -c /etc/pve/ceph.conf {command}").check()
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_ceph_is_created_only_once(nodes: Nodes) -> None:
     first = nodes.apply("pve1").expect(0)
     wanted = [
@@ -93,7 +93,7 @@ def test_ceph_is_created_only_once(nodes: Nodes) -> None:
     assert "(64 undersized+peered). This is expected until all described nodes have joined." in seen.stdout
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_an_old_osd_is_refused_before_the_node_joins(nodes: Nodes) -> None:
     write_disk(nodes["pve2"], B, OLD_OSD)
     for call in ("check", "apply"):
@@ -105,14 +105,14 @@ def test_an_old_osd_is_refused_before_the_node_joins(nodes: Nodes) -> None:
     write_disk(nodes["pve2"], B, {})
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_the_second_node_creates_its_manager_and_osd(nodes: Nodes) -> None:
     complete_cluster(nodes)
     assert list_pveceph_calls(nodes["pve2"]) == [["pveceph", "mgr", "create"], ["pveceph", "osd", "create", B]]
     run_step(nodes, "verify", "pve2").expect(0)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_stopped_osd_fails_verify_and_apply_starts_it(pair: Nodes) -> None:
     pair["pve2"].run("systemctl stop ceph-osd@1").check()
     assert run_step(pair, "verify").expect(1).failures == [OSDS_DOWN, INACTIVE]
@@ -167,7 +167,7 @@ def test_verify_reports_each_ceph_health_fault(
     assert (done.status, done.failures) == (int(bool(failures)), failures)
 
 
-@pytest.mark.ci("tags")
+@pytest.mark.core("tags")
 @pytest.mark.parametrize("stage", ["registered", "group", "volume", "tags", "formatted"])
 def test_an_interrupted_osd_creation_is_completed_or_a_repair_is_suggested(pair: Nodes, stage: str) -> None:
     box = pair["pve2"]
@@ -193,7 +193,7 @@ def test_an_interrupted_osd_creation_is_completed_or_a_repair_is_suggested(pair:
         run_ceph(pair, "osd purge 2 --yes-i-really-mean-it")
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_disk_with_other_data_is_refused_by_name(pair: Nodes) -> None:
     box = pair["pve1"]
     before = read_disk(box, A)
@@ -213,7 +213,7 @@ def test_a_disk_with_other_data_is_refused_by_name(pair: Nodes) -> None:
     assert list_pveceph_calls(box) == []
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_every_command_reports_a_lost_monitor_quorum_and_suggests_no_creation(pair: Nodes) -> None:
     """`pveceph pool create` would later reset the settings of the existing pool."""
     run_ceph(pair, "mock stop mon.pve2", "mock stop mon.pve3")
@@ -226,7 +226,7 @@ def test_every_command_reports_a_lost_monitor_quorum_and_suggests_no_creation(pa
     run_ceph(pair, "mock start mon.pve2", "mock start mon.pve3")
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_different_public_network_is_reported_and_left_unchanged(pair: Nodes) -> None:
     box = pair["pve1"]
     box.run("sed -i 's|public_network = .*|public_network = 10.9.0.0/24|' /etc/pve/ceph.conf").check()

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 import pytest
 
 from . import support
-from .join_support import adds, wait
-from .nodes import ANSWERS, Nodes, description, known_to_pve, members
+from .join_support import list_join_calls, wait
+from .nodes import ANSWERS, Nodes, description, get_pve_ssh_options, read_members
 
 pytestmark = pytest.mark.sandbox
 
@@ -36,28 +36,28 @@ def test_verify_passes_on_every_node(formed_cluster: Nodes) -> None:
         formed_cluster.verify(name).expect(0)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K11")
 def test_a_node_joins_through_the_described_member(formed_cluster: Nodes) -> None:
-    assert [words[2] for words in adds(formed_cluster["pve3"])] == ["10.0.0.252"]
+    assert [words[2] for words in list_join_calls(formed_cluster["pve3"])] == ["10.0.0.252"]
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K1", "K2")
 def test_a_second_apply_changes_and_restarts_nothing(formed_cluster: Nodes) -> None:
     # Other nodes have joined since, and each apply keeps a copy of /etc/pve.
     skip = [support.LOG]
     for name, box in formed_cluster.node.items():
-        before = support.picture(box, skip=skip)
+        before = support.take_snapshot(box, skip=skip)
         box.forget_calls()
         again = formed_cluster.apply(name).expect(0)
         assert again.changes == 0
-        assert support.unit_calls(box) == []
+        assert support.list_unit_changes(box) == []
         assert box.calls("pvecm") == []
-        assert support.untouched(before, support.picture(box, skip=skip)) == []
+        assert support.diff_snapshots(before, support.take_snapshot(box, skip=skip)) == []
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K6")
 def test_scripts_never_restart_corosync_or_pve_cluster_directly(formed_cluster: Nodes) -> None:
     """On a live cluster, a restart can cost the quorum and, with HA, cause fencing.
@@ -111,7 +111,7 @@ def test_ssh_passes_the_ticket_variable_between_all_nodes(formed_cluster: Nodes)
         for number, other in enumerate(formed_cluster.node, 1):
             if other == name:
                 continue
-            words = ["ssh", "-o", "BatchMode=yes", *known_to_pve(box, other), f"root@10.0.0.{250 + number}"]
+            words = ["ssh", "-o", "BatchMode=yes", *get_pve_ssh_options(box, other), f"root@10.0.0.{250 + number}"]
             done = box.run([*words, "echo $LC_PVE_TICKET"], env={"LC_PVE_TICKET": "PVE:root@pam:5F00::x=="}).check()
             assert done.stdout == "PVE:root@pam:5F00::x==\n", (name, other)
 
@@ -181,7 +181,7 @@ def test_verify_fails_on_an_older_pve_that_cannot_reach_newer_nodes(formed_clust
     assert "compare their pve-cluster versions" in run.tap.failures()[0].yaml["help"]
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_node_that_has_not_joined_is_not_reported_as_down() -> None:
     """For the first node, the other nodes are in no cluster until their own scripts have run."""
     with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
@@ -223,7 +223,7 @@ def wait_for_members(nodes: Nodes, name: str, wanted: dict[str, bool]) -> None:
     """Waits until the node is quorate and sees exactly these members. The cluster takes a moment to notice a change."""
     seen = f'[ "$(grep -c \'"online": 1\' /etc/pve/.members)" -eq {sum(wanted.values())} ]'
     wait(nodes[name], f"grep -q '\"quorate\": 1' /etc/pve/.members && {seen}")
-    assert members(nodes[name]) == wanted
+    assert read_members(nodes[name]) == wanted
 
 
 def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
@@ -251,7 +251,7 @@ def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
             assert not [words for words in box.calls() if "StrictHostKeyChecking" in str(words)]
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K7")
 def test_ids_and_votes_are_those_of_the_description() -> None:
     own = ["nodeid = 7", "nodeid = 3\nvotes = 2"]
@@ -269,6 +269,6 @@ def test_a_join_fails_and_suggests_admit_until_the_member_admits_it() -> None:
         done = nodes.apply("pve2", answers=ANSWERS)
         assert done.status == 1 and "root cannot log in to pve1" in done.stdout
         assert "after its own apply, run there: sh pve1.sh admit" in nodes["pve2"].read(f"{support.LOG}/mypve.log")
-        assert members(nodes["pve1"]) == {"pve1": True}
+        assert read_members(nodes["pve1"]) == {"pve1": True}
         nodes.join("pve2")
         nodes.agree()

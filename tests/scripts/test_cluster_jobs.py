@@ -8,7 +8,7 @@ from sandbox import Sandbox
 from . import support
 from .conftest import Make
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 JOBS = """
 [datacenter]

@@ -12,7 +12,7 @@ import pytest
 from scripts import support
 from scripts.nodes import Nodes, description
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 OBJECTS = """
 [[storage]]

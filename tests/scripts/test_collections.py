@@ -19,7 +19,7 @@ from scripts.import_cluster_support import PROBE
 
 from .nodes import Nodes, description
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 # The file in which PVE stores each secret.
 SECRETS = {

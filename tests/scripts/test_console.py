@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from scripts.text_output_support import PROMPT, SCREEN, said
+from scripts.text_output_support import PROMPT, SCREEN, run_on_console
 
 from .nodes import Nodes, description
 
@@ -18,26 +18,26 @@ def test_skipped_items_are_reported_with_the_reason() -> None:
         box = nodes["pve1"]
         box.run("systemctl mask ksmtuned lxcfs").check()
         expected = "\n  skipped services      ksmtuned: masked"
-        assert expected in said(box, "check").stdout
-        done = said(box, "apply")
+        assert expected in run_on_console(box, "check").stdout
+        done = run_on_console(box, "apply")
         assert done.status == 0 and expected in done.stdout and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
-        assert "sh /root/pve1.sh close" in said(box, "admit").stdout
-        done = said(box, "rollback")
+        assert "sh /root/pve1.sh close" in run_on_console(box, "admit").stdout
+        done = run_on_console(box, "rollback")
         assert len(re.findall(r"^  kept ", done.stdout, re.M)) > 1, done.stdout
 
 
 def test_a_long_diff_does_not_push_the_result_off_the_screen() -> None:
     with Nodes(description("pve-8", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
-        said(box, "apply")
+        run_on_console(box, "apply")
         box.put("/etc/timezone", "x\n" * 100)
         for call in ("check", "apply"):
-            done = said(box, call)
+            done = run_on_console(box, call)
             assert done.status == 78 and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
             assert "\nFull details:  sh /root/pve1.sh check --text | more\n" in done.stdout and done.stdout.count(
                 "+x\n"
             ) in (5, 6)
-        assert said(box, "check --text").stdout.count("+x\n") == 100
+        assert run_on_console(box, "check --text").stdout.count("+x\n") == 100
 
 
 def test_the_message_of_a_damaged_script_fits_the_screen_width() -> None:
@@ -53,7 +53,7 @@ def test_check_suggests_unmasking_a_masked_time_service() -> None:
     with Nodes(description("pve-9", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("systemctl mask chrony").check()
-        done = said(box, "check")
+        done = run_on_console(box, "check")
         assert done.status == 78 and "systemctl unmask" in done.stdout, done
 
 
@@ -61,14 +61,14 @@ def test_usage_errors_and_admit_failures_are_human_readable() -> None:
     """A usage error appears below the usage text, and a failed command shows how to run it again."""
     with Nodes(description("pve-9"), ["pve1"]) as nodes:
         box = nodes["pve1"]
-        done = said(box, "--only nothing")
+        done = run_on_console(box, "--only nothing")
         assert (
             done.status == 64
             and "Unknown, repeated or invalid argument: --only" in done.stdout.rstrip().split("\n\n")[-1]
         ), done
-        said(box, "apply")
+        run_on_console(box, "apply")
         box.run("echo AllowUsers bob >>/etc/ssh/sshd_config").check()
-        done = said(box, "admit")
+        done = run_on_console(box, "admit")
         assert done.status == 1 and "\n  FAILED  admission     " in f"\n{done.stdout}", done
         assert done.stdout.endswith(": sh /root/pve1.sh admit\n") and "RUNBOOK" not in done.stdout, done
         assert "again: sh /root/pve1.sh admit\n" in box.run("sh /root/pve1.sh admit").stdout

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from .nodes import Nodes, bail, description, members
+from .nodes import Nodes, description, get_bail_reason, read_members
 
 pytestmark = pytest.mark.sandbox
 
 
 @pytest.mark.trap("B28")
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_failed_pvecm_create_stops_the_run_and_its_error_is_quoted() -> None:
     """Since 5.0-21, pvecm exits with 0 even if it fails."""
     with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
@@ -18,7 +18,7 @@ def test_a_failed_pvecm_create_stops_the_run_and_its_error_is_quoted() -> None:
         key = box.read("/etc/openssh/ssh_host_rsa_key.pub")
         box.remove("/etc/openssh/ssh_host_rsa_key.pub")
         stopped = nodes.apply("pve1").expect(1)
-        assert bail(stopped) == "STOPPED in step create: pvecm create did not create the cluster"
+        assert get_bail_reason(stopped) == "STOPPED in step create: pvecm create did not create the cluster"
         assert "can't parse /etc/openssh/ssh_host_rsa_key.pub" in str(stopped.tap.failures()[0].yaml["help"])
         assert "udp" not in stopped.stdout and "rm -rf" not in stopped.stdout
         box.put("/etc/openssh/ssh_host_rsa_key.pub", key)
@@ -42,7 +42,7 @@ def test_a_signal_stops_the_run_only_after_pvecm_create_has_finished() -> None:
         assert "Subtest: manager" not in done.stdout
         box.remove("/usr/sbin/pvecm")
         nodes.apply("pve1").expect(0)
-        assert members(box) == {"pve1": True}
+        assert read_members(box) == {"pve1": True}
 
 
 # The real pmxcfs opens its database and then forks, which drops its locks (pmxcfs.c, main). Another SQLite client would
@@ -85,6 +85,6 @@ def test_members_keep_backups_for_cluster_recovery() -> None:
             "/usr/bin/sqlite3", "#!/bin/sh\necho delete\necho 'Tree 3 page 3 cell 8: Offset 0 out of range'\n", 0o755
         )
         stopped = nodes.apply("pve1", "--only", "create").expect(1)
-        assert bail(stopped) == "STOPPED in step create: cannot back up the database of /etc/pve"
+        assert get_bail_reason(stopped) == "STOPPED in step create: cannot back up the database of /etc/pve"
         nodes.call("pve1", "rollback")
         assert box.run(f"ls {copies}").stdout.split() == left

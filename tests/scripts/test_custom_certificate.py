@@ -29,7 +29,7 @@ from .certificate_support import (
     run_openssl,
 )
 from .disks_support import import_description
-from .nodes import Nodes, bail, description
+from .nodes import Nodes, description, get_bail_reason
 from .support import Run
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("custom-certificate")]
@@ -88,7 +88,7 @@ def import_node(box: Sandbox) -> str:
     return import_description(lambda probe: box.run("sh -s", stdin=probe))
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_certificate_is_requested_installed_and_renewed(box: Sandbox, authority: Authority) -> None:
     assert "secret certificate --cert-file FILE --key-file FILE" in run_step(box, "apply").expect(0).stdout
     run_step(box, "check").expect(2)
@@ -132,7 +132,7 @@ REFUSED: dict[str, tuple[Files, str]] = {
 }
 
 
-@pytest.mark.ci("other-key", "expired")
+@pytest.mark.core("other-key", "expired")
 @pytest.mark.parametrize("case", REFUSED)
 def test_unusable_files_are_refused_before_any_change(box: Sandbox, authority: Authority, case: str) -> None:
     make_files, fault = REFUSED[case]
@@ -260,7 +260,7 @@ def test_a_reinstalled_first_node_recognizes_a_member_by_its_custom_certificate(
         nodes["pve2"].run("pvecm updatecerts").check()
         place(nodes["pve2"], authority.issue("pve2.example.org"))
         nodes["pve2"].run("systemctl restart pvedaemon pveproxy").check()
-        assert "already in a cluster: pve2" in bail(nodes.apply("pve1").expect(1))
+        assert "already in a cluster: pve2" in get_bail_reason(nodes.apply("pve1").expect(1))
 
 
 def test_backups_of_every_member_leave_out_the_described_keys(authority: Authority) -> None:

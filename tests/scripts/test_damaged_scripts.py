@@ -44,7 +44,7 @@ def run_damaged_copies(box: Sandbox, shell: str, damages: Sequence[Damage]) -> l
     """Runs the damaged copies and returns (damage, exit status, output) for each. Asserts that the node is
     unchanged.
     """
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     box.forget_calls()
     given = json.dumps([SHELLS[shell], damages])
     done = box.run(["/usr/bin/python3", "-c", RUNNER], stdin=given, timeout=600).check()
@@ -53,7 +53,7 @@ def run_damaged_copies(box: Sandbox, shell: str, damages: Sequence[Damage]) -> l
     for damage, (status, out, err) in zip(damages, json.loads(done.stdout), strict=True):
         assert "TAP version" not in out and "Bail out!" not in out, (damage, status, out, err)
         found.append((damage, status, out + err))
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
     assert box.calls() == []
     return found
 
@@ -63,7 +63,7 @@ def make_bit_flips(text: bytes, places: Sequence[int], dice: random.Random) -> l
     return [(at, 1, [text[at] ^ 1 << dice.randrange(8)]) for at in places]
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B13")
 @pytest.mark.parametrize("shell", ["dash", "busybox"])
 def test_a_script_with_one_flipped_bit_is_refused(make: Make, shell: str) -> None:
@@ -80,7 +80,7 @@ def test_a_script_with_one_flipped_bit_is_refused(make: Make, shell: str) -> Non
         assert status == 78 and "This script is damaged" in err, where
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B13")
 @pytest.mark.parametrize("shell", ["dash", "bash-posix"])
 def test_a_truncated_script_is_refused(make: Make, shell: str) -> None:
@@ -113,7 +113,7 @@ def test_an_intact_script_runs_from_a_file_a_pipe_and_standard_input(make: Make,
 @pytest.mark.parametrize("shell", ["dash", "busybox"])
 def test_a_damaged_script_is_detected_if_standard_input_is_a_file(make: Make, shell: str) -> None:
     box = make(ALONE, held=HELD)
-    box.put(PLACE, support.changed(box.read(PLACE), ("Europe/Moscow", "Europe/Moskow")))
+    box.put(PLACE, support.replace_each(box.read(PLACE), ("Europe/Moscow", "Europe/Moskow")))
     done = box.run(f"{' '.join(SHELLS[shell])} -s apply </root/pve1.sh")
     assert (done.status, done.stdout) == (78, "") and "This script is damaged" in done.stderr, done
 

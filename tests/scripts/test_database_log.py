@@ -25,7 +25,7 @@ def delete_open_log(box: Sandbox) -> None:
     ).check()
 
 
-@pytest.mark.ci("member")
+@pytest.mark.core("member")
 @pytest.mark.parametrize("count", [2, 1], ids=["member", "standalone"])
 def test_apply_is_refused_until_pmxcfs_is_restarted(make: Make, count: int) -> None:
     box = make(description("pve-9", count))

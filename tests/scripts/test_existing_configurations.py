@@ -57,7 +57,7 @@ def format_failures(run: support.Run) -> str:
     return "\n".join(f"{point.description}\n{(point.yaml or {}).get('help', '')}" for point in run.tap.failures())
 
 
-@pytest.mark.parametrize("path", [pytest.param(p, id=p.stem, marks=[pytest.mark.ci] * (p.stem in CI)) for p in NODES])
+@pytest.mark.parametrize("path", [pytest.param(p, id=p.stem, marks=[pytest.mark.core] * (p.stem in CI)) for p in NODES])
 def test_an_existing_configuration_is_preserved_or_refused(path: Path) -> None:
     case = tomllib.loads(path.read_text("utf-8"))
     words = case.get("words", "--only bridge").split()
@@ -75,11 +75,11 @@ def test_an_existing_configuration_is_preserved_or_refused(path: Path) -> None:
         if "before" in case:
             box.run(case["before"]).check()
         if "refusal" in case:
-            before, disk = read_network(box), support.picture(box, skip=[support.LOG])
+            before, disk = read_network(box), support.take_snapshot(box, skip=[support.LOG])
             refused = support.apply(box, *words).expect(78)
             assert re.search(case["refusal"], format_failures(refused)), format_failures(refused)
             assert read_network(box) == before
-            assert support.untouched(disk, support.picture(box, skip=[support.LOG])) == []
+            assert support.diff_snapshots(disk, support.take_snapshot(box, skip=[support.LOG])) == []
             return
         support.apply(box, *words).expect(0)
         box.run(case["right"]).check()

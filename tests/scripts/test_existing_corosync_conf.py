@@ -51,11 +51,11 @@ FOREIGN_CLUSTER_FAILURE = f"services: {CONF} belongs to a cluster that this node
 def test_a_foreign_corosync_conf_is_refused_before_pve_cluster_starts(make: Make) -> None:
     box = make(support.P11, held=["pve-cluster", "pveproxy"])
     box.put(CONF, FOREIGN_CLUSTER)
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     run = support.apply(box)
     assert run.status == 78 and len(run.failures) == 1 and run.failures[0].startswith(FOREIGN_CLUSTER_FAILURE), run
     assert f"mv {CONF} /root/" in run.tap.failures()[0].yaml["help"]
-    assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
     box.remove(CONF)
     support.apply(box).expect(0)
 

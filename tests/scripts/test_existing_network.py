@@ -45,26 +45,26 @@ def test_two_nodes_form_a_cluster_on_their_existing_addresses(target: str) -> No
             box.run(f"ip link set eth1 up && ip address add 10.1.0.{number}/24 dev eth1").check()
         before = [read_network(box) for box in cluster.node.values()]
         cluster.form()
-        cluster.whole()
+        cluster.assert_healthy()
         assert "ring1_addr: 10.1.0.2" in cluster["pve1"].read("/etc/pve/corosync.conf")
         cluster.roll_back()
         assert [read_network(box) for box in cluster.node.values()] == before
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_missing_address_is_refused_with_the_key_that_would_set_it_up() -> None:
     with start_node("pve-9") as box:
-        before = support.picture(box, skip=[support.PLACE])
+        before = support.take_snapshot(box, skip=[support.PLACE])
         for old, new, advice in (
             ("10.0.0.251/24", "10.0.0.250/24", "add the key nic"),
             ("10.0.0.251/24", "10.0.0.251/16", "Current addresses: 10.0.0.251/24."),
             ('/24"', '/24"\naddresses = ["10.1.0.251/24"]', "move 10.1.0.251/24 to a [[node.interface]]"),
         ):
-            box.put(support.PLACE, support.build(support.changed(describe_node("pve-9"), (old, new)))["pve1"])
+            box.put(support.PLACE, support.build(support.replace_each(describe_node("pve-9"), (old, new)))["pve1"])
             refused = support.apply(box).expect(78)
             assert len(refused.failures) == 1 and "no active interface" in refused.failures[0]
             assert advice in refused.stdout
-        assert support.untouched(before, support.picture(box, skip=[support.PLACE])) == []
+        assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.PLACE])) == []
 
 
 def test_an_address_counts_on_any_interface_that_is_up() -> None:

@@ -10,7 +10,7 @@ from sandbox import Sandbox
 
 from . import support
 from .conftest import Make
-from .nodes import trash
+from .nodes import list_leftover_files
 from .support import PLACE, Run
 
 pytestmark = pytest.mark.sandbox
@@ -27,19 +27,19 @@ def apply_names_step(box: Sandbox, **more: str) -> Run:
 
 def assert_refused(box: Sandbox, reason: str, *, failures: bool = True) -> Run:
     """Applies the step `names`, and asserts that it is refused for this reason and changes nothing."""
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     run = apply_names_step(box)
     assert run.status == 78 and reason in run.stdout, str(run)
     assert bool(run.failures) == failures, str(run)
     assert all(point.yaml.get("help") for point in run.tap.failures())
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
     return run
 
 
 # Metadata of replaced files -------------------------------------------------------------------------------------
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B18")
 @pytest.mark.parametrize("target", support.TEXTS)
 def test_owner_mode_access_list_and_attributes_are_kept(make: Make, target: str) -> None:
@@ -58,7 +58,7 @@ def test_owner_mode_access_list_and_attributes_are_kept(make: Make, target: str)
     support.run(box, "rollback", "--only", "names").expect(0)
     assert box.read("/etc/hosts") == HOSTS
     assert box.run(look).stdout == before
-    assert trash(box) == []
+    assert list_leftover_files(box) == []
 
 
 @pytest.mark.trap("B18")
@@ -72,12 +72,12 @@ def test_an_attribute_that_cannot_be_kept_ends_the_run(make: Make) -> None:
     assert "cannot write /var/lib/pvegen/alone" in run.stdout and "support all attributes" in " ".join(
         run.stdout.split()
     )
-    assert box.read("/etc/hosts") == HOSTS and trash(box) == []
+    assert box.read("/etc/hosts") == HOSTS and list_leftover_files(box) == []
     # The run also stops if only the backup can keep them.
     box.put("/usr/sbin/cp", cannot.format("/etc/.hosts.pvegen"), 0o755)
     run = apply_names_step(box).expect(1)
     assert "cannot write /etc/hosts" in run.stdout
-    assert box.read("/etc/hosts") == HOSTS and trash(box) == []
+    assert box.read("/etc/hosts") == HOSTS and list_leftover_files(box) == []
 
 
 # Refusals before any change -------------------------------------------------------------------------------------
@@ -97,7 +97,7 @@ PLACES = {
 }
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B17")
 @pytest.mark.parametrize("place", PLACES)
 def test_a_file_that_cannot_be_replaced_safely_is_refused(make: Make, place: str) -> None:
@@ -151,7 +151,7 @@ PLANTED = {
 }
 
 
-@pytest.mark.ci("a link")
+@pytest.mark.core("a link")
 @pytest.mark.trap("B17")
 @pytest.mark.parametrize("planted", PLANTED)
 def test_a_link_or_pipe_at_the_temporary_path_is_not_written_through(make: Make, planted: str) -> None:
@@ -160,7 +160,7 @@ def test_a_link_or_pipe_at_the_temporary_path_is_not_written_through(make: Make,
     box.run(PLANTED[planted]).check()
     apply_names_step(box).expect(0)
     assert box.read("/root/victim") == "mine\n"
-    assert "pve1" in box.read("/etc/hosts") and trash(box) == []
+    assert "pve1" in box.read("/etc/hosts") and list_leftover_files(box) == []
 
 
 def test_stale_temporary_files_are_removed_even_if_nothing_needs_changing(make: Make) -> None:
@@ -171,10 +171,10 @@ def test_stale_temporary_files_are_removed_even_if_nothing_needs_changing(make: 
     box.run(f"{PLANTED['a link']}; ln -s x /etc/.localtime.pvegen").check()
     box.put("/etc/.timezone.pvegen", "x")
     support.check(box, tap=False)
-    assert len(trash(box)) > 1, "check touches nothing"
+    assert len(list_leftover_files(box)) > 1, "check touches nothing"
     for step in ("names", "time"):
         assert support.apply(box, "--only", step).expect(0).changes == 0
-    assert trash(box) == [] and box.read("/root/victim") == "mine\n"
+    assert list_leftover_files(box) == [] and box.read("/root/victim") == "mine\n"
 
 
 PLANTED_DIRECTORIES = {
@@ -218,7 +218,7 @@ def create_locking_node(make: Make) -> Sandbox:
     return box
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B2")
 def test_only_one_of_several_concurrent_runs_gets_the_lock(make: Make) -> None:
     box = create_locking_node(make)
@@ -244,7 +244,7 @@ def test_a_run_that_was_killed_does_not_hold_the_lock(make: Make) -> None:
     box.put("/root/hold", "")
     ended = "while [ -d /proc/$pid ] || pgrep -f '^sleep 60' >/dev/null; do /usr/bin/sleep 0.05; done"
     box.run(f"read -r pid </root/got; kill -KILL $pid; pkill -KILL -f '^sleep 60'; {ended}").check()
-    support.until_free(box)
+    support.wait_for_lock_release(box)
     support.run(box, "apply", tap=False).expect(0)
 
 

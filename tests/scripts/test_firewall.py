@@ -11,9 +11,9 @@ from scripts.firewall_support import CLUSTER_FW, ON_TRIAL
 
 from . import support
 from .conftest import Make
-from .join_support import ready
+from .join_support import restore_pair
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 FIREWALL = (
     support.ONE.format(target="alt-p11")
@@ -150,7 +150,7 @@ def test_the_firewall_is_not_enabled_while_pve_firewall_is_stopped(make: Make) -
 
 def test_the_firewall_is_not_enabled_while_pve_firewall_is_stopped_on_a_member() -> None:
     """That node would activate untested rules at its next boot, and could lock everyone out."""
-    with ready("alt-p11", tables='[firewall]\nmanagement = ["10.0.0.0/24"]\n') as nodes:
+    with restore_pair("alt-p11", tables='[firewall]\nmanagement = ["10.0.0.0/24"]\n') as nodes:
         nodes.apply("pve2").expect(0)
         nodes["pve2"].run("systemctl stop pve-firewall").check()
         stopped = nodes.apply("pve1", "--only", "firewall").expect(1)

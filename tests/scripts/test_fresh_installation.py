@@ -6,11 +6,19 @@ import functools
 from collections.abc import Iterator
 
 import pytest
-from sandbox import Sandbox, Saved, made_once
+from sandbox import Sandbox, Saved, make_once
 from sandbox.fixtures import HOSTS
 
 from scripts import support
-from scripts.nodes import Nodes, address, bail, description, members, root_key, trash
+from scripts.nodes import (
+    Nodes,
+    description,
+    get_bail_reason,
+    get_node_address,
+    get_root_key,
+    list_leftover_files,
+    read_members,
+)
 
 pytestmark = pytest.mark.sandbox
 
@@ -66,17 +74,17 @@ def get_saved_cluster() -> tuple[str, dict[str, Saved]]:
     """Returns the description and the saved nodes of a two-node cluster joined by keys. Each has an administrator's
     key.
     """
-    return made_once("two fresh nodes joined by keys", _create_saved_cluster)
+    return make_once("two fresh nodes joined by keys", _create_saved_cluster)
 
 
 def _create_saved_cluster() -> tuple[str, dict[str, Saved]]:
     with create_installed_nodes(description("alt-p11", 2, tables=TRUST)) as nodes:
         for name, box in nodes.node.items():
             assert box.run(f"readlink {LINK}").stdout == f"{CLUSTER_KEYS}\n"
-            box.run(f"cat >>{CLUSTER_KEYS}", stdin=root_key(f"admin of {name}")[1]).check()
+            box.run(f"cat >>{CLUSTER_KEYS}", stdin=get_root_key(f"admin of {name}")[1]).check()
         text = describe_with_keys(nodes)
         nodes.rebuild(text)
-        nodes["pve2"].put("/tmp/key", root_key("admin of pve2")[0], 0o600)
+        nodes["pve2"].put("/tmp/key", get_root_key("admin of pve2")[0], 0o600)
         nodes["pve2"].put("/usr/sbin/systemctl", LOGIN_TESTING_SYSTEMCTL, 0o755)
         for name in nodes.node:
             nodes.apply(name).expect(0)
@@ -94,16 +102,16 @@ def formed_cluster() -> Iterator[Nodes]:
 
 
 @pytest.mark.trap("B26")
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_join_keeps_all_authorized_keys(formed_cluster: Nodes) -> None:
     """A join discards the node's /etc/pve, including the file to which its authorized_keys links."""
     for box in formed_cluster.node.values():
-        assert can_log_in_with_key(box, root_key("admin of pve1")[0]) and can_log_in_with_key(
-            box, root_key("admin of pve2")[0]
+        assert can_log_in_with_key(box, get_root_key("admin of pve1")[0]) and can_log_in_with_key(
+            box, get_root_key("admin of pve2")[0]
         )
-        assert not box.exists(f"{LINK}.org") and trash(box) == []
+        assert not box.exists(f"{LINK}.org") and list_leftover_files(box) == []
         assert box.run(f"ls -d {LINK}2").status != 0
-    formed_cluster.whole()
+    formed_cluster.assert_healthy()
 
 
 def test_key_login_works_while_pvecm_joins(formed_cluster: Nodes) -> None:
@@ -112,9 +120,9 @@ def test_key_login_works_while_pvecm_joins(formed_cluster: Nodes) -> None:
 
 
 def test_the_key_of_a_newly_described_node_is_added_to_the_members(formed_cluster: Nodes) -> None:
-    new, host = (root_key(name)[1].strip() for name in ("pve3", "host-pve3"))
+    new, host = (get_root_key(name)[1].strip() for name in ("pve3", "host-pve3"))
     before = formed_cluster.text
-    late = f'[[node]]\nname = "pve3"\naddress = "{address(3)}/24"\nnic = "eth0"\nssh_user_key = "{new}"\nssh_host_keys = ["{host}"]\n'
+    late = f'[[node]]\nname = "pve3"\naddress = "{get_node_address(3)}/24"\nnic = "eth0"\nssh_user_key = "{new}"\nssh_host_keys = ["{host}"]\n'
     formed_cluster.rebuild(f"{before}{late}")
     assert f"{CLUSTER_KEYS} lacks the keys of other nodes" in formed_cluster.verify("pve1").expect(1).failures
     assert formed_cluster.apply("pve2").expect(0).changes >= 1
@@ -165,20 +173,20 @@ def test_a_certificate_from_before_the_join_is_detected_and_replaced(formed_clus
 
 
 @pytest.mark.trap("B25")
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
     """No login is needed to detect this: the member's certificate is not the first one that its CA issued."""
     text, saved = get_saved_cluster()
     with Nodes(text, ["pve2"], saved={"pve2": saved["pve2"]}) as nodes:
         reinstalled = nodes.add("pve1", files={"/etc/hosts": HOSTS}, saved=None)
-        private, public = root_key("pve1 anew")
+        private, public = get_root_key("pve1 anew")
         reinstalled.put("/root/.ssh/id_rsa", private, 0o600)
         reinstalled.put("/root/.ssh/id_rsa.pub", public)
         done = nodes.apply("pve1")
-        assert done.status == 1 and "already in a cluster: pve2" in bail(done), done
+        assert done.status == 1 and "already in a cluster: pve2" in get_bail_reason(done), done
         assert "run on a member: pvecm delnode pve1" in str(done.tap.failures()[0].yaml["help"])
         assert reinstalled.calls("pvecm") == [] and not reinstalled.exists("/etc/pve/corosync.conf")
         assert nodes.call("pve2", "apply", "--new-cluster", tap=False).status == 64
         nodes.apply("pve1", "--new-cluster").expect(0)
-        assert members(reinstalled) == {"pve1": True}
+        assert read_members(reinstalled) == {"pve1": True}
         support.verify(reinstalled).expect(0)

@@ -31,7 +31,7 @@ GROUP = 'group = "home"\n[[ha.group]]\ngroup = "home"\nnodes = ["pve1:2", "pve2"
 )
 def test_ha_services_are_required_on_the_nodes_that_may_run_a_resource(target: str, tables: str, expected: str) -> None:
     scripts = plan_node_scripts(
-        support.view(description(target, 3, tables=tables)), targets.load_builtin_target(target)
+        support.load_view(description(target, 3, tables=tables)), targets.load_builtin_target(target)
     )
     found = [
         script.node for script in scripts for step in script.steps if step.name == "ha" and step.values["ha_services"]

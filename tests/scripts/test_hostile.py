@@ -17,7 +17,7 @@ from sandbox import SHELLS, Sandbox
 
 from . import support
 from .conftest import Make
-from .nodes import ANSWERS, PASSWORD, Nodes, description, trash
+from .nodes import ANSWERS, PASSWORD, Nodes, description, list_leftover_files
 
 pytestmark = pytest.mark.sandbox
 
@@ -38,7 +38,7 @@ CONTENTS: dict[str, bytes] = {
 PLACES = ("/etc/hosts", "/etc/sysconfig/clock", "/etc/timezone", "/etc/net/ifaces/vmbr0/options")
 
 
-@pytest.mark.ci("shell text")
+@pytest.mark.core("shell text")
 @pytest.mark.trap("B21")
 @pytest.mark.parametrize("content", CONTENTS)
 def test_odd_file_contents_are_neither_executed_nor_lost(make: Make, content: str) -> None:
@@ -61,7 +61,7 @@ def test_odd_file_contents_are_neither_executed_nor_lost(make: Make, content: st
             assert LINE in box.root.read("/etc/hosts")
     else:
         assert all(box.root.read(path) == CONTENTS[content] for path in places)
-    assert trash(box) == []
+    assert list_leftover_files(box) == []
 
 
 NAMES = [
@@ -173,7 +173,7 @@ def plant_commands(box: Sandbox) -> Iterator[None]:
     assert not box.exists("/tmp/evil")
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B21")
 @pytest.mark.parametrize("shell", ["dash", "busybox"])
 def test_a_hostile_environment_does_not_affect_apply(make: Make, shell: str) -> None:
@@ -198,7 +198,7 @@ def test_a_hostile_environment_does_not_affect_apply(make: Make, shell: str) -> 
     support.verify(box).expect(0)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B17")
 def test_symlinks_in_temporary_directories_are_not_followed(make: Make) -> None:
     """Links are planted at the names that a script might use in a world-writable directory."""

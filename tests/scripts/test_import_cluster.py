@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 
 import pytest
-from nodes.node import unpacked
+from nodes.node import read_unpacked_programs
 from sandbox.patience import LONGEST
 from sandbox.shells import SHELLS
 
@@ -16,7 +16,7 @@ from pvegen.probe.facts import parse_facts
 from pvegen.targets import get_builtin_targets
 from scripts import support
 from scripts.import_cluster_support import PROBE
-from scripts.nodes import ANSWERS, Nodes, address, description, in_quorum
+from scripts.nodes import ANSWERS, Nodes, description, get_node_address, is_quorate
 
 pytestmark = pytest.mark.sandbox
 
@@ -25,9 +25,9 @@ def probe_and_import(nodes: Nodes, shell: str = "dash") -> str:
     """Returns the description imported from the nodes' facts. Asserts that the probe changes nothing."""
     facts = []
     for name, box in nodes.node.items():
-        before = support.picture(box)
+        before = support.take_snapshot(box)
         done = box.run(PROBE, shell=shell).check()
-        assert done.stderr == "" and support.untouched(before, support.picture(box)) == []
+        assert done.stderr == "" and support.diff_snapshots(before, support.take_snapshot(box)) == []
         facts.append(parse_facts(name, done.stdout.encode()))
     return commented_toml.dump_commented_toml(*import_cluster(facts, get_builtin_targets()))
 
@@ -73,7 +73,7 @@ to = "10.200.0.0/16"
 via = "10.0.0.9"
 """
     plain = "auto lo\niface lo inet loopback\nauto eth0\niface eth0 inet static\n\taddress 10.0.0.251/24\n\tgateway 10.0.0.1\n"
-    files = {**unpacked("firewall"), **({"/etc/network/interfaces": plain} if target == "pve-9" else {})}
+    files = {**read_unpacked_programs("firewall"), **({"/etc/network/interfaces": plain} if target == "pve-9" else {})}
     with Nodes(description(target, [own]), files=files) as nodes:
         nodes.apply("pve1").expect(0)
         found = probe_and_import(nodes)
@@ -105,7 +105,9 @@ def test_importing_a_manually_formed_cluster_leaves_nothing_to_do(target: str, l
     """
     with Nodes(description(target, 2)) as nodes:
         for number, box in enumerate(nodes.node.values(), 1):
-            hosts = [f"{address(one)} pve{one}.example.org pve{one}" for one in (1, 2) if not lacks or one == number]
+            hosts = [
+                f"{get_node_address(one)} pve{one}.example.org pve{one}" for one in (1, 2) if not lacks or one == number
+            ]
             box.put("/etc/hosts", "\n".join(["127.0.0.1 localhost", *hosts, ""]))
             box.put("/etc/network/interfaces", HANDWRITTEN_INTERFACES.replace("{0}", str(number)))
             if target == "alt-p11":
@@ -116,9 +118,9 @@ def test_importing_a_manually_formed_cluster_leaves_nothing_to_do(target: str, l
             box.run("systemctl restart pve-cluster; systemctl start pveproxy pvedaemon").check()
         one, two = nodes.node.values()
         one.run("pvecm create mypve").check()
-        wait_until(lambda: in_quorum(one))
-        two.run(f"pvecm add {address(1)} --use_ssh 1", answers=ANSWERS).check()
-        wait_until(lambda: in_quorum(two))
+        wait_until(lambda: is_quorate(one))
+        two.run(f"pvecm add {get_node_address(1)} --use_ssh 1", answers=ANSWERS).check()
+        wait_until(lambda: is_quorate(two))
         for box in nodes.node.values():
             box.run("systemctl enable corosync").check()
         found = probe_and_import(nodes)
@@ -128,7 +130,7 @@ def test_importing_a_manually_formed_cluster_leaves_nothing_to_do(target: str, l
             assert "# Nothing to do" in nodes.call(name, "check").expect(0).stdout, found
             nodes.verify(name).expect(0)
         # A newly described setting is still merged into the existing file.
-        nodes.rebuild(support.changed(found, ('gateway = "10.0.0.1"', 'gateway = "10.0.0.1"\nmtu = 1400')))
+        nodes.rebuild(support.replace_each(found, ('gateway = "10.0.0.1"', 'gateway = "10.0.0.1"\nmtu = 1400')))
         assert "+\tmtu 1400" in nodes.call("pve1", "check").expect(2).stdout
 
 

@@ -12,20 +12,31 @@ from sandbox.patience import LONGEST
 
 from scripts.join_support import (
     Condition,
-    adds,
-    in_round_seconds,
-    joined,
-    listed,
-    quorate_alone,
-    ready,
-    trusted,
-    under,
-    unlisted,
+    apply_condition,
+    assert_joined,
+    authorize_joiner,
+    force_quorum,
+    list_join_calls,
+    register_offline_node,
+    restore_pair,
+    round_clock_offset,
+    unregister_offline_node,
     wait,
 )
 
 from . import support
-from .nodes import ANSWERS, LIMITS, PASSWORD, TARGETS, Nodes, bail, description, in_quorum, members, root_key
+from .nodes import (
+    ANSWERS,
+    LIMITS,
+    PASSWORD,
+    TARGETS,
+    Nodes,
+    description,
+    get_bail_reason,
+    get_root_key,
+    is_quorate,
+    read_members,
+)
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -34,7 +45,7 @@ pytestmark = pytest.mark.sandbox
 @pytest.fixture(scope="module")
 def pair() -> Iterator[Nodes]:
     """Yields a member and an unjoined node. Every test leaves them unchanged."""
-    with ready("alt-p8") as nodes:
+    with restore_pair("alt-p8") as nodes:
         yield nodes
 
 
@@ -43,7 +54,7 @@ def unjoined_pair(pair: Nodes) -> Iterator[Nodes]:
     """Yields the pair, and asserts afterwards that the member is healthy and the other node has not joined."""
     yield pair
     wait(pair["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
-    assert members(pair["pve1"]) == {"pve1": True}
+    assert read_members(pair["pve1"]) == {"pve1": True}
     assert not pair["pve2"].exists("/etc/pve/corosync.conf")
     assert not pair["pve1"].exists("/etc/pve/priv/pvegen-join")
 
@@ -64,24 +75,24 @@ def stop_member_sshd(nodes: Nodes) -> Iterator[None]:
 
 
 def break_member_quorum(nodes: Nodes) -> Iterator[None]:
-    listed(nodes["pve1"], "ghost", "10.0.0.99")
+    register_offline_node(nodes["pve1"], "ghost", "10.0.0.99")
     wait(nodes["pve1"], "grep -q '\"quorate\": 0' /etc/pve/.members")
     yield
-    unlisted(nodes["pve1"], "ghost")
+    unregister_offline_node(nodes["pve1"], "ghost")
 
 
 def add_offline_node(nodes: Nodes) -> Iterator[None]:
-    listed(nodes["pve1"], "ghost", "10.0.0.99")
-    quorate_alone(nodes["pve1"])
+    register_offline_node(nodes["pve1"], "ghost", "10.0.0.99")
+    force_quorum(nodes["pve1"])
     yield
-    unlisted(nodes["pve1"], "ghost")
+    unregister_offline_node(nodes["pve1"], "ghost")
 
 
 def add_stale_node_entry(nodes: Nodes) -> Iterator[None]:
-    listed(nodes["pve1"], "pve2", "10.0.0.252")
-    quorate_alone(nodes["pve1"])
+    register_offline_node(nodes["pve1"], "pve2", "10.0.0.252")
+    force_quorum(nodes["pve1"])
     yield
-    unlisted(nodes["pve1"], "pve2")
+    unregister_offline_node(nodes["pve1"], "pve2")
 
 
 def add_leftover_guest(nodes: Nodes) -> Iterator[None]:
@@ -103,7 +114,7 @@ def change_member_major_version(nodes: Nodes) -> Iterator[None]:
 def change_known_host_key(nodes: Nodes) -> Iterator[None]:
     """Simulates another machine that responds at the member's address."""
     known = nodes["pve2"].read("/root/.ssh/known_hosts")
-    key = root_key("a machine in between")[1].split()
+    key = get_root_key("a machine in between")[1].split()
     nodes["pve2"].put("/root/.ssh/known_hosts", f"10.0.0.251 {key[0]} {key[1]}\n")
     yield
     nodes["pve2"].put("/root/.ssh/known_hosts", known)
@@ -116,10 +127,10 @@ def skew_clock(nodes: Nodes) -> Iterator[None]:
 
 
 def occupy_address(nodes: Nodes) -> Iterator[None]:
-    listed(nodes["pve1"], "ghost", "10.0.0.252")
-    quorate_alone(nodes["pve1"])
+    register_offline_node(nodes["pve1"], "ghost", "10.0.0.252")
+    force_quorum(nodes["pve1"])
     yield
-    unlisted(nodes["pve1"], "ghost")
+    unregister_offline_node(nodes["pve1"], "ghost")
     nodes["pve1"].run("sed -i '/ ghost$/d' /etc/hosts").check()
 
 
@@ -155,20 +166,20 @@ CONDITIONS: dict[str, tuple[Condition, str]] = {
 }
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K2", "K9", "K10", "K12")
 @pytest.mark.parametrize("name", CONDITIONS)
 def test_a_join_obstacle_is_refused_before_any_change(unjoined_pair: Nodes, name: str) -> None:
     """If root can already log in to the member, the first pass detects the fault: exit status 78, and no change."""
     nodes = unjoined_pair
     condition, message = CONDITIONS[name]
-    with under(condition, nodes):
-        before = support.picture(nodes["pve2"], skip=[support.LOG])
+    with apply_condition(condition, nodes):
+        before = support.take_snapshot(nodes["pve2"], skip=[support.LOG])
         nodes["pve2"].forget_calls()
         refused = nodes.apply("pve2").expect(78)
-        assert [text for text in refused.failures if message in in_round_seconds(text)], str(refused)
-        assert support.untouched(before, support.picture(nodes["pve2"], skip=[support.LOG])) == []
-        assert support.unit_calls(nodes["pve2"]) == nodes["pve2"].calls("pvecm") == []
+        assert [text for text in refused.failures if message in round_clock_offset(text)], str(refused)
+        assert support.diff_snapshots(before, support.take_snapshot(nodes["pve2"], skip=[support.LOG])) == []
+        assert support.list_unit_changes(nodes["pve2"]) == nodes["pve2"].calls("pvecm") == []
 
 
 @pytest.mark.trap("K9", "K10", "K12")
@@ -181,25 +192,25 @@ def test_with_password_login_an_obstacle_stops_the_run_before_pvecm(unjoined_pai
     nodes["pve1"].run("cp /root/.ssh/authorized_keys /tmp/keys; : >/root/.ssh/authorized_keys").check()
     nodes["pve2"].remove("/root/.ssh/known_hosts")
     nodes.call("pve1", "admit").expect(0)
-    with under(condition, nodes):
+    with apply_condition(condition, nodes):
         nodes["pve2"].forget_calls()
         stopped = nodes.apply("pve2", answers=ANSWERS)
         assert stopped.status == 1, str(stopped)
-        assert message in in_round_seconds(stopped.stdout), str(stopped)
+        assert message in round_clock_offset(stopped.stdout), str(stopped)
         assert nodes["pve2"].calls("pvecm") == []
     nodes.call("pve1", "close").expect(0)
     nodes["pve1"].run("cat /tmp/keys >/root/.ssh/authorized_keys").check()
     nodes["pve2"].put("/root/.ssh/known_hosts", known)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_member_login_that_prints_text_stops_the_join_with_a_working_fix(unjoined_pair: Nodes) -> None:
     """pvecm copies files with rsync, which fails on such text after the member has already added the node."""
     nodes, box = unjoined_pair, unjoined_pair["pve1"]
     box.put("/root/.bashrc", "printf 'Welcome '\n")
     nodes["pve2"].forget_calls()
     stopped = nodes.apply("pve2")
-    assert stopped.status == 1 and adds(nodes["pve2"]) == [], str(stopped)
+    assert stopped.status == 1 and list_join_calls(nodes["pve2"]) == [], str(stopped)
     assert not box.exists("/etc/pve/priv/pvegen-join")
     help_ = find_advice(stopped, "root's login on pve1 prints text")
     assert "Welcome" in help_
@@ -237,7 +248,7 @@ def test_joining_a_cluster_with_a_qdevice_is_refused(unjoined_pair: Nodes) -> No
         member.run("cat /tmp/conf >/etc/pve/corosync.conf").check()
         refused = unjoined_pair.apply("pve2").expect(78)
         assert "the cluster of pve1 has a QDevice" in refused.failures[0]
-        assert adds(unjoined_pair["pve2"]) == []
+        assert list_join_calls(unjoined_pair["pve2"]) == []
     finally:
         member.run("cat >/etc/pve/corosync.conf", stdin=before).check()
 
@@ -258,7 +269,7 @@ USER_DATA = {
 }
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K3")
 @pytest.mark.parametrize("name", USER_DATA)
 def test_a_join_that_would_delete_data_is_refused_and_names_the_file(unjoined_pair: Nodes, name: str) -> None:
@@ -287,7 +298,7 @@ def test_the_default_files_of_an_installation_do_not_block_a_join(unjoined_pair:
     assert seen.tap.find("joining would delete nothing important from /etc/pve").ok
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B6")
 def test_an_authkey_without_a_cluster_is_refused(unjoined_pair: Nodes) -> None:
     box = unjoined_pair["pve2"]
@@ -310,7 +321,7 @@ def test_a_join_is_refused_if_the_member_is_in_another_cluster(unjoined_pair: No
     assert "pve1 is not in cluster other" in str(refused.failures)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K4")
 def test_a_wrong_password_stops_the_join(unjoined_pair: Nodes) -> None:
     nodes = unjoined_pair
@@ -321,9 +332,9 @@ def test_a_wrong_password_stops_the_join(unjoined_pair: Nodes) -> None:
     stopped = nodes.apply("pve2")
     assert stopped.status == 1 and "Run this on a terminal" in stopped.stdout, str(stopped)
     # After one wrong password, the prompt is repeated.
-    with under(skew_clock, nodes):  # so that it ends before pvecm
+    with apply_condition(skew_clock, nodes):  # so that it ends before pvecm
         stopped = nodes.apply("pve2", "--tap", tty=True, stdin=f"guessed\n{PASSWORD}\n", tap=False)
-    assert "please try again" in stopped.stdout and "differs by" in bail(stopped), str(stopped)
+    assert "please try again" in stopped.stdout and "differs by" in get_bail_reason(stopped), str(stopped)
     nodes.call("pve1", "close").expect(0)
     nodes["pve1"].run("cat /tmp/keys >/root/.ssh/authorized_keys").check()
 
@@ -351,7 +362,7 @@ def test_login_attempts_stay_below_the_sshd_penalty_limit(unjoined_pair: Nodes, 
     finally:
         box.run("rm /usr/sbin/ssh /root/tried").check()
         nodes["pve1"].run("cat /tmp/keys >/root/.ssh/authorized_keys").check()
-    assert stopped.status == 1 and "root cannot log in to pve1" in bail(stopped), str(stopped)
+    assert stopped.status == 1 and "root cannot log in to pve1" in get_bail_reason(stopped), str(stopped)
     assert tried == tries
 
 
@@ -361,7 +372,7 @@ def test_the_key_gets_its_own_line_if_authorized_keys_lacks_a_final_newline(unjo
     keys = nodes["pve1"].read("/root/.ssh/authorized_keys")
     nodes["pve1"].run("printf 'ssh-rsa AAAA an-admin' >/root/.ssh/authorized_keys").check()
     nodes.call("pve1", "admit").expect(0)
-    with under(skew_clock, nodes):  # so that it ends before pvecm
+    with apply_condition(skew_clock, nodes):  # so that it ends before pvecm
         assert nodes.apply("pve2", answers=ANSWERS).status == 1
     nodes.call("pve1", "close").expect(0)
     lines = nodes["pve1"].read("/root/.ssh/authorized_keys").splitlines()
@@ -376,8 +387,10 @@ def test_a_failed_join_releases_the_join_lock_in_every_shell(unjoined_pair: Node
     nodes["pve2"].forget_calls()
     stopped = nodes.apply("pve2", shell=shell)
     nodes["pve1"].fail("pvecm-addnode", on=False)
-    assert stopped.status == 1 and "pvecm add did not add this node to the cluster" in bail(stopped), str(stopped)
-    assert len(adds(nodes["pve2"])) == 1
+    assert stopped.status == 1 and "pvecm add did not add this node to the cluster" in get_bail_reason(stopped), str(
+        stopped
+    )
+    assert len(list_join_calls(nodes["pve2"])) == 1
     assert not nodes["pve1"].exists("/etc/pve/priv/pvegen-join")
 
 
@@ -394,7 +407,7 @@ MACHINE_ID_SETUP = "#!/bin/sh\n[ -e /etc/machine-id ] || echo 0123456789abcdef01
 
 @pytest.mark.trap("K12")
 def test_the_suggested_commands_give_a_clone_its_own_identity() -> None:
-    with ready("alt-p11") as nodes:
+    with restore_pair("alt-p11") as nodes:
         member, copy = nodes["pve1"], nodes["pve2"]
         folder = member.system.settings["ssh-dir"]
         copy.put("/usr/sbin/systemd-machine-id-setup", MACHINE_ID_SETUP, 0o755)
@@ -408,14 +421,14 @@ def test_the_suggested_commands_give_a_clone_its_own_identity() -> None:
             find_advice(refused, "one is a clone").partition("If that is this node, run: ")[2], timeout=120
         ).check()
         nodes.apply("pve2").expect(0)
-        joined(nodes)
+        assert_joined(nodes)
 
 
 def test_a_cloned_host_key_is_detected_while_machine_ids_are_uninitialized(unjoined_pair: Nodes) -> None:
     own = {name: box.read("/etc/machine-id") for name, box in unjoined_pair.node.items()}
     for box in unjoined_pair.node.values():
         box.put("/etc/machine-id", "uninitialized\n")
-    with under(clone_host_key, unjoined_pair):
+    with apply_condition(clone_host_key, unjoined_pair):
         refused = unjoined_pair.apply("pve2").expect(78)
     for name, box in unjoined_pair.node.items():
         box.put("/etc/machine-id", own[name])
@@ -427,24 +440,24 @@ def test_following_the_messages_completes_a_half_finished_join() -> None:
     """The member lists the node and waits for it, but the node has received nothing. The advice is followed
     literally.
     """
-    with ready("alt-p8") as nodes:
+    with restore_pair("alt-p8") as nodes:
         nodes["pve2"].fail("pvecm-add-copy")
         stopped = nodes.apply("pve2").expect(1)
-        assert "pve1 has no quorum" in bail(stopped), str(stopped)
+        assert "pve1 has no quorum" in get_bail_reason(stopped), str(stopped)
         nodes["pve2"].fail("pvecm-add-copy", on=False)
-        assert not in_quorum(nodes["pve1"])
+        assert not is_quorate(nodes["pve1"])
         refused = nodes.apply("pve2").expect(78)
         advice = "after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode pve2; then run apply here again."
         assert advice in find_advice(refused, "pve1 has no quorum")
         nodes["pve1"].run("pvecm expected 1; sleep 3; pvecm delnode pve2")
         nodes.apply("pve2").expect(0)
-        joined(nodes)
+        assert_joined(nodes)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K5")
 def test_a_hanging_pvecm_times_out_and_the_next_run_completes_the_join() -> None:
-    with ready("alt-p11") as nodes:
+    with restore_pair("alt-p11") as nodes:
         # Long enough to get as far as the quorum.
         support.edit(
             nodes["pve2"], (f"\nlimit_join={LIMITS['join']}\n", f"\nlimit_join={5 * LONGEST}\n"), path="/root/pve2.sh"
@@ -455,15 +468,15 @@ def test_a_hanging_pvecm_times_out_and_the_next_run_completes_the_join() -> None
         assert "pvecm: exit status 124" in first.stdout
         nodes["pve2"].fail("pvecm-hang", on=False)
         nodes.apply("pve2").expect(0)
-        joined(nodes)
+        assert_joined(nodes)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K8")
 def test_a_join_succeeds_if_the_working_directory_is_etc_pve() -> None:
-    with ready("alt-p11") as nodes:
+    with restore_pair("alt-p11") as nodes:
         nodes.apply("pve2", cwd="/etc/pve").expect(0)
-        joined(nodes)
+        assert_joined(nodes)
 
 
 def test_a_host_key_that_is_not_the_described_one_ends_the_join() -> None:
@@ -474,7 +487,7 @@ def test_a_host_key_that_is_not_the_described_one_ends_the_join() -> None:
         for name in nodes.node:
             nodes.apply(name, "--only", "trust").expect(0)
             printed.append(nodes.call(name, "keys").expect(0).stdout)
-        strange = '"' + " ".join(root_key("a strange host")[1].split()[:2]) + '",'
+        strange = '"' + " ".join(get_root_key("a strange host")[1].split()[:2]) + '",'
         wrong = re.sub(r'    "ssh-.*\n', "", printed[0]).replace("ssh_host_keys = [", f"ssh_host_keys = [{strange}")
         nodes.rebuild(description("alt-p8", [wrong, printed[1]], tables=trust))
         nodes.apply("pve1").expect(0)
@@ -484,13 +497,13 @@ def test_a_host_key_that_is_not_the_described_one_ends_the_join() -> None:
             and "the SSH host key of pve1 differs from the one that this node knows" in stopped.stdout
         ), str(stopped)
         assert "correct ssh_host_keys if the description has it; otherwise remove the old key here" in stopped.stdout
-        assert "assword" not in stopped.stderr and adds(nodes["pve2"]) == []
+        assert "assword" not in stopped.stderr and list_join_calls(nodes["pve2"]) == []
         nodes.rebuild(description("alt-p8", printed, tables=trust))
         nodes.apply("pve2").expect(0)
-        joined(nodes)
+        assert_joined(nodes)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K1", "B7")
 def test_a_node_that_belongs_to_another_cluster_is_refused() -> None:
     with Nodes(description("alt-p8", 2), ["pve2"]) as nodes:
@@ -498,7 +511,7 @@ def test_a_node_that_belongs_to_another_cluster_is_refused() -> None:
         box.run("printf '10.0.0.252 pve2\\n' >>/etc/hosts; rm /etc/corosync/corosync.conf").check()
         box.run("systemctl start pve-cluster && pvecm create other").check()
         wait(box, "grep -q '\"quorate\": 1' /etc/pve/.members")
-        before = support.picture(box, skip=[support.LOG])
+        before = support.take_snapshot(box, skip=[support.LOG])
         refused = nodes.apply("pve2").expect(78)
         assert "this node belongs to cluster other (members: pve2), but the script is for pve2 in cluster mypve" in str(
             refused.failures
@@ -506,14 +519,14 @@ def test_a_node_that_belongs_to_another_cluster_is_refused() -> None:
         help_ = find_advice(refused, "belongs to cluster other")
         # Since pve-cluster 7.1-1, a node that is removed while it runs is not notified.
         assert "This script never removes a node" in help_ and "then reset this node: " in help_
-        assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
+        assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B8")
 def test_a_node_removed_from_another_cluster_joins_after_the_suggested_reset() -> None:
     """The message names the leftovers of the old cluster and gives the commands that remove them."""
-    with ready("alt-p8") as nodes:
+    with restore_pair("alt-p8") as nodes:
         box = nodes["pve2"]
         box.run("printf '10.0.0.252 pve2\\n' >>/etc/hosts; systemctl start pve-cluster && pvecm create other").check()
         wait(box, "grep -q '\"quorate\": 1' /etc/pve/.members")
@@ -532,19 +545,19 @@ def reset_and_join(nodes: Nodes, name: str, help_: str) -> None:
     nodes[name].run(commands, timeout=120).check()
     assert not nodes[name].exists("/etc/corosync/authkey")
     nodes.apply(name).expect(0)
-    joined(nodes)
+    assert_joined(nodes)
 
 
 @pytest.mark.trap("B8")
 def test_a_node_removed_while_offline_rejoins_after_the_suggested_reset() -> None:
     """The node does not know that it was removed, and waits for quorum in vain."""
-    with ready("alt-p11", limits={"quorum": 4}) as nodes:
+    with restore_pair("alt-p11", limits={"quorum": 4}) as nodes:
         nodes.apply("pve2").expect(0)
-        joined(nodes)
+        assert_joined(nodes)
         nodes["pve2"].run("echo memory: 512 >/etc/pve/qemu-server/100.conf").check()
         nodes["pve2"].run("printf 'nfs: shared\\n\\tserver 10.0.0.9\\n' >/etc/pve/storage.cfg").check()
         nodes["pve2"].power_off()
-        quorate_alone(nodes["pve1"])
+        force_quorum(nodes["pve1"])
         nodes["pve1"].run("pvecm delnode pve2")
         wait(nodes["pve1"], "! grep -q pve2 /etc/pve/.members")
         nodes["pve2"].boot()
@@ -565,9 +578,9 @@ def test_the_suggested_commands_remove_the_leftovers_of_an_interrupted_join() ->
 
     Both parts of the advice are followed.
     """
-    with ready("alt-p11") as nodes:
-        listed(nodes["pve1"], "pve2", "10.0.0.252")
-        quorate_alone(nodes["pve1"])
+    with restore_pair("alt-p11") as nodes:
+        register_offline_node(nodes["pve1"], "pve2", "10.0.0.252")
+        force_quorum(nodes["pve1"])
         for name in ("authkey", "corosync.conf"):
             text = nodes["pve1"].run(f"base64 /etc/corosync/{name}").stdout
             nodes["pve2"].run(f"umask 077; base64 -d >/etc/corosync/{name}", stdin=text).check()
@@ -579,7 +592,7 @@ def test_the_suggested_commands_remove_the_leftovers_of_an_interrupted_join() ->
         nodes["pve1"].run(there[1])
         nodes["pve2"].run(help_.rpartition("away here: ")[2]).check()
         nodes.apply("pve2").expect(0)
-        joined(nodes)
+        assert_joined(nodes)
 
 
 @pytest.mark.trap("K7")
@@ -589,7 +602,7 @@ def test_two_concurrent_joins_do_not_break_the_member() -> None:
         nodes.apply("pve1").expect(0)
         for name in ("pve2", "pve3"):
             nodes.prepare(name)
-            trusted(nodes, name)
+            authorize_joiner(nodes, name)
         ended = apply_concurrently(nodes, "pve2", "pve3")
         for name, run in ended.items():
             assert run.status in (0, 1, 78), str(run)
@@ -597,7 +610,7 @@ def test_two_concurrent_joins_do_not_break_the_member() -> None:
                 messages = ("is joining the cluster right now", "a node of the cluster is offline", "has no quorum")
                 assert any(text in run.stdout for text in messages), str(run)
                 nodes.apply(name).expect(0)
-        joined(nodes, 3)
+        assert_joined(nodes, 3)
 
 
 def apply_concurrently(nodes: Nodes, *names: str) -> dict[str, Run]:
@@ -613,11 +626,11 @@ def apply_concurrently(nodes: Nodes, *names: str) -> dict[str, Run]:
 
 @pytest.mark.trap("K7")
 def test_the_join_lock_of_another_node_blocks_and_a_stale_own_lock_does_not() -> None:
-    with ready("alt-p11") as nodes:
+    with restore_pair("alt-p11") as nodes:
         member = nodes["pve1"]
         member.run("mkdir /etc/pve/priv/pvegen-join && echo pve3 >/etc/pve/priv/pvegen-join/node").check()
         stopped = nodes.apply("pve2").expect(1)
-        assert "pve3 is joining the cluster right now" in bail(stopped)
+        assert "pve3 is joining the cluster right now" in get_bail_reason(stopped)
         assert nodes["pve2"].calls("pvecm") == []
         assert member.read("/etc/pve/priv/pvegen-join/node") == "pve3\n"
         # The message explains how to release the lock if the other run was interrupted.
@@ -631,4 +644,4 @@ def test_the_join_lock_of_another_node_blocks_and_a_stale_own_lock_does_not() ->
             run = pool.submit(nodes.apply, "pve2")
             wait(member, f"[ $({made} || echo 0) -gt {before} ]", 60)
             run.result().expect(0)
-        joined(nodes)
+        assert_joined(nodes)

@@ -11,11 +11,27 @@ from collections.abc import Callable, Iterator
 import pytest
 from sandbox.shells import KINDS
 
-from scripts.join_api_support import BY_API, NOBODY, TRUST, a_pair, adds, fingerprint, join
+from scripts.join_api_support import (
+    BY_API,
+    TRUST,
+    UNKNOWN_FINGERPRINT,
+    join,
+    list_join_calls,
+    read_fingerprint,
+    start_pair,
+)
 
 from . import support
-from .join_support import in_round_seconds, listed, under, unlisted, wait
-from .nodes import PASSWORD, Nodes, bail, description, login, members, trash
+from .join_support import apply_condition, register_offline_node, round_clock_offset, unregister_offline_node, wait
+from .nodes import (
+    PASSWORD,
+    Nodes,
+    description,
+    get_bail_reason,
+    list_leftover_files,
+    read_members,
+    read_root_login_settings,
+)
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -27,7 +43,7 @@ Condition = Callable[[Nodes], Iterator[None]]
 @pytest.fixture(scope="module")
 def pair() -> Iterator[Nodes]:
     """Yields a member and an unjoined node. Every test leaves them unchanged."""
-    with a_pair() as nodes:
+    with start_pair() as nodes:
         yield nodes
 
 
@@ -37,7 +53,7 @@ def unjoined_pair(pair: Nodes) -> Iterator[Nodes]:
     pair["pve2"].forget_calls()
     yield pair
     wait(pair["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
-    assert members(pair["pve1"]) == {"pve1": True}
+    assert read_members(pair["pve1"]) == {"pve1": True}
     assert not pair["pve2"].exists("/etc/pve/corosync.conf")
 
 
@@ -48,20 +64,20 @@ def test_nodes_join_with_a_password_from_a_terminal_or_a_file_descriptor() -> No
     """The systems are fresh. The third node joins through the second, which has a new certificate by then."""
     text = description("alt-p11", ["", "", 'joins = "pve2"'], cluster=BY_API)
     with Nodes(text, key=False) as nodes:
-        assert login(nodes["pve1"]) == ("prohibit-password", "yes")
+        assert read_root_login_settings(nodes["pve1"]) == ("prohibit-password", "yes")
         nodes.apply("pve1").expect(0)
-        done = nodes.apply("pve2", "--fingerprint", fingerprint(nodes), answers=PASSWORD_ANSWER)
+        done = nodes.apply("pve2", "--fingerprint", read_fingerprint(nodes), answers=PASSWORD_ANSWER)
         assert done.status == 0, str(done)
         assert PASSWORD not in done.stdout
         join(nodes, "pve3", member="pve2").expect(0)
         nodes.agree()
         for name in nodes.node:
-            assert login(nodes[name])[0] == "prohibit-password"
+            assert read_root_login_settings(nodes[name])[0] == "prohibit-password"
             nodes.verify(name).expect(0)
             assert nodes.apply(name).expect(0).changes == 0
-            assert trash(nodes[name]) == []
-        assert [words[2:] for words in adds(nodes["pve3"])] == [
-            ["10.0.0.252", "--fingerprint", fingerprint(nodes, "pve2"), "--link0", "10.0.0.253"]
+            assert list_leftover_files(nodes[name]) == []
+        assert [words[2:] for words in list_join_calls(nodes["pve3"])] == [
+            ["10.0.0.252", "--fingerprint", read_fingerprint(nodes, "pve2"), "--link0", "10.0.0.253"]
         ]
 
 
@@ -72,10 +88,12 @@ ODD_PASSWORD = "-n %41&+=\\n\\\\'\"$(x)`x`#~*? \t\u043f\u00e9\ufffd\\ "
 def test_a_password_with_special_characters_works_in_every_shell() -> None:
     with Nodes(description("alt-p11", 2, cluster=BY_API), root_password=ODD_PASSWORD) as nodes:
         nodes.apply("pve1").expect(0)
-        with under(skew_clock, nodes):  # so that it ends right after the login
+        with apply_condition(skew_clock, nodes):  # so that it ends right after the login
             for shell in KINDS[1:]:
                 stopped = join(nodes, "pve2", password=ODD_PASSWORD, shell=shell)
-                assert stopped.status == 1 and "the clock of this node differs" in bail(stopped), str(stopped)
+                assert stopped.status == 1 and "the clock of this node differs" in get_bail_reason(stopped), str(
+                    stopped
+                )
         join(nodes, "pve2", password=ODD_PASSWORD).expect(0)
         nodes.agree()
 
@@ -94,31 +112,31 @@ def test_a_join_uses_the_fingerprint_of_a_custom_certificate() -> None:
     """The script prints the fingerprint that the web interface presents. If the file differs from it, the script
     reports that.
     """
-    with a_pair() as nodes:
+    with start_pair() as nodes:
         first = nodes["pve1"]
-        stale = fingerprint(nodes)
+        stale = read_fingerprint(nodes)
         first.run(OWN_CERTIFICATE).check()
         # Without its key pveproxy does not load it.
-        assert fingerprint(nodes) == stale
+        assert read_fingerprint(nodes) == stale
         first.run("cat /tmp/own.key >/etc/pve/local/pveproxy-ssl.key").check()
         unsure = nodes.call("pve1", "fingerprint")
         assert unsure.status == 1 and "systemctl restart pveproxy" in unsure.stderr and stale in unsure.stderr
         assert unsure.stdout == ""
         first.run("systemctl restart pveproxy").check()
-        own = fingerprint(nodes)
+        own = read_fingerprint(nodes)
         assert own != stale
         refused = join(nodes, "pve2", "--fingerprint", stale).expect(78)
         assert f"pve1 has a certificate with the fingerprint {own}, expected {stale}" in refused.failures[0]
-        assert adds(nodes["pve2"]) == []
+        assert list_join_calls(nodes["pve2"]) == []
         join(nodes, "pve2", "--fingerprint", own).expect(0)
         nodes.agree()
 
 
 def test_the_fingerprint_is_read_from_the_file_if_pveproxy_is_stopped(unjoined_pair: Nodes) -> None:
-    known = fingerprint(unjoined_pair)
+    known = read_fingerprint(unjoined_pair)
     unjoined_pair["pve1"].run("systemctl stop pveproxy").check()
     try:
-        assert fingerprint(unjoined_pair) == known
+        assert read_fingerprint(unjoined_pair) == known
     finally:
         unjoined_pair["pve1"].run("systemctl start pveproxy").check()
 
@@ -133,28 +151,28 @@ def test_a_join_without_a_fingerprint_is_refused(unjoined_pair: Nodes) -> None:
     assert "sh pve1.sh fingerprint" in refused.stdout
     waiting = unjoined_pair.call("pve2", "check").expect(2)
     assert "pvecm add 10.0.0.251 --fingerprint FINGERPRINT --link0 10.0.0.252" in waiting.stdout
-    assert adds(unjoined_pair["pve2"]) == []
+    assert list_join_calls(unjoined_pair["pve2"]) == []
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B23")
 def test_another_certificate_is_refused_before_a_password_is_asked_for(unjoined_pair: Nodes) -> None:
-    refused = unjoined_pair.apply("pve2", "--fingerprint", NOBODY.lower(), answers=PASSWORD_ANSWER)
+    refused = unjoined_pair.apply("pve2", "--fingerprint", UNKNOWN_FINGERPRINT.lower(), answers=PASSWORD_ANSWER)
     assert refused.status == 78
-    assert NOBODY in refused.stdout and fingerprint(unjoined_pair) in refused.stdout
+    assert UNKNOWN_FINGERPRINT in refused.stdout and read_fingerprint(unjoined_pair) in refused.stdout
     assert "Root's password" not in refused.stdout
-    assert adds(unjoined_pair["pve2"]) == []
+    assert list_join_calls(unjoined_pair["pve2"]) == []
 
 
 def test_a_fingerprint_option_that_contradicts_the_description_is_refused(unjoined_pair: Nodes) -> None:
     text = unjoined_pair.text
-    unjoined_pair.rebuild(description("alt-p11", [f'fingerprint = "{NOBODY}"', ""], cluster=BY_API))
+    unjoined_pair.rebuild(description("alt-p11", [f'fingerprint = "{UNKNOWN_FINGERPRINT}"', ""], cluster=BY_API))
     try:
         refused = join(unjoined_pair, "pve2").expect(78)
-        assert f"the description has the fingerprint {NOBODY} for pve1" in refused.failures[0]
+        assert f"the description has the fingerprint {UNKNOWN_FINGERPRINT} for pve1" in refused.failures[0]
     finally:
         unjoined_pair.rebuild(text)
-    assert adds(unjoined_pair["pve2"]) == []
+    assert list_join_calls(unjoined_pair["pve2"]) == []
 
 
 @pytest.mark.parametrize(
@@ -162,7 +180,12 @@ def test_a_fingerprint_option_that_contradicts_the_description_is_refused(unjoin
     [
         (
             "--fingerprint",
-            [NOBODY[:-3], NOBODY.replace(":", ""), f"SHA256 Fingerprint={NOBODY}", f"{NOBODY}\n{NOBODY}"],
+            [
+                UNKNOWN_FINGERPRINT[:-3],
+                UNKNOWN_FINGERPRINT.replace(":", ""),
+                f"SHA256 Fingerprint={UNKNOWN_FINGERPRINT}",
+                f"{UNKNOWN_FINGERPRINT}\n{UNKNOWN_FINGERPRINT}",
+            ],
         ),
         ("--password-fd", ["2", "8", "secret"]),
     ],
@@ -174,15 +197,15 @@ def test_invalid_option_values_are_usage_errors(unjoined_pair: Nodes, option: st
         assert "secret" not in wrong.stderr.partition("\n")[0]
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("K4")
 def test_a_wrong_password_stops_the_run_without_changes(unjoined_pair: Nodes) -> None:
-    before = support.picture(unjoined_pair["pve2"], skip=[support.LOG])
+    before = support.take_snapshot(unjoined_pair["pve2"], skip=[support.LOG])
     stopped = join(unjoined_pair, "pve2", password="wrong")
     assert stopped.status == 1
-    assert bail(stopped).endswith("pve1 rejected the root password")
-    assert support.untouched(before, support.picture(unjoined_pair["pve2"], skip=[support.LOG])) == []
-    assert adds(unjoined_pair["pve2"]) == []
+    assert get_bail_reason(stopped).endswith("pve1 rejected the root password")
+    assert support.diff_snapshots(before, support.take_snapshot(unjoined_pair["pve2"], skip=[support.LOG])) == []
+    assert list_join_calls(unjoined_pair["pve2"]) == []
 
 
 def stop_member_pveproxy(nodes: Nodes) -> Iterator[None]:
@@ -192,10 +215,10 @@ def stop_member_pveproxy(nodes: Nodes) -> Iterator[None]:
 
 
 def break_member_quorum(nodes: Nodes) -> Iterator[None]:
-    listed(nodes["pve1"], "ghost", "10.0.0.99")
+    register_offline_node(nodes["pve1"], "ghost", "10.0.0.99")
     wait(nodes["pve1"], "grep -q '\"quorate\": 0' /etc/pve/.members")
     yield
-    unlisted(nodes["pve1"], "ghost")
+    unregister_offline_node(nodes["pve1"], "ghost")
 
 
 def override_setting(name: str, value: str) -> Condition:
@@ -241,13 +264,13 @@ CONDITIONS: dict[str, tuple[Condition, int, str]] = {
 def test_a_join_obstacle_is_reported_before_pvecm_runs(unjoined_pair: Nodes, name: str) -> None:
     nodes = unjoined_pair
     condition, status, message = CONDITIONS[name]
-    known = fingerprint(nodes)
+    known = read_fingerprint(nodes)
     made = condition(nodes)
     next(made)
     try:
         refused = join(nodes, "pve2", "--fingerprint", known).expect(status)
-        assert any(message in in_round_seconds(text) for text in refused.failures), str(refused)
-        assert adds(nodes["pve2"]) == []
+        assert any(message in round_clock_offset(text) for text in refused.failures), str(refused)
+        assert list_join_calls(nodes["pve2"]) == []
     finally:
         next(made, None)
 
@@ -280,8 +303,8 @@ def test_the_join_stops_if_the_member_is_standalone_or_in_another_cluster() -> N
         for command in ("true", "pvecm create otherpve --link0 10.0.0.251"):
             alone.run(command).check()
             stopped = join(nodes, "pve2", *words)
-            assert stopped.status == 1 and "pve1 is not in cluster mypve" in bail(stopped), str(stopped)
-        assert adds(nodes["pve2"]) == []
+            assert stopped.status == 1 and "pve1 is not in cluster mypve" in get_bail_reason(stopped), str(stopped)
+        assert list_join_calls(nodes["pve2"]) == []
 
 
 # The password ---------------------------------------------------------------------------------------------------------
@@ -301,7 +324,7 @@ until ss -H -l -t -n | grep -q :8006; do sleep 0.05; done
 @pytest.mark.trap("B23")
 def test_a_man_in_the_middle_does_not_receive_the_password() -> None:
     """This holds even if the system trusts the impostor's certificate."""
-    with a_pair() as nodes:
+    with start_pair() as nodes:
         nodes["pve2"].put("/usr/sbin/perl", HOLD, 0o755)
         ended: list[Run] = []
         thread = threading.Thread(target=lambda: ended.append(join(nodes, "pve2")))
@@ -313,7 +336,9 @@ def test_a_man_in_the_middle_does_not_receive_the_password() -> None:
         nodes["pve2"].run(opened).check()
         nodes["pve2"].put("/tmp/go", "")
         thread.join()
-        assert ended[0].status == 1 and "pve1 issued no authentication ticket" in bail(ended[0]), str(ended[0])
+        assert ended[0].status == 1 and "pve1 issued no authentication ticket" in get_bail_reason(ended[0]), str(
+            ended[0]
+        )
         assert "password" not in nodes["pve1"].read("/tmp/received")
         assert "POST" not in nodes["pve1"].read("/tmp/received")
-        assert adds(nodes["pve2"]) == []
+        assert list_join_calls(nodes["pve2"]) == []

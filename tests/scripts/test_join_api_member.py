@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 import pytest
 
-from .join_api_parallel_support import in_the_background
-from .join_api_support import NOBODY, TRUST, a_pair, adds, fingerprint, join
+from .join_api_parallel_support import start_background_join
+from .join_api_support import TRUST, UNKNOWN_FINGERPRINT, join, list_join_calls, read_fingerprint, start_pair
 from .join_support import wait
-from .nodes import PASSWORD, Nodes, bail, members
+from .nodes import PASSWORD, Nodes, get_bail_reason, read_members
 
 pytestmark = pytest.mark.sandbox
 
@@ -31,7 +31,7 @@ systemctl restart pveproxy
 @pytest.fixture(scope="module")
 def pair() -> Iterator[Nodes]:
     """Yields a member and a node that no test joins to it."""
-    with a_pair() as nodes:
+    with start_pair() as nodes:
         yield nodes
 
 
@@ -39,26 +39,26 @@ def pair() -> Iterator[Nodes]:
 def unjoined_pair(pair: Nodes) -> Iterator[Nodes]:
     pair["pve2"].forget_calls()
     yield pair
-    assert adds(pair["pve2"]) == []
-    assert members(pair["pve1"]) == {"pve1": True}
+    assert list_join_calls(pair["pve2"]) == []
+    assert read_members(pair["pve1"]) == {"pve1": True}
 
 
 @pytest.mark.trap("B23")
 def test_a_certificate_from_a_trusted_ca_still_requires_its_fingerprint() -> None:
     """A trusted signature does not prove that the certificate belongs to the member."""
-    with a_pair() as nodes:
+    with start_pair() as nodes:
         nodes["pve1"].run(SIGNED).check()
         nodes["pve2"].run(TRUST, stdin=nodes["pve1"].read("/tmp/ca.pem")).check()
         opened = "openssl s_client -connect 10.0.0.251:8006 -verify_ip 10.0.0.251 -verify_return_error </dev/null"
         nodes["pve2"].run(opened).check()
         blind = nodes.apply("pve2", "--password-fd", "0", stdin=f"{PASSWORD}\n").expect(78)
         assert "the fingerprint of pve1's certificate is not known" in blind.failures[0]
-        other = join(nodes, "pve2", "--fingerprint", NOBODY).expect(78)
+        other = join(nodes, "pve2", "--fingerprint", UNKNOWN_FINGERPRINT).expect(78)
         assert "pve1 has a certificate with the fingerprint" in other.failures[0]
-        assert adds(nodes["pve2"]) == []
+        assert list_join_calls(nodes["pve2"]) == []
         join(nodes, "pve2").expect(0)
         # pvecm gets the fingerprint too, so it does not prompt.
-        assert adds(nodes["pve2"])[0][3:5] == ["--fingerprint", fingerprint(nodes)]
+        assert list_join_calls(nodes["pve2"])[0][3:5] == ["--fingerprint", read_fingerprint(nodes)]
         nodes.agree()
 
 
@@ -77,7 +77,7 @@ until ss -H -l -t -n | grep -q :8006; do sleep 0.05; done
 
 
 def test_an_open_but_silent_port_is_reported_as_not_responding(unjoined_pair: Nodes) -> None:
-    known = fingerprint(unjoined_pair)
+    known = read_fingerprint(unjoined_pair)
     unjoined_pair["pve1"].run(SILENT).check()
     try:
         refused = join(unjoined_pair, "pve2", "--fingerprint", known).expect(78)
@@ -99,18 +99,18 @@ exec /usr/bin/pvecm "$@"
 @pytest.mark.trap("B23")
 def test_a_certificate_renewed_just_before_pvecm_stops_the_join_cleanly() -> None:
     """pvecm rejects the fingerprint, changes nothing and exits with 0. The node joins with the new fingerprint."""
-    with a_pair() as nodes:
-        known = fingerprint(nodes)
+    with start_pair() as nodes:
+        known = read_fingerprint(nodes)
         renew = "pvecm updatecerts --force && systemctl restart pveproxy"
         nodes["pve2"].put("/usr/sbin/pvecm", RENEW, 0o755)
-        thread, ended = in_the_background(nodes, "pve2", known)
+        thread, ended = start_background_join(nodes, "pve2", known)
         wait(nodes["pve2"], "[ -e /tmp/asked ]", 60)
         nodes["pve1"].run(renew).check()
-        assert fingerprint(nodes) != known
+        assert read_fingerprint(nodes) != known
         nodes["pve2"].put("/tmp/renewed", "")
         thread.join()
         assert ended[0].status == 1, str(ended[0])
-        assert members(nodes["pve1"]) == {"pve1": True}
+        assert read_members(nodes["pve1"]) == {"pve1": True}
         assert not nodes["pve2"].exists("/etc/pve/corosync.conf")
         join(nodes, "pve2").expect(0)
         nodes.agree()
@@ -125,5 +125,5 @@ def test_proxy_environment_variables_are_ignored(unjoined_pair: Nodes) -> None:
         stopped = join(unjoined_pair, "pve2", password="wrong", env=dict.fromkeys(names, "http://10.0.0.99:3128"))
     finally:
         unjoined_pair["pve2"].remove("/usr/sbin/perl")
-    assert "rejected the root password" in bail(stopped), str(stopped)
+    assert "rejected the root password" in get_bail_reason(stopped), str(stopped)
     assert unjoined_pair["pve2"].read("/tmp/proxy") == ""

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Mapping
 import pytest
 from sandbox import Saved
 
-from scripts.join_api_parallel_support import in_the_background
+from scripts.join_api_parallel_support import start_background_join
 
-from .join_api_support import BY_API, adds, fingerprint, join
+from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
 from .join_support import wait
-from .nodes import Nodes, bail, description
+from .nodes import Nodes, description, get_bail_reason
 
 pytestmark = pytest.mark.sandbox
 
@@ -48,8 +48,8 @@ def wait_until_unlocked(nodes: Nodes) -> None:
 
 
 def test_of_two_concurrent_joins_one_succeeds_and_the_other_can_retry(nodes: Nodes) -> None:
-    known = fingerprint(nodes)
-    runs = {name: in_the_background(nodes, name, known) for name in ("pve2", "pve3")}
+    known = read_fingerprint(nodes)
+    runs = {name: start_background_join(nodes, name, known) for name in ("pve2", "pve3")}
     for thread, _ in runs.values():
         thread.join()
     done = {name: ended[0] for name, (_, ended) in runs.items()}
@@ -57,16 +57,16 @@ def test_of_two_concurrent_joins_one_succeeds_and_the_other_can_retry(nodes: Nod
     for name, run in done.items():
         if run.status != 0:
             # Refused before pvecm: by the lock, or by the node check that follows it.
-            assert run.status == 1 and adds(nodes[name]) == [], str(run)
+            assert run.status == 1 and list_join_calls(nodes[name]) == [], str(run)
             join(nodes, name, "--fingerprint", known).expect(0)
     assert_joined_and_unlocked(nodes)
 
 
 def test_the_lock_of_a_killed_run_blocks_other_nodes_but_not_its_own(nodes: Nodes) -> None:
-    known = fingerprint(nodes)
+    known = read_fingerprint(nodes)
     nodes["pve1"].run("echo group:pvegen-join::pve2: >>/etc/pve/user.cfg").check()
     refused = join(nodes, "pve3", "--fingerprint", known)
-    assert refused.status == 1 and "pve2 is joining" in bail(refused), str(refused)
+    assert refused.status == 1 and "pve2 is joining" in get_bail_reason(refused), str(refused)
     join(nodes, "pve2", "--fingerprint", known).expect(0)
     join(nodes, "pve3", "--fingerprint", known).expect(0)
     assert_joined_and_unlocked(nodes)

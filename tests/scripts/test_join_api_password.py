@@ -10,8 +10,8 @@ import pytest
 from sandbox import Saved
 
 from . import support
-from .join_api_support import BY_API, adds, fingerprint, join
-from .nodes import Nodes, bail, description, members
+from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
+from .nodes import Nodes, description, get_bail_reason, read_members
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -30,7 +30,7 @@ def saved_nodes() -> Mapping[str, Saved]:
     with Nodes(TEXT, root_password=SECRET) as nodes:
         nodes.apply("pve1").expect(0)
         stopped = join(nodes, "pve2", password="wrong")
-        assert stopped.status == 1 and "rejected the root password" in bail(stopped), str(stopped)
+        assert stopped.status == 1 and "rejected the root password" in get_bail_reason(stopped), str(stopped)
         return nodes.save()
 
 
@@ -54,8 +54,8 @@ def unjoined_pair(shared_pair: Nodes) -> Iterator[Nodes]:
     """Yields the shared pair, and asserts afterwards that it is still unjoined."""
     shared_pair["pve2"].forget_calls()
     yield shared_pair
-    assert adds(shared_pair["pve2"]) == []
-    assert members(shared_pair["pve1"]) == {"pve1": True}
+    assert list_join_calls(shared_pair["pve2"]) == []
+    assert read_members(shared_pair["pve1"]) == {"pve1": True}
 
 
 # Leaks ----------------------------------------------------------------------------------------------------------------
@@ -99,11 +99,11 @@ def assert_secret_only_in_pipes(nodes: Nodes) -> None:
     assert [line[:200] for line in lines_with_secret if not re.search(allowed, line)] == []
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B22")
 def test_the_password_is_in_no_argument_environment_variable_or_file(nodes: Nodes) -> None:
     """This holds even if the caller exports the script's variable names and starts the shell with -a and -x."""
-    words = wrap_in_strace("sh", "-a", "-x", "/root/pve2.sh", "apply", "--fingerprint", fingerprint(nodes))
+    words = wrap_in_strace("sh", "-a", "-x", "/root/pve2.sh", "apply", "--fingerprint", read_fingerprint(nodes))
     words += ["--receipt", "/root/pve2.receipt"]
     given = f"exec 3<<END\n{SECRET}\nEND\n{shlex.join([*words, '--password-fd', '3'])}"
     done = nodes["pve2"].run(given, env=dict.fromkeys(NAMES, "mine"), timeout=180)
@@ -118,7 +118,7 @@ def test_the_password_is_in_no_argument_environment_variable_or_file(nodes: Node
 
 @pytest.mark.trap("B22")
 def test_a_typed_password_is_not_leaked(nodes: Nodes) -> None:
-    words = wrap_in_strace("sh", "/root/pve2.sh", "apply", "--fingerprint", fingerprint(nodes))
+    words = wrap_in_strace("sh", "/root/pve2.sh", "apply", "--fingerprint", read_fingerprint(nodes))
     done = nodes["pve2"].run(f"stty echo; {shlex.join(words)}", answers={PROMPT: SECRET}, timeout=180)
     assert done.status == 0, done
     nodes.agree()
@@ -133,7 +133,7 @@ def test_core_dumps_are_disabled_while_the_shell_holds_the_password(unjoined_pai
     box = unjoined_pair["pve2"]
     box.put("/usr/sbin/perl", '#!/bin/sh\nulimit -c >/tmp/core-limit\nexec /usr/bin/perl "$@"\n', 0o755)
     words = shlex.join(
-        ["sh", "/root/pve2.sh", "apply", "--fingerprint", fingerprint(unjoined_pair), "--password-fd", "0"]
+        ["sh", "/root/pve2.sh", "apply", "--fingerprint", read_fingerprint(unjoined_pair), "--password-fd", "0"]
     )
     try:
         assert box.run(f"ulimit -c 1024 && {words}", stdin="wrong\n", timeout=90).status == 1
@@ -147,28 +147,28 @@ def test_core_dumps_are_disabled_while_the_shell_holds_the_password(unjoined_pai
 
 def assert_refused(nodes: Nodes, *words: str, **more: object) -> Run:
     """Runs apply, and asserts that it is refused and changes nothing but the log."""
-    before = support.picture(nodes["pve2"], skip=[support.LOG])
+    before = support.take_snapshot(nodes["pve2"], skip=[support.LOG])
     done = nodes.apply("pve2", *words, tap=False, **more)
     assert done.status == 78, str(done)
-    assert support.untouched(before, support.picture(nodes["pve2"], skip=[support.LOG])) == []
+    assert support.diff_snapshots(before, support.take_snapshot(nodes["pve2"], skip=[support.LOG])) == []
     return done
 
 
 def test_a_closed_password_descriptor_is_refused(unjoined_pair: Nodes) -> None:
-    done = assert_refused(unjoined_pair, "--fingerprint", fingerprint(unjoined_pair), "--password-fd", "7")
+    done = assert_refused(unjoined_pair, "--fingerprint", read_fingerprint(unjoined_pair), "--password-fd", "7")
     assert "no password arrived on descriptor 7" in done.stdout
 
 
 def test_an_empty_password_line_is_refused(unjoined_pair: Nodes) -> None:
     done = assert_refused(
-        unjoined_pair, "--fingerprint", fingerprint(unjoined_pair), "--password-fd", "0", stdin="\nsecond\n"
+        unjoined_pair, "--fingerprint", read_fingerprint(unjoined_pair), "--password-fd", "0", stdin="\nsecond\n"
     )
     assert "no password arrived on descriptor 0" in done.stdout
 
 
 @pytest.mark.trap("B22")
 def test_a_password_descriptor_that_is_a_terminal_is_refused(unjoined_pair: Nodes) -> None:
-    words = ("--fingerprint", fingerprint(unjoined_pair), "--password-fd", "0")
+    words = ("--fingerprint", read_fingerprint(unjoined_pair), "--password-fd", "0")
     done = assert_refused(unjoined_pair, *words, answers={"": SECRET})
     assert "descriptor 0 is a terminal" in done.stdout
     assert SECRET not in done.stdout
@@ -176,7 +176,7 @@ def test_a_password_descriptor_that_is_a_terminal_is_refused(unjoined_pair: Node
 
 @pytest.mark.trap("K4")
 def test_a_join_is_refused_without_a_terminal_or_a_password_descriptor(unjoined_pair: Nodes) -> None:
-    done = assert_refused(unjoined_pair, "--fingerprint", fingerprint(unjoined_pair))
+    done = assert_refused(unjoined_pair, "--fingerprint", read_fingerprint(unjoined_pair))
     assert "cannot ask for the password: there is no terminal" in done.stdout
 
 
@@ -196,16 +196,16 @@ stty -a | grep -o -w -e '-*echo'
 STATUS = {"HUP": 129, "INT": 130, "TERM": 143}
 
 
-@pytest.mark.ci("TERM")
+@pytest.mark.core("TERM")
 @pytest.mark.trap("B24")
 @pytest.mark.parametrize("signal", ["TERM", "HUP"])
 def test_terminal_echo_is_restored_after_a_signal_at_the_prompt(unjoined_pair: Nodes, signal: str) -> None:
     box = unjoined_pair["pve2"]
-    words = ["sh", "/root/pve2.sh", "apply", "--fingerprint", fingerprint(unjoined_pair)]
+    words = ["sh", "/root/pve2.sh", "apply", "--fingerprint", read_fingerprint(unjoined_pair)]
     done = box.run(KILLED % (signal, shlex.join(words)), answers={PROMPT: None}, timeout=60)
     assert PROMPT in done.stdout
     assert f"status {STATUS[signal]}\necho\n" in done.stdout, done.stdout
-    support.until_free(box)
+    support.wait_for_lock_release(box)
 
 
 @pytest.mark.trap("B24")
@@ -221,7 +221,7 @@ def test_terminal_echo_is_restored_after_a_signal_at_the_prompt(unjoined_pair: N
 def test_terminal_echo_is_restored_after_an_empty_or_wrong_password(
     unjoined_pair: Nodes, typed: dict[str, str], message: str
 ) -> None:
-    words = shlex.join(["sh", "/root/pve2.sh", "apply", "--fingerprint", fingerprint(unjoined_pair)])
+    words = shlex.join(["sh", "/root/pve2.sh", "apply", "--fingerprint", read_fingerprint(unjoined_pair)])
     script = f"stty echo; {words}; echo status $?; stty -a | grep -o -w -e '-*echo'"
     done = unjoined_pair["pve2"].run(script, answers=typed, timeout=60)
     assert message in done.stdout and "status 1\necho\n" in done.stdout, done.stdout
@@ -237,19 +237,31 @@ def copy_script_with_timeout(nodes: Nodes, seconds: int) -> str:
 
 
 def test_the_password_prompt_times_out_and_restores_terminal_echo(unjoined_pair: Nodes) -> None:
-    words = ["sh", copy_script_with_timeout(unjoined_pair, 2), "apply", "--fingerprint", fingerprint(unjoined_pair)]
+    words = [
+        "sh",
+        copy_script_with_timeout(unjoined_pair, 2),
+        "apply",
+        "--fingerprint",
+        read_fingerprint(unjoined_pair),
+    ]
     script = f"stty echo; {shlex.join(words)}; echo status $?; stty -a | grep -o -w -e '-*echo'"
     done = unjoined_pair["pve2"].run(script, answers={PROMPT: None}, timeout=60)
     assert "no password was entered within 2 s" in done.stdout and "status 1\necho\n" in done.stdout, done.stdout
-    support.until_free(unjoined_pair["pve2"])
+    support.wait_for_lock_release(unjoined_pair["pve2"])
 
 
 def test_a_silent_password_descriptor_times_out(unjoined_pair: Nodes) -> None:
-    words = ["sh", copy_script_with_timeout(unjoined_pair, 2), "apply", "--fingerprint", fingerprint(unjoined_pair)]
+    words = [
+        "sh",
+        copy_script_with_timeout(unjoined_pair, 2),
+        "apply",
+        "--fingerprint",
+        read_fingerprint(unjoined_pair),
+    ]
     script = f"mkfifo /tmp/silent; {shlex.join([*words, '--password-fd', '3'])} 3<>/tmp/silent"
     done = unjoined_pair["pve2"].run(f"rm -f /tmp/silent; {script}", timeout=60)
     assert done.status == 78 and "no password arrived on descriptor 3 (--password-fd) within 2 s" in done.stdout, done
-    support.until_free(unjoined_pair["pve2"])
+    support.wait_for_lock_release(unjoined_pair["pve2"])
 
 
 def test_there_is_no_prompt_if_terminal_echo_cannot_be_disabled(unjoined_pair: Nodes) -> None:
@@ -258,7 +270,7 @@ def test_there_is_no_prompt_if_terminal_echo_cannot_be_disabled(unjoined_pair: N
     try:
         # Other tests have run other builds on this node since.
         done = unjoined_pair.apply(
-            "pve2", "--take-back", "--fingerprint", fingerprint(unjoined_pair), answers={PROMPT: SECRET}
+            "pve2", "--take-back", "--fingerprint", read_fingerprint(unjoined_pair), answers={PROMPT: SECRET}
         )
     finally:
         box.remove("/usr/sbin/stty")

@@ -16,11 +16,11 @@ from pvegen import targets
 from pvegen.describe.load import load_description
 
 from . import support
-from .join_api_support import BY_API, adds, fingerprint, join
-from .matrix_support import LINK, OWN, SHELLS, TARGETS, nics
-from .nodes import Nodes, address, bail, description, login, trash
-from .rollback_support import disk, same, units
-from .support import sound_and_nothing_to_do
+from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
+from .matrix_support import EXTRA_INTERFACES, LINK, SHELLS, TARGETS, get_extra_nics
+from .nodes import Nodes, description, get_bail_reason, get_node_address, list_leftover_files, read_root_login_settings
+from .rollback_support import assert_same_files, read_managed_units, snapshot_managed_files
+from .support import assert_converged
 
 pytestmark = pytest.mark.sandbox
 
@@ -58,39 +58,48 @@ def test_the_api_join_is_a_description_error_on_older_targets(target: str, tmp_p
 @pytest.mark.parametrize(("target", "shell"), list_cases())
 def test_three_nodes_join_through_the_api_and_pass_verify(target: str, shell: str) -> None:
     require_system(target)
-    own = [OWN.format(number=250 + number) for number in (1, 2, 3)]
+    own = [EXTRA_INTERFACES.format(number=250 + number) for number in (1, 2, 3)]
     with Nodes(
-        description(target, own, tables=LINK, cluster=BY_API), more_nics=nics(3), held=["pve-cluster", "pveproxy"]
+        description(target, own, tables=LINK, cluster=BY_API),
+        more_nics=get_extra_nics(3),
+        held=["pve-cluster", "pveproxy"],
     ) as nodes:
         assert nodes["pve2"].system.settings["pve-cluster"] == PVE_CLUSTER_VERSIONS[target]
         second = nodes["pve2"]
         second.put(support.PLACE, nodes.scripts["pve2"])  # where units() looks for their names
-        stood = disk(second), units(second)
+        stood = snapshot_managed_files(second), read_managed_units(second)
         nodes.apply("pve1", shell=shell).expect(0)
-        policy = login(nodes["pve1"])[0]
+        policy = read_root_login_settings(nodes["pve1"])[0]
         stopped = join(nodes, "pve2", password="wrong", shell=shell)
-        assert stopped.status == 1 and "rejected the root password" in bail(stopped), str(stopped)
+        assert stopped.status == 1 and "rejected the root password" in get_bail_reason(stopped), str(stopped)
         nodes.call("pve2", "rollback", shell=shell).expect(0)
         # ifupdown2 keeps the address of a NIC that was removed from its file until the next boot.
-        same(stood[0], second)
-        assert units(second) == stood[1]
+        assert_same_files(stood[0], second)
+        assert read_managed_units(second) == stood[1]
         for name in ("pve2", "pve3"):
             join(nodes, name, shell=shell).expect(0)
-            words = ["10.0.0.251", "--fingerprint", fingerprint(nodes), "--link0", address(int(name[3:]))]
-            assert [call[2:] for call in adds(nodes[name])] == [[*words, "--link1", f"10.1.0.{250 + int(name[3:])}"]]
+            words = ["10.0.0.251", "--fingerprint", read_fingerprint(nodes), "--link0", get_node_address(int(name[3:]))]
+            assert [call[2:] for call in list_join_calls(nodes[name])] == [
+                [*words, "--link1", f"10.1.0.{250 + int(name[3:])}"]
+            ]
         nodes.agree()
         for name, box in nodes.node.items():
-            assert trash(box) == [], name
-            assert login(box)[0] == policy, name
-            sound_and_nothing_to_do(box, shell, f"/root/{name}.sh")
+            assert list_leftover_files(box) == [], name
+            assert read_root_login_settings(box)[0] == policy, name
+            assert_converged(box, shell, f"/root/{name}.sh")
         assert "pvecm delnode" in nodes.call("pve3", "rollback", shell=shell).expect(0).stdout
         nodes.agree()
 
 
 def test_a_join_with_two_links_succeeds_on_pve_cluster_6_1_4() -> None:
     """PVE 6.0 and 6.1 have this version."""
-    text = description("alt-p9", [OWN.format(number=251), OWN.format(number=252)], tables=LINK, cluster=BY_API)
-    with Nodes(text, more_nics=nics(3), settings={"pve-cluster": "6.1-4"}) as nodes:
+    text = description(
+        "alt-p9",
+        [EXTRA_INTERFACES.format(number=251), EXTRA_INTERFACES.format(number=252)],
+        tables=LINK,
+        cluster=BY_API,
+    )
+    with Nodes(text, more_nics=get_extra_nics(3), settings={"pve-cluster": "6.1-4"}) as nodes:
         nodes.apply("pve1").expect(0)
         join(nodes, "pve2").expect(0)
         nodes.agree()

@@ -8,7 +8,7 @@ from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
 
 from . import support
 from .conftest import Make
-from .join_api_support import fingerprint
+from .join_api_support import read_fingerprint
 from .nodes import PASSWORD, Nodes, description
 
 pytestmark = pytest.mark.sandbox
@@ -51,7 +51,7 @@ def test_apply_names_the_storages_that_differ_before_it_joins(join: str, own: st
         if join == "ssh":
             joined = nodes.join("pve2")
         else:
-            option = ["--fingerprint", fingerprint(nodes)]
+            option = ["--fingerprint", read_fingerprint(nodes)]
             joined = nodes.apply("pve2", *option, answers={"assword": PASSWORD}).expect(0)
         notes = list_notes(joined.stdout.partition("pvecm add")[0])
         if own == LVM:

@@ -6,9 +6,9 @@ import pytest
 from sandbox import Sandbox
 
 from scripts import support
-from scripts.keep_address_support import ZONE, resolver
-from scripts.network_support import addresses, bridge, default_routes
-from scripts.nodes import Nodes, description, trash
+from scripts.keep_address_support import ZONE, format_mock_getent
+from scripts.network_support import read_addresses, read_default_routes, run_only_bridge
+from scripts.nodes import Nodes, description, list_leftover_files
 
 pytestmark = pytest.mark.sandbox
 
@@ -42,27 +42,27 @@ def create_node(target: str, **options: object) -> Nodes:
     return Nodes(text, ["pve1"], key=False, nics={"eth0": ["10.0.0.251/24"], "eth1": []}, **options)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_etcnet_static_address_files_move_to_the_bridge() -> None:
     with create_node("alt-p8") as nodes:
         box = nodes["pve1"]
         old = {name: box.read(f"/etc/net/ifaces/eth0/{name}") for name in ("ipv4address", "ipv4route", "resolv.conf")}
-        bridge(nodes).expect(0)
+        run_only_bridge(nodes).expect(0)
         for name, text in old.items():
             assert box.read(f"/etc/net/ifaces/vmbr0/{name}") == text
             assert not box.exists(f"/etc/net/ifaces/eth0/{name}")
         assert "BOOTPROTO=static" in box.read("/etc/net/ifaces/vmbr0/options")
         assert_address_on_bridge(box)
-        assert bridge(nodes).expect(0).changes == 0
+        assert run_only_bridge(nodes).expect(0).changes == 0
         box.reboot()
         assert_address_on_bridge(box)
-        bridge(nodes, "verify").expect(0)
-        assert trash(box) == []
+        run_only_bridge(nodes, "verify").expect(0)
+        assert list_leftover_files(box) == []
 
 
 def assert_address_on_bridge(box: Sandbox) -> None:
-    assert addresses(box)["vmbr0"] == ["10.0.0.251/24"] and addresses(box)["eth0"] == []
-    assert default_routes(box) == [("10.0.0.1", "vmbr0")]
+    assert read_addresses(box)["vmbr0"] == ["10.0.0.251/24"] and read_addresses(box)["eth0"] == []
+    assert read_default_routes(box) == [("10.0.0.1", "vmbr0")]
 
 
 @pytest.mark.trap("N4")
@@ -71,7 +71,7 @@ def test_etcnet_dhcp_moves_from_the_port_to_the_bridge() -> None:
         box = nodes["pve1"]
         for name in ("ipv4address", "ipv4route"):
             box.remove(f"/etc/net/ifaces/eth0/{name}")
-        shown = bridge(nodes, "check")
+        shown = run_only_bridge(nodes, "check")
         assert shown.status == 2, str(shown)
         made = shown.tap.find("/etc/net/ifaces/vmbr0/options").yaml["diff"]
         assert "+BOOTPROTO=dhcp" in made and "+TYPE=bri" in made
@@ -83,16 +83,16 @@ def test_etcnet_with_nothing_to_keep_is_refused() -> None:
     odd = {path: text.replace("dhcp", "bootp") for path, text in DHCP.items()}
     with create_node("alt-p8", files=odd) as nodes:
         nodes["pve1"].remove("/etc/net/ifaces/eth0/ipv4address")
-        refused = bridge(nodes).expect(78)
+        refused = run_only_bridge(nodes).expect(78)
         assert "has no address to keep, on either the bridge or its port" in str(refused.failures)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_ifupdown2_takes_over_the_stanza_of_the_nic() -> None:
     with create_node("alt-p11", files={"/etc/network/interfaces": INTERFACES}) as nodes:
         box = nodes["pve1"]
-        assert addresses(box)["eth0"] == ["10.0.0.251/24"]
-        bridge(nodes).expect(0)
+        assert read_addresses(box)["eth0"] == ["10.0.0.251/24"]
+        run_only_bridge(nodes).expect(0)
         text = box.read("/etc/network/interfaces")
         bridged = text.partition("auto vmbr0\n")[2].partition("\n# END")[0]
         assert "iface vmbr0 inet static\n" in bridged and "\taddress 10.0.0.251/24\n\tgateway 10.0.0.1\n" in bridged
@@ -100,24 +100,24 @@ def test_ifupdown2_takes_over_the_stanza_of_the_nic() -> None:
         assert "iface eth1 inet manual\n" in text and text.count("iface eth0 inet manual") == 1
         assert_address_on_bridge(box)
         again = box.read("/etc/network/interfaces")
-        assert bridge(nodes).expect(0).changes == 0
+        assert run_only_bridge(nodes).expect(0).changes == 0
         assert box.read("/etc/network/interfaces") == again
         box.reboot()
         assert_address_on_bridge(box)
-        bridge(nodes, "verify").expect(0)
+        run_only_bridge(nodes, "verify").expect(0)
 
 
 def test_ifupdown2_keeps_the_bridge_that_the_installer_made() -> None:
     with create_node("alt-p11") as nodes:
         box = nodes["pve1"]
         before = box.read("/etc/network/interfaces")
-        bridge(nodes).expect(0)
+        run_only_bridge(nodes).expect(0)
         text = box.read("/etc/network/interfaces")
         assert [line for line in before.splitlines() if "address" in line or "gateway" in line or "dns" in line] == [
             line for line in text.splitlines() if "address" in line or "gateway" in line or "dns" in line
         ]
         assert_address_on_bridge(box)
-        assert bridge(nodes).expect(0).changes == 0
+        assert run_only_bridge(nodes).expect(0).changes == 0
         box.reboot()
         assert_address_on_bridge(box)
 
@@ -125,9 +125,9 @@ def test_ifupdown2_keeps_the_bridge_that_the_installer_made() -> None:
 def test_ifupdown2_with_nothing_to_keep_is_refused() -> None:
     bare = {"/etc/network/interfaces": "auto lo\niface lo inet loopback\n\niface eth0 inet manual\n"}
     with create_node("alt-p11", files=bare) as nodes:
-        before = support.picture(nodes["pve1"], skip=[support.LOG])
-        bridge(nodes).expect(78)
-        assert support.untouched(before, support.picture(nodes["pve1"], skip=[support.LOG])) == []
+        before = support.take_snapshot(nodes["pve1"], skip=[support.LOG])
+        run_only_bridge(nodes).expect(78)
+        assert support.diff_snapshots(before, support.take_snapshot(nodes["pve1"], skip=[support.LOG])) == []
 
 
 # Names by DNS --------------------------------------------------------------------------------------------------------
@@ -141,11 +141,11 @@ def test_dns_names_are_verified_and_leave_etc_hosts_unchanged() -> None:
         hosts = box.read("/etc/hosts")
         stopped = nodes.call("pve1", "apply", "--only", "names").expect(1)
         assert "pve1 does not resolve to 10.0.0.251" in stopped.failures[0]
-        box.put("/usr/sbin/getent", resolver(ZONE), 0o755)
+        box.put("/usr/sbin/getent", format_mock_getent(ZONE), 0o755)
         nodes.call("pve1", "apply", "--only", "bridge").expect(0)
         assert nodes.call("pve1", "apply", "--only", "names").expect(0).changes == 0
         assert box.read("/etc/hosts") == hosts
-        box.put("/usr/sbin/getent", resolver(ZONE.replace("252", "99")), 0o755)
+        box.put("/usr/sbin/getent", format_mock_getent(ZONE.replace("252", "99")), 0o755)
         assert (
             "pve2 does not resolve to 10.0.0.252, or the reverse lookup gives another name"
             in nodes.call("pve1", "verify", "--only", "names").failures

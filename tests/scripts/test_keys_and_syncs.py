@@ -7,7 +7,7 @@ import pytest
 from . import support
 from .conftest import Make
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 ONE = (
     support.ONE.format(target="pve-9")

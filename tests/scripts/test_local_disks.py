@@ -57,7 +57,7 @@ def box(fresh_box: Sandbox) -> Sandbox:
     return fresh_box
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_pools_and_their_storages_are_created_once(fresh_box: Sandbox) -> None:
     box = fresh_box
     checked = run_step(box, POOLS, "plan", "/root/plan").expect(2)
@@ -77,7 +77,7 @@ def test_pools_and_their_storages_are_created_once(fresh_box: Sandbox) -> None:
     assert run_step(box, POOLS, "apply").expect(0).changes == 0
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_verify_fails_on_a_degraded_pool(box: Sandbox) -> None:
     box.run(f"zpool offline tank {get_disk_path('a')}").check()
     (failure,) = run_step(box, TANK, "verify").expect(1).failures
@@ -142,7 +142,7 @@ def test_an_unmounted_directory_fails_verify_and_is_mounted_again(box: Sandbox) 
     run_step(box, DIRECTORY, "verify").expect(0)
 
 
-@pytest.mark.ci("signature")
+@pytest.mark.core("signature")
 @pytest.mark.parametrize(
     ("content", "found"),
     [
@@ -222,7 +222,7 @@ def interrupt_creation(box: Sandbox, table: str, stage: str) -> None:
     assert support.run(box, "apply", "--only", "disks", tap=False).status == 137
     box.put("/usr/bin/udevadm", "#!/bin/sh\n")
     box.remove(INTERRUPT)
-    support.until_free(box)
+    support.wait_for_lock_release(box)
 
 
 @pytest.mark.parametrize(

@@ -25,7 +25,7 @@ def test_a_manual_edit_of_a_managed_file_is_refused_without_overwrite(make: Make
     ours = box.read(path)
     box.put(path, f"{ours}# by hand\n")
 
-    before = support.picture(box, skip=[support.LOG])
+    before = support.take_snapshot(box, skip=[support.LOG])
     for call in ("check", "apply"):
         run = support.run(box, call, *words).expect(78)
         (failure,) = run.tap.failures()
@@ -33,7 +33,7 @@ def test_a_manual_edit_of_a_managed_file_is_refused_without_overwrite(make: Make
         assert "+# by hand\n" in failure.yaml["diff"]
         assert "apply --overwrite" in failure.yaml["help"]
     assert support.run(box, "verify", *words).status == 1
-    assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
 
     run = support.apply(box, "--overwrite", *words).expect(0)
     assert "-# by hand\n" in run.stdout and box.read(path) == ours
@@ -147,7 +147,7 @@ def test_later_runs_do_not_overwrite_the_backups_of_the_original_files(make: Mak
     ]
     before = {path: box.read(path) for path in paths}
     link = box.run(["readlink", "/etc/localtime"]).stdout
-    text = support.changed(ALONE["alt-p8"], ("10.0.0.251", "10.0.0.250"))
+    text = support.replace_each(ALONE["alt-p8"], ("10.0.0.251", "10.0.0.250"))
     for description in (ALONE["alt-p8"], text, ALONE["alt-p8"]):
         box.put(support.PLACE, support.build(description)["pve1"])
         for step in ("time", "bridge", "names", "rrdcached"):
@@ -223,7 +223,7 @@ def test_the_quiet_option_prints_only_deviations_from_the_description(make: Make
     assert quiet.changes == loud.changes
     assert [str(point) for point in quiet.tap.points] == [str(point) for point in loud.tap.points]
     for point in loud.tap.todo():
-        assert quiet.tap.said(point.description), point
+        assert quiet.tap.has_comment(point.description), point
     assert not any(line.startswith("    ") for line in quiet.stdout.splitlines())
 
     support.apply(box).expect(0)

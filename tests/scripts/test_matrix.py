@@ -13,11 +13,17 @@ from sandbox import Sandbox
 from sandbox.requirements import require_system
 
 from pvegen import targets
-from scripts.matrix_support import LINK, OWN, SHELLS, TARGETS, nics
+from scripts.matrix_support import EXTRA_INTERFACES, LINK, SHELLS, TARGETS, get_extra_nics
 
 from . import support
 from .nodes import Nodes, description
-from .rollback_support import FIRST_START, addresses, disk, same, units
+from .rollback_support import (
+    FIRST_START,
+    assert_same_files,
+    read_addresses_and_routes,
+    read_managed_units,
+    snapshot_managed_files,
+)
 
 pytestmark = pytest.mark.sandbox
 
@@ -37,7 +43,7 @@ def build_description(name: str, size: int) -> str:
     if size < 3:
         return description(name, size)
     link = LINK if targets.load_builtin_target(name).corosync["links"] > 1 else ""
-    return description(name, [OWN.format(number=250 + number) for number in (1, 2, 3)], tables=link)
+    return description(name, [EXTRA_INTERFACES.format(number=250 + number) for number in (1, 2, 3)], tables=link)
 
 
 @pytest.mark.parametrize(("target", "size", "shell"), list_cases(1))
@@ -46,18 +52,18 @@ def test_a_standalone_node_is_applied_verified_and_rolled_back(target: str, size
     with Sandbox(target, "pve1", held=["pve-cluster", "pveproxy"]) as box:
         box.put(support.PLACE, support.build(support.ONE.format(target=target))["pve1"])
         box.run(FIRST_START).check()
-        before, stood, net = disk(box), units(box), addresses(box)
+        before, stood, net = snapshot_managed_files(box), read_managed_units(box), read_addresses_and_routes(box)
         support.apply(box, shell=shell).expect(0)
-        support.sound_and_nothing_to_do(box, shell)
+        support.assert_converged(box, shell)
         support.run(box, "rollback", shell=shell).expect(0)
-        same(before, box)
-        assert (units(box), addresses(box)) == (stood, net)
+        assert_same_files(before, box)
+        assert (read_managed_units(box), read_addresses_and_routes(box)) == (stood, net)
 
 
 @pytest.mark.parametrize(("target", "size", "shell"), list_cases(2, 3))
 def test_a_cluster_is_formed_verified_and_rolled_back(target: str, size: int, shell: str) -> None:
     require_system(target)
-    with Nodes(build_description(target, size), more_nics=nics(size)) as nodes:
+    with Nodes(build_description(target, size), more_nics=get_extra_nics(size)) as nodes:
         nodes.form(shell)
-        nodes.whole(shell)
+        nodes.assert_healthy(shell)
         nodes.roll_back(shell)

@@ -16,20 +16,20 @@ NO_RESOLVCONF_FAILURE = "nothing on this node would write the described DNS serv
 
 @pytest.mark.parametrize("name", ["pve-6", "pve-9"])
 def test_dns_servers_without_resolvconf_are_refused_before_any_change(make: Make, name: str) -> None:
-    text = support.changed(support.ONE.format(target=name), SERVERS)
+    text = support.replace_each(support.ONE.format(target=name), SERVERS)
     box = make(text, system=name, held=HELD)
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     run = support.apply(box)
     assert run.status == 78 and run.failures == [f"bridge: {NO_RESOLVCONF_FAILURE}"], run
     assert "apt-get install resolvconf" in run.tap.failures()[0].yaml["help"]
-    assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
     box.put("/etc/resolv.conf", "nameserver 10.0.0.53\n")
     support.apply(box).expect(0)
     support.verify(box).expect(0)
 
 
 def test_resolvconf_writes_the_dns_servers_to_resolv_conf(make: Make) -> None:
-    box = make(support.changed(support.ONE.format(target="alt-p11"), SERVERS), held=HELD)
+    box = make(support.replace_each(support.ONE.format(target="alt-p11"), SERVERS), held=HELD)
     assert box.exists("/usr/sbin/resolvconf") or box.exists("/sbin/resolvconf")
     support.apply(box).expect(0)
     assert "nameserver 10.0.0.53" in box.read("/etc/resolv.conf")
@@ -47,11 +47,11 @@ for server in $IF_DNS_NAMESERVERS; do echo "nameserver $server"; done | resolvco
 
 def test_a_resolvconf_hook_that_skips_dual_stack_interfaces_is_detected(make: Make) -> None:
     hook = "/etc/network/if-up.d/resolvconf"
-    text = support.changed(support.ONE.format(target="alt-p11"), SERVERS)
+    text = support.replace_each(support.ONE.format(target="alt-p11"), SERVERS)
     box = make(text, held=HELD)
     box.put(hook, OPENRESOLV, 0o755)
     support.apply(box, "--only", "bridge").expect(0)
-    both = make(support.changed(text, ('nic = "eth0"', 'nic = "eth0"\naddress6 = "fd00::251/64"')), held=HELD)
+    both = make(support.replace_each(text, ('nic = "eth0"', 'nic = "eth0"\naddress6 = "fd00::251/64"')), held=HELD)
     both.put(hook, OPENRESOLV, 0o755)
     assert support.apply(both, "--only", "bridge").expect(1).failures == [
         "DNS server 10.0.0.53 is missing from /etc/resolv.conf (waited 60 s)"

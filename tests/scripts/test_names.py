@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 import pytest
 
-from scripts.keep_address_support import ZONE, resolver
+from scripts.keep_address_support import ZONE, format_mock_getent
 
-from .nodes import Nodes, address, description
+from .nodes import Nodes, description, get_node_address
 
 pytestmark = pytest.mark.sandbox
 
 UNMANAGED = description("pve-9", 2, cluster='names = "dns"')
-INSTALLER_HOSTS = f"127.0.0.1 localhost\n{address(1)} pve1.example.org pve1\n"
+INSTALLER_HOSTS = f"127.0.0.1 localhost\n{get_node_address(1)} pve1.example.org pve1\n"
 
 
 @pytest.fixture
@@ -26,7 +26,7 @@ def member() -> Iterator[Nodes]:
         yield nodes
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_member_need_not_resolve_the_other_nodes(member: Nodes) -> None:
     member.rebuild(UNMANAGED)
     assert "also: pve2 does not resolve" in member.verify("pve1").expect(0).stdout
@@ -56,9 +56,11 @@ def test_a_member_must_resolve_its_own_name(member: Nodes) -> None:
     )
 
 
-@pytest.mark.ci("pve2")
+@pytest.mark.core("pve2")
 @pytest.mark.parametrize(
-    "line", ["10.0.0.99 pve2", "10.0.0.99 PVE1.example.org", f"{address(1)} pve2"], ids=["pve2", "own", "swapped"]
+    "line",
+    ["10.0.0.99 pve2", "10.0.0.99 PVE1.example.org", f"{get_node_address(1)} pve2"],
+    ids=["pve2", "own", "swapped"],
 )
 def test_apply_removes_an_appended_wrong_address(member: Nodes, line: str) -> None:
     box = member["pve1"]
@@ -74,7 +76,7 @@ def test_apply_removes_an_appended_wrong_address(member: Nodes, line: str) -> No
 
 def test_a_wrong_address_in_an_unmanaged_file_is_refused(member: Nodes) -> None:
     member.rebuild(UNMANAGED)
-    hosts = f"{INSTALLER_HOSTS}{address(2)} pve2.example.org pve2\n10.0.0.99 pve2\n"
+    hosts = f"{INSTALLER_HOSTS}{get_node_address(2)} pve2.example.org pve2\n10.0.0.99 pve2\n"
     member["pve1"].put("/etc/hosts", hosts)
     failure = "names: /etc/hosts has a wrong address for a node: pve2=10.0.0.99"
     assert failure in member.verify("pve1").expect(1).failures
@@ -84,7 +86,7 @@ def test_a_wrong_address_in_an_unmanaged_file_is_refused(member: Nodes) -> None:
 
 def test_a_second_wrong_answer_from_dns_fails(member: Nodes) -> None:
     member.rebuild(UNMANAGED)
-    member["pve1"].put("/usr/sbin/getent", resolver(f"{ZONE}10.0.0.99 pve2.example.org pve2\n"), 0o755)
+    member["pve1"].put("/usr/sbin/getent", format_mock_getent(f"{ZONE}10.0.0.99 pve2.example.org pve2\n"), 0o755)
     assert member.verify("pve1").expect(1).failures == [
         "pve2 does not resolve to 10.0.0.252, or the reverse lookup gives another name"
     ]

@@ -8,7 +8,13 @@ from contextlib import contextmanager
 import pytest
 from sandbox import Sandbox
 
-from scripts.network_support import addresses, bridge, default_routes, links, one
+from scripts.network_support import (
+    describe_single_node,
+    read_addresses,
+    read_default_routes,
+    read_links,
+    run_only_bridge,
+)
 
 from . import support
 from .nodes import Nodes
@@ -40,7 +46,7 @@ def open_node(target: str, text: str, nics: dict[str, Sequence[str]] | None = No
 
 
 def assert_complex_network(box: Sandbox) -> None:
-    assert addresses(box) == {
+    assert read_addresses(box) == {
         "eth0": [],
         "eth1": [],
         "eth2": ["10.2.0.251/24"],
@@ -48,37 +54,37 @@ def assert_complex_network(box: Sandbox) -> None:
         "vmbr1": ["10.1.0.251/24"],
         "vmbr2": [],
     }
-    found = links(box)
+    found = read_links(box)
     assert found["eth0"] == ("vmbr0", 1500) and found["eth1"] == ("vmbr1", 9000) and found["eth2"] == (None, 1500)
     assert found["vmbr1"][1] == 9000
-    assert default_routes(box) == [("10.0.0.1", "vmbr0")]
+    assert read_default_routes(box) == [("10.0.0.1", "vmbr0")]
 
 
 def test_bridges_mtu_ipv6_and_a_plain_nic_are_as_described_also_after_a_reboot() -> None:
-    with open_node("alt-p11", one("alt-p11", COMPLEX_NETWORK)) as nodes:
+    with open_node("alt-p11", describe_single_node("alt-p11", COMPLEX_NETWORK)) as nodes:
         box = nodes["pve1"]
-        bridge(nodes).expect(0)
+        run_only_bridge(nodes).expect(0)
         assert_complex_network(box)
-        assert bridge(nodes).expect(0).changes == 0
+        assert run_only_bridge(nodes).expect(0).changes == 0
         box.reboot()
         assert_complex_network(box)
-        bridge(nodes, "verify").expect(0)
-        assert bridge(nodes).expect(0).changes == 0
+        run_only_bridge(nodes, "verify").expect(0)
+        assert run_only_bridge(nodes).expect(0).changes == 0
 
 
 def test_an_address_that_changes_in_the_description_changes_on_the_node() -> None:
-    with open_node("alt-p8", one("alt-p8")) as nodes:
+    with open_node("alt-p8", describe_single_node("alt-p8")) as nodes:
         box = nodes["pve1"]
-        bridge(nodes).expect(0)
-        nodes.rebuild(one("alt-p8", 'address = "10.0.0.77/24"'))
-        assert bridge(nodes, "check").status == 2
-        assert addresses(box)["vmbr0"] == ["10.0.0.251/24"]
-        done = bridge(nodes).expect(0)
+        run_only_bridge(nodes).expect(0)
+        nodes.rebuild(describe_single_node("alt-p8", 'address = "10.0.0.77/24"'))
+        assert run_only_bridge(nodes, "check").status == 2
+        assert read_addresses(box)["vmbr0"] == ["10.0.0.251/24"]
+        done = run_only_bridge(nodes).expect(0)
         assert done.changes > 0 and "only meaningful" not in done.stdout
-        assert addresses(box)["vmbr0"] == ["10.0.0.77/24"]
-        assert default_routes(box) == [("10.0.0.1", "vmbr0")]
+        assert read_addresses(box)["vmbr0"] == ["10.0.0.77/24"]
+        assert read_default_routes(box) == [("10.0.0.1", "vmbr0")]
         box.reboot()
-        assert addresses(box)["vmbr0"] == ["10.0.0.77/24"]
+        assert read_addresses(box)["vmbr0"] == ["10.0.0.77/24"]
 
 
 def test_ipv6_on_another_interface_is_accepted_when_the_main_bridge_has_none() -> None:
@@ -89,72 +95,74 @@ name = "eth2"
 address = "10.2.0.251/24"
 address6 = "fd00:2::NN/64"
 """
-    with open_node("alt-p8", one("alt-p8", own.replace("NN", "251"))) as nodes:
-        bridge(nodes).expect(0)
-        nodes.rebuild(one("alt-p8", own.replace("NN", "252")))
-        assert bridge(nodes, "check").expect(2).changes > 0
+    with open_node("alt-p8", describe_single_node("alt-p8", own.replace("NN", "251"))) as nodes:
+        run_only_bridge(nodes).expect(0)
+        nodes.rebuild(describe_single_node("alt-p8", own.replace("NN", "252")))
+        assert run_only_bridge(nodes, "check").expect(2).changes > 0
 
 
 @pytest.mark.trap("B12")
 @pytest.mark.parametrize(("target", "port"), [("alt-p8", "veth101i0")])
 def test_a_bridge_with_guests_on_it_is_not_taken_down(target: str, port: str) -> None:
-    with open_node(target, one(target)) as nodes:
+    with open_node(target, describe_single_node(target)) as nodes:
         box = nodes["pve1"]
-        bridge(nodes).expect(0)
+        run_only_bridge(nodes).expect(0)
         box.run(f"ip link add {port} type veth peer name peer0 && ip link set {port} master vmbr0 up").check()
         # Nothing changes: nothing goes down.
-        assert bridge(nodes).expect(0).changes == 0
-        nodes.rebuild(one(target, 'address = "10.0.0.77/24"'))
-        before = support.picture(box, skip=[support.LOG])
-        refused = bridge(nodes).expect(78)
+        assert run_only_bridge(nodes).expect(0).changes == 0
+        nodes.rebuild(describe_single_node(target, 'address = "10.0.0.77/24"'))
+        before = support.take_snapshot(box, skip=[support.LOG])
+        refused = run_only_bridge(nodes).expect(78)
         assert f"the network change would disconnect guests: {port} on vmbr0" in str(refused.failures)
-        assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
-        assert addresses(box)["vmbr0"] == ["10.0.0.251/24"] and links(box)[port][0] == "vmbr0"
+        assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
+        assert read_addresses(box)["vmbr0"] == ["10.0.0.251/24"] and read_links(box)[port][0] == "vmbr0"
 
 
 def test_a_link_local_gateway_is_pinged_on_the_bridge() -> None:
     """IPv6 routers use such addresses. On another interface, the same address would belong to another machine."""
-    text = one("alt-p11", COMPLEX_NETWORK.replace("[[", 'gateway6 = "fe80::1"\n[[', 1))
+    text = describe_single_node("alt-p11", COMPLEX_NETWORK.replace("[[", 'gateway6 = "fe80::1"\n[[', 1))
     with open_node("alt-p11", text) as nodes:
         nodes.switch.ip("address add fe80::1/64 dev sw0 nodad")
-        bridge(nodes).expect(0)
-        bridge(nodes, "verify").expect(0)
+        run_only_bridge(nodes).expect(0)
+        run_only_bridge(nodes, "verify").expect(0)
         nodes.switch.ip("address del fe80::1/64 dev sw0")
         nodes["pve1"].run("ip neigh flush all; ip -6 neigh flush all")
-        assert "gateway fe80::1 does not respond" in bridge(nodes, "verify").expect(1).failures
+        assert "gateway fe80::1 does not respond" in run_only_bridge(nodes, "verify").expect(1).failures
 
 
 def test_apply_restores_a_bridge_address_that_was_removed_manually() -> None:
-    with open_node("alt-p11", one("alt-p11")) as nodes:
+    with open_node("alt-p11", describe_single_node("alt-p11")) as nodes:
         box = nodes["pve1"]
-        bridge(nodes).expect(0)
+        run_only_bridge(nodes).expect(0)
         box.run("ip addr flush dev vmbr0").check()
-        seen = bridge(nodes, "verify")
+        seen = run_only_bridge(nodes, "verify")
         assert seen.status == 1 and "ip address add 10.0.0.251/24 dev vmbr0" in seen.stdout
-        assert bridge(nodes).expect(0).changes > 0
-        assert addresses(box)["vmbr0"] == ["10.0.0.251/24"]
+        assert run_only_bridge(nodes).expect(0).changes > 0
+        assert read_addresses(box)["vmbr0"] == ["10.0.0.251/24"]
 
 
 def test_apply_removes_an_address_left_on_the_bridge_port() -> None:
     """Otherwise the port and the bridge would both serve the same network, and the node could reach no other host."""
-    with open_node("alt-p8", one("alt-p8")) as nodes:
+    with open_node("alt-p8", describe_single_node("alt-p8")) as nodes:
         box = nodes["pve1"]
-        bridge(nodes).expect(0)
+        run_only_bridge(nodes).expect(0)
         box.run("ip addr add 10.0.0.251/24 dev eth0").check()
-        assert "ip address del 10.0.0.251/24 dev eth0" in bridge(nodes, "verify").stdout
-        bridge(nodes)
-        assert addresses(box)["eth0"] == [], "the port still has an address"
+        assert "ip address del 10.0.0.251/24 dev eth0" in run_only_bridge(nodes, "verify").stdout
+        run_only_bridge(nodes)
+        assert read_addresses(box)["eth0"] == [], "the port still has an address"
 
 
 def test_an_unmanaged_interface_is_left_unchanged() -> None:
     """A NIC that the description does not name keeps its configuration and its address."""
-    with open_node("alt-p8", one("alt-p8"), {"eth0": ["10.0.0.251/24"], "eth1": ["10.9.0.1/24"]}) as nodes:
+    with open_node(
+        "alt-p8", describe_single_node("alt-p8"), {"eth0": ["10.0.0.251/24"], "eth1": ["10.9.0.1/24"]}
+    ) as nodes:
         box = nodes["pve1"]
-        assert addresses(box)["eth1"] == ["10.9.0.1/24"]
-        bridge(nodes).expect(0)
-        assert addresses(box)["eth1"] == ["10.9.0.1/24"]
+        assert read_addresses(box)["eth1"] == ["10.9.0.1/24"]
+        run_only_bridge(nodes).expect(0)
+        assert read_addresses(box)["eth1"] == ["10.9.0.1/24"]
         box.reboot()
-        assert addresses(box)["eth1"] == ["10.9.0.1/24"]
+        assert read_addresses(box)["eth1"] == ["10.9.0.1/24"]
 
 
 # Features this kernel lacks: text comparison --------------------------------------------------------------------------
@@ -195,10 +203,10 @@ iface bond0 inet manual
 
 
 def test_check_shows_the_etcnet_files_for_a_bond_and_a_vlan() -> None:
-    with open_node("alt-p8", one("alt-p8", BOND)) as nodes:
+    with open_node("alt-p8", describe_single_node("alt-p8", BOND)) as nodes:
         # eth0 is not in the description, so the described address would otherwise be on two interfaces.
         nodes["pve1"].run("ip address flush dev eth0").check()
-        shown = bridge(nodes, "check", "--overwrite")  # eth1 and eth2 are down
+        shown = run_only_bridge(nodes, "check", "--overwrite")  # eth1 and eth2 are down
         assert shown.status == 2
         for path, text in ETCNET_BOND.items():
             point = next(p for p in shown.tap.todo() if p.description == path)
@@ -206,10 +214,10 @@ def test_check_shows_the_etcnet_files_for_a_bond_and_a_vlan() -> None:
 
 
 def test_check_shows_the_ifupdown2_stanzas_for_a_bond_a_vlan_and_a_vlan_aware_bridge() -> None:
-    text = one("alt-p11", BOND, network='vlan_aware = true\nvlans = "2-100 200"')
+    text = describe_single_node("alt-p11", BOND, network='vlan_aware = true\nvlans = "2-100 200"')
     with open_node("alt-p11", text) as nodes:
-        assert "bond0" not in bridge(nodes, "check").tap.failures()[0].description
-        shown = bridge(nodes, "check", "--overwrite")  # eth1 and eth2 are down
+        assert "bond0" not in run_only_bridge(nodes, "check").tap.failures()[0].description
+        shown = run_only_bridge(nodes, "check", "--overwrite")  # eth1 and eth2 are down
         assert shown.status == 2
         diff = next(p for p in shown.tap.todo() if p.description == "/etc/network/interfaces").yaml["diff"]
         made = "".join(line[1:] + "\n" for line in diff.splitlines() if line[:1] in ("+", " "))
@@ -236,9 +244,9 @@ vlan_aware = true
 def test_several_vlan_aware_bridges_are_refused_unless_ifupdown2_allows_them(setting: str, takes: bool) -> None:
     """By default ifupdown2 skips all but one of them and still exits with status 0."""
     conf, name = "/etc/network/ifupdown2/ifupdown2.conf", "multiple_vlan_aware_bridge_support"
-    with open_node("alt-p11", one("alt-p11", TWO_VLAN_AWARE_BRIDGES)) as nodes:
+    with open_node("alt-p11", describe_single_node("alt-p11", TWO_VLAN_AWARE_BRIDGES)) as nodes:
         line = f"{name}{setting if '=' in setting else f'={setting}'}"
         nodes["pve1"].run(["sed", "-i", f"s/^{name}=.*/{line}/", conf]).check()
-        seen = bridge(nodes, "check")
+        seen = run_only_bridge(nodes, "check")
         refused = "ifupdown2 is configured to allow only one VLAN-aware bridge" in str(seen.failures)
         assert (seen.status, refused) == ((2, False) if takes else (78, True)), str(seen)

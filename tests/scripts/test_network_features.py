@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from sandbox import Sandbox, Switch
 
-from .network_support import addresses, bridge, default_routes, links, one
+from .network_support import describe_single_node, read_addresses, read_default_routes, read_links, run_only_bridge
 from .nodes import Nodes
 
 pytestmark = pytest.mark.sandbox
@@ -55,11 +55,11 @@ def can_guest_reach(box: Sandbox, bridge: str, address: str) -> bool:
 
 def assert_rented_server_network(box: Sandbox) -> None:
     """Asserts the rented server's addresses and routes, and that masqueraded and routed guests reach the gateway."""
-    found = {name: set(found) for name, found in addresses(box).items()}
+    found = {name: set(found) for name, found in read_addresses(box).items()}
     assert found["eth0"] == {"10.0.0.251/32", "10.0.0.7/32", "fd00::251/128", "fd00::7/128"}
     assert found["vmbr0"] == {"10.10.10.1/24"} and found["vmbr1"] == {"10.0.0.65/28"}
     assert "src 10.0.0.251 " in box.run("ip route get 10.0.0.1").stdout
-    assert links(box)["eth0"][0] is None and default_routes(box) == [("10.0.0.1", "eth0")]
+    assert read_links(box)["eth0"][0] is None and read_default_routes(box) == [("10.0.0.1", "eth0")]
     assert "via 10.0.0.2 dev eth0" in box.run("ip route show 10.8.0.0/16").stdout
     assert "dev vmbr1" in box.run("ip route show 10.0.0.99").stdout
     add_guest(box, "vmbr0", "10.10.10.5/24", "10.10.10.1")
@@ -71,20 +71,20 @@ def assert_rented_server_network(box: Sandbox) -> None:
 @pytest.mark.needs("iptables")
 @pytest.mark.parametrize("target", MANAGERS)
 def test_address_stays_on_the_nic_and_guests_are_masqueraded_or_routed(target: str) -> None:
-    text = one(target, RENTED_SERVER, network='address_on = "nic"')
+    text = describe_single_node(target, RENTED_SERVER, network='address_on = "nic"')
     switch = Switch("10.0.0.1/24", "fe80::1/64")
     with Nodes(text, ["pve1"], key=False, switch=switch) as nodes:
         box = nodes["pve1"]
-        bridge(nodes).expect(0)
-        assert bridge(nodes).expect(0).changes == 0
+        run_only_bridge(nodes).expect(0)
+        assert run_only_bridge(nodes).expect(0).changes == 0
         assert_rented_server_network(box)
         box.reboot()
         assert_rented_server_network(box)
-        bridge(nodes, "verify").expect(0)
+        run_only_bridge(nodes, "verify").expect(0)
         # Settings that are removed from the description are left unchanged.
         box.run("ip link delete tapvmbr0 && ip link delete tapvmbr1").check()
         nodes.rebuild(text.partition('[[node.bridge]]\nname = "vmbr1"')[0].replace("masquerade = true\n", ""))
-        bridge(nodes).expect(0)
+        run_only_bridge(nodes).expect(0)
         left = box.run("ip route show; iptables -t nat -S").check().stdout
         assert "10.8.0.0/16" in left and "MASQUERADE" in left
 
@@ -101,27 +101,27 @@ ports = ["eth2", "eth3"]
 @pytest.mark.parametrize("target", MANAGERS[1:2])
 def test_a_bridge_has_all_of_its_ports(target: str) -> None:
     nics = {"eth1": [], "eth2": [], "eth3": []}
-    with Nodes(one(target, PORTS), ["pve1"], key=False, more_nics=nics) as nodes:
+    with Nodes(describe_single_node(target, PORTS), ["pve1"], key=False, more_nics=nics) as nodes:
         box = nodes["pve1"]
         # Otherwise the switch and the bridge would form a loop.
         for nic in nics:
             nodes.switch.cable("pve1", nic, plugged=False)
-        bridge(nodes).expect(0)
-        assert bridge(nodes).expect(0).changes == 0
-        assert [links(box)[nic][0] for nic in ("eth0", *nics)] == ["vmbr0", "vmbr0", "vmbr1", "vmbr1"]
-        assert addresses(box)["vmbr0"] == ["10.0.0.251/24", "10.0.0.7/24"]
+        run_only_bridge(nodes).expect(0)
+        assert run_only_bridge(nodes).expect(0).changes == 0
+        assert [read_links(box)[nic][0] for nic in ("eth0", *nics)] == ["vmbr0", "vmbr0", "vmbr1", "vmbr1"]
+        assert read_addresses(box)["vmbr0"] == ["10.0.0.251/24", "10.0.0.7/24"]
 
 
 @pytest.mark.parametrize("target", MANAGERS[:1])
 def test_a_nic_is_found_by_its_mac_address_whatever_it_is_called(target: str) -> None:
     """The NIC has been renamed to lan0, a name that the description never contained."""
-    with Nodes(one(target), ["pve1"], key=False) as nodes:
+    with Nodes(describe_single_node(target), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
         mac = box.read("/sys/class/net/eth0/address").strip()
-        nodes.rebuild(one(target, f'nic = "{mac}"'))
+        nodes.rebuild(describe_single_node(target, f'nic = "{mac}"'))
         box.run("ip link set eth0 down && ip link set eth0 name lan0 && ip link set lan0 up").check()
-        bridge(nodes).expect(0)
-        assert links(box)["lan0"][0] == "vmbr0" and addresses(box)["vmbr0"] == ["10.0.0.251/24"]
-        assert bridge(nodes).expect(0).changes == 0
-        nodes.rebuild(one(target, 'nic = "02:00:00:00:00:99"'))
-        assert "02:00:00:00:00:99" in str(bridge(nodes).expect(78).failures)
+        run_only_bridge(nodes).expect(0)
+        assert read_links(box)["lan0"][0] == "vmbr0" and read_addresses(box)["vmbr0"] == ["10.0.0.251/24"]
+        assert run_only_bridge(nodes).expect(0).changes == 0
+        nodes.rebuild(describe_single_node(target, 'nic = "02:00:00:00:00:99"'))
+        assert "02:00:00:00:00:99" in str(run_only_bridge(nodes).expect(78).failures)

@@ -1,6 +1,6 @@
 """Brings up the network of each target with that target's own tools and compares it with the description.
 
-ifupdown2 and, on PVE 6, classic ifupdown are Debian's packages; etcnet is a mock. `lab.inside.wanted` reads the
+ifupdown2 and, on PVE 6, classic ifupdown are Debian's packages; etcnet is a mock. `lab.inside.expected_network` reads the
 expected state from the description's text, independently of the templates. The kernel is queried with `ip -j` and
 `bridge -j`. Bonds, VLANs and VLAN-aware bridges need another kernel: see tests/lab/inside.
 """
@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import pytest
 from faults.sample import EVERY
-from lab.inside.found import not_as_described
+from lab.inside.actual_network import compare_with_description
 from sandbox import Sandbox
 from sandbox.systems import SYSTEMS, load_system
 
@@ -78,12 +78,12 @@ def test_network_is_as_described_when_applied_and_after_a_reboot(target: str, ne
     with create_network_only_node(target, text) as box:
         box.switch.ip("address add fd00::1/64 dev sw0 nodad")
         box.put(support.PLACE, support.build(text)["pve1"])
-        assert not_as_described(box, text, "pve1") != []
+        assert compare_with_description(box, text, "pve1") != []
         run_bridge_step(box, "apply").expect(0)
-        assert not_as_described(box, text, "pve1") == []
+        assert compare_with_description(box, text, "pve1") == []
         assert run_bridge_step(box, "apply").expect(0).changes == 0
         box.reboot()
-        assert not_as_described(box, text, "pve1") == []
+        assert compare_with_description(box, text, "pve1") == []
         run_bridge_step(box, "verify").expect(0)
 
 

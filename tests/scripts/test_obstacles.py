@@ -53,7 +53,7 @@ def test_rollback_leaves_the_network_running_if_its_files_cannot_be_restored(mak
     box.forget_calls()
     done = support.run(box, "rollback")
     assert done.status == 1 and f"bridge: {options} is a mount point" in "".join(done.failures), done
-    assert [words for words in support.unit_calls(box) if "start" in words or "stop" in words] == []
+    assert [words for words in support.list_unit_changes(box) if "start" in words or "stop" in words] == []
     box.run(f"umount {options}").check()
     support.run(box, "rollback").expect(0)
 

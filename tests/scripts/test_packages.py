@@ -9,7 +9,7 @@ from sandbox import Sandbox
 
 from . import support
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 TEXT = support.ONE.format(target="pve-9") + '[packages]\nproxmox = "file:///media/pve"\n'
 PVEGEN_SOURCES = "/etc/apt/sources.list.d/pvegen-proxmox.sources"

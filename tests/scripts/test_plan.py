@@ -41,9 +41,9 @@ def planned_node() -> Iterator[Sandbox]:
 
 def list_refusals(box: Sandbox, plan: str = PLAN, path: str = support.PLACE) -> list[str]:
     """Runs apply with the plan, asserts that it is refused without any change, and returns the failures."""
-    before = support.picture(box), box.read("/etc/pve/user.cfg")
+    before = support.take_snapshot(box), box.read("/etc/pve/user.cfg")
     refused = support.run(box, "apply", "--plan", plan, path=path).expect(78)
-    assert (support.picture(box), box.read("/etc/pve/user.cfg")) == before
+    assert (support.take_snapshot(box), box.read("/etc/pve/user.cfg")) == before
     return refused.failures
 
 
@@ -52,7 +52,7 @@ def add_to_step(box: Sandbox, step: str, lines: str) -> None:
     support.edit(box, (f"\nstep_{step}() {{\n", f"\nstep_{step}() {{\n{lines}\n"))
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_the_same_state_produces_an_identical_plan_file(planned_node: Sandbox) -> None:
     planned_node.put("/root/other name.sh", planned_node.read(support.PLACE))
     done = support.run(planned_node, "plan", "again.plan", path="/root/other name.sh", cwd="/tmp", shell="bash-posix")
@@ -65,7 +65,7 @@ def test_the_same_state_produces_an_identical_plan_file(planned_node: Sandbox) -
     assert "\nrun pveum groupmod admins --comment described\n-comment=old\n+comment=described\n" in plan
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_an_edit_of_a_planned_file_is_refused(planned_node: Sandbox) -> None:
     hosts = planned_node.read("/etc/hosts")
     planned_node.put("/etc/hosts", hosts + "10.0.0.77 printer\n")
@@ -140,7 +140,7 @@ def test_a_plan_survives_other_edits_finished_changes_and_a_reboot(make: Make) -
     apply_plan(box, "--only", "names").expect(0)
     box.reboot()
     apply_plan(box).expect(0)
-    support.sound_and_nothing_to_do(box)
+    support.assert_converged(box)
 
 
 def test_a_run_that_is_killed_after_each_change_continues_with_its_plan(make: Make) -> None:
@@ -149,7 +149,7 @@ def test_a_run_that_is_killed_after_each_change_continues_with_its_plan(make: Ma
     count = len(parse_changes(make_plan(box)))
     statuses = []
     while len(statuses) <= count and statuses[-1:] in ([], [137]):
-        support.until_free(box)
+        support.wait_for_lock_release(box)
         statuses.append(apply_plan(box, tap=False).status)
     assert statuses[-1] == 0 and len(statuses) > 8, statuses
 

@@ -6,7 +6,7 @@ import pytest
 from sandbox.requirements import require_system
 
 from .ceph_support import install_ceph
-from .join_api_support import BY_API, fingerprint
+from .join_api_support import BY_API, read_fingerprint
 from .nodes import ANSWERS, PASSWORD, Nodes, description
 from .plan_support import OBJECTS, apply_exactly, apply_plan, make_plan, parse_changes
 from .qdevice_support import install_qdevice
@@ -78,7 +78,7 @@ def test_an_api_join_and_a_job_that_depends_on_it_are_applied_as_planned() -> No
         [planned_job] = [change for change in parse_changes(plan_all(nodes)["pve1"]) if change.step == "replication"]
         assert planned_job.is_conditional
         apply_exactly(nodes["pve1"])
-        options = ("--fingerprint", fingerprint(nodes), "--password-fd", "0")
+        options = ("--fingerprint", read_fingerprint(nodes), "--password-fd", "0")
         apply_exactly(nodes["pve2"], *options, path="/root/pve2.sh", stdin=f"{PASSWORD}\n")
         assert apply_plan(nodes["pve1"]).expect(0).changes == 1
         assert "100-0" in nodes["pve1"].read("/etc/pve/replication.cfg")

@@ -28,7 +28,7 @@ def fresh() -> Iterator[Sandbox]:
         yield nodes["pve1"]
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_plan_is_read_only_on_a_fresh_node(fresh: Sandbox) -> None:
     assert_read_only(fresh, support.PLACE, "plan", MOCK_LOG)
 

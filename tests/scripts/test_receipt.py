@@ -7,7 +7,7 @@ import re
 import pytest
 from sandbox import SHELLS
 
-from scripts.receipt_support import APPLIED, lines, value
+from scripts.receipt_support import APPLIED, get_receipt_value, read_receipt_lines
 
 from . import support
 from .conftest import Make
@@ -23,7 +23,7 @@ VERIFIED = "/var/log/pvegen/alone.verify.receipt"
 def test_apply_writes_a_receipt_with_its_results(make: Make, target: str, shell: str) -> None:
     box = make(ALONE[target], held=HELD)
     run = support.apply(box, "--only", "names", shell=shell).expect(0)
-    found = lines(box)
+    found = read_receipt_lines(box)
     assert found[0] == "pvegen-receipt 1"
     wanted = {
         "cluster": "alone",
@@ -33,12 +33,14 @@ def test_apply_writes_a_receipt_with_its_results(make: Make, target: str, shell:
         "part": "only names",
         "target": target,
     }
-    assert {key: value(found, key) for key in wanted} == wanted
-    assert value(found, "script") == box.read(support.PLACE).splitlines()[1].removeprefix("digest=").strip("'")
+    assert {key: get_receipt_value(found, key) for key in wanted} == wanted
+    assert get_receipt_value(found, "script") == box.read(support.PLACE).splitlines()[1].removeprefix("digest=").strip(
+        "'"
+    )
     assert [line for line in found if line.startswith("step ")] == ["step requirements ok", "step names ok"]
     assert any(re.match(r"point ok - changed: /etc/hosts", line) for line in found)
-    assert value(found, "name").startswith("10.0.0.251 pve1")
-    assert abs(int(value(found, "ended").split()[0]) - int(box.run("date +%s").stdout)) < 300
+    assert get_receipt_value(found, "name").startswith("10.0.0.251 pve1")
+    assert abs(int(get_receipt_value(found, "ended").split()[0]) - int(box.run("date +%s").stdout)) < 300
     assert f"# Receipt: {APPLIED}, digest " in run.stdout
     assert run.stdout.rpartition("digest ")[2].split()[0] == box.read(APPLIED).split()[-1]
     assert box.run(["stat", "-c", "%a %u", APPLIED]).stdout == "600 0\n"
@@ -48,15 +50,19 @@ def test_a_failed_verify_and_a_refused_apply_write_receipts(make: Make) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     run = support.verify(box)
     assert run.status == 1
-    found = lines(box, "/var/log/pvegen/alone.verify.receipt")
-    assert value(found, "status") == "1" and "step names failed" in found
+    found = read_receipt_lines(box, "/var/log/pvegen/alone.verify.receipt")
+    assert get_receipt_value(found, "status") == "1" and "step names failed" in found
     box.run("mv /etc/hosts /etc/hosts.real; ln -s hosts.real /etc/hosts").check()
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     assert support.apply(box, "--only", "names").status == 78
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
     assert support.apply(box, "--only", "names", "--receipt", "/root/r").status == 78
-    found = lines(box, "/root/r")
-    assert value(found, "status") == "78" and "step requirements failed" in found and value(found, "bail")
+    found = read_receipt_lines(box, "/root/r")
+    assert (
+        get_receipt_value(found, "status") == "78"
+        and "step requirements failed" in found
+        and get_receipt_value(found, "bail")
+    )
 
 
 @pytest.mark.parametrize(
@@ -76,7 +82,7 @@ def test_a_read_only_run_that_receives_a_signal_writes_a_receipt(
     support.apply(box, "--only", "names").expect(0)
     words = [call, "--only", "names", *(["--receipt", place] if call == "check" else [])]
     support.run(box, *words).expect(0)
-    assert value(lines(box, place), "status") == "0"
+    assert get_receipt_value(read_receipt_lines(box, place), "status") == "0"
     # The first of the run's processes is its shell.
     box.put(
         "/usr/sbin/getent",
@@ -84,13 +90,13 @@ def test_a_read_only_run_that_receives_a_signal_writes_a_receipt(
         0o755,
     )
     run = support.run(box, *words, shell=shell, tap=False)
-    found = lines(box, place)
+    found = read_receipt_lines(box, place)
     if call == "check":  # the run had finished and printed everything by then
-        assert (run.status, value(found, "status")) == (0, "0") and "step names ok" in found, str(run)
+        assert (run.status, get_receipt_value(found, "status")) == (0, "0") and "step names ok" in found, str(run)
     else:
         interrupted = "INTERRUPTED in step names; no file is partly written"
         assert run.status == status and f"Bail out! {interrupted}" in run.stdout, str(run)
-        assert (value(found, "status"), value(found, "bail")) == (str(status), interrupted)
+        assert (get_receipt_value(found, "status"), get_receipt_value(found, "bail")) == (str(status), interrupted)
     assert [name for name in box.run("ls /root /var/log/pvegen").stdout.split() if ".new" in name] == []
 
 
@@ -102,7 +108,7 @@ def test_verify_writes_a_receipt_when_its_pipe_is_closed_or_interrupted(make: Ma
     words = " ".join([*SHELLS[shell], support.PLACE, "verify", "--only", "names"])
     box.put(VERIFIED, "an earlier one\n")
     box.run(f"{words} | head -n 1").check()
-    assert value(lines(box, VERIFIED), "status") == "0"
+    assert get_receipt_value(read_receipt_lines(box, VERIFIED), "status") == "0"
     run = "'^[^ (]+( [^ (]+)* /root/pve1.sh verify'"
     stop = f"kill -INT $(pgrep -o -f {run}) $(pgrep -x tee)"
     box.put(
@@ -111,7 +117,7 @@ def test_verify_writes_a_receipt_when_its_pipe_is_closed_or_interrupted(make: Ma
         0o755,
     )
     box.run(f"({words}) 2>/tmp/said | tee /tmp/seen; while pgrep -f {run}; do sleep 0.05; done")
-    assert value(lines(box, VERIFIED), "status") == "130"
+    assert get_receipt_value(read_receipt_lines(box, VERIFIED), "status") == "130"
     assert box.read("/tmp/said") == ""
 
 
@@ -150,17 +156,19 @@ def test_a_killed_apply_leaves_no_receipts_from_earlier_runs(make: Make) -> None
 
 def test_check_writes_a_receipt_only_to_the_requested_path(make: Make) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     plain = support.check(box).expect(2)
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
     run = support.run(box, "check", "--receipt", "/root/of pve1").expect(2)
     assert run.stdout.startswith(plain.stdout) and "/root/of pve1" in run.stdout
-    found = lines(box, "/root/of pve1")
-    assert value(found, "call") == "check" and "step names waits" in found
+    found = read_receipt_lines(box, "/root/of pve1")
+    assert get_receipt_value(found, "call") == "check" and "step names waits" in found
     # The requested receipt is the only new file.
-    assert [str(change.path) for change in support.untouched(before, support.picture(box))] == ["/root/of pve1"]
+    assert [str(change.path) for change in support.diff_snapshots(before, support.take_snapshot(box))] == [
+        "/root/of pve1"
+    ]
     box.run("cd /root && sh pve1.sh check --quiet --receipt here")
-    assert value(lines(box, "/root/here"), "call") == "check"
+    assert get_receipt_value(read_receipt_lines(box, "/root/here"), "call") == "check"
 
 
 @pytest.mark.parametrize(
@@ -170,11 +178,11 @@ def test_check_writes_a_receipt_only_to_the_requested_path(make: Make) -> None:
 def test_an_unsafe_receipt_path_is_refused_before_any_change(make: Make, call: str, plant: str) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     box.run(plant).check()
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     run = support.run(box, call, "--receipt", "/root/r")
     refused = 1 if call == "verify" else 78
     assert run.status == refused and "cannot write a receipt to /root/r" in run.stdout, str(run)
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
 
 
 @pytest.mark.parametrize("plant", ["ln -s /root/bait {0}", "mkdir {0}"])
@@ -220,7 +228,9 @@ def test_an_existing_receipt_file_is_replaced_atomically(make: Make) -> None:
     box = make(ALONE["alt-p11"], held=HELD)
     box.run("echo old >/root/r; ln /root/r /root/kept").check()
     support.run(box, "check", "--receipt", "/root/r").expect(2)
-    assert value(lines(box, "/root/r"), "call") == "check" and box.read("/root/kept") == "old\n"
+    assert (
+        get_receipt_value(read_receipt_lines(box, "/root/r"), "call") == "check" and box.read("/root/kept") == "old\n"
+    )
 
 
 def test_invalid_receipt_options_are_usage_errors(make: Make) -> None:
@@ -263,4 +273,6 @@ def test_verify_does_not_query_an_unresponsive_dns_server(make: Make) -> None:
     box.run("until [ -e /tmp/asked ]; do sleep 0.05; done").check()
     support.run(box, "verify", "--only", "names").expect(0)
     assert box.read("/tmp/asked") == ""
-    assert [line for line in lines(box, "/var/log/pvegen/mypve.verify.receipt") if line.startswith("name ")]
+    assert [
+        line for line in read_receipt_lines(box, "/var/log/pvegen/mypve.verify.receipt") if line.startswith("name ")
+    ]

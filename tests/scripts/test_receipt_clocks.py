@@ -6,7 +6,7 @@ import itertools
 
 import pytest
 
-from scripts.nodes import Nodes, address, description
+from scripts.nodes import Nodes, description, get_node_address
 
 pytestmark = pytest.mark.sandbox
 
@@ -31,4 +31,4 @@ def test_a_receipt_records_the_clock_offset_of_another_node() -> None:
             nodes.call("pve1", "check", "--only", "time", "--receipt", "/root/r", shell=shell)
             lines = box.read("/root/r").splitlines()
             assert [line for line in lines if line.startswith("clock ")] == [wanted] * bool(wanted)
-            assert f"reach pve2 {address(2)} answers" in lines
+            assert f"reach pve2 {get_node_address(2)} answers" in lines

@@ -24,14 +24,14 @@ def assert_refused(box: Sandbox, *reasons: str, script: str = PLACE, noisy: bool
 
     Each reason is a substring of a failure. With noisy, the programs that gather state may also write to stderr.
     """
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     box.forget_calls()
     for call in ("check", "apply"):
         run = support.run(box, call, path=script, **more)
         assert run.status == 78 and run.tap.bail is not None, run
         assert noisy or run.stderr == "", run
-        assert support.untouched(before, support.picture(box)) == []
-        assert support.unit_calls(box) == []
+        assert support.diff_snapshots(before, support.take_snapshot(box)) == []
+        assert support.list_unit_changes(box) == []
         if run.failures:
             assert len(run.failures) == len(reasons), run.stdout
             for reason, failure in zip(reasons, run.failures, strict=True):
@@ -62,7 +62,7 @@ def remove_packages(box: Sandbox, *names: str) -> None:
 # The wrong machine -----------------------------------------------------------------------------------------------
 
 
-@pytest.mark.ci("pve9")
+@pytest.mark.core("pve9")
 @pytest.mark.trap("B1")
 @pytest.mark.parametrize("hostname", ["pve9"])
 def test_a_different_hostname_is_refused(make: Make, hostname: str) -> None:
@@ -72,7 +72,7 @@ def test_a_different_hostname_is_refused(make: Make, hostname: str) -> None:
 
 
 MAC, ID = "52:54:00:12:34:56", "3c9a1f0e7b5d4826a1b2c3d4e5f60718"
-MACHINE = support.changed(
+MACHINE = support.replace_each(
     ALONE["alt-p8"], ('name = "pve1"', f'name = "pve1"\nmac = "{MAC.upper()}"\nmachine_id = "{ID}"')
 )
 
@@ -101,7 +101,7 @@ def test_the_mac_address_is_read_from_the_nic_and_not_from_its_bridge(make: Make
 def test_a_bonded_nic_is_identified_by_its_permanent_mac_address(make: Make) -> None:
     """All NICs in a bond show the bond's address. The kernel keeps the permanent address of each one separately."""
     bonds = 'nic = "bond0"\n[[node.bond]]\nname = "bond0"\nnics = ["eth0", "eth1"]\n'
-    text = support.changed(MACHINE, ('nic = "eth0"', bonds))
+    text = support.replace_each(MACHINE, ('nic = "eth0"', bonds))
     box = make(text, nics={"eth0": ["10.0.0.251/24"], "eth1": []}, held=HELD)
     set_machine_identity(box, "52:54:00:00:00:01")
     box.run("mkdir /run/net && cp -a /sys/class/net/. /run/net/ && mount --bind /run/net /sys/class/net").check()
@@ -146,7 +146,7 @@ def test_a_missing_nic_also_fails_the_mac_address_check(make: Make) -> None:
 def test_a_user_other_than_root_is_refused(make: Make) -> None:
     box = make(held=HELD)
     box.put("/srv/pve1.sh", box.read(PLACE), 0o755)
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     for call in ("check", "apply"):
         run = support.run(box, call, path="/srv/pve1.sh", user="nobody")
         assert run.status == 78, run
@@ -159,10 +159,10 @@ def test_a_user_other_than_root_is_refused(make: Make) -> None:
             [],
             "",
         ) and run.tap.bail == "this script must be run as root", run
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("S6", "B10")
 def test_a_different_distribution_is_refused(make: Make) -> None:
     box = make(held=HELD, files={"/etc/altlinux-release": "Debian GNU/Linux 12\n"})
@@ -194,7 +194,7 @@ def test_a_node_without_pve_is_refused(make: Make) -> None:
     assert "apt-get install pve-manager pve-cluster" in get_help(run, "packages are not installed")
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B10")
 @pytest.mark.parametrize("system", support.TEXTS)
 def test_a_missing_package_is_refused_with_the_install_command(make: Make, system: str) -> None:
@@ -217,7 +217,7 @@ def test_packages_count_as_missing_when_rpm_is_missing(make: Make) -> None:
     assert_refused(box, "packages are not installed")
 
 
-@pytest.mark.ci("alt-p11-NetworkManager")
+@pytest.mark.core("alt-p11-NetworkManager")
 @pytest.mark.trap("N8")
 @pytest.mark.parametrize(
     ("system", "unit"),
@@ -237,7 +237,7 @@ def test_a_second_network_manager_is_refused_while_active_or_enabled(make: Make,
     support.check(box).expect(2)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("N7")
 def test_a_missing_nic_is_refused_with_a_list_of_the_existing_ones(make: Make) -> None:
     run = assert_refused(make(nics={"enp1s0": []}, held=HELD), "interface eth0 does not exist")
@@ -318,7 +318,7 @@ def test_a_script_runs_from_a_pipe_or_a_path_with_spaces_unless_it_is_damaged(ma
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/root/my scripts/pve 1.sh", box.read(PLACE))
     run = support.run(box, "apply", "--only", "time", path="/root/my scripts/pve 1.sh").expect(0)
-    assert run.tap.said("Now verify the node: sh '/root/my scripts/pve 1.sh' verify")
+    assert run.tap.has_comment("Now verify the node: sh '/root/my scripts/pve 1.sh' verify")
     # A script that is truncated between two functions is still valid shell syntax.
     for shell in ("dash", "bash", "busybox sh"):
         cut = box.run(f"sed '/^subtest() {{/,$d' {PLACE} | {shell} -s apply")
@@ -344,7 +344,7 @@ def test_all_reasons_for_a_refusal_are_reported_in_one_run(make: Make) -> None:
     )  # fmt: skip
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B9")
 @pytest.mark.parametrize("text", ["wiki", "alone"])
 def test_files_below_the_pmxcfs_mount_point_are_refused_with_a_working_fix(make: Make, text: str) -> None:
@@ -360,19 +360,19 @@ def test_files_below_the_pmxcfs_mount_point_are_refused_with_a_working_fix(make:
 # Damaged copies -------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B13")
 @pytest.mark.parametrize("shell", KINDS)
 def test_a_script_with_windows_line_endings_is_refused(make: Make, shell: str) -> None:
     box = make(held=HELD)
     box.put(PLACE, box.read(PLACE).replace("\n", "\r\n"))
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     box.forget_calls()
     for call in ("check", "apply"):
         run = support.run(box, call, shell=shell, tap=False)
         assert (run.status, run.stdout, run.stderr.count("\n")) == (78, "", 2), run
         assert "Windows line endings" in run.stderr
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
     assert box.calls() == []
 
 
@@ -424,13 +424,13 @@ def test_check_works_in_a_deleted_working_directory(make: Make) -> None:
 def test_check_works_with_closed_standard_streams(make: Make, shell: str) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     usual = support.check(box).expect(2)
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     for closed in ("<&-", ">&-", "2>&-", "<&- >&- 2>&-", ">/dev/full"):
         done = box.run(f"{' '.join(SHELLS[shell])} {PLACE} check {closed}")
         assert done.status == 2 or "full" in closed, f"{closed}: {done}"
         if ">&-" not in closed.split() and "full" not in closed:
             assert done.stdout == usual.stdout, f"{closed}: {done}"
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
 
 
 def test_apply_completes_with_all_standard_streams_closed(make: Make) -> None:
@@ -489,7 +489,7 @@ def test_check_is_not_affected_by_environment_variables(make: Make) -> None:
     box.put("/root/evil-env", f"{EVIL}; alias printf='printf evil; :'; set -f -C; IFS=0\n")
     for command in ("awk", "cat", "systemctl", "id", "uname", "ip", "rm"):
         box.put(f"/root/evil-bin/{command}", f"#!/bin/sh\n{EVIL}\n", 0o755)
-    before = support.picture(box, skip=["/root/evil"])
+    before = support.take_snapshot(box, skip=["/root/evil"])
     for name, shell in zip(ENVIRONMENTS, itertools.cycle(SHELLS), strict=False):
         assert (name, shell) != ("BASH_ENV", "bash"), "run by bash itself before the script is"
         settings = [f"{key}={value}" for key, value in ENVIRONMENTS[name].items()]
@@ -502,19 +502,19 @@ def test_check_is_not_affected_by_environment_variables(make: Make) -> None:
             if "locale" not in line and "LANG" not in line and "LC_" not in line
         ] == [], (name, shell)
         assert not box.exists("/root/evil"), (name, shell)
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
 
 
 def test_check_is_not_affected_by_shell_options(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     usual = support.check(box).expect(2)
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     for shell, words in SHELLS.items():
         for option in ("-x", "-aeufC"):
             done = box.run([*words, option, PLACE, "check"])
             assert (done.status, done.stdout) == (2, usual.stdout), f"{shell} {option}: {done}"
             assert "x" in option or done.stderr == "", shell
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
 
 
 def test_file_modes_do_not_depend_on_the_umask(make: Make) -> None:
@@ -523,7 +523,7 @@ def test_file_modes_do_not_depend_on_the_umask(make: Make) -> None:
         box = make(ALONE["alt-p8"])
         done = box.run(f"umask {mask}; exec sh -eufC {PLACE} apply", timeout=120, env=ENVIRONMENTS["names of ours"])
         assert (done.status, done.stderr) == (0, ""), done
-        tree = support.picture(box, skip=[support.LOG, "/run", "/var/lib/pve-cluster", "/root", "/etc/pve"])
+        tree = support.take_snapshot(box, skip=[support.LOG, "/run", "/var/lib/pve-cluster", "/root", "/etc/pve"])
         snapshots.append({path: (entry.kind, entry.mode, entry.uid, entry.gid) for path, entry in tree.items()})
     assert snapshots[0] == snapshots[1]
 
@@ -531,7 +531,7 @@ def test_file_modes_do_not_depend_on_the_umask(make: Make) -> None:
 # Another run ----------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B2")
 def test_apply_is_refused_but_check_works_while_another_run_holds_the_lock(make: Make) -> None:
     box = make(held=HELD)
@@ -539,11 +539,11 @@ def test_apply_is_refused_but_check_works_while_another_run_holds_the_lock(make:
         "mkdir -p /run/pvegen; flock /run/pvegen/lock sh -c 'echo >/run/held; exec sleep 60' >/dev/null 2>&1 &"
     ).check()
     box.run("while [ ! -e /run/held ]; do sleep 0.01; done").check()
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     run = support.apply(box).expect(78)
     assert run.tap.bail is not None and "another pvegen script is running" in run.tap.bail
     support.check(box).expect(2)
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
 
 
 LOCKFILE = "/run/pvegen/lock"
@@ -555,10 +555,10 @@ def test_apply_refuses_when_the_lock_or_the_log_cannot_be_opened(make: Make, she
     box = make(ALONE["alt-p8"], held=HELD)
     for path in (LOCKFILE, "/var/log/pvegen/alone.log"):
         box.run(f"mkdir -p {path}").check()
-        before = support.picture(box, skip=[support.LOG])
+        before = support.take_snapshot(box, skip=[support.LOG])
         run = support.apply(box, shell=shell)
         assert run.status == 78 and run.tap.bail is not None and ("lock" in run.tap.bail or "log" in run.tap.bail), run
-        assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
+        assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
         box.run(f"rmdir {path}").check()
 
 
@@ -602,7 +602,7 @@ def test_an_older_bash_without_space_for_here_documents_is_refused(make: Make) -
 
 def test_check_output_is_the_same_on_a_full_disk(make: Make) -> None:
     box = make(support.TEXTS["alt-p8"], held=HELD)
-    support.says_room(box)
+    support.mock_free_space(box)
     usual = support.check(box, shell="bash-posix", env=HEREDOCS_IN_FILES).expect(2)
     box.fill_disk()
     full = support.check(box, shell="bash-posix", env=HEREDOCS_IN_FILES)
@@ -617,8 +617,8 @@ IRREGULAR_FILES = [
 ]  # fmt: skip
 
 
-@pytest.mark.ci("link-/etc/hosts")
-@pytest.mark.ci("sshd_config")
+@pytest.mark.core("link-/etc/hosts")
+@pytest.mark.core("sshd_config")
 @pytest.mark.trap("S5", "B11")
 @pytest.mark.parametrize(("what", "path"), IRREGULAR_FILES)
 def test_a_managed_path_that_is_not_a_regular_file_is_refused(make: Make, path: str, what: str) -> None:
@@ -642,18 +642,18 @@ def test_a_managed_path_that_is_not_a_regular_file_is_refused(make: Make, path: 
 # Where nothing can be written -------------------------------------------------------------------------------------
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B3")
 @pytest.mark.parametrize("system", support.TEXTS)
 def test_a_read_only_root_file_system_is_refused(make: Make, system: str) -> None:
     """The kernel remounts it read-only after a disk error."""
     box = make(ALONE[system])
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     box.run("mount -o remount,ro /").check()
     run = support.apply(box).expect(78)
     assert len(run.failures) == 1 and "a file system is read-only" in run.failures[0]
     assert "dmesg" in get_help(run, "read-only")
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
     box.run("mount -o remount,rw /").check()
     support.apply(box).expect(0)
     support.check(box).expect(0)
@@ -673,7 +673,7 @@ def test_read_only_mounts_are_refused_only_where_the_script_writes(make: Make) -
     support.check(box).expect(2)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B4")
 def test_less_than_32_mb_of_free_space_is_refused(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
@@ -708,7 +708,7 @@ def test_unusual_df_output_is_parsed_or_ignored(make: Make) -> None:
 CLOCK = f"{support.LOG}/alone.log"
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.trap("B5")
 def test_a_clock_that_was_set_back_by_more_than_a_day_is_refused(make: Make) -> None:
     """Daylight saving time or time zones explain smaller differences. The help has a fix for a clock that was ahead."""
@@ -723,7 +723,7 @@ def test_a_clock_that_was_set_back_by_more_than_a_day_is_refused(make: Make) -> 
     support.check(box).expect(2)
 
 
-@pytest.mark.ci("1000000000")
+@pytest.mark.core("1000000000")
 @pytest.mark.trap("K9", "B5")
 @pytest.mark.parametrize("date_output", ["1000000000", "nonsense"])
 def test_a_clock_earlier_than_the_pve_release_is_refused(make: Make, date_output: str) -> None:

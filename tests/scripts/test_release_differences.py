@@ -40,7 +40,7 @@ class FirstNode:
         self.target, self.box, self.before = target, box, before
         self.debian = target.startswith("pve-")
         self.creates = [words[1:] for words in box.calls("pvecm") if words[1] == "create"]
-        self.units = support.unit_calls(box)
+        self.units = support.list_unit_changes(box)
 
     @functools.cached_property
     def changes(self) -> Tree:
@@ -188,7 +188,7 @@ def test_a_token_coefficient_that_was_changed_later_is_reported() -> None:
 def test_token_coefficient_is_refused_by_an_older_release_of_the_same_target() -> None:
     with Nodes(description("alt-p11", 2, cluster=COEFFICIENT), ["pve1"]) as nodes:
         box = nodes["pve1"]
-        before = support.picture(box, skip=[support.LOG])
+        before = support.take_snapshot(box, skip=[support.LOG])
         refused = nodes.apply("pve1").expect(78)
         assert "pve-cluster 8.1.2 is too old for token_coefficient: 9.1.0 or later is required" in str(refused.failures)
-        assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
+        assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []

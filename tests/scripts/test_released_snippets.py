@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from scripts.released_snippets_support import copied
+from scripts.released_snippets_support import install_with_site_copy
 
 from . import support
 from .conftest import Make
@@ -21,7 +21,7 @@ def test_a_script_built_with_a_released_runtime_snippet_still_works(
 ) -> None:
     text = support.ONE.format(target=target)
     box = make(text)
-    copied(box, text, tmp_path / "site", name)
+    install_with_site_copy(box, text, tmp_path / "site", name)
     assert support.check(box).expect(2).changes > 0
     support.apply(box).expect(0)
     assert support.apply(box).expect(0).changes == 0

@@ -8,9 +8,19 @@ import pytest
 from sandbox import Sandbox, diff_trees
 
 from . import support
-from .nodes import trash
-from .released_snippets_support import copied
-from .rollback_support import FIRST_START, STORE, addresses, disk, fresh, local, rollback, same, units
+from .nodes import list_leftover_files
+from .released_snippets_support import install_with_site_copy
+from .rollback_support import (
+    FIRST_START,
+    STORE,
+    assert_same_files,
+    build_standalone_script,
+    make_fresh_sandbox,
+    read_addresses_and_routes,
+    read_managed_units,
+    run_rollback,
+    snapshot_managed_files,
+)
 
 pytestmark = pytest.mark.sandbox
 
@@ -19,18 +29,18 @@ RELEASED = "/root/released.sh"
 
 def install_released_and_current_scripts(box: Sandbox, target: str, site: Path) -> None:
     """Installs a released script for the node next to the current one."""
-    copied(box, support.ONE.format(target=target), site, "10-main.sh")
+    install_with_site_copy(box, support.ONE.format(target=target), site, "10-main.sh")
     box.put(RELEASED, box.read(support.PLACE), 0o755)
-    box.put(support.PLACE, local(target))
+    box.put(support.PLACE, build_standalone_script(target))
     box.run(FIRST_START).check()
 
 
-@pytest.mark.ci("pve-9")
+@pytest.mark.core("pve-9")
 @pytest.mark.parametrize("target", ["alt-p8", "pve-9"])
 def test_rollback_restores_the_node_from_the_store_of_a_released_script(target: str, tmp_path: Path) -> None:
-    with fresh(target) as box:
+    with make_fresh_sandbox(target) as box:
         install_released_and_current_scripts(box, target, tmp_path / "site")
-        before, units_before, net = disk(box), units(box), addresses(box)
+        before, units_before, net = snapshot_managed_files(box), read_managed_units(box), read_addresses_and_routes(box)
         support.apply(box, path=RELEASED).expect(0)
         assert box.read(f"{STORE}/index").startswith("# steps ")
         # Later manual edits are still detected and kept.
@@ -39,25 +49,29 @@ def test_rollback_restores_the_node_from_the_store_of_a_released_script(target: 
             box.run("echo Asia/Omsk >/etc/timezone").check()
             assert "edited manually" in str(support.apply(box).expect(78))
             support.apply(box, "--overwrite").expect(0)
-        rollback(box).expect(0)
+        run_rollback(box).expect(0)
         assert box.read("/etc/hosts").endswith("\n10.0.0.77 nas\n")
         box.run("sed -i '/ nas$/d' /etc/hosts").check()
-        same(before, box)
-        assert (units(box), addresses(box)) == (units_before, net)
-        assert trash(box) == [] and not box.exists(support.STATE)
+        assert_same_files(before, box)
+        assert (read_managed_units(box), read_addresses_and_routes(box)) == (units_before, net)
+        assert list_leftover_files(box) == [] and not box.exists(support.STATE)
 
 
 def test_a_released_script_refuses_the_store_of_a_later_one_and_changes_nothing(tmp_path: Path) -> None:
-    with fresh("alt-p8") as box:
+    with make_fresh_sandbox("alt-p8") as box:
         install_released_and_current_scripts(box, "alt-p8", tmp_path / "site")
-        before = disk(box)
+        before = snapshot_managed_files(box)
         support.apply(box).expect(0)
         box.run("sed -i '/BEGIN pvegen/,/END pvegen/d' /etc/hosts").check()
-        now = disk(box)
+        now = snapshot_managed_files(box)
         support.run(box, "check", path=RELEASED).expect(2)
         for call in ("apply", "rollback"):
             refused = support.run(box, call, path=RELEASED, tap=False).expect(1)
             assert "records what was there before our first change" in str(refused)
-            assert [str(change) for change in diff_trees(now, disk(box)) if support.STATE not in change.path] == []
-        rollback(box).expect(0)
-        same(before, box)
+            assert [
+                str(change)
+                for change in diff_trees(now, snapshot_managed_files(box))
+                if support.STATE not in change.path
+            ] == []
+        run_rollback(box).expect(0)
+        assert_same_files(before, box)

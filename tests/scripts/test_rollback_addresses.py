@@ -44,7 +44,10 @@ def test_an_interface_that_was_down_is_down_again_after_rollback(target: str) ->
 
 def test_an_interface_that_was_down_is_down_again_after_a_failed_network_change() -> None:
     own = '[[node.interface]]\nname = "eth1"\naddress = "10.1.0.251/24"\n'
-    text = support.changed(support.ONE.format(target="alt-p11"), ('gateway = "10.0.0.1"', 'gateway = "10.0.0.9"')) + own
+    text = (
+        support.replace_each(support.ONE.format(target="alt-p11"), ('gateway = "10.0.0.1"', 'gateway = "10.0.0.9"'))
+        + own
+    )
     nics = {"eth0": ["10.0.0.251/24"], "eth1": []}
     with Sandbox("alt-p11", "pve1", nics=nics, gateway="10.0.0.1", held=["pve-cluster", "pveproxy"]) as box:
         box.run("ip link set eth1 down").check()

@@ -11,7 +11,7 @@ from . import support
 
 pytestmark = pytest.mark.sandbox
 
-PLANNED = support.changed(
+PLANNED = support.replace_each(
     support.ONE, ("{target}", "pve-9"), ("10.0.0.251/24", "10.9.0.11/24"), ("10.0.0.1", "10.9.0.1")
 )
 

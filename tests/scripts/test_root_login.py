@@ -10,7 +10,7 @@ from collections.abc import Iterator
 import pytest
 from sandbox import Sandbox
 
-from .nodes import Nodes, description, root_key
+from .nodes import Nodes, description, get_root_key
 
 pytestmark = pytest.mark.sandbox
 
@@ -21,7 +21,7 @@ SSHD = "/etc/ssh/sshd_config"
 def two() -> Iterator[tuple[Nodes, str]]:
     """Yields two unclustered nodes, where pve1 has pve2's key, and the original sshd_config of pve1."""
     with Nodes(description("pve-9", 2, tables="[ssh]\nroot_login = 'keep'"), ["pve1", "pve2"]) as nodes:
-        nodes["pve1"].put("/root/.ssh/authorized_keys", root_key("pve2")[1], 0o600)
+        nodes["pve1"].put("/root/.ssh/authorized_keys", get_root_key("pve2")[1], 0o600)
         yield nodes, nodes["pve1"].read(SSHD)
 
 
@@ -75,7 +75,7 @@ CASES = {
 }
 
 
-@pytest.mark.ci("all-at-once")
+@pytest.mark.core("all-at-once")
 @pytest.mark.trap("S8")
 @pytest.mark.parametrize("lines", [pytest.param(lines, id=name) for name, lines in CASES.items()])
 def test_the_script_refuses_exactly_when_sshd_denies_root_and_its_fix_works(two: tuple[Nodes, str], lines: str) -> None:

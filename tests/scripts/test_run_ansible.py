@@ -15,7 +15,7 @@ from sandbox import Sandbox
 from sandbox.patience import LONGEST
 from sandbox.requirements import require
 
-from scripts.workstation import Desk
+from scripts.workstation import SSHWorkstation
 
 from .nodes import Nodes, description
 from .support import ROOT
@@ -24,7 +24,7 @@ PLAYBOOK = shutil.which("ansible-playbook", path=f"{Path(sys.executable).parent}
 pytestmark = pytest.mark.sandbox
 
 
-def run_playbook(workstation: Desk, *options: str, expected_text: str = "") -> dict[str, dict[str, int]]:
+def run_playbook(workstation: SSHWorkstation, *options: str, expected_text: str = "") -> dict[str, dict[str, int]]:
     """Runs the playbook, asserts the expected text, and returns each cluster's recap counts, such as "changed"."""
     require("the playbook", None if PLAYBOOK else "it needs ansible-core, of PyPI")
     files = ROOT / "examples" / "ansible"
@@ -57,17 +57,17 @@ def read_apply_interval(box: Sandbox, cluster: str) -> range:
     return range(began, ended + 1)
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_check_mode_reports_changes_and_makes_none(tmp_path: Path) -> None:
     with Nodes(description("pve-9", 1)) as nodes:
-        assert count_changes(run_playbook(Desk(nodes, tmp_path), "--check")) == {"mypve": 1}
+        assert count_changes(run_playbook(SSHWorkstation(nodes, tmp_path), "--check")) == {"mypve": 1}
         assert not any(nodes["pve1"].exists(path) for path in ("/var/lib/pvegen", "/etc/pve/corosync.conf"))
 
 
 def test_the_playbook_forms_a_cluster_from_fresh_nodes(tmp_path: Path) -> None:
     """The nodes are applied one at a time, and a second run changes nothing."""
     with Nodes(description("pve-9", 2)) as nodes:
-        workstation = Desk(nodes, tmp_path)
+        workstation = SSHWorkstation(nodes, tmp_path)
         assert count_changes(run_playbook(workstation)) == {"mypve": 2}
         nodes.agree()
         assert " ansible: " not in nodes["pve1"].read("/root/.ssh/authorized_keys")

@@ -11,16 +11,16 @@ from sandbox import Sandbox
 
 from pvegen.remote import run_message
 from scripts.firewall_support import ON_TRIAL
-from scripts.nodes import PASSWORD, Nodes, description, login
-from scripts.workstation import Desk
+from scripts.nodes import PASSWORD, Nodes, description, read_root_login_settings
+from scripts.workstation import SSHWorkstation
 
 pytestmark = pytest.mark.sandbox
 
 
-@pytest.mark.parametrize(("target", "count"), [("alt-p11", 3), pytest.param("alt-p8", 2, marks=pytest.mark.ci)])
+@pytest.mark.parametrize(("target", "count"), [("alt-p11", 3), pytest.param("alt-p8", 2, marks=pytest.mark.core)])
 def test_one_command_forms_a_cluster_from_fresh_nodes(tmp_path: Path, target: str, count: int) -> None:
     with Nodes(description(target, count), key=target == "alt-p8") as nodes:
-        workstation = Desk(nodes, tmp_path)
+        workstation = SSHWorkstation(nodes, tmp_path)
         done = workstation.pvegen("run", "apply")
         # Nodes that are up but have not joined yet cause no warning.
         assert done.returncode == 0 and "What to do next" not in done.stdout, done.stdout + done.stderr
@@ -32,23 +32,23 @@ def test_one_command_forms_a_cluster_from_fresh_nodes(tmp_path: Path, target: st
         assert proved.returncode == 0 and "Cluster complete" in proved.stdout, proved.stdout + proved.stderr
 
 
-@pytest.mark.parametrize("target", ["alt-p11", pytest.param("pve-9", marks=pytest.mark.ci)])
+@pytest.mark.parametrize("target", ["alt-p11", pytest.param("pve-9", marks=pytest.mark.core)])
 def test_the_suggested_commands_enable_and_then_disable_root_password_login(target: str) -> None:
     allow, end = re.findall(r"sed -i .*$", run_message("password_refused"), re.MULTILINE)
     with Sandbox(target, root_password=PASSWORD) as box:
-        before = login(box)
+        before = read_root_login_settings(box)
         assert before[0] == "prohibit-password"
         box.run(allow).check()
-        assert login(box) == ("yes", "yes")
+        assert read_root_login_settings(box) == ("yes", "yes")
         box.run(end).check()
-        assert login(box) == before
+        assert read_root_login_settings(box) == before
 
 
 def test_run_reconnects_to_a_node_at_its_new_address(tmp_path: Path) -> None:
     """ssh knows the host key only under the old address, and the session ends when that address is removed."""
     text = description("alt-p11", 1)
     with Nodes(text, nics={"eth0": ["10.0.0.99/24"]}) as nodes:
-        workstation = Desk(nodes, tmp_path)
+        workstation = SSHWorkstation(nodes, tmp_path)
         known = (tmp_path / "known").read_text()
         (tmp_path / "known").write_text(known.replace("10.0.0.251", "10.0.0.99"))
         done = workstation.pvegen("run", "apply", "--host", "pve1=10.0.0.99", "--", "--overwrite")
@@ -68,12 +68,12 @@ management = ["10.0.0.0/24"]
 """
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_run_lists_the_manual_password_and_firewall_commands_until_they_are_done(
     tmp_path: Path,
 ) -> None:
     with Nodes(description("pve-9", 2, tables=TABLES_WITH_MANUAL_TASKS), key=False) as nodes:
-        workstation, first = Desk(nodes, tmp_path), nodes["pve1"]
+        workstation, first = SSHWorkstation(nodes, tmp_path), nodes["pve1"]
         workstation.pvegen("run", "apply", "--node", "pve1").check_returncode()
         # pve2 is up, and has not joined yet.
         assert "down" not in workstation.pvegen("run", "verify", "--node", "pve1").stdout

@@ -8,7 +8,7 @@ import pytest
 
 from scripts.join_api_support import BY_API
 from scripts.nodes import PASSWORD, Nodes, description
-from scripts.workstation import Desk
+from scripts.workstation import SSHWorkstation
 
 pytestmark = pytest.mark.sandbox
 
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.sandbox
 def test_fresh_nodes_become_a_cluster_as_planned(tmp_path: Path, target: str, cluster: str) -> None:
     """Root has no SSH key yet, so a join over ssh first creates one, which is also bound to the plan."""
     with Nodes(description(target, 2, cluster=cluster), key=False) as nodes:
-        workstation = Desk(nodes, tmp_path)
+        workstation = SSHWorkstation(nodes, tmp_path)
         for status, arguments in (
             (4, ["run", "plan", "--plan", "plans"]),
             (0, ["plan", "plans"]),

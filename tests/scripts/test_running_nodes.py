@@ -40,7 +40,7 @@ CI = {"storage-below-a-mount-point", "way-to-its-own-network"}
 HOSTS = "127.0.0.1 localhost.localdomain localhost\n10.0.0.251 pve1.example.org pve1\n"
 
 
-@pytest.mark.parametrize("path", [pytest.param(p, id=p.stem, marks=[pytest.mark.ci] * (p.stem in CI)) for p in NODES])
+@pytest.mark.parametrize("path", [pytest.param(p, id=p.stem, marks=[pytest.mark.core] * (p.stem in CI)) for p in NODES])
 def test_an_imported_description_matches_the_running_node(path: Path) -> None:
     case = tomllib.loads(path.read_text("utf-8"))
     files = {name: text.encode() for name, text in ({"/etc/hosts": HOSTS} | case.get("files", {})).items()}
@@ -69,7 +69,7 @@ def test_an_imported_description_matches_the_running_node(path: Path) -> None:
         )
         assert [words for words in case.get("says", []) if words not in text] == [], text
         if "change" in case:
-            box.put(support.PLACE, support.build(support.changed(text, tuple(case["change"])))["pve1"], 0o755)
+            box.put(support.PLACE, support.build(support.replace_each(text, tuple(case["change"])))["pve1"], 0o755)
             support.apply(box).expect(0)
             box.run(case["right"]).check()
             return

@@ -47,7 +47,7 @@ def run_on_one_screen(box: Sandbox, script: str, call: str, status: int = 0) -> 
 
 
 @pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=pytest.mark.ci) if name == "company" else name for name in EXAMPLES]
+    "name", [pytest.param(name, marks=pytest.mark.core) if name == "company" else name for name in EXAMPLES]
 )
 def test_the_output_of_each_command_fits_on_one_screen(make: Make, name: str) -> None:
     text = adapt_example(name)

@@ -24,7 +24,7 @@ COMMIT_AT_BOOT = (
 )
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending() -> None:
     with Nodes(description("pve-9", 2)) as nodes:
         nodes.form()

@@ -88,7 +88,7 @@ def box(make: Make) -> Sandbox:
     return node
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_each_secret_is_passed_to_pve_and_stored_nowhere_else(box: Sandbox) -> None:
     for name, (path, text) in STORED_SECRETS.items():
         run_secret(box, name, "--password-fd", "0", stdin=f"{PASSWORD}\n").expect(0)

@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import pytest
 from faults import sample
-from faults.trials import Trial, trial
+from faults.trials import Trial, start_trial
 from sandbox import Sandbox
 from sandbox.requirements import require
 from sandbox.systems import UNPACKED
@@ -41,7 +41,7 @@ def same_in_all_shells(system: str, tmp_path_factory: pytest.TempPathFactory, wo
     def compare(call: str, run: Run) -> None:
         name = hashlib.sha256(f"{system} {call}".encode()).hexdigest()
         mine = folder / f"{name}.{worker_id}"
-        mine.write_text(f"exit status {run.status}\n{support.neutral(run.stdout)}", "utf-8")
+        mine.write_text(f"exit status {run.status}\n{support.mask_volatile_values(run.stdout)}", "utf-8")
         with contextlib.suppress(FileExistsError):
             os.link(mine, folder / name)
         assert mine.read_text("utf-8") == (folder / name).read_text("utf-8")
@@ -67,15 +67,15 @@ def test_check_apply_and_verify_behave_the_same_in_every_shell(
     box = make(support.TEXTS[system], held=["pveproxy"])
     if shell == "busybox-static":
         shell = install_standalone_busybox(box)
-    before = support.picture(box)
+    before = support.take_snapshot(box)
 
     box.forget_calls()
     run = support.check(box, shell=shell).expect(2)
     same_in_all_shells("check", run)
     assert run.tap.failures() == [] and run.tap.bail is None
     assert run.changes == len(run.tap.todo()) > 10
-    assert support.untouched(before, support.picture(box)) == []
-    assert support.unit_calls(box) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
+    assert support.list_unit_changes(box) == []
 
     run = support.apply(box, shell=shell).expect(0)
     same_in_all_shells("apply", run)
@@ -84,20 +84,20 @@ def test_check_apply_and_verify_behave_the_same_in_every_shell(
     head, _, logged = box.read(f"{support.LOG}/mypve.log").lstrip().partition("\n")
     assert head.endswith(" pve1 apply") and run.stdout.endswith(logged) and "# Done. " in logged
 
-    before = support.picture(box, skip=[support.LOG])
+    before = support.take_snapshot(box, skip=[support.LOG])
     box.forget_calls()
     run = support.apply(box, shell=shell).expect(0)
     same_in_all_shells("apply again", run)
     assert run.changes == 0
-    assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
-    assert support.unit_calls(box) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
+    assert support.list_unit_changes(box) == []
 
-    before = support.picture(box, skip=[support.LOG])
+    before = support.take_snapshot(box, skip=[support.LOG])
     same_in_all_shells("check again", support.check(box, shell=shell).expect(0))
     same_in_all_shells("verify", support.verify(box, shell=shell).expect(0))
     # verify writes only its receipt.
-    assert support.untouched(before, support.picture(box, skip=[support.LOG])) == []
-    assert support.unit_calls(box) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
+    assert support.list_unit_changes(box) == []
 
 
 @pytest.mark.parametrize(("system", "shell"), [("alt-p11", "dash"), ("alt-p8", "dash"), ("alt-p8", "busybox")])
@@ -105,7 +105,7 @@ def test_steps_help_and_usage_errors_change_nothing_and_match_in_every_shell(
     make: Make, system: str, shell: str, same_in_all_shells: Compare
 ) -> None:
     box = make(support.TEXTS[system], held=["pve-cluster", "pveproxy"])
-    before = support.picture(box)
+    before = support.take_snapshot(box)
     box.forget_calls()
 
     listed = support.run(box, "steps", shell=shell, tap=False).expect(0)
@@ -125,7 +125,7 @@ def test_steps_help_and_usage_errors_change_nothing_and_match_in_every_shell(
         ), wrong
         same_in_all_shells(" ".join(words), Run(wrong.status, wrong.stderr, ""))
 
-    assert support.untouched(before, support.picture(box)) == []
+    assert support.diff_snapshots(before, support.take_snapshot(box)) == []
     assert box.calls() == []
 
 
@@ -175,9 +175,9 @@ def test_the_next_run_recovers_from_a_kill_a_signal_or_a_full_disk(
     disturb: Callable[[Trial, int], None], shell: str
 ) -> None:
     """Injects one fault, or more in an exhaustive run. The end state must match a fault-free run in dash."""
-    chance = sample.chance("shells", shell, disturb.__name__)
+    chance = sample.make_rng("shells", shell, disturb.__name__)
     for _ in range(12 if sample.EVERY else 1):
-        with trial("alone", chance.choice(sorted(support.TEXTS))) as tried:
+        with start_trial("alone", chance.choice(sorted(support.TEXTS))) as tried:
             tried.shell = shell
             disturb(tried, chance.randrange(25, 60))
             tried.finish(f"{disturb.__name__} in {shell}", booted=True)

@@ -9,8 +9,8 @@ import pytest
 from sandbox import Sandbox
 
 from scripts import support
-from scripts.join_support import ready, wait
-from scripts.nodes import Nodes, bail, description, login
+from scripts.join_support import restore_pair, wait
+from scripts.nodes import Nodes, description, get_bail_reason, read_root_login_settings
 
 pytestmark = pytest.mark.sandbox
 
@@ -35,7 +35,7 @@ def test_create_is_refused_until_the_root_login_step_has_run() -> None:
         assert "sh /root/pve1.sh apply, without" in refused.tap.failures()[0].yaml["help"]
         assert list_create_and_add_calls(box) == []
         nodes.apply("pve1").expect(0)
-        assert login(box)[0] == "prohibit-password"
+        assert read_root_login_settings(box)[0] == "prohibit-password"
 
 
 def test_create_is_refused_if_the_hostname_resolves_to_another_local_address() -> None:
@@ -72,7 +72,7 @@ def test_create_is_refused_if_the_hostname_resolves_to_a_wrong_address() -> None
 
 @pytest.mark.trap("K1")
 def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
-    with ready("alt-p11") as nodes:
+    with restore_pair("alt-p11") as nodes:
         nodes.apply("pve2").expect(0)
         nodes["pve1"].close()
         fresh = nodes.add("pve1")
@@ -83,7 +83,7 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
         assert public.split()[1] in nodes["pve2"].read("/etc/pve/priv/authorized_keys")
         fresh.run("ssh-keyscan 10.0.0.252 2>/dev/null >/root/.ssh/known_hosts").check()
         stopped = nodes.apply("pve1").expect(1)
-        assert "already in a cluster: pve2" in bail(stopped)
+        assert "already in a cluster: pve2" in get_bail_reason(stopped)
         assert "pvecm delnode pve1" in stopped.tap.failures()[-1].yaml["help"]
         assert list_create_and_add_calls(fresh) == []
 
@@ -145,7 +145,7 @@ DAMAGES = {
 }
 
 
-@pytest.mark.ci("no configuration")
+@pytest.mark.core("no configuration")
 @pytest.mark.trap("C3")
 @pytest.mark.parametrize("name", DAMAGES)
 def test_verify_of_the_create_step_detects_missing_corosync_files(member: Nodes, name: str) -> None:
@@ -190,7 +190,7 @@ def test_a_unit_that_a_change_has_started_is_not_started_again(alone: Sandbox) -
     alone.run("systemctl stop rrdcached").check()
     alone.forget_calls()
     support.apply(alone).expect(0)
-    started = [words for words in support.unit_calls(alone) if "rrdcached" in str(words[2:])]
+    started = [words for words in support.list_unit_changes(alone) if "rrdcached" in str(words[2:])]
     assert [words[1] for words in started] == ["restart", "enable"]
     assert re.search(r"^rrdcached \w+ inactive rrdcached tell$", alone.read("/var/lib/pvegen/alone/units"), re.M)
 

@@ -16,7 +16,7 @@ from sandbox.requirements import require_system
 
 from . import support
 from .nodes import Nodes, description
-from .openssh import OF_EACH_SUITE, bring_nearest
+from .openssh import ONE_TARGET_PER_SUITE, install_nearest
 
 pytestmark = pytest.mark.sandbox
 
@@ -70,7 +70,7 @@ def open_node(target: str, tables: str = BY_KEY) -> Iterator[tuple[Nodes, SshCon
     require_system(target)
     with Nodes(description(target, 2, tables=tables), ["pve1"], system=target) as nodes:
         files = SshConfig(nodes["pve1"], target)
-        bring_nearest(nodes["pve1"], target, files.folder)
+        install_nearest(nodes["pve1"], target, files.folder)
         yield nodes, files
 
 
@@ -89,7 +89,7 @@ def add_drop_ins(files: SshConfig) -> None:
     )
 
 
-@pytest.mark.parametrize("target", OF_EACH_SUITE)
+@pytest.mark.parametrize("target", ONE_TARGET_PER_SUITE)
 def test_sshd_drop_ins_keep_their_effect(target: str) -> None:
     with open_node(target) as (nodes, files):
         add_drop_ins(files)
@@ -155,12 +155,12 @@ def test_an_include_that_sshd_before_8_2_does_not_know_refuses_the_run() -> None
 
 def assert_refused(nodes: Nodes, reason: str) -> None:
     """Asserts that the steps that write sshd_config refuse with sshd's own message and change nothing."""
-    before = support.picture(nodes["pve1"], skip=[support.LOG])
+    before = support.take_snapshot(nodes["pve1"], skip=[support.LOG])
     # Debian's stock files have LC_*: there the step ssh writes nothing.
     for step in ("root-login",) if nodes.system.startswith("pve-") else ("root-login", "ssh"):
         done = nodes.call("pve1", "apply", "--only", step).expect(78)
         assert "the sshd configuration is invalid" in str(done.failures) and reason in done.stdout, str(done)
-    assert support.untouched(before, support.picture(nodes["pve1"], skip=[support.LOG])) == []
+    assert support.diff_snapshots(before, support.take_snapshot(nodes["pve1"], skip=[support.LOG])) == []
 
 
 @pytest.mark.parametrize("target", ["alt-p11"])

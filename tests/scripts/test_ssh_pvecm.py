@@ -8,7 +8,7 @@ import pytest
 from sandbox import Sandbox
 from sandbox.requirements import require_system
 
-from .nodes import ANSWERS, Nodes, description, login
+from .nodes import ANSWERS, Nodes, description, read_root_login_settings
 
 pytestmark = pytest.mark.sandbox
 
@@ -39,7 +39,7 @@ def test_the_permit_root_login_line_from_pvecm_never_takes_effect(target: str) -
         # Create has replaced a line, and add has appended one where there was none.
         assert [count_pvecm_lines(box) for box in (first, second)] == [1, 1]
         for name, box in nodes.node.items():
-            assert login(box)[0] == "prohibit-password"
+            assert read_root_login_settings(box)[0] == "prohibit-password"
             nodes.verify(name).expect(0)
             assert nodes.apply(name).expect(0).changes == 0
 
@@ -59,19 +59,19 @@ def test_a_later_pvecm_edit_does_not_change_the_effective_root_login(target: str
         )
         unit = "ssh" if target.startswith("pve-") else "sshd"
         box.run(f"systemctl reload-or-restart {unit}").check()
-        assert login(box)[0] == "prohibit-password"
+        assert read_root_login_settings(box)[0] == "prohibit-password"
         nodes.verify("pve1").expect(0)
         assert nodes.apply("pve1").expect(0).changes == 0
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.parametrize("target", ["alt-p11"])
 def test_rollback_restores_sshd_config_after_leaving_a_single_node_cluster(target: str) -> None:
     """The node leaves with the commands that rollback prints. The edit by pvecm is then reverted with the rest."""
     require_system(target)
     with Nodes(description(target, 2), ["pve1"], system=target) as nodes:
         box = nodes["pve1"]
-        before, was = box.read(get_sshd_config_path(box)), login(box)
+        before, was = box.read(get_sshd_config_path(box)), read_root_login_settings(box)
         nodes.apply("pve1").expect(0)
         output = nodes.call("pve1", "rollback").expect(0).stdout
         commands = re.findall(r"^# ((?:systemctl|pmxcfs|rm|killall) .*)$", output, re.MULTILINE)
@@ -79,7 +79,7 @@ def test_rollback_restores_sshd_config_after_leaving_a_single_node_cluster(targe
         for command in commands:
             box.run(command).check()
         nodes.call("pve1", "rollback").expect(0)
-        assert (box.read(get_sshd_config_path(box)), login(box)) == (before, was)
+        assert (box.read(get_sshd_config_path(box)), read_root_login_settings(box)) == (before, was)
         # The copies of the cluster's state may be all that is left of it.
         assert box.run("ls -A /var/lib/pvegen/*").stdout.split() == ["copies"]
 

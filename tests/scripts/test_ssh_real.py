@@ -9,11 +9,11 @@ from sandbox import Sandbox
 from sandbox.requirements import require_system
 
 from .nodes import Nodes, description
-from .openssh import BEFORE_8_2, OF_EACH_SUITE, bring_nearest
+from .openssh import BEFORE_8_2, ONE_TARGET_PER_SUITE, install_nearest
 
 pytestmark = pytest.mark.sandbox
 
-NAMES = (BEFORE_8_2[0], BEFORE_8_2[-1], *OF_EACH_SUITE)
+NAMES = (BEFORE_8_2[0], BEFORE_8_2[-1], *ONE_TARGET_PER_SUITE)
 TICKET = "LC_PVE_TICKET"
 # (at the end of sshd_config, at the end of ssh_config): blocks that go on to the end of the file, no newline there.
 ENDS = (
@@ -36,7 +36,7 @@ def test_sshd_accepts_and_ssh_sends_the_ticket_variable(target: str) -> None:
         folder = "/etc/ssh" if target.startswith("pve-") else "/etc/openssh"
         for name, more in zip(("sshd_config", "ssh_config"), ENDS, strict=True):
             box.put(f"{folder}/{name}", box.read(f"{folder}/{name}").removesuffix("\n") + more)
-        bring_nearest(box, target, folder)
+        install_nearest(box, target, folder)
         sshd, where = box.run("command -v sshd").stdout.strip(), "user=root,host=pve2,addr=10.0.0.252"
         if not target.startswith("pve-"):  # Debian's own files have LC_* already
             assert not any(

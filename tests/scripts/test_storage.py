@@ -39,7 +39,7 @@ def list_storage_changes(box: Sandbox) -> list[list[str]]:
     return [words for words in box.calls("pvesm") if words[1] != "status"]
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_storages_are_created_once_compared_by_value_and_never_recreated(make: Make) -> None:
     box = make(ONE)
     assert "mount.nfs is not installed, but storage backup needs it" in str(support.check(box).failures)
@@ -84,7 +84,7 @@ def test_storages_are_created_once_compared_by_value_and_never_recreated(make: M
 def test_verify_checks_all_storages_with_one_pvesm_call(make: Make) -> None:
     """PVE tries all storages even when asked for one, and waits for each one whose server is down."""
     backup = STORAGES[STORAGES.index('id = "backup"') :]
-    more = support.changed(backup, ('"backup"\n', '"more"\n'), ("/srv/pve", "/srv/more"))
+    more = support.replace_each(backup, ('"backup"\n', '"more"\n'), ("/srv/pve", "/srv/more"))
     box = make(f"{ONE}[[storage]]\n{more}")
     box.put("/usr/sbin/mount.nfs", "", 0o755)
     support.apply(box).expect(0)

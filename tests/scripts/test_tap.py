@@ -39,7 +39,7 @@ def test_valid_tap_is_parsed_into_points_subtests_and_directives() -> None:
     assert second.yaml == {"diff": "@@ -1 +1 @@\n kept\n-old\n\n", "help": "do it\n"}
     assert third.description == "third # no directive" and third.directive == "SKIP"
     assert tap.failures() == [fourth] and tap.todo() == [second]
-    assert tap.said("+ a command") and tap.step("one") is one
+    assert tap.has_comment("+ a command") and tap.step("one") is one
 
 
 def test_a_bail_out_is_parsed_without_a_plan() -> None:

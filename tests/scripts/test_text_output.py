@@ -10,7 +10,7 @@ from sandbox import SHELLS, Sandbox
 from scripts import support
 from scripts.nodes import Nodes, description
 from scripts.tap import parse
-from scripts.text_output_support import PROMPT, SCREEN, said
+from scripts.text_output_support import PROMPT, SCREEN, run_on_console
 
 pytestmark = pytest.mark.sandbox
 
@@ -25,23 +25,23 @@ def delay_program(box: Sandbox, program: str, seconds: int, then: str = 'exec "$
     )
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_check_apply_verify_and_rollback_print_readable_text_on_a_terminal() -> None:
     with Nodes(description("pve-8"), ["pve1"]) as nodes:
         box = nodes["pve1"]
-        done = said(box, "check")
+        done = run_on_console(box, "check")
         assert done.status == 2 and done.stdout.startswith("Node pve1, cluster mypve: check\n")
         assert "\n  CHANGE  time          /etc/timezone\n" in done.stdout
         assert "(irreversible)" in done.stdout and done.stdout.endswith("To apply them:  sh /root/pve1.sh apply\n")
         assert (
             "\n  CHANGE  time          /etc/timezone\n              -Etc/UTC\n              +UTC\n"
-            in said(box, "check --text").stdout
+            in run_on_console(box, "check --text").stdout
         )
         assert not box.exists(LOG)
 
         # A slow command is announced. A failure is reported with the changes already made, on one screen.
         delay_program(box, "/usr/bin/pvecm", 3, "echo no space; exit 1")
-        done = said(box, "apply")
+        done = run_on_console(box, "apply")
         assert done.status == 1 and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
         assert re.search(r"\n  \.\.\.     create        timeout -k 10 \d+ pvecm create mypve", done.stdout)
         assert "\n  FAILED  create        pvecm create did not create the cluster\n" in done.stdout
@@ -53,21 +53,21 @@ def test_check_apply_verify_and_rollback_print_readable_text_on_a_terminal() -> 
         assert re.search(r"\nnot ok \d+ - create: create cluster mypve\nBail out! ", box.read(LOG))
         box.run("mv /usr/bin/pvecm.real /usr/bin/pvecm").check()
 
-        done = said(box, "apply")
+        done = run_on_console(box, "apply")
         assert done.status == 0 and "\n  done    create        cluster mypve" in done.stdout
         assert "\n  ok      requirements, host, time, bridge, names, " in done.stdout
-        done = said(box, "apply")
+        done = run_on_console(box, "apply")
         assert done.status == 0 and ", create, manager\n" in done.stdout and "\nDone. Changes: 0. " in done.stdout, (
             done.stdout
         )
-        done = said(box, "verify")
+        done = run_on_console(box, "verify")
         assert done.status == 0 and "\nThe node is as described and healthy.\n" in done.stdout
 
         # --tap and --text select the format, wherever the output goes.
         assert parse(box.run("sh /root/pve1.sh verify --tap", tty=True).stdout).bail is None
         assert parse(box.run("sh /root/pve1.sh verify").stdout).bail is None
-        assert said(box, "check --text | cat", tty=False).stdout.startswith("Node pve1, cluster mypve: ")
-        done = said(box, "rollback")
+        assert run_on_console(box, "check --text | cat", tty=False).stdout.startswith("Node pve1, cluster mypve: ")
+        done = run_on_console(box, "rollback")
         assert done.status == 0 and "\n  kept    names         /etc/hosts: the cluster needs it" in done.stdout
 
 
@@ -88,7 +88,7 @@ def test_ctrl_c_reports_that_the_old_network_is_being_restored() -> None:
 def test_a_refusal_says_what_to_do() -> None:
     """The first sentence of the help is shown, however long it is."""
     with Nodes(description("pve-9", nodes=1, network='nameservers = ["10.0.0.5"]'), ["pve1"]) as nodes:
-        done = said(nodes["pve1"], "check")
+        done = run_on_console(nodes["pve1"], "check")
         assert done.status == 78 and "apt-get install resolvconf" in " ".join(done.stdout.split()), done.stdout
 
 
@@ -109,8 +109,8 @@ def test_text_output_is_the_same_in_every_shell() -> None:
         assert "\n  CHANGE  bridge " in outputs["dash"] and len(set(outputs.values())) == 1, outputs
         # A terminal gets a summary and the command for the full output. A pipe gets the full output.
         paged = "\nFull details:  sh /root/pve1.sh check --text | more\n"
-        assert paged in said(box, "check").stdout and paged not in outputs["dash"]
-        assert re.sub(r"\n  \.\.\. .*", "", said(box, "check --text").stdout) == outputs["dash"]
+        assert paged in run_on_console(box, "check").stdout and paged not in outputs["dash"]
+        assert re.sub(r"\n  \.\.\. .*", "", run_on_console(box, "check --text").stdout) == outputs["dash"]
         for name in SHELLS:
             box.run("rm -f /etc/timezone").check()
             done = box.run_file("/root/pve1.sh", "apply", "--text", "--only", "time", shell=name)

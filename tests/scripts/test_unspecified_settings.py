@@ -17,7 +17,7 @@ SERVERS = '[time]\nservers = ["10.0.0.9"]\n'
 
 def build_description(target: str, *, timezone: bool, servers: bool) -> str:
     text = support.ONE.format(target=target)
-    text = text if timezone else support.changed(text, ('timezone = "Europe/Moscow"\n', ""))
+    text = text if timezone else support.replace_each(text, ('timezone = "Europe/Moscow"\n', ""))
     return text + SERVERS if servers else text
 
 
@@ -25,7 +25,7 @@ def read_time_zone(box: Sandbox) -> str:
     return box.run("readlink -f /etc/localtime; cat /etc/timezone /etc/sysconfig/clock 2>/dev/null; :").stdout
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_time_settings_stay_after_they_are_removed_from_the_description(make: Make) -> None:
     box = make(build_description("pve-9", timezone=True, servers=True), held=HELD)
     support.apply(box, "--only", "time").expect(0)
@@ -53,7 +53,7 @@ def format_corosync_conf(*names: str) -> str:
     return f"nodelist {{\n{nodes}}}\ntotem {{\n  cluster_name: mypve\n}}\n"
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_a_member_removed_from_the_description_resolves_until_it_leaves_the_cluster(make: Make) -> None:
     box = make(description("alt-p11", 3), held=HELD)
     box.put("/etc/corosync/authkey", "key")

@@ -37,7 +37,7 @@ pvesh set /cluster/backup/nightly --schedule 'mon..fri 21:05' --vmid 100 --mode 
 """
 
 
-@pytest.mark.ci
+@pytest.mark.core
 def test_unspecified_storage_job_and_datacenter_settings_are_left_unchanged(make: Make) -> None:
     box = make(support.ONE.format(target="alt-p11") + TABLES)
     support.apply(box).expect(0)

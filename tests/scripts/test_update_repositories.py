@@ -39,8 +39,8 @@ get_major_version() { echo 7; }
 
 @pytest.fixture(scope="module")
 def shared_box() -> Iterator[Sandbox]:
-    script = support.renderer().render_auxiliary_script(
-        UPDATE, plan_update_script(support.view(description("alt-p10")), get_builtin_targets())[UPDATE]
+    script = support.get_renderer().render_auxiliary_script(
+        UPDATE, plan_update_script(support.load_view(description("alt-p10")), get_builtin_targets())[UPDATE]
     )
     with open_sandbox() as box:
         box.put("/root/functions.sh", script.removesuffix('main "$@"\n') + STUBS)
@@ -70,7 +70,7 @@ def assert_switched(box: Sandbox) -> None:
     assert not box.exists(STAGED)
 
 
-@pytest.mark.ci("staged")
+@pytest.mark.core("staged")
 @pytest.mark.parametrize("sources", [STAGED, "/mnt/medium"], ids=["staged", "medium"])
 def test_only_the_kernel_update_uses_the_temporary_sources(box: Sandbox, sources: str) -> None:
     medium = "rpm file:/mnt/medium x86_64 classic\n"
@@ -103,7 +103,7 @@ EARLIER_STATES = {
 }
 
 
-@pytest.mark.ci("after-back")
+@pytest.mark.core("after-back")
 @pytest.mark.parametrize("state", ["after-packages", "after-back"])
 def test_back_repairs_the_repositories_that_an_earlier_version_left(box: Sandbox, state: str) -> None:
     box.run(EARLIER_STATES[state]).check()

@@ -12,7 +12,7 @@ from history import build_with_release
 from . import support
 from .join_support import wait
 from .nodes import Nodes, description
-from .watching import WATCH, broken, look, mails, told
+from .scheduled_check_support import WATCH, check_and_fetch_subjects, fetch_mails, inject_drift, run_scheduled_check
 
 pytestmark = pytest.mark.sandbox
 
@@ -39,7 +39,7 @@ def cluster() -> Iterator[Nodes]:
 def collect_reports(nodes: Nodes, *names: str) -> dict[str, list[str]]:
     """Runs the check on these nodes simultaneously, as the timers do, and returns {node: the subjects of its mails}."""
     with ThreadPoolExecutor() as pool:
-        heard = {name: pool.submit(told, nodes[name]) for name in names or NAMES}
+        heard = {name: pool.submit(check_and_fetch_subjects, nodes[name]) for name in names or NAMES}
     return {name: found for name in heard if (found := heard[name].result())}
 
 
@@ -103,11 +103,11 @@ def test_findings_that_were_accepted_under_a_release_stay_accepted(cluster: Node
     try:
         wait(box, "corosync-cmapctl -m stats | grep 'node2.link1.connected.* 0'")
         wait(box, """tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
-        with broken(box, "systemctl stop crond", "systemctl start crond"):
+        with inject_drift(box, "systemctl stop crond", "systemctl start crond"):
             for step in ("create", "services", "watch"):
                 support.run(box, "watch", "accept", step, path="/root/released.sh", tap=False).expect(0)
             cluster.apply("pve1", "--only", "time", "--take-back").expect(0)
-            assert (look(box).status, mails(box)) == (0, [])
+            assert (run_scheduled_check(box).status, fetch_mails(box)) == (0, [])
             report = " ".join(cluster.call("pve1", "watch", tap=False).expect(0).stdout.split())
             for finding in ("link 1 to pve2 is down", "crond is not running", "pve3 is offline"):
                 assert f"{finding}: accepted" in report
@@ -132,9 +132,9 @@ def test_a_stale_cluster_lock_does_not_block_reports(cluster: Nodes) -> None:
 def test_a_mail_that_cannot_be_sent_goes_out_from_another_node(cluster: Nodes) -> None:
     """The mail states that the node cannot send mail, and what to check."""
     cluster["pve2"].fail("mail")
-    with broken(cluster["pve2"], "systemctl stop crond", "systemctl start crond"):
-        assert look(cluster["pve2"]).status == 1
-        (mail,) = [mail for name in NAMES for mail in mails(cluster[name])]
+    with inject_drift(cluster["pve2"], "systemctl stop crond", "systemctl start crond"):
+        assert run_scheduled_check(cluster["pve2"]).status == 1
+        (mail,) = [mail for name in NAMES for mail in fetch_mails(cluster[name])]
         flat = " ".join(mail.split())
         assert "Subject: pve2 (mypve): not as described: services" in flat
         assert "pve2 cannot send mail: postdrop: warning: mail_queue_enter" in flat and "mailq" in flat
@@ -179,9 +179,9 @@ def test_only_the_first_node_reports_when_no_node_has_quorum(cluster: Nodes) -> 
 
 def test_a_node_whose_postfix_does_not_run_has_another_one_send_its_mail(cluster: Nodes) -> None:
     cluster["pve2"].fail("mail-stopped")
-    with broken(cluster["pve2"], "systemctl stop crond", "systemctl start crond"):
-        assert look(cluster["pve2"]).status == 1
-        (mail,) = [mail for name in NAMES for mail in mails(cluster[name])]
+    with inject_drift(cluster["pve2"], "systemctl stop crond", "systemctl start crond"):
+        assert run_scheduled_check(cluster["pve2"]).status == 1
+        (mail,) = [mail for name in NAMES for mail in fetch_mails(cluster[name])]
         assert "Subject: pve2 (mypve): not as described: services" in mail and "Mail system is down" in " ".join(
             mail.split()
         )
@@ -192,9 +192,9 @@ def test_a_node_whose_postfix_does_not_run_has_another_one_send_its_mail(cluster
 
 
 def test_a_node_whose_pmxcfs_hangs_sends_its_own_report(cluster: Nodes) -> None:
-    with broken(cluster["pve2"], "pkill -STOP -x pmxcfs", "pkill -CONT -x pmxcfs"):
-        look(cluster["pve2"])
-        (mail,) = mails(cluster["pve2"])
+    with inject_drift(cluster["pve2"], "pkill -STOP -x pmxcfs", "pkill -CONT -x pmxcfs"):
+        run_scheduled_check(cluster["pve2"])
+        (mail,) = fetch_mails(cluster["pve2"])
         assert "Subject: pve2 (mypve): not as described: watch\n" in mail and "pmxcfs hangs" in mail
     for name in NAMES:
         wait(cluster[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep -e '"online":0' -e '"quorate":0'""")

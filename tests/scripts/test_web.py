@@ -7,7 +7,7 @@ from sandbox import Sandbox
 
 from . import support
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 TEXT = support.ONE.format(target="pve-9") + '[web]\nallow = ["10.0.0.0/24"]\n'
 FILE = "/etc/default/pveproxy"

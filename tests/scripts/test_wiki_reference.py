@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from sandbox import Sandbox, Tree, diff_trees, require_sandbox
-from sandbox.wiki import failures, type_commands
+from sandbox.wiki import list_failed_commands, type_commands
 
 from . import support
 from .join_support import wait
@@ -39,7 +39,7 @@ def nodes() -> Iterator[Nodes]:
     require_sandbox()
     with ExitStack() as stack:
         wiki, ours = (stack.enter_context(Sandbox("alt-p8", root_password="secret")) for _ in range(2))
-        assert "cp /usr/share/doc/pve-manager/rrdcached.sysconfig" in failures(type_commands(wiki))
+        assert "cp /usr/share/doc/pve-manager/rrdcached.sysconfig" in list_failed_commands(type_commands(wiki))
         ours.put(support.PLACE, support.build(support.WIKI)["pve1"])
         support.apply(ours).expect(0)
         for box in (wiki, ours):

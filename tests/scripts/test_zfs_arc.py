@@ -44,7 +44,7 @@ def run_step(box: Sandbox, action: str) -> Run:
     return support.run(box, action, "--only", "disks")
 
 
-@pytest.mark.ci("other-options")
+@pytest.mark.core("other-options")
 @pytest.mark.parametrize(
     ("before", "after"),
     [

@@ -11,7 +11,7 @@ PROMPT = 1
 SCREEN = 24
 
 
-def said(box: Sandbox, words: str, **options: Any) -> Result:
+def run_on_console(box: Sandbox, words: str, **options: Any) -> Result:
     """Runs the script on a terminal, and asserts that every console can display its output."""
     options = {"tty": True, "timeout": 120, **options}
     done = box.run(f"sh /root/pve1.sh {words}", **options)

@@ -11,7 +11,7 @@ from pathlib import Path
 HERE = Path(__file__).parent
 
 
-def items() -> dict[str, dict[str, str]]:
+def load_hazards() -> dict[str, dict[str, str]]:
     """Returns {item: {"wrong": ..., "ours": ...}} in file order."""
     return {name: item for name, item in _load_data().items() if name != "groups"}
 
@@ -32,7 +32,7 @@ def _find_tests() -> dict[str, list[ast.expr]]:
 
 
 @functools.cache
-def guards() -> dict[str, list[str]]:
+def find_guards() -> dict[str, list[str]]:
     """Returns {item: the tests that are marked with it}."""
     found: dict[str, list[str]] = defaultdict(list)
     for test, marks in _find_tests().items():
@@ -43,11 +43,11 @@ def guards() -> dict[str, list[str]]:
     return found
 
 
-def of_each_submission() -> set[str]:
+def find_ci_tests() -> set[str]:
     """Returns the tests that every submission must pass."""
     return {
         test
         for test, marks in _find_tests().items()
         for mark in marks
-        if ast.unparse(mark).startswith("pytest.mark.ci")
+        if ast.unparse(mark).startswith("pytest.mark.core")
     }

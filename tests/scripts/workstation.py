@@ -11,16 +11,16 @@ from pathlib import Path
 from sandbox.machine import Machine
 from sandbox.patience import LONGEST
 
-from scripts.nodes import Nodes, address, root_key
+from scripts.nodes import Nodes, get_node_address, get_root_key
 from scripts.support import ROOT
 
 
-class Desk:
+class SSHWorkstation:
     """A workstation on the nodes' network, with its own ssh configuration and a folder with the built scripts."""
 
-    def __init__(self, nodes: Nodes, folder: Path, address: Callable[[int], str] = address) -> None:
+    def __init__(self, nodes: Nodes, folder: Path, address: Callable[[int], str] = get_node_address) -> None:
         self.folder, self._nodes = folder, nodes
-        private, self._public = root_key("desk")
+        private, self._public = get_root_key("desk")
         (folder / "key").write_text(private)
         (folder / "key").chmod(0o600)
         for name, box in nodes.node.items():

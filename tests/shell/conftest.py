@@ -18,7 +18,7 @@ def shell(request: pytest.FixtureRequest) -> tuple[str, ...]:
     """Returns the command that starts a shell: this machine's own, and each shell that node scripts must run in."""
     words = SHELLS.get(request.param, SH)
     if not Path(words[0]).exists():
-        workstation.absent(f"there is no {words[0]} here")
+        workstation.skip_or_fail_in_ci(f"there is no {words[0]} here")
     return words
 
 
@@ -29,7 +29,7 @@ def shells(request: pytest.FixtureRequest) -> dict[str, tuple[str, ...]]:
         return {"sh": SH}
     missing = [words[0] for words in SHELLS.values() if not Path(words[0]).exists()]
     if missing:
-        workstation.absent(f"missing here: {', '.join(missing)}")
+        workstation.skip_or_fail_in_ci(f"missing here: {', '.join(missing)}")
     return SHELLS
 
 

@@ -11,14 +11,16 @@ from helpers import workstation
 from pvegen.plan.auxiliary import plan_auxiliary_scripts
 from pvegen.shell import lint
 
-DESCRIBED = workstation.small(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
+DESCRIBED = (
+    workstation.describe_small_cluster(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
+)
 
 
 def test_auxiliary_scripts_pass_shellcheck_are_ascii_and_end_with_main(tmp_path: Path) -> None:
-    found = plan_auxiliary_scripts(workstation.view_of(DESCRIBED, tmp_path))
+    found = plan_auxiliary_scripts(workstation.load_view_from_text(DESCRIBED, tmp_path))
     assert len(found) == 2
     for name, values in found.items():
-        script = workstation.renderer().render_auxiliary_script(name, values)
+        script = workstation.get_renderer().render_auxiliary_script(name, values)
         done = subprocess.run(
             lint.build_shellcheck_command(), input=script, capture_output=True, text=True, check=False
         )
@@ -28,4 +30,9 @@ def test_auxiliary_scripts_pass_shellcheck_are_ascii_and_end_with_main(tmp_path:
 
 
 def test_a_single_node_has_no_auxiliary_scripts(tmp_path: Path) -> None:
-    assert plan_auxiliary_scripts(workstation.view_of(workstation.small(nodes=("pve1",)), tmp_path)) == {}
+    assert (
+        plan_auxiliary_scripts(
+            workstation.load_view_from_text(workstation.describe_small_cluster(nodes=("pve1",)), tmp_path)
+        )
+        == {}
+    )

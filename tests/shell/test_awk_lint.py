@@ -136,7 +136,7 @@ def test_program_compiles(name: str, awk: str) -> None:
 
 
 @pytest.mark.needs("gawk")
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_gawk_lint_reports_nothing(name: str) -> None:
     program = "BEGIN { exit }\nEND { exit }\n" + read_awk_program(*PROGRAMS[name])

@@ -25,8 +25,8 @@ within() { shift; "$@"; }
 
 @pytest.fixture(scope="module")
 def script() -> str:
-    return workstation.rendered(
-        workstation.view(workstation.ROOT / "tests/fixtures/descriptions/bonds_and_vlans_etcnet.toml")
+    return workstation.render_scripts(
+        workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/bonds_and_vlans_etcnet.toml")
     )[0].text
 
 

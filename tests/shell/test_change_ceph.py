@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from helpers.change_steps_support import Cluster, cluster
-from helpers.change_support import described
+from helpers.change_steps_support import MockCluster, create_mock_cluster
+from helpers.change_support import describe_cluster
 from scripts.ceph_support import MockCeph
 
 CEPH_CONF = """[global]
@@ -19,7 +19,7 @@ CEPH_CONF = """[global]
 NEVER_SAFE = "Ceph cannot move its data off pve2, so 'ceph osd safe-to-destroy' would never succeed."
 
 
-def add_ceph(pve: Cluster) -> MockCeph:
+def add_ceph(pve: MockCluster) -> MockCeph:
     """Gives the cluster a healthy Ceph with two OSDs on pve2. No node has /etc/ceph/ceph.conf."""
     (pve.pve / "ceph.conf").write_text(CEPH_CONF)
     ceph = MockCeph(pve.folder / "bin" / "ceph")
@@ -27,12 +27,12 @@ def add_ceph(pve: Cluster) -> MockCeph:
     return ceph
 
 
-def list_removal_steps(pve: Cluster) -> list[str]:
+def list_removal_steps(pve: MockCluster) -> list[str]:
     return pve.call("pve1", "leaving", "pve2")[1].splitlines()
 
 
 def test_osds_are_removed_one_at_a_time_if_their_data_can_move(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
     ceph = add_ceph(pve)
     safe = "ceph osd out {0}; until ceph osd safe-to-destroy osd.{0}; do sleep 60; done; systemctl stop ceph-osd@{0}; pveceph osd destroy {0}"
     wanted = [
@@ -49,7 +49,7 @@ def test_osds_are_removed_one_at_a_time_if_their_data_can_move(tmp_path: Path) -
 
 
 def test_removing_one_of_three_osd_hosts_first_warns_that_its_data_cannot_move(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
     ceph = add_ceph(pve)
     (pve.pve / "nodes/pve2/qemu-server/100.conf").touch()
     first, *rest = list_removal_steps(pve)
@@ -65,9 +65,9 @@ def test_removing_one_of_three_osd_hosts_first_warns_that_its_data_cannot_move(t
 
 
 def test_monitor_and_osds_of_a_replaced_node_are_removed_before_the_new_node_joins(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2, 3), "pve2")
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2, 3), "pve2")
     ceph = add_ceph(pve)
-    pve.off("pve2")
+    pve.set_offline("pve2")
     for daemon in ("mon.pve2", "osd.1", "osd.3", "osd.2"):
         ceph.run(f"mock stop {daemon}").check()
     assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
@@ -81,11 +81,11 @@ def test_monitor_and_osds_of_a_replaced_node_are_removed_before_the_new_node_joi
     assert status == 0 and "These Ceph pools lack copies, and verify fails, until another node has OSDs: guests" in out
     assert ceph.run("osd ls-tree pve2").status == 2 and "pve2" not in ceph.run("mon dump").stdout
     wanted = CEPH_CONF.replace("[mon.pve2]\n\tpublic_addr = 10.0.0.12\n", "").replace(" 10.0.0.12 ", " ")
-    assert (pve.pve / "ceph.conf").read_text() == wanted and pve.due() == "7 pve2"
+    assert (pve.pve / "ceph.conf").read_text() == wanted and pve.get_due_step() == "7 pve2"
 
 
 def test_only_hosts_with_the_device_class_of_a_pool_can_take_its_data(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
     ceph = add_ceph(pve)
     for command in (
         "mock add osd.4 pve4",
@@ -101,7 +101,7 @@ def test_only_hosts_with_the_device_class_of_a_pool_can_take_its_data(tmp_path: 
 
 
 def test_removing_the_last_metadata_server_advises_creating_another_first(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 3))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
     ceph = add_ceph(pve)
     for command in ("mock add mds.pve2", "osd pool create meta 8", "osd pool create data 8", "fs new files meta data"):
         ceph.run(command).check()
@@ -113,11 +113,11 @@ def test_removing_the_last_metadata_server_advises_creating_another_first(tmp_pa
 
 
 def test_the_metadata_server_of_a_dead_node_is_removed_from_ceph_conf(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2, 3), "pve2")
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2, 3), "pve2")
     ceph = add_ceph(pve)
     kept = "[mds.pve2-old]\n\thost = pve3\n"
     (pve.pve / "ceph.conf").write_text(f"{CEPH_CONF}[mds.files-a]\n\thost = pve2\n{kept}")
-    pve.off("pve2")
+    pve.set_offline("pve2")
     for daemon in ("mon.pve2", "osd.1", "osd.3"):
         ceph.run(f"mock stop {daemon}").check()
     results = [pve.call("pve1", number) for number in ("4", "5", "6")]

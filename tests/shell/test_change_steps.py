@@ -10,15 +10,15 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
-from helpers.change_steps_support import Cluster, cluster
-from helpers.change_support import DEVICE, SECOND, TABLES, change, described
+from helpers.change_steps_support import MockCluster, create_mock_cluster
+from helpers.change_support import QDEVICE, SECOND_LINK, STORAGE_AND_USER, build_change_runbook, describe_cluster
 
 from pvegen.runbook.change import SCRIPT
 from pvegen.shell import lint
 
 
 def test_node_removal_enforces_the_order_and_the_node_of_each_step(tmp_path: Path, shell: tuple[str, ...]) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3, more=TABLES), described(1, 2))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3, more=STORAGE_AND_USER), describe_cluster(1, 2))
     pve.shell = shell
     guest = pve.pve / "nodes/pve3/qemu-server/100.conf"
     guest.write_text("scsi0: tank:vm-100-disk-0\n")
@@ -39,12 +39,12 @@ def test_node_removal_enforces_the_order_and_the_node_of_each_step(tmp_path: Pat
     # The wrong node is not switched off.
     status, out = pve.call("pve1", "3")
     assert status == 78 and "This is pve1; step 3 must be run on pve3." in out
-    assert pve.call("pve3", "3")[0] == 0 and pve.due() == "4 pve1"
+    assert pve.call("pve3", "3")[0] == 0 and pve.get_due_step() == "4 pve1"
     assert pve.call("pve2", "4")[0] == 0 and pve.calls == ["delnode pve3"]
     # The node was removed while it was powered on, and keeps running on its own.
     (tmp_path / "answers").write_text("10.0.0.3\n")
     assert (
-        pve.due() == "3 pve3"
+        pve.get_due_step() == "3 pve3"
         and "pve3 was removed from the cluster, but still answers at 10.0.0.3." in pve.call("pve1")[1]
     )
     (tmp_path / "answers").write_text("")
@@ -63,11 +63,16 @@ def test_node_removal_enforces_the_order_and_the_node_of_each_step(tmp_path: Pat
 
 
 def test_removing_a_user_or_storage_is_optional_and_depends_on_no_other_step(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, more=TABLES), described(1, 2, more=SECOND))
+    pve = create_mock_cluster(
+        tmp_path, describe_cluster(1, 2, more=STORAGE_AND_USER), describe_cluster(1, 2, more=SECOND_LINK)
+    )
     (pve.pve / "storage.cfg").write_text("dir: tank\n\tpath /srv/tank\n")
     (pve.pve / "user.cfg").write_text("user:petr@pve:1:0::::::\n")
     # The link does not exist yet, but removing a user does not depend on it.
-    assert pve.due() == "1 pve1" and "can be run at any time: sh change.sh 5, sh change.sh 6" in pve.call("pve1")[1]
+    assert (
+        pve.get_due_step() == "1 pve1"
+        and "can be run at any time: sh change.sh 5, sh change.sh 6" in pve.call("pve1")[1]
+    )
     assert pve.call("pve1", "5")[0] == 0 and "petr" not in (pve.pve / "user.cfg").read_text()
     (tmp_path / "answers").write_text("10.1.0.1\n10.1.0.2\n")
     assert pve.call("pve1", "3")[0] == 0
@@ -76,15 +81,15 @@ def test_removing_a_user_or_storage_is_optional_and_depends_on_no_other_step(tmp
 
 
 def test_removing_a_dead_node_of_two_requires_it_to_be_off_and_recovers_its_guests(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2), described(1))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2), describe_cluster(1))
     (pve.pve / "nodes/pve2/lxc/200.conf").write_text("rootfs: shelf:200/vm-200-disk-0.raw\n")
     disks = "ide2: local:iso/a.iso,media=cdrom\nscsi0: shelf:100/a.raw\nscsi1: local-lvm:vm-100-disk-0\n[old]\nscsi2: tank:b\n"
     for guest in (100, 101):
         (pve.pve / f"nodes/pve2/qemu-server/{guest}.conf").write_text(disks)
     (pve.pve / "storage.cfg").write_text("nfs: shelf\n\tpath /mnt/pve/shelf\n\nlvmthin: local-lvm\n\tthinpool data\n")
     (pve.pve / "replication.cfg").write_text("local: 101-0\n\ttarget pve1\n")
-    pve.set('"quorate": 1', '"quorate": 0')
-    pve.off("pve2")
+    pve.edit_members('"quorate": 1', '"quorate": 0')
+    pve.set_offline("pve2")
     (tmp_path / "answers").write_text("10.0.0.2\n")
     status, out = pve.call("pve1", "4", "anyway")
     assert status == 78 and "Step 3 must be done first, on pve2." in out
@@ -97,9 +102,9 @@ def test_removing_a_dead_node_of_two_requires_it_to_be_off_and_recovers_its_gues
     # The replacement machine may already be powered on.
     (pve.pve / "nodes/pve2/ssh_known_hosts").write_text("pve2 ssh-rsa AAAAold\n")
     (tmp_path / "keys").write_text("10.0.0.2 ssh-rsa AAAAnew\n")
-    assert pve.due() == "4 pve1"
+    assert pve.get_due_step() == "4 pve1"
     (tmp_path / "keys").write_text("10.0.0.2 ssh-rsa AAAAold\n")
-    assert pve.due() == "3 pve2"
+    assert pve.get_due_step() == "3 pve2"
     (tmp_path / "answers").write_text("")
     status, out = pve.call("pve1", "4")
     assert (
@@ -118,21 +123,21 @@ def test_removing_a_dead_node_of_two_requires_it_to_be_off_and_recovers_its_gues
     ]
     for line in out.splitlines()[2:]:
         subprocess.run(["sh", "-c", line], check=True)
-    assert pve.call("pve1", "5")[0] == 0 and pve.due() == ""
+    assert pve.call("pve1", "5")[0] == 0 and pve.get_due_step() == ""
 
 
 def test_replacing_a_node_under_the_same_name_does_not_remove_the_new_node(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2, 3), "pve2")
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2, 3), "pve2")
     before = pve.conf.read_text(), (pve.pve / ".members").read_text()
-    pve.off("pve2")
-    assert pve.due() == "4 pve1"
+    pve.set_offline("pve2")
+    assert pve.get_due_step() == "4 pve1"
     assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
     status, out = pve.call("pve3")
     assert status == 2 and "On pve2: sh pve2.sh apply" in out
     # While it joins, it is listed but offline. The removal steps must not be repeated for it.
     pve.conf.write_text(before[0])
     (pve.pve / ".members").write_text(before[1].replace('"id": 2, "online": 1', '"id": 2, "online": 0'))
-    assert pve.due() == "7 pve2" and pve.call("pve1", "4")[1].startswith("Step 4 is already done")
+    assert pve.get_due_step() == "7 pve2" and pve.call("pve1", "4")[1].startswith("Step 4 is already done")
     certificate = pve.pve / "nodes/pve2/pve-ssl.pem"
     certificate.parent.mkdir()
     certificate.touch()
@@ -143,7 +148,7 @@ def test_replacing_a_node_under_the_same_name_does_not_remove_the_new_node(tmp_p
 
 def test_migration_advice_includes_local_disks_and_names_obstacles(tmp_path: Path) -> None:
     """See PVE/QemuMigrate.pm (prepare, scan_local_volumes) and PVE/LXC/Migrate.pm (prepare)."""
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2))
     (pve.pve / "storage.cfg").write_text(
         "dir: local\n\tpath /var/lib/vz\n\nnfs: shelf\n\tserver a\n\nlvmthin: fast\n\tnodes pve2,pve3\n\nnfs: near\n\tnodes pve3\n"
     )
@@ -227,7 +232,7 @@ MIGRATIONS = {
 
 def test_only_migrations_that_proxmox_accepts_are_printed(tmp_path: Path) -> None:
     """See PVE/QemuMigrate.pm (prepare, scan_local_volumes) and PVE/LXC/Migrate.pm (prepare, phase1)."""
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2))
     (pve.pve / "storage.cfg").write_text(STORAGES)
     (pve.pve / "mapping").mkdir()
     for kind, text in MAPPINGS.items():
@@ -245,21 +250,21 @@ def test_only_migrations_that_proxmox_accepts_are_printed(tmp_path: Path) -> Non
 
 def test_a_replicated_guest_migrates_to_its_replica(tmp_path: Path) -> None:
     """PVE/QemuMigrate.pm, prepare: a live migration to any other node is refused."""
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2))
     (pve.pve / "storage.cfg").write_text(STORAGES)
     (pve.pve / "replication.cfg").write_text("local: 1000-0\n\ttarget pve1\n\nlocal: 100-0\n\ttarget pve2\n")
     (pve.pve / "nodes/pve3/qemu-server/100.conf").write_text(
         "scsi0: tank:vm-100-disk-0\n[old]\nscsi0: tank:vm-100-disk-0\n"
     )
     assert pve.call("pve1", "leaving", "pve3")[1] == "machine 100:   qm migrate 100 pve2 --online --with-local-disks\n"
-    pve.off("pve2")
+    pve.set_offline("pve2")
     assert OFFLINE + "snapshots replication" in pve.call("pve1", "leaving", "pve3")[1]
 
 
 @pytest.mark.parametrize(("mode", "due"), [("active", "3 pve1"), ("restart", "")])
 def test_the_ha_status_of_a_removed_node_is_ignored(tmp_path: Path, mode: str, due: str) -> None:
     """pvecm delnode leaves /etc/pve/nodes/NODE behind, with the last status that its LRM wrote."""
-    pve = cluster(tmp_path, described(1, 2), described(1, 2, more=SECOND))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2), describe_cluster(1, 2, more=SECOND_LINK))
     (tmp_path / "answers").write_text("10.1.0.1\n10.1.0.2\n")
     (pve.pve / "ha/resources.cfg").write_text("vm: 100\n\tstate started\n")
     (pve.pve / "nodes/removed").mkdir()
@@ -267,17 +272,17 @@ def test_the_ha_status_of_a_removed_node_is_ignored(tmp_path: Path, mode: str, d
     for node in ("pve1", "pve2"):
         (pve.pve / f"nodes/{node}/lrm_status").write_text('{"mode":"restart"}')
     if mode == "restart":
-        assert pve.call("pve1", "3")[0] == 0 and pve.due() == "4 pve1"
+        assert pve.call("pve1", "3")[0] == 0 and pve.get_due_step() == "4 pve1"
         for node in ("pve1", "pve2"):
             (pve.pve / f"nodes/{node}/lrm_status").write_text('{"mode":"active"}')
-    assert pve.due() == due
+    assert pve.get_due_step() == due
 
 
 def test_every_node_prints_the_same_recovery_advice_for_an_interrupted_join(tmp_path: Path) -> None:
     """The join writes the key and corosync.conf first, and removes the old database last (PVE/Cluster/Setup.pm,
     finish_join).
     """
-    pve = cluster(tmp_path, described(1, 2), described(1, 2, 3))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2), describe_cluster(1, 2, 3))
     listed = "  node {\n    name: pve3\n    nodeid: 3\n    ring0_addr: 10.0.0.3\n  }\n"
     pve.conf.write_text(pve.conf.read_text().replace("}\n\nquorum", f"{listed}}}\n\nquorum"))
     advice = "On another node: pvecm delnode pve3. Then on pve3: systemctl stop corosync; mv "
@@ -296,48 +301,50 @@ def test_every_node_prints_the_same_recovery_advice_for_an_interrupted_join(tmp_
 
 
 def test_an_outdated_node_script_is_recognized_by_its_digest(tmp_path: Path) -> None:
-    old, new = described(1, 2), described(1, 2, more=SECOND)
+    old, new = describe_cluster(1, 2), describe_cluster(1, 2, more=SECOND_LINK)
     (tmp_path / "old.toml").write_text(old)
     (tmp_path / "new.toml").write_text(new)
-    workstation.pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
-    pve = Cluster(tmp_path, (tmp_path / "change" / SCRIPT).read_text(), 2)
+    workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
+    pve = MockCluster(tmp_path, (tmp_path / "change" / SCRIPT).read_text(), 2)
     advice = "pve1 does not have 10.1.0.1 yet. Run there: sh pve1.sh apply --only bridge"
     for name, is_old in (("old", True), ("new", False)):
-        workstation.pvegen("build", f"{name}.toml", cwd=tmp_path)
+        workstation.run_pvegen("build", f"{name}.toml", cwd=tmp_path)
         (tmp_path / "pve1.sh").write_bytes((tmp_path / "dist/mypve/pve1.sh").read_bytes())
         out = pve.call("pve1")[1]
         assert advice in out and ("pve1.sh on this node was built before this change" in out) == is_old
 
 
 def test_the_qdevice_is_removed_when_a_node_leaves(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, 3), described(1, 2))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2))
     pve.conf.write_text(pve.conf.read_text().replace("quorum {", "quorum {\n  device {"))
-    assert pve.due() == "2 pve1"
+    assert pve.get_due_step() == "2 pve1"
     # pvecm removes it only while all nodes are online, so a dead node must be removed first.
-    pve.off("pve3")
-    assert pve.due() == "4 pve1"
+    pve.set_offline("pve3")
+    assert pve.get_due_step() == "4 pve1"
     assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
     assert pve.calls == ["delnode pve3", "qdevice remove"]
 
 
 def test_moving_the_qdevice_needs_all_nodes_online_and_sets_it_up_on_the_new_host(tmp_path: Path) -> None:
-    other = DEVICE.replace("10.0.0.9", "10.0.0.8")
-    pve = cluster(tmp_path, described(1, 2, more=DEVICE), described(1, 2, more=other))
+    other = QDEVICE.replace("10.0.0.9", "10.0.0.8")
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, more=QDEVICE), describe_cluster(1, 2, more=other))
     pve.conf.write_text(pve.conf.read_text().replace("quorum {", "quorum {\n  device {\n      host: 10.0.0.9"))
-    pve.off("pve2")
+    pve.set_offline("pve2")
     status, out = pve.call("pve1", "1")
     assert status == 78 and "Offline: pve2. Start them first, because pvecm needs all nodes online." in out
-    pve.set('"online": 0', '"online": 1')
-    assert pve.call("pve1", "1")[0] == 0 and pve.due() == ""
+    pve.edit_members('"online": 0', '"online": 1')
+    assert pve.call("pve1", "1")[0] == 0 and pve.get_due_step() == ""
     assert pve.calls == ["qdevice remove", "qdevice setup 10.0.0.8"]
 
 
-def list_ring_addresses(pve: Cluster) -> list[str]:
+def list_ring_addresses(pve: MockCluster) -> list[str]:
     return [line.strip() for line in pve.conf.read_text().splitlines() if "ring" in line]
 
 
 def test_a_second_link_is_added_once_all_nodes_have_its_address_and_ha_is_disarmed(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2), described(1, 2, more=f"{SECOND}priority = 20\n"))
+    pve = create_mock_cluster(
+        tmp_path, describe_cluster(1, 2), describe_cluster(1, 2, more=f"{SECOND_LINK}priority = 20\n")
+    )
     (tmp_path / "answers").write_text("10.1.0.1\n")
     before = pve.conf.read_text()
     status, out = pve.call("pve1")
@@ -348,18 +355,18 @@ def test_a_second_link_is_added_once_all_nodes_have_its_address_and_ha_is_disarm
     )
     assert pve.call("pve1", "3")[0] == 78
     (tmp_path / "answers").write_text("10.1.0.1\n10.1.0.2\n")
-    pve.off("pve2")
+    pve.set_offline("pve2")
     status, out = pve.call("pve1", "3")
     assert (
         status == 78
         and "Offline: pve2. Start them first, because all nodes need the new corosync.conf." in out
         and pve.conf.read_text() == before
     )
-    pve.set('"online": 0', '"online": 1')
+    pve.edit_members('"online": 0', '"online": 1')
     (pve.pve / "ha/resources.cfg").write_text("vm: 100\n\tstate started\n")
     (pve.pve / "nodes/pve1/lrm_status").write_text('{"state":"active","mode":"restart"}')
     (pve.pve / "nodes/pve2/lrm_status").write_text('{"state":"active","mode":"active"}')
-    assert pve.due() == "2 pve1"
+    assert pve.get_due_step() == "2 pve1"
     # At first, the request to disarm HA is only queued.
     (pve.pve / "ha/manager_status").write_text('{"disarm":{"mode":"freeze","state":"disarming"}}')
     assert pve.call("pve1", "3")[0] == 78
@@ -374,30 +381,30 @@ def test_a_second_link_is_added_once_all_nodes_have_its_address_and_ha_is_disarm
         "version: 2\n", "version: 2\n  interface {\n    linknumber: 1\n    knet_link_priority: 20\n  }\n"
     )
     assert pve.conf.read_text() == wanted and (tmp_path / "root/corosync.conf.9").read_text() == before
-    assert pve.call("pve2", "3")[1].startswith("Step 3 is already done") and pve.due() == "4 pve1"
+    assert pve.call("pve2", "3")[1].startswith("Step 3 is already done") and pve.get_due_step() == "4 pve1"
     for path in ("ha/manager_status", "nodes/pve1/lrm_status"):
         (pve.pve / path).unlink()
-    assert pve.due() == ""
+    assert pve.get_due_step() == ""
 
 
 def test_moving_a_link_to_another_network_always_keeps_one_link_working(tmp_path: Path, shell: tuple[str, ...]) -> None:
     """corosync refuses a new address for an existing link number (check_things_have_not_changed)."""
     zero = '[[link]]\nnetwork = "10.1.0.0/24"\nnumber = 0\n'
-    pve = cluster(tmp_path, described(1, 2), described(1, 2, more=zero))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2), describe_cluster(1, 2, more=zero))
     pve.shell = shell
     (tmp_path / "answers").write_text("10.1.0.1\n10.1.0.2\n")
     found = []
     for number in range(3, 7):
-        assert pve.due() == f"{number} pve1"
+        assert pve.get_due_step() == f"{number} pve1"
         assert pve.call("pve2", str(number))[0] == 0
         found.append([ring for ring in list_ring_addresses(pve) if ring.endswith(".1")])
     one, two = "ring0_addr: 10.{}.0.1", "ring1_addr: 10.1.0.1"
     assert found == [[one.format(0), two], [two], [two, one.format(1)], [one.format(1)]]
-    assert pve.due() == "" and "config_version: 13" in pve.conf.read_text()
+    assert pve.get_due_step() == "" and "config_version: 13" in pve.conf.read_text()
 
 
 def test_a_link_change_is_refused_if_the_running_links_differ_from_the_description(tmp_path: Path) -> None:
-    pve = cluster(tmp_path, described(1, 2, more=SECOND), described(1, 2))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, more=SECOND_LINK), describe_cluster(1, 2))
     before = pve.conf.read_text().replace("ring0_addr: 10.0.0.1", "ring0_addr: 10.7.0.1")
     pve.conf.write_text(before)
     status, out = pve.call("pve1", "2")
@@ -410,8 +417,12 @@ def test_a_link_change_is_refused_if_the_running_links_differ_from_the_descripti
 
 def test_change_script_passes_shellcheck_with_default_settings(tmp_path: Path) -> None:
     texts = [
-        change(tmp_path, described(1, 2, 3, target="pve-8", more=TABLES), described(1, 2, more=SECOND)),
-        change(tmp_path, described(1, 2), described(1, 2, 3)),
+        build_change_runbook(
+            tmp_path,
+            describe_cluster(1, 2, 3, target="pve-8", more=STORAGE_AND_USER),
+            describe_cluster(1, 2, more=SECOND_LINK),
+        ),
+        build_change_runbook(tmp_path, describe_cluster(1, 2), describe_cluster(1, 2, 3)),
     ]
     for number, (_, files) in enumerate(texts):
         (tmp_path / f"{number}.sh").write_text(files[SCRIPT])
@@ -434,7 +445,7 @@ def test_change_script_passes_shellcheck_with_default_settings(tmp_path: Path) -
 def test_help_queries_and_invalid_arguments_change_nothing(
     tmp_path: Path, words: list[str], status: int, text: str
 ) -> None:
-    pve = cluster(tmp_path, described(1, 2), described(1))
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2), describe_cluster(1))
     found = pve.call("pve1", *words)
     assert found[0] == status and text in found[1] and pve.calls == []
 
@@ -444,7 +455,7 @@ def test_either_all_links_have_an_interface_block_or_none_has(tmp_path: Path) ->
     for number, (priority, wanted) in enumerate((("", []), ("priority = 20\n", ["0", "1"]))):
         folder = tmp_path / str(number)
         folder.mkdir()
-        pve = cluster(folder, described(1, 2), described(1, 2, more=SECOND + priority))
+        pve = create_mock_cluster(folder, describe_cluster(1, 2), describe_cluster(1, 2, more=SECOND_LINK + priority))
         pve.conf.write_text(pve.conf.read_text().replace("  interface {\n    linknumber: 0\n  }\n", ""))
         (folder / "answers").write_text("10.1.0.1\n10.1.0.2\n")
         assert pve.call("pve1", "3")[0] == 0

@@ -13,7 +13,7 @@ WORDS = ["plain", "", "two words", "Ivan's", "'", "a'b'c", '"$HOME" `id` \\', "#
 @pytest.mark.parametrize("shell", ["dash", "bash"])
 def test_a_displayed_command_yields_the_same_arguments_when_pasted(shell: str) -> None:
     program = 'shown=$(as_typed "$@") && eval "set -- $shown" && printf "%s\\n" "$@"'
-    runtime = workstation.renderer().get_runtime("etcnet").text
+    runtime = workstation.get_renderer().get_runtime("etcnet").text
     done = subprocess.run(
         [shell, "-s", *WORDS], input=f"{runtime}\n{program}\n", capture_output=True, text=True, check=False
     )

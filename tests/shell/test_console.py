@@ -52,7 +52,9 @@ def test_no_message_bypasses_line_wrapping() -> None:
 
 def test_output_is_wrapped_to_79_columns_without_losing_text() -> None:
     """Covers long words and commands, non-ASCII letters and terminal escape codes, with margins of different widths."""
-    runtime = "".join(piece.text for piece in workstation.rendered(workstation.view(LOCAL))[0].runtime.pieces)
+    runtime = "".join(
+        piece.text for piece in workstation.render_scripts(workstation.load_view(LOCAL))[0].runtime.pieces
+    )
     ours = next(text for name, text in split_functions(runtime) if name == "people")
     dice = random.Random(SEED)
     letters = ["a", "b", "/", "-", ".", ":", "é", "Ж", "\x1b", "'", "\\", "%"]

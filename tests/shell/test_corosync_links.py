@@ -47,7 +47,7 @@ def test_joining_node_reads_the_links_of_the_member(tmp_path: Path) -> None:
     conf.write_text(
         "node {\n  name: pve1\n  ring0_addr: 10.0.0.1\n  ring1_addr: fd00::1\n}\nnet {\n  host: 10.0.0.2\n}\n"
     )
-    chapters = "".join(chapter.text for chapter in workstation.renderer().get_runtime("etcnet").chapters)
+    chapters = "".join(chapter.text for chapter in workstation.get_renderer().get_runtime("etcnet").chapters)
     commands = f"""{chapters.replace("/etc/pve/corosync.conf", str(conf))}
 ssh_to() {{ printf '%s\\n' "$2" | grep corosync.conf | sh; }}
 ask_member && echo "$member_said"

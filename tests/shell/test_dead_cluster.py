@@ -40,10 +40,12 @@ class MockNode:
             "var/lib/pve-cluster",
         ):
             (self.root / path).mkdir(parents=True)
-        made = plan_auxiliary_scripts(workstation.view_of(workstation.small(target="pve-9"), folder))[DEAD_CLUSTER]
+        made = plan_auxiliary_scripts(
+            workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9"), folder)
+        )[DEAD_CLUSTER]
         self.cluster = made["cluster"]
         script = (
-            workstation.renderer()
+            workstation.get_renderer()
             .render_auxiliary_script(DEAD_CLUSTER, made)
             .replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={self.bin}:/usr/bin:/bin")
         )

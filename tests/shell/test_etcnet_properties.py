@@ -46,7 +46,7 @@ def list_undescribed_settings(sample: Sample, files: Mapping[str, str], replaced
     return found
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.parametrize("seed", SEEDS)
 def test_merge_keeps_undescribed_settings_and_is_idempotent(seed: int, tmp_path: Path) -> None:
     sample = generate_sample(seed)

@@ -70,7 +70,7 @@ def test_a_failure_states_the_fault_and_what_was_found(call: str, phase: str, li
     tap = run_check(call, phase, line.replace("CHECK", "--fault KEY FAULT CONDITION"))
     (failure,) = tap.failures()
     assert (failure.description, failure.yaml) == (expected, {"found": "line 3: Bad option\n", "help": "Fix\n"})
-    assert call == "apply" or tap.said("id: KEY")
+    assert call == "apply" or tap.has_comment("id: KEY")
 
 
 def test_a_passed_check_states_its_condition() -> None:
@@ -104,7 +104,7 @@ def test_a_translation_changes_the_text_but_not_the_id(tmp_path: Path, catalogue
     (tmp_path / "messages" / "en.toml").write_text(catalogue, "utf-8")
     arguments = remove_internal_markers(Renderer(tmp_path).messages.format_check_arguments("ssh.fine"))
     tap = run_check("check", "need", f"need {arguments} Fix false")
-    assert [failure.description for failure in tap.failures()] == [expected] and tap.said("id: ssh.fine")
+    assert [failure.description for failure in tap.failures()] == [expected] and tap.has_comment("id: ssh.fine")
 
 
 def test_messages_keep_the_keywords_that_the_text_output_reads() -> None:

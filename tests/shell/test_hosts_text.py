@@ -71,7 +71,9 @@ CASES: dict[str, tuple[str | None, str]] = {
 @functools.cache
 def get_runtime() -> str:
     with tempfile.TemporaryDirectory() as folder:
-        return workstation.rendered(workstation.view_of(workstation.small(), Path(folder)))[0].runtime.text
+        return workstation.render_scripts(
+            workstation.load_view_from_text(workstation.describe_small_cluster(), Path(folder))
+        )[0].runtime.text
 
 
 def run_new_hosts(file: Path, members: str = "", lines: str = OURS) -> str:

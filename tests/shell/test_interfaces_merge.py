@@ -337,7 +337,7 @@ def test_each_query_returns_the_expected_lines(name: str, awk: str) -> None:
 
 
 @pytest.mark.needs("ifquery")
-@pytest.mark.ci
+@pytest.mark.core
 def test_every_option_of_ifupdown2_has_a_scope() -> None:
     """Otherwise a move is refused. That is intended for devices that we know nothing about."""
     sources = "".join(path.read_text("utf-8") for path in Path("/usr/share/ifupdown2/addons").glob("*.py"))
@@ -349,7 +349,7 @@ def test_every_option_of_ifupdown2_has_a_scope() -> None:
 
 
 @pytest.mark.needs("ifquery")
-@pytest.mark.ci
+@pytest.mark.core
 def test_every_alias_of_ifupdown2_is_known() -> None:
     sources = "".join(path.read_text("utf-8") for path in Path("/usr/share/ifupdown2/addons").glob("*.py"))
     options = dict(re.findall(r"""["']([a-z-]+)["']\s*:\s*\{[^{}]*?["']aliases["']\s*:\s*\[["']([a-z-]+)""", sources))

@@ -115,7 +115,7 @@ def find_violations(sample: Sample, old: Parsed, new: Parsed, required: Parsed, 
 
 
 @pytest.mark.needs("ifquery")
-@pytest.mark.ci
+@pytest.mark.core
 def test_ifquery_finds_the_description_and_all_undescribed_settings(tmp_path: Path) -> None:
     samples = {seed: generate_sample(seed) for seed in SEEDS}
     merged = {seed: merge(sample.description, sample.text, FACTS) for seed, sample in samples.items()}
@@ -185,7 +185,7 @@ def test_no_damaged_file_makes_the_merge_drop_a_stanza(classic: bool) -> None:
 
 
 @pytest.mark.needs("ifquery")
-@pytest.mark.ci
+@pytest.mark.core
 def test_parser_finds_the_same_stanzas_as_ifquery_whatever_the_backslashes(tmp_path: Path) -> None:
     texts = []
     for seed in SEEDS:

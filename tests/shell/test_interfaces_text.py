@@ -452,7 +452,7 @@ def test_only_the_described_address_changes(name: str, tmp_path: Path) -> None:
 def render_runtime_and_lines(own: str) -> tuple[str, str]:
     """Return the runtime of a node's script, and the lines that it passes to want_interfaces."""
     with tempfile.TemporaryDirectory() as folder:
-        rendered = workstation.rendered(workstation.view_of(ONE + own, Path(folder)))[0]
+        rendered = workstation.render_scripts(workstation.load_view_from_text(ONE + own, Path(folder)))[0]
     call = r"want_interfaces <<'?END'?(?: #.*?)?\n(.*?)\nEND\n"
     found = re.search(call, rendered.text, re.DOTALL)
     assert found is not None

@@ -102,17 +102,19 @@ def test_current_snippets_do_not_need_the_legacy_version() -> None:
 
 
 def test_a_legacy_build_works_and_explains_how_to_migrate(tmp_path: Path, site: Path) -> None:
-    done = workstation.pvegen("build", "--no-lint", LOCAL, "-o", tmp_path / "dist", "--snippets", site, cwd=tmp_path)
+    done = workstation.run_pvegen(
+        "build", "--no-lint", LOCAL, "-o", tmp_path / "dist", "--snippets", site, cwd=tmp_path
+    )
     assert done.returncode == 0 and "work only with pvegen 0.2.0: runtime/97-more.sh." in done.stderr, done.stderr
     assert "To migrate" in done.stderr
     script = (tmp_path / "dist/attic/pve.sh").read_text("utf-8")
     assert "\n# RUNTIME 0.2.0 " in script and OWN in script
     assert subprocess.run(["/bin/sh", "-n"], input=script, capture_output=True, text=True, check=False).stderr == ""
-    done = workstation.pvegen("trace", "dist/attic/pve.sh:names", "-d", LOCAL, "--snippets", site, cwd=tmp_path)
+    done = workstation.run_pvegen("trace", "dist/attic/pve.sh:names", "-d", LOCAL, "--snippets", site, cwd=tmp_path)
     assert (done.returncode, "snippets/steps/names.sh" in done.stdout) == (0, True), done.stderr
 
 
 def test_a_legacy_build_refuses_a_table_that_the_old_version_does_not_know(tmp_path: Path, site: Path) -> None:
     (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8") + '\n[packages]\nproxmox = "no-subscription"\n')
-    done = workstation.pvegen("build", "--no-lint", "--snippets", site, cwd=tmp_path)
+    done = workstation.run_pvegen("build", "--no-lint", "--snippets", site, cwd=tmp_path)
     assert done.returncode == EXIT_FAILURE and "packages" in done.stderr and not (tmp_path / "dist").exists()

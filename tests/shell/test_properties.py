@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 import tomli_w
 from helpers import workstation
-from helpers.properties import WAY, examples
+from helpers.properties import PROPERTIES_MODE, limit_examples
 from helpers.quote_support import HOSTILE
 from helpers.strategies import descriptions
 from hypothesis import given
@@ -49,12 +49,12 @@ def _set_hypothesis_storage() -> None:
 
 
 def _build(data: Mapping[str, Any], scratch: Path) -> list[RenderedScript]:
-    return _render_scripts(workstation.view_of(tomli_w.dumps(data), scratch))
+    return _render_scripts(workstation.load_view_from_text(tomli_w.dumps(data), scratch))
 
 
 def _render_scripts(view: View) -> list[RenderedScript]:
     return [
-        workstation.renderer().render_script(one)
+        workstation.get_renderer().render_script(one)
         for one in plan_node_scripts(view, targets.load_builtin_target(view.description.cluster.target))
     ]
 
@@ -62,17 +62,17 @@ def _render_scripts(view: View) -> list[RenderedScript]:
 # All valid descriptions.
 
 
-@examples(15, 200)
+@limit_examples(15, 200)
 @given(data=descriptions())
 def test_the_expanded_description_builds_the_same_scripts(data: dict[str, Any], scratch: Path) -> None:
-    view = workstation.view_of(tomli_w.dumps(data), scratch)
+    view = workstation.load_view_from_text(tomli_w.dumps(data), scratch)
     made = expand_description(view)
     assert _render_scripts(
-        workstation.view_of(commented_toml.dump_commented_toml(made.data, made.notes), scratch)
+        workstation.load_view_from_text(commented_toml.dump_commented_toml(made.data, made.notes), scratch)
     ) == _render_scripts(view)
 
 
-@examples(15, 80)
+@limit_examples(15, 80)
 @given(data=descriptions())
 def test_every_script_parses_in_every_shell(
     data: dict[str, Any], scratch: Path, shells: dict[str, tuple[str, ...]]
@@ -88,20 +88,20 @@ def test_every_script_parses_in_every_shell(
 
 
 @pytest.mark.slow
-@examples(3, 8)
+@limit_examples(3, 8)
 @given(data=descriptions())
 def test_every_script_passes_shellcheck(data: dict[str, Any], scratch: Path) -> None:
     assert [str(finding) for finding in lint.lint_scripts(_build(data, scratch))] == []
 
 
-@examples(15, 80)
+@limit_examples(15, 80)
 @given(data=descriptions(), seed=st.integers(0, 10**9))
 def test_comments_and_the_order_of_keys_change_nothing(data: dict[str, Any], seed: int, scratch: Path) -> None:
     first = _build(data, scratch)
-    digest = hash_description(workstation.view_of(tomli_w.dumps(data), scratch))
+    digest = hash_description(workstation.load_view_from_text(tomli_w.dumps(data), scratch))
     shuffled = tomli_w.dumps(_shuffle_keys(data, random.Random(seed)))
     text = "# " + shuffled.replace("\n\n", "\n\n# a comment\n").replace("]\n", "] # another\n") + "\n# the end"
-    view = workstation.view_of("#\n" + text.removeprefix("# "), scratch)
+    view = workstation.load_view_from_text("#\n" + text.removeprefix("# "), scratch)
     assert _render_scripts(view) == first
     assert hash_description(view) == digest
 
@@ -114,7 +114,7 @@ def _shuffle_keys(value: Any, chance: random.Random) -> Any:
     return [_shuffle_keys(item, chance) for item in value] if isinstance(value, list) else value
 
 
-@examples(15, 80)
+@limit_examples(15, 80)
 @given(data=descriptions())
 def test_every_script_names_its_node_and_records_the_origin_of_its_lines(data: dict[str, Any], scratch: Path) -> None:
     """Every script names its own node, and its lines can be traced to their snippets."""
@@ -140,9 +140,9 @@ def test_builds_are_reproducible_across_environments(tmp_path: Path) -> None:
         }  # fmt: skip
         files = sorted(str(path) if number else path.name for path in place.glob("*.toml"))
         mask = (0o022, 0o077)[number]
-        done = workstation.pvegen("build", "--no-lint", *files, "-o", "out", cwd=place, env=env, umask=mask)
+        done = workstation.run_pvegen("build", "--no-lint", *files, "-o", "out", cwd=place, env=env, umask=mask)
         assert done.returncode == 0, done.stderr
-        trees.append(workstation.tree(place / "out"))
+        trees.append(workstation.read_tree(place / "out"))
     assert trees[0] == trees[1]
     assert len(trees[0]) > 10
 
@@ -177,7 +177,7 @@ def _plan_sample_scripts() -> list[Script]:
         for path in workstation.FIXTURES
         if path.stem in ("bonds_and_vlans_etcnet", "keep_ifupdown2", "trust_by_keys")
     ]
-    views = [workstation.view(path) for path in paths]
+    views = [workstation.load_view(path) for path in paths]
     return [plan_node_scripts(view, targets.load_builtin_target(view.description.cluster.target))[-1] for view in views]
 
 
@@ -233,33 +233,35 @@ def _assert_inert(script: str, text: str, words: tuple[str, ...], scratch: Path)
 def test_no_shell_executes_hostile_text_that_bypassed_validation(
     number: int, scratch: Path, shells: dict[str, tuple[str, ...]]
 ) -> None:
-    renderer, script = workstation.renderer(), _plan_sample_scripts()[number]
+    renderer, script = workstation.get_renderer(), _plan_sample_scripts()[number]
     names = list(shells)
     for index, text in enumerate(HOSTILE):
         own = _render_with_text(renderer, script, text)
         assert own is not None, text
-        for turn in (0, 2, 4) if WAY else (0,):
+        for turn in (0, 2, 4) if PROPERTIES_MODE else (0,):
             name = names[(index + turn) % len(names)]
             _assert_inert(own, text, shells[name], scratch)
 
 
-@examples(20, 120)
+@limit_examples(20, 120)
 @given(text=st.text(min_size=1, max_size=40), number=st.integers(0, 3), name=st.integers(0, 6))
 def test_arbitrary_text_is_refused_or_never_executed(
     text: str, number: int, name: int, scratch: Path, shells: dict[str, tuple[str, ...]]
 ) -> None:
-    own = _render_with_text(workstation.renderer(), _plan_sample_scripts()[number], text)
+    own = _render_with_text(workstation.get_renderer(), _plan_sample_scripts()[number], text)
     assert (own is None) == (not text.isprintable())
     if own is not None:
         _assert_inert(own, text, list(shells.values())[name % len(shells)], scratch)
 
 
-@examples(60, 400)
+@limit_examples(60, 400)
 @given(text=st.text(max_size=60))
 def test_arbitrary_text_in_a_description_is_rejected_or_builds_printable_scripts(text: str, scratch: Path) -> None:
     """There is never a traceback, and never a control character in a script."""
     for key in ("name = ", "domain = ", "timezone = ", "target = "):
-        head, tail = workstation.small().split(f"\n{key}" if key in workstation.small() else "\nnic = ", 1)
+        head, tail = workstation.describe_small_cluster().split(
+            f"\n{key}" if key in workstation.describe_small_cluster() else "\nnic = ", 1
+        )
         path = scratch / "text.toml"
         path.write_text(f"{head}\n{key}{tomli_w.dumps({'x': text})[4:]}{tail.split(chr(10), 1)[1]}", "utf-8")
         loaded = description.load_description(path)
@@ -308,7 +310,7 @@ def test_no_string_setting_allows_shell_injection(path: Path, place: tuple[Any, 
     for key in place[:-1]:
         inner = inner[key]
     for number, text in enumerate(INJECTION_TEXTS, len(str(place))):
-        if not WAY and number % (3 if CANARY in text else 12):
+        if not PROPERTIES_MODE and number % (3 if CANARY in text else 12):
             continue  # Each key gets a different third or twelfth of the texts.
         inner[place[-1]] = text
         file = scratch / "hard.toml"
@@ -326,7 +328,7 @@ def test_no_string_setting_allows_shell_injection(path: Path, place: tuple[Any, 
         assert text.isprintable() or takes_more, (place, text)
         assert CANARY not in text or takes_more, (place, text)
         plans = plan_node_scripts(loaded.view, targets.load_builtin_target(loaded.view.description.cluster.target))
-        made = [*map(workstation.renderer().render_script, plans)]
+        made = [*map(workstation.get_renderer().render_script, plans)]
         for script in made:
             assert script.head.replace("\n", "").replace("\t", "").isprintable(), (place, text)
         if CANARY in text:

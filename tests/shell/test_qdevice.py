@@ -10,7 +10,9 @@ from helpers import workstation
 
 from pvegen.plan.auxiliary import QDEVICE_HOST, plan_auxiliary_scripts
 
-DESCRIBED = workstation.small(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
+DESCRIBED = (
+    workstation.describe_small_cluster(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'
+)
 # As corosync-qnetd-tool 3.0.3 prints it.
 NODE = """\
     Node ID {0}:
@@ -32,8 +34,8 @@ HEALTHY_OUTPUT = {
 
 def run_host_script(folder: Path, call: str, **outputs: str | None) -> tuple[int, list[str]]:
     """Returns the exit status and the failures on a host with these command outputs. None means a missing command."""
-    script = workstation.renderer().render_auxiliary_script(
-        QDEVICE_HOST, plan_auxiliary_scripts(workstation.view_of(DESCRIBED, folder))[QDEVICE_HOST]
+    script = workstation.get_renderer().render_auxiliary_script(
+        QDEVICE_HOST, plan_auxiliary_scripts(workstation.load_view_from_text(DESCRIBED, folder))[QDEVICE_HOST]
     )
     there = folder / "bin"
     there.mkdir()

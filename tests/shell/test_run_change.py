@@ -7,26 +7,26 @@ from pathlib import Path
 
 import pytest
 import tomli_w
-from helpers.change_steps_support import Cluster
-from helpers.change_support import SECOND, described
-from helpers.run_support import NODES, Desk
+from helpers.change_steps_support import MockCluster
+from helpers.change_support import SECOND_LINK, describe_cluster
+from helpers.run_support import NODES, MockSshWorkstation
 
 
-def set_up_cluster(folder: Path, built: str, members: int) -> Desk:
+def set_up_cluster(folder: Path, built: str, members: int) -> MockSshWorkstation:
     """Returns a workstation that has built this description, with a running cluster of this many members."""
-    admin_host = Desk(folder)
+    admin_host = MockSshWorkstation(folder)
     manifest = folder / "dist/mypve/manifest.toml"
     data = tomllib.loads(manifest.read_text())
     manifest.write_text(tomli_w.dumps({**data, "stated": tomllib.loads(built)}))
-    cluster = Cluster(folder / "real", "", members)
+    cluster = MockCluster(folder / "real", "", members)
     for name in NODES[:members]:
-        (admin_host.box(name) / "etc/pve/corosync.conf").write_bytes(cluster.conf.read_bytes())
-        (admin_host.box(name) / "etc/pve/.members").write_bytes((cluster.pve / ".members").read_bytes())
+        (admin_host.get_node_folder(name) / "etc/pve/corosync.conf").write_bytes(cluster.conf.read_bytes())
+        (admin_host.get_node_folder(name) / "etc/pve/.members").write_bytes((cluster.pve / ".members").read_bytes())
     return admin_host
 
 
-def read_change_script(admin_host: Desk, name: str) -> str:
-    return (admin_host.box(name) / "root/change.sh").read_text()
+def read_change_script(admin_host: MockSshWorkstation, name: str) -> str:
+    return (admin_host.get_node_folder(name) / "root/change.sh").read_text()
 
 
 @pytest.fixture
@@ -36,53 +36,55 @@ def folder(tmp_path: Path) -> Path:
 
 
 def test_a_new_link_gets_its_addresses_applied_and_leaves_the_other_steps_manual(folder: Path) -> None:
-    admin_host = set_up_cluster(folder, described(1, 2, 3, more=SECOND), 3)
+    admin_host = set_up_cluster(folder, describe_cluster(1, 2, 3, more=SECOND_LINK), 3)
     done = admin_host.run("apply")
     assert done.returncode == 4 and "The running cluster needs manual steps" in done.stdout
-    assert admin_host.calls() == {name: ["apply --only address --quiet"] for name in NODES}
+    assert admin_host.list_calls() == {name: ["apply --only address --quiet"] for name in NODES}
     assert "links +1 'pve1 0=10.0.0.1 1=10.1.0.1' 'pve2 0=10.0.0.2 1=10.1.0.2'" in read_change_script(
         admin_host, "pve3"
     )
     # The file's modification time distinguishes an old machine from a new one.
-    before = (admin_host.box("pve1") / "root/change.sh").stat().st_mtime_ns
+    before = (admin_host.get_node_folder("pve1") / "root/change.sh").stat().st_mtime_ns
     assert admin_host.run("apply").returncode == 4
-    assert (admin_host.box("pve1") / "root/change.sh").stat().st_mtime_ns == before
+    assert (admin_host.get_node_folder("pve1") / "root/change.sh").stat().st_mtime_ns == before
 
 
 def test_nothing_is_applied_while_the_cluster_has_an_undescribed_member(folder: Path) -> None:
-    admin_host = set_up_cluster(folder, described(1, 2, 3), 3)
+    admin_host = set_up_cluster(folder, describe_cluster(1, 2, 3), 3)
     for name in NODES:
-        path = admin_host.box(name) / "etc/pve/corosync.conf"
+        path = admin_host.get_node_folder(name) / "etc/pve/corosync.conf"
         path.write_text(path.read_text().replace("name: pve3", "name: old3"))
     # pve3 itself is a new machine, which would join.
-    (admin_host.box("pve3") / "etc/pve/corosync.conf").unlink()
+    (admin_host.get_node_folder("pve3") / "etc/pve/corosync.conf").unlink()
     done = admin_host.run("apply")
     assert done.returncode == 4 and "On pve1: scp /root/change.sh root@old3:" in done.stdout
-    assert admin_host.calls() == {
+    assert admin_host.list_calls() == {
         name: [] for name in NODES
     } and "'old3 is removed from the cluster' out old3" in read_change_script(admin_host, "pve1")
 
 
 def test_a_replacement_node_is_not_applied_until_the_old_member_is_removed(folder: Path) -> None:
-    admin_host = set_up_cluster(folder, described(1, 2, 3), 3)
-    (admin_host.box("pve2") / "etc/pve/corosync.conf").unlink()
-    assert admin_host.run("apply").returncode == 4 and admin_host.calls()["pve1"] == []
+    admin_host = set_up_cluster(folder, describe_cluster(1, 2, 3), 3)
+    (admin_host.get_node_folder("pve2") / "etc/pve/corosync.conf").unlink()
+    assert admin_host.run("apply").returncode == 4 and admin_host.list_calls()["pve1"] == []
     assert "out pve2" in read_change_script(admin_host, "pve1")
     # A node whose /etc/pve is merely unavailable is not a new machine.
-    (admin_host.box("pve2") / "etc/corosync").mkdir()
-    (admin_host.box("pve2") / "etc/corosync/authkey").touch()
-    assert admin_host.run("apply").returncode == 0 and admin_host.calls()["pve1"] == ["apply --quiet"]
+    (admin_host.get_node_folder("pve2") / "etc/corosync").mkdir()
+    (admin_host.get_node_folder("pve2") / "etc/corosync/authkey").touch()
+    assert admin_host.run("apply").returncode == 0 and admin_host.list_calls()["pve1"] == ["apply --quiet"]
 
 
 def test_leftovers_of_a_removed_node_are_reported_and_do_not_block_apply(folder: Path) -> None:
-    admin_host = set_up_cluster(folder, described(1, 2, 3), 3)
-    (admin_host.box("pve1") / "etc/pve/nodes/pve4").mkdir(parents=True)
+    admin_host = set_up_cluster(folder, describe_cluster(1, 2, 3), 3)
+    (admin_host.get_node_folder("pve1") / "etc/pve/nodes/pve4").mkdir(parents=True)
     done = admin_host.run("apply")
     assert done.returncode == 0 and "The cluster still has data of a node that was removed." in done.stdout
-    assert admin_host.calls() == {name: ["apply --quiet"] for name in NODES}
+    assert admin_host.list_calls() == {name: ["apply --quiet"] for name in NODES}
     assert "'the files of pve4 are removed from /etc/pve' clean pve4" in read_change_script(admin_host, "pve1")
 
 
 def test_a_cluster_that_matches_the_build_needs_no_manual_steps(folder: Path) -> None:
-    admin_host = set_up_cluster(folder, described(1, 2, 3), 3)
-    assert admin_host.run("apply").returncode == 0 and admin_host.calls() == {name: ["apply --quiet"] for name in NODES}
+    admin_host = set_up_cluster(folder, describe_cluster(1, 2, 3), 3)
+    assert admin_host.run("apply").returncode == 0 and admin_host.list_calls() == {
+        name: ["apply --quiet"] for name in NODES
+    }

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
-from helpers.run_support import NODES, SSH, Desk
+from helpers.run_support import NODES, SSH, MockSshWorkstation
 from helpers.saved_plan_support import HOSTS, JOIN, build_plan
 
 # `plan` saves the node's file "pending". With --plan, the script refuses unless the given plan equals that file.
@@ -30,9 +30,9 @@ def make_plan(node: str) -> bytes:
 
 
 @pytest.fixture
-def admin_host(tmp_path: Path) -> Desk:
+def admin_host(tmp_path: Path) -> MockSshWorkstation:
     """Returns a workstation with a cluster whose scripts support plans."""
-    host = Desk(tmp_path)
+    host = MockSshWorkstation(tmp_path)
     manifest = tmp_path / "dist/mypve/manifest.toml"
     for node in NODES:
         script = manifest.with_name(f"{node}.sh")
@@ -40,13 +40,13 @@ def admin_host(tmp_path: Path) -> Desk:
         script.write_bytes(old + b"# pvegen-plan 1\n")
         checksums = (hashlib.sha256(text).hexdigest() for text in (old, script.read_bytes()))
         manifest.write_text(manifest.read_text().replace(*checksums))
-        (host.box(node) / "behave").write_text(PLANNING)
-        (host.box(node) / "pending").write_bytes(make_plan(node))
+        (host.get_node_folder(node) / "behave").write_text(PLANNING)
+        (host.get_node_folder(node) / "pending").write_bytes(make_plan(node))
     return host
 
 
 @pytest.fixture
-def host_with_plans(admin_host: Desk) -> Desk:
+def host_with_plans(admin_host: MockSshWorkstation) -> MockSshWorkstation:
     """Returns the same workstation with saved plans."""
     (admin_host.folder / FOLDER).mkdir(parents=True)
     for node in NODES:
@@ -54,25 +54,28 @@ def host_with_plans(admin_host: Desk) -> Desk:
     return admin_host
 
 
-def list_calls(admin_host: Desk, node: str) -> list[str]:
-    return [re.sub(r"\S+/root/", "/root/", call) for call in admin_host.calls()[node]]
+def list_calls(admin_host: MockSshWorkstation, node: str) -> list[str]:
+    return [re.sub(r"\S+/root/", "/root/", call) for call in admin_host.list_calls()[node]]
 
 
-def test_plans_are_collected_and_summarized(admin_host: Desk) -> None:
+def test_plans_are_collected_and_summarized(admin_host: MockSshWorkstation) -> None:
     result = admin_host.run("plan", "--jobs", "3", "--take-back", "--", "--overwrite")
     assert (result.returncode, result.stderr) == (4, ""), result
-    assert workstation.tree(admin_host.folder / FOLDER) == {f"{node}.plan": make_plan(node) for node in NODES}
+    assert workstation.read_tree(admin_host.folder / FOLDER) == {f"{node}.plan": make_plan(node) for node in NODES}
     assert list_calls(admin_host, "pve2") == ["plan /root/pve2.plan --quiet --overwrite --take-back"]
     assert "\n  pve1, pve2, pve3: [names] /etc/hosts: change\n" in result.stdout
     assert result.stdout.endswith(f": pvegen run apply --plan {FOLDER} -- --overwrite --take-back\n")
-    assert not (admin_host.folder / "receipts").exists() and list((admin_host.box("pve1") / "run/desk").iterdir()) == []
-    assert (admin_host.box("pve1") / "root/.ssh/authorized_keys").read_text() == "ssh-rsa DESK me@desk"
+    assert (
+        not (admin_host.folder / "receipts").exists()
+        and list((admin_host.get_node_folder("pve1") / "run/desk").iterdir()) == []
+    )
+    assert (admin_host.get_node_folder("pve1") / "root/.ssh/authorized_keys").read_text() == "ssh-rsa DESK me@desk"
 
 
-def test_an_older_plan_on_a_failed_node_is_not_collected(host_with_plans: Desk) -> None:
-    (host_with_plans.box("pve2") / "root/pve2.plan").write_bytes(build_plan("pve2"))
-    (host_with_plans.box("pve2") / "behave").write_text("exit 78\n")
-    (host_with_plans.box("pve3") / "pending").write_bytes(make_plan("pve3")[:-40])
+def test_an_older_plan_on_a_failed_node_is_not_collected(host_with_plans: MockSshWorkstation) -> None:
+    (host_with_plans.get_node_folder("pve2") / "root/pve2.plan").write_bytes(build_plan("pve2"))
+    (host_with_plans.get_node_folder("pve2") / "behave").write_text("exit 78\n")
+    (host_with_plans.get_node_folder("pve3") / "pending").write_bytes(make_plan("pve3")[:-40])
     result = host_with_plans.run("plan")
     assert result.returncode == 1 and "pvegen run apply" not in result.stdout
     assert "pve2: plan failed with exit status 78" in result.stdout and "it is truncated" in result.stdout
@@ -80,9 +83,9 @@ def test_an_older_plan_on_a_failed_node_is_not_collected(host_with_plans: Desk) 
     assert (host_with_plans.folder / FOLDER / "pve2.plan").read_bytes() == make_plan("pve2")
 
 
-def test_every_run_of_a_script_is_bound_to_its_plan(host_with_plans: Desk) -> None:
+def test_every_run_of_a_script_is_bound_to_its_plan(host_with_plans: MockSshWorkstation) -> None:
     """This includes the run that creates root's key. The plan may come from a checkout on Windows."""
-    (host_with_plans.box("pve2") / "root/.ssh/id_rsa.pub").unlink()
+    (host_with_plans.get_node_folder("pve2") / "root/.ssh/id_rsa.pub").unlink()
     (host_with_plans.folder / FOLDER / "pve2.plan").write_bytes(
         codecs.BOM_UTF8 + make_plan("pve2").replace(b"\n", b"\r\n")
     )
@@ -93,16 +96,16 @@ def test_every_run_of_a_script_is_bound_to_its_plan(host_with_plans: Desk) -> No
     ]
 
 
-def test_one_stale_plan_stops_the_run_before_any_node_is_changed(host_with_plans: Desk) -> None:
-    (host_with_plans.box("pve3") / "pending").write_bytes(build_plan("pve3"))
+def test_one_stale_plan_stops_the_run_before_any_node_is_changed(host_with_plans: MockSshWorkstation) -> None:
+    (host_with_plans.get_node_folder("pve3") / "pending").write_bytes(build_plan("pve3"))
     result = host_with_plans.run("apply", "--plan", FOLDER)
     assert result.returncode == 1 and "The plan check failed on: pve3. Nothing was changed" in result.stderr
     assert "\npve3  not ok 1 - /etc/hosts was modified\n" in result.stdout
-    assert [call.split()[0] for calls in host_with_plans.calls().values() for call in calls] == ["check"] * 3
+    assert [call.split()[0] for calls in host_with_plans.list_calls().values() for call in calls] == ["check"] * 3
     assert host_with_plans.run("check", "--plan", FOLDER, "--node", "pve3").returncode == 1
 
 
-def test_unusable_plans_are_refused_without_a_connection(host_with_plans: Desk) -> None:
+def test_unusable_plans_are_refused_without_a_connection(host_with_plans: MockSshWorkstation) -> None:
     folder = host_with_plans.folder / FOLDER
     (folder / "pve1.plan").unlink()
     (folder / "pve2.plan").write_bytes(make_plan("pve3"))
@@ -114,10 +117,10 @@ def test_unusable_plans_are_refused_without_a_connection(host_with_plans: Desk) 
     assert "cannot read pve1.plan" in host_with_plans.run("apply", "--plan", "").stderr, (
         "an unset variable must not unbind it"
     )
-    assert workstation.pvegen("plan", folder / "pve3.plan", cwd=host_with_plans.folder).returncode == 1
+    assert workstation.run_pvegen("plan", folder / "pve3.plan", cwd=host_with_plans.folder).returncode == 1
 
 
-def test_only_the_selected_nodes_need_a_plan(admin_host: Desk) -> None:
+def test_only_the_selected_nodes_need_a_plan(admin_host: MockSshWorkstation) -> None:
     result = admin_host.run("plan", "--node", "pve2", "--plan", "my plans")
     assert (
         result.stdout.endswith(': pvegen run apply --node pve2 --plan "my plans"\n') and "Warning" not in result.stdout
@@ -125,12 +128,12 @@ def test_only_the_selected_nodes_need_a_plan(admin_host: Desk) -> None:
     assert admin_host.run("apply", "--node", "pve2", "--plan", "my plans").returncode == 0
 
 
-def test_the_commands_of_a_dry_run_collect_and_apply_plans(admin_host: Desk) -> None:
-    admin_host.program("ssh", SSH.replace("LOGIN", "sh").replace("echo 'Welcome to this node.'", ""))
+def test_the_commands_of_a_dry_run_collect_and_apply_plans(admin_host: MockSshWorkstation) -> None:
+    admin_host.install_program("ssh", SSH.replace("LOGIN", "sh").replace("echo 'Welcome to this node.'", ""))
     for arguments in (["plan"], ["apply", "--plan", FOLDER]):
-        calls = admin_host.calls()
+        calls = admin_host.list_calls()
         verbose, plain = admin_host.run(*arguments, "--dry-run", "--verbose"), admin_host.run(*arguments, "--dry-run")
-        assert (verbose.returncode, plain.returncode, admin_host.calls()) == (0, 0, calls)
+        assert (verbose.returncode, plain.returncode, admin_host.list_calls()) == (0, 0, calls)
         assert "/root/pve2.plan" in verbose.stdout
         subprocess.run(
             ["sh", "-c", plain.stdout], cwd=admin_host.folder, env=admin_host.env, capture_output=True, check=True
@@ -143,13 +146,13 @@ def test_the_commands_of_a_dry_run_collect_and_apply_plans(admin_host: Desk) -> 
 
 
 def test_plan_refuses_scripts_of_a_version_without_plans(tmp_path: Path) -> None:
-    result = Desk(tmp_path).run("plan")
+    result = MockSshWorkstation(tmp_path).run("plan")
     assert result.returncode == 1 and "a version of pvegen without plans" in result.stderr
 
 
-def test_take_back_is_passed_to_the_scripts(admin_host: Desk) -> None:
+def test_take_back_is_passed_to_the_scripts(admin_host: MockSshWorkstation) -> None:
     assert admin_host.run("apply", "--node", "pve1", "--take-back").returncode == 0
-    assert admin_host.calls()["pve1"] == ["apply --quiet --take-back"]
+    assert admin_host.list_calls()["pve1"] == ["apply --quiet --take-back"]
 
 
 @pytest.mark.parametrize(
@@ -161,7 +164,7 @@ def test_take_back_is_passed_to_the_scripts(admin_host: Desk) -> None:
     ],
 )
 def test_misplaced_plan_and_take_back_options_are_usage_errors(
-    admin_host: Desk, arguments: list[str], message: str
+    admin_host: MockSshWorkstation, arguments: list[str], message: str
 ) -> None:
     result = admin_host.run(*arguments)
     assert result.returncode == 2 and message in result.stderr

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import pytest
 import tomli_w
-from helpers.run_support import Desk
+from helpers.run_support import MockSshWorkstation
 from sandbox.patience import LONGEST
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 
 from pvegen.errors import UserError
 from pvegen.remote import nodes, update
@@ -70,8 +70,8 @@ RunUpdate = Callable[[], int]
 
 
 @pytest.fixture
-def admin_host(tmp_path: Path) -> Desk:
-    made = Desk(tmp_path)
+def admin_host(tmp_path: Path) -> MockSshWorkstation:
+    made = MockSshWorkstation(tmp_path)
     built = tmp_path / "dist/mypve"
     (built / "update.sh").write_text(UPDATE)
     manifest = tomllib.loads((built / "manifest.toml").read_text())
@@ -79,15 +79,17 @@ def admin_host(tmp_path: Path) -> Desk:
     (built / "manifest.toml").write_text(tomli_w.dumps(manifest))
     set_due_steps(made, *STEPS)
     (tmp_path / "boot").write_text("first\n")
-    made.program("cat", f'#!/bin/sh\ncase $* in */boot_id) set -- {tmp_path}/boot ;; esac\nexec /bin/cat "$@"\n')
-    made.program("systemctl", "#!/bin/sh\necho running\n")
+    made.install_program(
+        "cat", f'#!/bin/sh\ncase $* in */boot_id) set -- {tmp_path}/boot ;; esac\nexec /bin/cat "$@"\n'
+    )
+    made.install_program("systemctl", "#!/bin/sh\necho running\n")
     (tmp_path / "bin/ssh").rename(tmp_path / "bin/ssh.plain")
-    made.program("ssh", DROPPING_SSH)
+    made.install_program("ssh", DROPPING_SSH)
     return made
 
 
 @pytest.fixture
-def run_update(admin_host: Desk, monkeypatch: pytest.MonkeyPatch) -> RunUpdate:
+def run_update(admin_host: MockSshWorkstation, monkeypatch: pytest.MonkeyPatch) -> RunUpdate:
     """Run the update in this process, with short pauses."""
     monkeypatch.setenv("PATH", admin_host.env["PATH"])
     monkeypatch.setattr(update, "PAUSE", 0.01)
@@ -95,12 +97,12 @@ def run_update(admin_host: Desk, monkeypatch: pytest.MonkeyPatch) -> RunUpdate:
     return lambda: update.run_rolling_update(nodes.load_cluster(admin_host.folder / "dist/mypve", [], Ssh), [])
 
 
-def set_due_steps(admin_host: Desk, *steps: str, hook: str = "") -> None:
+def set_due_steps(admin_host: MockSshWorkstation, *steps: str, hook: str = "") -> None:
     (admin_host.folder / "steps").write_text("".join(f"{step}\n" for step in steps))
     (admin_host.folder / "hook").write_text(hook)
 
 
-def read_lines(admin_host: Desk, name: str) -> list[str]:
+def read_lines(admin_host: MockSshWorkstation, name: str) -> list[str]:
     path = admin_host.folder / name
     return path.read_text().splitlines() if path.exists() else []
 
@@ -110,16 +112,16 @@ def is_running(pid: str) -> bool:
     return state.strip()[:1] not in ("", "Z")
 
 
-def test_update_runs_all_due_steps_in_order(admin_host: Desk) -> None:
+def test_update_runs_all_due_steps_in_order(admin_host: MockSshWorkstation) -> None:
     done = admin_host.run("update", "--", "/mnt/medium")
     assert done.returncode == 0, done.stdout + done.stderr
     assert read_lines(admin_host, "typed") == [f"{step} /mnt/medium" for step in STEPS]
     assert "pve2  so it is" in done.stdout and done.stdout.endswith("Nothing is left to do.\n")
-    assert (admin_host.box("pve3") / "root/pve3.sh").exists(), "back calls the node's own verify"
-    assert list((admin_host.box("pve2") / "run/desk").iterdir()) == []
+    assert (admin_host.get_node_folder("pve3") / "root/pve3.sh").exists(), "back calls the node's own verify"
+    assert list((admin_host.get_node_folder("pve2") / "run/desk").iterdir()) == []
 
 
-def test_without_a_terminal_the_confirmation_prompt_stops_the_run(admin_host: Desk) -> None:
+def test_without_a_terminal_the_confirmation_prompt_stops_the_run(admin_host: MockSshWorkstation) -> None:
     set_due_steps(admin_host, "pve2 guests", hook=f"end=' '\n{PROMPTING_HOOK}")
     done = admin_host.run("update", given="yes\n")
     assert done.returncode == 4 and read_lines(admin_host, "steps") == ["pve2 guests"]
@@ -134,7 +136,7 @@ def test_without_a_terminal_the_confirmation_prompt_stops_the_run(admin_host: De
     ("end", "answer", "status"), [(" ", "yes", 0), (r"\n", "yes", 0), (" ", "y", 4), (" ", "\x04", 130)]
 )
 def test_the_confirmation_prompt_is_answered_without_restarting_the_script(
-    admin_host: Desk, end: str, answer: str, status: int
+    admin_host: MockSshWorkstation, end: str, answer: str, status: int
 ) -> None:
     set_due_steps(admin_host, "pve2 guests", hook=f"end='{end}'\n{PROMPTING_HOOK}")
     keyboard, terminal = pty.openpty()
@@ -154,10 +156,10 @@ def test_the_confirmation_prompt_is_answered_without_restarting_the_script(
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGKILL], ids=["ctrl-c", "killed"])
-def test_the_script_and_its_children_end_with_pvegen(admin_host: Desk, number: signal.Signals) -> None:
+def test_the_script_and_its_children_end_with_pvegen(admin_host: MockSshWorkstation, number: signal.Signals) -> None:
     set_due_steps(admin_host, "pve2 guests", hook=HANGING_HOOK)
-    with admin_host.begin("update") as process:
-        until(lambda: len(read_lines(admin_host, "pids")) == 3, "the script has started its children")
+    with admin_host.start_run("update") as process:
+        wait_until(lambda: len(read_lines(admin_host, "pids")) == 3, "the script has started its children")
         pids = read_lines(admin_host, "pids")
         try:
             process.send_signal(number)
@@ -165,13 +167,13 @@ def test_the_script_and_its_children_end_with_pvegen(admin_host: Desk, number: s
             if number == signal.SIGINT:
                 assert process.returncode == 130 and "Stopping update.sh on pve2" in error
                 assert not any(map(is_running, pids)), "the lock must be free when pvegen exits"
-            until(lambda: not any(map(is_running, pids)), "the script and its children have ended", 10)
+            wait_until(lambda: not any(map(is_running, pids)), "the script and its children have ended", 10)
         finally:
             for pid in filter(is_running, pids):
                 os.kill(int(pid), signal.SIGKILL)
 
 
-def test_a_node_may_be_due_again_for_another_reason(admin_host: Desk, run_update: RunUpdate) -> None:
+def test_a_node_may_be_due_again_for_another_reason(admin_host: MockSshWorkstation, run_update: RunUpdate) -> None:
     """Small updates, then the last updates of the release, then the upgrade."""
     turns = [f"pve1 {call} {reason} {call == 'reboot'}" for reason in ("last updates", "upgrade") for call in CALLS]
     set_due_steps(admin_host, "pve1 packages small updates", *turns)
@@ -200,7 +202,11 @@ def test_a_node_may_be_due_again_for_another_reason(admin_host: Desk, run_update
     ids=["same-call", "same-back", "two-nodes", "old-kernel-boots-again", "changing-reasons"],
 )
 def test_a_loop_stops_the_run(
-    admin_host: Desk, run_update: RunUpdate, capsys: pytest.CaptureFixture[str], steps: list[str], done: int
+    admin_host: MockSshWorkstation,
+    run_update: RunUpdate,
+    capsys: pytest.CaptureFixture[str],
+    steps: list[str],
+    done: int,
 ) -> None:
     set_due_steps(admin_host, *steps)
     assert run_update() == 4 and len(read_lines(admin_host, "typed")) == done
@@ -210,7 +216,7 @@ def test_a_loop_stops_the_run(
 @pytest.mark.parametrize("call", ["guests", "reboot"])
 @pytest.mark.parametrize("drop", ["", '"$all/bin/ssh.plain" "$@"'], ids=["before-the-call", "after-the-call"])
 def test_a_lost_connection_neither_skips_nor_repeats_a_call(
-    admin_host: Desk, run_update: RunUpdate, call: str, drop: str
+    admin_host: MockSshWorkstation, run_update: RunUpdate, call: str, drop: str
 ) -> None:
     set_due_steps(admin_host, f"pve1 {call}", "pve1 back")
     (admin_host.folder / "drop").write_text(drop)
@@ -218,7 +224,9 @@ def test_a_lost_connection_neither_skips_nor_repeats_a_call(
     assert read_lines(admin_host, "typed") == [f"pve1 {call}", "pve1 back"]
 
 
-def test_a_call_that_survived_its_connection_is_ended_before_the_next(admin_host: Desk, run_update: RunUpdate) -> None:
+def test_a_call_that_survived_its_connection_is_ended_before_the_next(
+    admin_host: MockSshWorkstation, run_update: RunUpdate
+) -> None:
     """sshd has not noticed the loss, so the first call still has its standard input."""
     set_due_steps(admin_host, "pve1 guests", hook=f'if [ ! -e "$all/pids" ]; then\n{HANGING_HOOK}fi\n')
     (admin_host.folder / "drop").write_text(
@@ -232,7 +240,9 @@ def test_a_call_that_survived_its_connection_is_ended_before_the_next(admin_host
     assert (status, left, read_lines(admin_host, "typed")) == (0, [], ["pve1 guests"] * 2)
 
 
-def test_a_script_killed_by_the_shutdown_counts_as_a_reboot(admin_host: Desk, run_update: RunUpdate) -> None:
+def test_a_script_killed_by_the_shutdown_counts_as_a_reboot(
+    admin_host: MockSshWorkstation, run_update: RunUpdate
+) -> None:
     killed = '[ "$1" != reboot ] || { sed -i 1d "$all/steps"; echo second >"$all/boot"; kill $$; }'
     set_due_steps(admin_host, "pve1 reboot", "pve1 back", hook=killed)
     assert run_update() == 0 and read_lines(admin_host, "typed") == ["pve1 reboot", "pve1 back"]
@@ -242,7 +252,7 @@ def test_a_script_killed_by_the_shutdown_counts_as_a_reboot(admin_host: Desk, ru
     ("hook", "message"), [("exit 0", "pve1 has not rebooted"), ('rm "$all/boot"; exit 0', "pve1 has not answered")]
 )
 def test_back_waits_for_a_new_boot(
-    admin_host: Desk, run_update: RunUpdate, monkeypatch: pytest.MonkeyPatch, hook: str, message: str
+    admin_host: MockSshWorkstation, run_update: RunUpdate, monkeypatch: pytest.MonkeyPatch, hook: str, message: str
 ) -> None:
     monkeypatch.setattr(update, "BOOT_TIMEOUT", 0.0)
     set_due_steps(admin_host, "pve1 reboot", hook=hook)
@@ -251,19 +261,21 @@ def test_back_waits_for_a_new_boot(
     assert read_lines(admin_host, "typed") == ["pve1 reboot"]
 
 
-def test_status_255_of_the_script_is_not_a_lost_connection(admin_host: Desk, run_update: RunUpdate) -> None:
+def test_status_255_of_the_script_is_not_a_lost_connection(
+    admin_host: MockSshWorkstation, run_update: RunUpdate
+) -> None:
     set_due_steps(admin_host, "pve1 guests", hook="exit 255")
     assert run_update() == 1 and read_lines(admin_host, "typed") == ["pve1 guests"]
 
 
-def test_an_undescribed_node_is_left_for_a_manual_update(admin_host: Desk) -> None:
+def test_an_undescribed_node_is_left_for_a_manual_update(admin_host: MockSshWorkstation) -> None:
     set_due_steps(admin_host, "byhand guests")
     done = admin_host.run("update")
     assert done.returncode == 4 and done.stdout.endswith("Next, on byhand: sh update.sh guests\n") and not done.stderr
 
 
 def test_update_refuses_a_build_without_update_sh_and_the_node_option(tmp_path: Path) -> None:
-    done = Desk(tmp_path).run("update")
+    done = MockSshWorkstation(tmp_path).run("update")
     assert done.returncode == 1 and "mypve was built without update.sh" in done.stderr
-    wrong = Desk(tmp_path / "other").run("update", "--node", "pve1")
+    wrong = MockSshWorkstation(tmp_path / "other").run("update", "--node", "pve1")
     assert wrong.returncode == 64 or "update always runs on all nodes" in wrong.stderr

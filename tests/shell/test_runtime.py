@@ -27,7 +27,7 @@ DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
 def test_the_runtime_is_identical_in_all_scripts_of_a_network_manager() -> None:
     found: dict[str, set[str]] = {}
     for path in (*workstation.EXAMPLES, *workstation.FIXTURES):
-        for script in workstation.rendered(workstation.view(path)):
+        for script in workstation.render_scripts(workstation.load_view(path)):
             below = script.text.partition("\n# RUNTIME ")[2]
             found.setdefault(below.split(" ")[1], set()).add(below)
     assert found.keys() == {"etcnet", "ifupdown2", "none"}
@@ -35,7 +35,7 @@ def test_the_runtime_is_identical_in_all_scripts_of_a_network_manager() -> None:
 
 
 def test_the_documented_command_reproduces_the_runtime_digest(tmp_path: Path) -> None:
-    for path in workstation.scripts_of_nodes():
+    for path in workstation.list_example_scripts():
         text = path.read_text("utf-8")
         assert f"#   {RUNTIME_DIGEST_COMMAND}\n" in text
         done = subprocess.run(
@@ -61,16 +61,21 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     """A script has every function that its node-specific part and its chapters call, and no unused chapter."""
     texts: dict[str, set[str]] = {}
     more = 'join = "api"\n[qdevice]\naddress = "10.0.0.9"\n[web]\nallow = ["10.0.0.0/24"]\n[watch]\n[packages]\nsystem = "http://10.0.0.9/mirror"\n[network]'
-    by_api = workstation.view_of(workstation.small().replace("[network]", more), tmp_path)
-    old_jobs = workstation.view_of(
-        workstation.small(target="alt-p9") + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n', tmp_path
+    by_api = workstation.load_view_from_text(workstation.describe_small_cluster().replace("[network]", more), tmp_path)
+    old_jobs = workstation.load_view_from_text(
+        workstation.describe_small_cluster(target="alt-p9")
+        + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n',
+        tmp_path,
     )
-    machine = workstation.view_of(workstation.small().replace('"pve1"', '"pve1"\nmac = "02:00:00:00:00:01"'), tmp_path)
+    machine = workstation.load_view_from_text(
+        workstation.describe_small_cluster().replace('"pve1"', '"pve1"\nmac = "02:00:00:00:00:01"'), tmp_path
+    )
     behind = '[[node.bridge]]\nname = "vmbr9"\naddress = "10.90.0.1/24"\nmasquerade = true\n'
-    classic = workstation.view_of(
-        workstation.small(target="pve-6").replace("[network]", 'names = "dns"\n[network]') + behind, tmp_path
+    classic = workstation.load_view_from_text(
+        workstation.describe_small_cluster(target="pve-6").replace("[network]", 'names = "dns"\n[network]') + behind,
+        tmp_path,
     )
-    by_keys = workstation.view(workstation.ROOT / "tests/fixtures/descriptions/trust_by_keys.toml")
+    by_keys = workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/trust_by_keys.toml")
     tables = '[[sdn.dns]]\ndns = "names"\ntype = "powerdns"\nurl = "http://10.0.0.7"\n[[ha.resource]]\nsid = "vm:100"\n'
     tables += '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
     tables += 'metadata_servers = ["pve1"]\n[[ceph.pool]]\nname = "fast"\n[[ceph.fs]]\nname = "files"\n'
@@ -78,12 +83,18 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     tables += '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "corp.example.org"\nserver1 = "10.0.0.5"\nsync_time = "04:00"\n'
     tables += '[[storage]]\nid = "disk"\ntype = "zfspool"\npool = "tank"\n[[pool]]\nname = "web"\nstorages = ["disk"]\n'
     tables += '[[storage]]\nid = "subvolumes"\ntype = "btrfs"\npath = "/srv/btrfs"\n'
-    sdn = workstation.view_of(workstation.small(target="pve-9") + tables, tmp_path)
+    sdn = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
     pools = format_pool_table("zfs", "tank", "ab", raidlevel="mirror") + format_pool_table("lvmthin", "fast", "c")
     pools += format_pool_table("directory", "files", "d")
-    disks = workstation.view_of(workstation.small(target="pve-9") + 'zfs_arc_max = "8GiB"\n' + pools, tmp_path)
-    certificate = workstation.view_of(workstation.small(target="pve-9") + "custom_certificate = true\n", tmp_path)
-    acme = workstation.view_of(workstation.small(target="pve-9") + BY_DNS + ACCOUNT + EXAMPLE_CA + PLUGIN, tmp_path)
+    disks = workstation.load_view_from_text(
+        workstation.describe_small_cluster(target="pve-9") + 'zfs_arc_max = "8GiB"\n' + pools, tmp_path
+    )
+    certificate = workstation.load_view_from_text(
+        workstation.describe_small_cluster(target="pve-9") + "custom_certificate = true\n", tmp_path
+    )
+    acme = workstation.load_view_from_text(
+        workstation.describe_small_cluster(target="pve-9") + BY_DNS + ACCOUNT + EXAMPLE_CA + PLUGIN, tmp_path
+    )
     for view in (
         acme,
         certificate,
@@ -94,10 +105,10 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         old_jobs,
         classic,
         by_keys,
-        workstation.view(workstation.ROOT / "tests/fixtures/descriptions/existing_network.toml"),
-        *(workstation.view(path) for path in workstation.EXAMPLES),
+        workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/existing_network.toml"),
+        *(workstation.load_view(path) for path in workstation.EXAMPLES),
     ):
-        for script in workstation.rendered(view):
+        for script in workstation.render_scripts(view):
             names = {chapter.name for chapter in script.chapters}
             assert ("admission" in names) == ("\n#   admit " in script.head)
             assert ("join-by-api" in names) == ("\n    want_joined_by_api " in script.head)
@@ -116,14 +127,14 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
 
 def test_split_functions_finds_every_runtime_function() -> None:
     """This includes a function whose last line redirects its output."""
-    text = workstation.renderer().get_runtime("ifupdown2").text
+    text = workstation.get_renderer().get_runtime("ifupdown2").text
     assert [name for name, _ in split_functions(text) if name] == DEFINED.findall(text)
 
 
 def test_no_two_functions_have_the_same_name() -> None:
     """The later definition would silently replace the earlier one."""
     for manager in ("etcnet", "ifupdown2", "none"):
-        runtime = workstation.renderer().get_runtime(manager)
+        runtime = workstation.get_renderer().get_runtime(manager)
         found = Counter(DEFINED.findall(runtime.text + "".join(chapter.text for chapter in runtime.chapters)))
         assert [name for name, count in found.items() if count > 1] == []
 
@@ -148,7 +159,7 @@ def test_every_runtime_function_is_called_somewhere() -> None:
 
 def test_a_network_change_does_not_wait_for_the_progress_notifier(tmp_path: Path) -> None:
     """The notifier is also a child process of the script, and ends only when the script continues."""
-    text = workstation.rendered(workstation.view(LOCAL))[0].text
+    text = workstation.render_scripts(workstation.load_view(LOCAL))[0].text
     function = re.search(r"^print_test_addresses\(\) \{\n.*?^\}\n", text, re.MULTILINE | re.DOTALL)
     assert function is not None
     script = f"""
@@ -172,12 +183,12 @@ printf '%s\n' "$answered" | sort
 
 
 def test_runtime_command_prints_the_runtime_of_the_described_scripts(tmp_path: Path) -> None:
-    script = workstation.rendered(workstation.view(LOCAL))[0].text
-    printed = workstation.pvegen("runtime", LOCAL)
+    script = workstation.render_scripts(workstation.load_view(LOCAL))[0].text
+    printed = workstation.run_pvegen("runtime", LOCAL)
     assert printed.returncode == 0 and script.endswith(printed.stdout) and "\nmain() {\n" in printed.stdout
-    digest = workstation.pvegen("runtime", "--digest", LOCAL).stdout
+    digest = workstation.run_pvegen("runtime", "--digest", LOCAL).stdout
     assert f"\n# RUNTIME {__version__} etcnet {digest}" in printed.stdout
-    report = json.loads(workstation.pvegen("runtime", "--target", "alt-p9", "--format", "json").stdout)
+    report = json.loads(workstation.run_pvegen("runtime", "--target", "alt-p9", "--format", "json").stdout)
     assert (report["manager"], report["sha256"]) == ("etcnet", digest.strip())
     # Without a description, the output is the part that all scripts share.
     assert (
@@ -186,21 +197,21 @@ def test_runtime_command_prints_the_runtime_of_the_described_scripts(tmp_path: P
         and "\n# CHAPTER " not in report["text"]
     )
     (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8"), "utf-8")
-    assert workstation.pvegen("runtime", cwd=tmp_path).stdout == printed.stdout
+    assert workstation.run_pvegen("runtime", cwd=tmp_path).stdout == printed.stdout
 
 
 def test_runtime_command_defaults_to_pve_9_and_rejects_an_unknown_target(tmp_path: Path) -> None:
-    done = workstation.pvegen("runtime", cwd=tmp_path)
+    done = workstation.run_pvegen("runtime", cwd=tmp_path)
     assert f"\n# RUNTIME {__version__} ifupdown2 " in done.stdout and "this is the runtime for pve-9" in done.stderr
-    done = workstation.pvegen("runtime", "--target", "pve9", cwd=tmp_path)
+    done = workstation.run_pvegen("runtime", "--target", "pve9", cwd=tmp_path)
     assert (done.returncode, done.stdout) == (2, "") and "Did you mean pve-9?" in done.stderr
 
 
 def test_runtime_command_prints_one_function_with_its_callees() -> None:
-    done = workstation.pvegen("runtime", "--target", "pve-9", "--function", "call_close")
+    done = workstation.run_pvegen("runtime", "--target", "pve-9", "--function", "call_close")
     names = DEFINED.findall(done.stdout)
     assert (done.returncode, names[0]) == (0, "call_close") and "end_admission" in names and "main" not in names
     # Nothing between the quotes of "trap" and the next ones gets lost.
-    assert "\nroll_back() {\n" in workstation.pvegen("runtime", "--target", "pve-9", "--function", "main").stdout
-    done = workstation.pvegen("runtime", "--target", "pve-9", "--function", "call_clos")
+    assert "\nroll_back() {\n" in workstation.run_pvegen("runtime", "--target", "pve-9", "--function", "main").stdout
+    done = workstation.run_pvegen("runtime", "--target", "pve-9", "--function", "call_clos")
     assert (done.returncode, done.stdout) == (2, "") and "Did you mean call_close?" in done.stderr

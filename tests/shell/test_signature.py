@@ -21,7 +21,7 @@ from pvegen.bundle import archive, signature
 from pvegen.bundle.contents import create_bundle_from_folder
 from pvegen.main import run
 
-pytestmark = [pytest.mark.needs("ssh-keygen"), pytest.mark.ci]
+pytestmark = [pytest.mark.needs("ssh-keygen"), pytest.mark.core]
 
 
 def _create_key(path: Path, *words: str, passphrase: str = "") -> Path:
@@ -34,7 +34,7 @@ def _create_key(path: Path, *words: str, passphrase: str = "") -> Path:
 def signed_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Returns a directory with a bundle, two keys, and the bundle's signature by the first key."""
     folder = tmp_path_factory.mktemp("signed")
-    view = workstation.view_of(workstation.small(), folder)
+    view = workstation.load_view_from_text(workstation.describe_small_cluster(), folder)
     build.build_clusters([view], folder / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
     data = archive.pack_tar(create_bundle_from_folder(folder / "dist" / "small"))
     (folder / "small.tar").write_bytes(data)
@@ -47,7 +47,7 @@ def signed_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def _sign(path: Path, key: Path, **env: str) -> subprocess.CompletedProcess[str]:
     """Runs `pvegen sign` without a terminal, and without an ssh-agent unless `env` names one."""
     clean = {"SSH_AUTH_SOCK": "", "DISPLAY": "", "SSH_ASKPASS": "", **env}
-    return workstation.pvegen("sign", path, "--key", key, env=clean, start_new_session=True)
+    return workstation.run_pvegen("sign", path, "--key", key, env=clean, start_new_session=True)
 
 
 def _copy_bundle(signed_folder: Path, folder: Path) -> Path:

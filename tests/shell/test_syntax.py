@@ -12,7 +12,7 @@ def test_every_script_parses(shell: tuple[str, ...], tmp_path: Path) -> None:
     shapes = {
         s.own: s
         for p in (*workstation.EXAMPLES, *workstation.FIXTURES)
-        for s in workstation.rendered(workstation.view(p))
+        for s in workstation.render_scripts(workstation.load_view(p))
     }
     for number, script in enumerate(shapes.values()):
         path = tmp_path / f"{number}.sh"

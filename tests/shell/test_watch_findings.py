@@ -10,7 +10,7 @@ from helpers import workstation
 from history import build_with_release
 
 WITHOUT_IDS = "9929fbd0"
-DESCRIPTION = workstation.small(target="pve-9") + "[watch]\n"
+DESCRIPTION = workstation.describe_small_cluster(target="pve-9") + "[watch]\n"
 # The surroundings of a step in verify. The mocks make each check fail.
 SETUP = """
 line_break='
@@ -47,7 +47,9 @@ def get_functions(script: str) -> str:
 
 @pytest.fixture(scope="module")
 def current(tmp_path_factory: pytest.TempPathFactory) -> str:
-    return get_functions(workstation.rendered(workstation.view_of(DESCRIPTION, tmp_path_factory.mktemp("new")))[0].text)
+    return get_functions(
+        workstation.render_scripts(workstation.load_view_from_text(DESCRIPTION, tmp_path_factory.mktemp("new")))[0].text
+    )
 
 
 @pytest.fixture(scope="module")

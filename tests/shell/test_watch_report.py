@@ -29,8 +29,10 @@ DRIFT = "subtest services; differs cron start '' true"
 
 @pytest.fixture(scope="module")
 def functions(tmp_path_factory: pytest.TempPathFactory) -> str:
-    view = workstation.view_of(workstation.small(target="pve-9") + "[watch]\n", tmp_path_factory.mktemp("watch"))
-    return workstation.rendered(view)[0].text.partition("\nset -u\n")[2].removesuffix(END)
+    view = workstation.load_view_from_text(
+        workstation.describe_small_cluster(target="pve-9") + "[watch]\n", tmp_path_factory.mktemp("watch")
+    )
+    return workstation.render_scripts(view)[0].text.partition("\nset -u\n")[2].removesuffix(END)
 
 
 def get_mail(functions: str, folder: Path, steps: str, *, online: int = 1, quorate: int = 1) -> tuple[str, str]:

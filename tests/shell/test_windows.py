@@ -13,7 +13,7 @@ from helpers import workstation
 WINDOWS = workstation.ROOT / "tests" / "windows"
 SIGNATURE_TESTS = "tests/shell/test_signature.py"
 RUN_TESTS = "tests/shell/test_run.py"
-TESTS = ("tests/unit/test_commands.py", "tests/unit/test_read.py", "tests/build/test_output.py")
+TESTS = ("tests/unit/test_commands.py", "tests/unit/test_description_loading.py", "tests/build/test_output.py")
 SAMPLE_TESTS = (
     f"{SIGNATURE_TESTS}::test_a_signed_bundle_verifies_with_pvegen_and_with_the_printed_commands[ed25519]",
     f"{RUN_TESTS}::test_apply_runs_on_one_node_after_another_and_prints_the_summary",
@@ -38,7 +38,7 @@ def python(tmp_path: Path) -> Path:
     return command
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.slow
 @pytest.mark.needs("ssh-keygen")
 def test_workstation_tests_pass_without_the_features_that_windows_lacks(python: Path) -> None:
@@ -67,7 +67,7 @@ def test_the_windows_mock_hides_posix_only_features(python: Path) -> None:
 
 
 def test_a_node_named_like_a_windows_device_is_not_built(python: Path, tmp_path: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(workstation.small("depot", nodes=["pve1", "aux"]), "utf-8")
+    (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster("depot", nodes=["pve1", "aux"]), "utf-8")
     words = [python, "-m", "pvegen", "build", "--no-lint"]
     env = {**os.environ, "PYTHONPATH": str(workstation.ROOT)}
     done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=False, env=env)

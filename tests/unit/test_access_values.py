@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pve_values
-from helpers.properties import WAY
+from helpers.properties import PROPERTIES_MODE
 from pve import sections
 from pve.usercfg import Users
 from storages_support import HEAD
@@ -79,7 +79,7 @@ def render_user_cfg(step: dict[str, Any]) -> str:
     for right in step["rights"]:
         for role in right["roles"]:
             who = ("@" if right["of"] == "groups" else "") + right["who"]
-            users.rights[right["path"], who, role.removesuffix("=0")] = str(int(not role.endswith("=0")))
+            users.acls[right["path"], who, role.removesuffix("=0")] = str(int(not role.endswith("=0")))
     return str(Users(str(users)))
 
 
@@ -87,7 +87,7 @@ def test_a_second_run_never_finds_a_difference(tmp_path: Path) -> None:
     chance = random.Random("people")
     lines: list[str] = []
     cases, shell = [], ""
-    for number in range(50 if WAY else 10):
+    for number in range(50 if PROPERTIES_MODE else 10):
         text = generate_description(chance)
         step = pve_values.plan_step_values(text)["access"]
         shell = shell or pve_values.extract_functions(text)
@@ -95,7 +95,7 @@ def test_a_second_run_never_finds_a_difference(tmp_path: Path) -> None:
         folder.mkdir()
         (folder / "user.cfg").write_text(render_user_cfg(step), "utf-8")
         realms = {"pam": {"": "pam"}, "corp": {"": "ad"} | pve_values.decode_arguments(step["realms"][0]["has"])}
-        (folder / "domains.cfg").write_text(sections.written(realms, "domains", chance), "utf-8")
+        (folder / "domains.cfg").write_text(sections.format_sections(realms, "domains", chance), "utf-8")
         for table in ("realm", "role", "group", "user"):
             cases += [(folder, f"{table}/{one['name']}", one["has"]) for one in step[f"{table}s"]]
         lines.append(pve_values.format_folder_assignment(folder))

@@ -40,14 +40,14 @@ def test_applied_options_and_backup_jobs_show_no_difference(tmp_path: Path) -> N
         folder = tmp_path / str(number)
         folder.mkdir()
         options = pve_values.decode_arguments(steps["datacenter"]["words"]) | {"email_from": "other@example.org"}
-        written = datacenter.written_options(options)
+        written = datacenter.format_options(options)
         if chance.random() < 0.5:  # any later write changes the spelling
-            written = datacenter.written_options(datacenter.evened(datacenter.read_options(written)))
+            written = datacenter.format_options(datacenter.normalize_options(datacenter.read_options(written)))
         (folder / "datacenter.cfg").write_text(written, "utf-8")
         jobs = {
             job["id"]: {"": "vzdump"} | pve_values.decode_arguments(job["words"]) for job in steps["backup"]["jobs"]
         }
-        (folder / "jobs.cfg").write_text(sections.written(jobs, "jobs", chance), "utf-8")
+        (folder / "jobs.cfg").write_text(sections.format_sections(jobs, "jobs", chance), "utf-8")
         cases.append((folder, "options", steps["datacenter"]["words"]))
         cases += [(folder, f"job/{job['id']}", job["words"]) for job in steps["backup"]["jobs"]]
     assert [line for line in pve_values.list_differences(shell, cases) if line != "options: not there"] == []

@@ -17,8 +17,8 @@ from pvegen.main import run
 
 ROOT = Path(__file__).parent.parent.parent
 EXAMPLE = os.fspath(ROOT / "examples" / "mypve.toml")
-CLEAN = os.fspath(ROOT / "tests" / "errors" / "no_mistake.toml")
-WRONG = os.fspath(ROOT / "tests" / "errors" / "five_mistakes.toml")
+CLEAN = os.fspath(ROOT / "tests" / "errors" / "no_errors.toml")
+WRONG = os.fspath(ROOT / "tests" / "errors" / "five_errors.toml")
 
 
 def run_pvegen(*arguments: str) -> int:

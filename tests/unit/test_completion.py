@@ -84,7 +84,7 @@ def test_unsupported_shell_is_reported(monkeypatch: pytest.MonkeyPatch, capsys: 
     assert "tcsh_source is not supported" in capsys.readouterr().err
 
 
-@pytest.mark.ci
+@pytest.mark.core
 @pytest.mark.needs("bash")
 def test_completion_script_works_in_a_real_bash(tmp_path: Path) -> None:
     command = tmp_path / "pvegen"

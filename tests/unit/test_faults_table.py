@@ -12,17 +12,17 @@ def build_complete_cells() -> dict[tuple[str, str], Cell]:
 
 def test_table_is_complete_only_with_results_from_all_parts() -> None:
     collector = Collector()
-    assert not collector.is_whole()
+    assert not collector.is_complete()
     collector.cells.update(build_complete_cells())
-    assert collector.is_whole()
+    assert collector.is_complete()
     collector.cells[next(iter(ROWS)), COLUMNS[0]].seen.discard(0)
-    assert not collector.is_whole()
+    assert not collector.is_complete()
 
 
 def test_writing_the_table_preserves_the_rest_of_the_page() -> None:
     page = f"# Safety\n\nbefore\n\n{BEGIN}\nold\n{END}\n\nafter\n"
-    assert table.put_into(page, "new\n") == page.replace("old", "new")
-    made = table.put_into("# Safety\n\nbefore\n", "new\n")
+    assert table.insert_table(page, "new\n") == page.replace("old", "new")
+    made = table.insert_table("# Safety\n\nbefore\n", "new\n")
     assert made.startswith("# Safety\n\nbefore\n\n## Faults") and made.endswith(f"{BEGIN}\nnew\n{END}\n")
 
 
@@ -32,7 +32,7 @@ def test_sample_is_evenly_spread_and_deterministic() -> None:
     if not sample.EVERY:
         assert [point // 10 for point in picked] == list(range(10))
     assert picked == sample.pick(points, 10, "x")
-    assert sorted(point for part in range(sample.PARTS) for point in sample.share(points, part)) == points
+    assert sorted(point for part in range(sample.PARTS) for point in sample.select_part(points, part)) == points
     assert sample.pick(points[:5], 10) == points[:5]
 
 

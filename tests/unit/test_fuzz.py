@@ -7,7 +7,7 @@ import tempfile
 from pathlib import Path
 
 import tomli_w
-from helpers.properties import examples
+from helpers.properties import limit_examples
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -90,26 +90,26 @@ def build_table_strategy(kind: type[Table]) -> st.SearchStrategy[dict[str, objec
     return st.fixed_dictionaries({}, optional=keys)
 
 
-@examples(150)
+@limit_examples(150)
 @given(st.binary(max_size=300), st.sampled_from(COMMANDS))
 def test_random_bytes_cause_no_crash(data: bytes, command: list[str]) -> None:
     assert run_on_bytes(data, command) in (0, 1)
 
 
-@examples(50, 1500)
+@limit_examples(50, 1500)
 @given(st.dictionaries(KEYS, VALUES, max_size=6), st.sampled_from(COMMANDS))
 def test_random_toml_causes_no_crash(data: dict[str, object], command: list[str]) -> None:
     assert run_on_bytes(tomli_w.dumps(data).encode("utf-8", "replace"), command) in (0, 1)
 
 
-@examples(50, 4000)
+@limit_examples(50, 4000)
 @given(build_table_strategy(Description), st.sampled_from(COMMANDS))
 def test_random_well_formed_descriptions_cause_no_crash(data: dict[str, object], command: list[str]) -> None:
     data["format"] = 1
     assert run_on_bytes(tomli_w.dumps(data).encode("utf-8", "replace"), command) in (0, 1)
 
 
-@examples(120, 4000)
+@limit_examples(120, 4000)
 @given(st.data())
 def test_mutated_descriptions_cause_no_crash(data: st.DataObject) -> None:
     text = data.draw(st.sampled_from(GOOD))

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from helpers.properties import examples
+from helpers.properties import limit_examples
 from hypothesis import given
 from hypothesis import strategies as st
 from import_facts_support import FACTS, extend_facts, import_as_toml
@@ -154,7 +154,7 @@ def test_table_with_two_errors_is_omitted_only_once() -> None:
     assert import_as_dict(extend_facts(*data, *wrong))["storage"] == import_as_dict(extend_facts(*data))["storage"]
 
 
-@examples(150)
+@limit_examples(150)
 @given(st.binary(max_size=300), st.integers(0, len(FACTS)), st.integers(0, len(FACTS)))
 def test_random_bytes_in_facts_cause_no_crash(data: bytes, start: int, end: int) -> None:
     text = FACTS.encode()
@@ -188,7 +188,7 @@ KEYS = st.sampled_from(
 )
 
 
-@examples(150)
+@limit_examples(150)
 @given(st.lists(st.tuples(KEYS, st.lists(WORDS, max_size=4)), max_size=12))
 def test_random_fact_lines_give_safe_output_or_a_refusal(lines: list[tuple[str, list[str]]]) -> None:
     """The output is valid TOML and contains no terminal escape sequences."""

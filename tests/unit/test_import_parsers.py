@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from helpers.properties import examples
+from helpers.properties import limit_examples
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -65,7 +65,7 @@ def generate_stanza(draw: st.DrawFn, name: str) -> tuple[list[str], set[str]]:
     return [lines[0], *(indent + line.replace(" ", draw(BLANK), 1) + draw(END) for line in lines[1:])], facts
 
 
-@examples(40)
+@limit_examples(40)
 @given(
     first=generate_stanza("eth0"),
     second=generate_stanza("vmbr0"),
@@ -145,7 +145,7 @@ def test_probe_reads_etcnet_addresses_routes_and_ports(tmp_path: Path) -> None:
     }
 
 
-@examples(30)
+@limit_examples(30)
 @given(hosts=st.lists(st.tuples(st.sampled_from(["10.0.0.5", "127.0.1.1", "::1", "fd00:5::1"]), NAMES, BLANK, END), max_size=6),
        remark=st.sampled_from(["", "#10.0.0.6 gone", "# old", "\t"]))  # fmt: skip
 def test_probe_reads_hosts_entries_except_loopback(
@@ -169,7 +169,7 @@ MEMBERS = st.lists(
 )  # fmt: skip
 
 
-@examples(100)
+@limit_examples(100)
 @given(name=st.from_regex(r"[a-zA-Z][a-zA-Z0-9-]{0,14}", fullmatch=True), members=MEMBERS,
        priorities=st.dictionaries(st.integers(0, 7), st.integers(0, 255)), data=st.data())  # fmt: skip
 def test_corosync_conf_is_parsed_regardless_of_order_and_whitespace(

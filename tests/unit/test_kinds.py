@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 import pytest
-from helpers.properties import examples
+from helpers.properties import limit_examples
 from hypothesis import example, given
 from hypothesis import strategies as st
 
@@ -30,7 +30,7 @@ def generate_scoped_address(draw: st.DrawFn) -> str:
     return text[:at] + piece + text[at:]
 
 
-@examples(300)
+@limit_examples(300)
 @example("fe80::1%eth0 trust port 1 # ; reboot | x")
 @example("fd00:1::%x y/64")
 @given(st.one_of(generate_scoped_address(), st.text(max_size=30)))

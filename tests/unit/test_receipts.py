@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from helpers.properties import examples
+from helpers.properties import limit_examples
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -299,7 +299,7 @@ NASTY = st.text(max_size=60) | st.sampled_from(
 )
 
 
-@examples(100)
+@limit_examples(100)
 @given(st.lists(st.tuples(KEYS, NASTY), max_size=12))
 def test_hostile_lines_with_a_valid_digest_are_harmless(lines: list[tuple[str, str]]) -> None:
     """Only BrokenReceipt may be raised, and the output has no terminal escapes or active HTML."""

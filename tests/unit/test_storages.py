@@ -92,7 +92,7 @@ def render_storage_cfg(storages: list[dict[str, str]], chance: random.Random) ->
             k: v for k, v in words.items() if v and (k, v) != ("disable", "0")
         }
     for _ in range(chance.randrange(1, 4)):
-        text = sections.written(found, "storage", chance)
+        text = sections.format_sections(found, "storage", chance)
         found = sections.read(text)
     return text
 

@@ -16,7 +16,7 @@ import pytest
 from lab.ceph import CEPH, CephLab, describe_ceph, start_ceph_cluster
 from lab.requirements import require_lab
 from sandbox.machine import Result
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 from scripts.ceph_support import MockCeph
 
 pytestmark = pytest.mark.xdist_group("ceph-contracts")
@@ -42,7 +42,7 @@ class Cluster:
 
     def wait_for_check(self, code: str) -> str:
         """Returns the message of a health check, once it is raised."""
-        until(lambda: code in self.read("status")["health"]["checks"], code, 180, every=2)
+        wait_until(lambda: code in self.read("status")["health"]["checks"], code, 180, every=2)
         return str(self.read("status")["health"]["checks"][code]["summary"]["message"])
 
 
@@ -79,7 +79,7 @@ def ceph(request: pytest.FixtureRequest, start_lab: Callable[[], CephLab], tmp_p
     cluster = Cluster(run, lab.stop_daemon)
     yield cluster
     lab.start_daemons()
-    until(lambda: lab.read_status(), "Ceph answers", 120)
+    wait_until(lambda: lab.read_status(), "Ceph answers", 120)
     for command in cluster.undo:
         run(command).check()
 
@@ -178,7 +178,9 @@ def test_ok_to_stop_allows_one_of_three_daemons_unless_min_size_forbids_it(ceph:
         ceph.run(command).status for command in ("osd ok-to-stop 1", "osd ok-to-stop 1 2", "mon ok-to-stop pve2")
     ] == [0, EBUSY, 0]
     ceph.change("osd pool set guests min_size 3", "osd pool set guests min_size 2")
-    until(lambda: ceph.run("osd ok-to-stop 1").status == EBUSY, "a pool that needs all its copies forbids it", every=2)
+    wait_until(
+        lambda: ceph.run("osd ok-to-stop 1").status == EBUSY, "a pool that needs all its copies forbids it", every=2
+    )
 
 
 def test_full_ratios_out_of_order_cause_health_err(ceph: Cluster) -> None:
@@ -189,7 +191,9 @@ def test_full_ratios_out_of_order_cause_health_err(ceph: Cluster) -> None:
 
 def test_one_of_three_hosts_is_never_safe_to_destroy(ceph: Cluster) -> None:
     ceph.change("osd out 2", "osd in 2")
-    until(lambda: ceph.read_pg_states() == {"active+clean+remapped"}, "Ceph has moved all that it can", 180, every=2)
+    wait_until(
+        lambda: ceph.read_pg_states() == {"active+clean+remapped"}, "Ceph has moved all that it can", 180, every=2
+    )
     assert (ceph.run("osd safe-to-destroy osd.2").status, ceph.run("osd ok-to-stop 2").status) == (EBUSY, 0)
     assert re.search(r"(?m) osd\.2 +up +0 +1\.00000 *$", ceph.run("osd tree").check().stdout)
     assert ceph.run("osd purge 2 --yes-i-really-mean-it").status == EBUSY
@@ -202,9 +206,9 @@ def test_unreadable_data_is_only_a_warning(ceph: Cluster) -> None:
 
     ceph.stop("osd", "pve3")
     assert ceph.wait_for_check("OSD_DOWN") == "1 osds down"
-    until(lambda: are_all("active+undersized"), "a copy is missing", 180, every=2)
+    wait_until(lambda: are_all("active+undersized"), "a copy is missing", 180, every=2)
     ceph.stop("osd", "pve2")
-    until(lambda: are_all("undersized+peered"), "no placement group is active", 180, every=2)
+    wait_until(lambda: are_all("undersized+peered"), "no placement group is active", 180, every=2)
     ceph.wait_for_check("PG_AVAILABILITY")
     assert (
         ceph.read("status")["health"]["status"] == "HEALTH_WARN"
@@ -219,10 +223,10 @@ def test_status_keeps_the_last_placement_group_states_without_a_manager(ceph: Cl
 
 def test_commands_fail_without_monitor_quorum(ceph: Cluster) -> None:
     ceph.stop("mon", "pve3")
-    until(lambda: ceph.run("mon ok-to-stop pve2").status == EBUSY, "a second monitor may not stop", 120, every=2)
+    wait_until(lambda: ceph.run("mon ok-to-stop pve2").status == EBUSY, "a second monitor may not stop", 120, every=2)
     assert ceph.wait_for_check("MON_DOWN").startswith("1/3 mons down")
     ceph.stop("mon", "pve2")
-    until(lambda: ceph.run("osd dump").status != 0, "Ceph does not respond", 120)
+    wait_until(lambda: ceph.run("osd dump").status != 0, "Ceph does not respond", 120)
     done = ceph.run("osd dump")
     assert (done.status, done.stdout) == (1, "")
 

@@ -14,7 +14,7 @@ from lab.guest_support import (
 
 from .support import ON_CLUSTER, read_lrm_status
 
-pytestmark = [mark for mark in ON_CLUSTER if mark.name != "ci"]
+pytestmark = [mark for mark in ON_CLUSTER if mark.name != "core"]
 
 
 @pytest.fixture

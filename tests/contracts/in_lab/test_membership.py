@@ -6,7 +6,7 @@ import pytest
 from lab.cluster import Lab
 from lab.guest_support import guest, read_json
 from lab.node import Node
-from scripts.nodes import in_quorum, members
+from scripts.nodes import is_quorate, read_members
 
 from .support import ON_CLUSTER, pvesh_get
 
@@ -21,7 +21,7 @@ def read_votes(node: Node) -> dict[str, str]:
 def stop_corosync(lab: Lab, *names: str) -> None:
     for name in names:
         lab[name].run("systemctl stop corosync").check()
-    lab.until(lambda: not any(members(lab["pve1"])[name] for name in names), f"{names} are offline")
+    lab.until(lambda: not any(read_members(lab["pve1"])[name] for name in names), f"{names} are offline")
 
 
 def test_the_members_file_has_a_fixed_key_order(cluster: Lab) -> None:
@@ -90,7 +90,7 @@ def test_lowering_the_expected_votes_restores_quorum(cluster: Lab) -> None:
     guest(cluster, "pve1", 100, start=False)
     guest(cluster, "pve2", 101, start=False)
     stop_corosync(cluster, "pve2", "pve3")
-    cluster.until(lambda: not in_quorum(pve1), "pve1 has lost quorum")
+    cluster.until(lambda: not is_quorate(pve1), "pve1 has lost quorum")
     assert {"Quorate": "No", "Total votes": "1", "Quorum": "2"}.items() <= read_votes(pve1).items()
     assert pve1.run("corosync-quorumtool -s").status == pve1.run("pvecm status").status == 2
     assert (read_votes(pve2), pve2.run("corosync-quorumtool -s").status) == ({}, 1)
@@ -99,7 +99,7 @@ def test_lowering_the_expected_votes_restores_quorum(cluster: Lab) -> None:
         refused = pve1.run(command)
         assert refused.status != 0 and "cluster not ready - no quorum?" in refused.stderr
     pve1.run("pvecm expected 1").check()
-    cluster.until(lambda: in_quorum(pve1), "pve1 has quorum")
+    cluster.until(lambda: is_quorate(pve1), "pve1 has quorum")
     assert read_votes(pve1)["Expected votes"] == "1"
     # A guest of a dead node is recovered by moving its configuration.
     pve1.run("mv /etc/pve/nodes/pve2/qemu-server/101.conf /etc/pve/nodes/pve1/qemu-server/ && qm start 101").check()
@@ -117,12 +117,12 @@ def test_delnode_removes_an_offline_node_and_leaves_its_directory(cluster: Lab) 
     try:
         pve1.run("pvecm delnode pve3").check()
         assert not re.search(r"name: pve3", pve1.read(CONF))
-        cluster.until(lambda: "pve3" not in members(pve1), "pve3 has left .members")
+        cluster.until(lambda: "pve3" not in read_members(pve1), "pve3 has left .members")
         assert pve1.exists("/etc/pve/nodes/pve3/pve-ssl.pem") and pve1.exists("/etc/pve/nodes/pve3/lrm_status")
     finally:
         restored = re.sub(r"(?<=config_version: )\d+", lambda found: str(int(found[0]) + 2), before)
         pve1.run(f"cat >{CONF}.new && mv {CONF}.new {CONF}", stdin=restored).check()
         cluster.until(
-            lambda: all("pve3" in members(cluster[name]) for name in ("pve1", "pve2")), "pve3 is listed again"
+            lambda: all("pve3" in read_members(cluster[name]) for name in ("pve1", "pve2")), "pve3 is listed again"
         )
         cluster["pve3"].put("/etc/corosync/corosync.conf", restored)

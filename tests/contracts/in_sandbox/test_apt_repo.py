@@ -16,7 +16,7 @@ from lab.apt_repo import (
 )
 from sandbox import Sandbox
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.ci]
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 MAIN, EXTRA = format_repositories("p9")
 
 

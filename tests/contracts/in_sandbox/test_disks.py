@@ -21,7 +21,7 @@ pytestmark = pytest.mark.xdist_group("disk-contracts")
 @pytest.fixture(
     scope="module",
     params=[
-        pytest.param("mock", marks=[pytest.mark.sandbox, pytest.mark.ci]),
+        pytest.param("mock", marks=[pytest.mark.sandbox, pytest.mark.core]),
         pytest.param("real", marks=[pytest.mark.vm, pytest.mark.real]),
     ],
 )

@@ -10,9 +10,9 @@ from typing import TypeVar
 from sandbox import Sandbox
 from sandbox.systems import load_system
 from scripts import support
-from scripts.nodes import address
+from scripts.nodes import get_node_address
 
-from . import found
+from . import actual_network
 from .networks import NETWORKS
 from .trunk import Trunk
 
@@ -42,7 +42,7 @@ class Cluster:
             stack.enter_context(self.switch)
             for number, (name, script) in enumerate(sorted(support.build(network.text).items()), 1):
                 nics: dict[str, list[str]] = {f"eth{nic}": [] for nic in range(network.nics)}
-                nics["eth0"] = [f"{address(number)}/24"]
+                nics["eth0"] = [f"{get_node_address(number)}/24"]
                 box = Sandbox(network.target, name, nics, switch=self.switch, held=held, real_network=True)
                 self.node[name] = stack.enter_context(box)
                 box.put(f"/root/{name}.sh", script)
@@ -79,7 +79,7 @@ class Cluster:
 
     def assert_as_described(self, name: str) -> None:
         """Asserts that the kernel's network matches the description, and lists each difference."""
-        found.assert_as_described(self.node[name], self.text, name)
+        actual_network.assert_as_described(self.node[name], self.text, name)
 
     def list_failed_pings(self) -> list[str]:
         """Returns the network's pings from pve1 that get no reply within a minute."""

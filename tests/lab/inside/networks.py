@@ -9,11 +9,11 @@ from typing import Any
 
 from faults.sample import EVERY
 from nodes.node import Node
-from nodes.words import words_of
+from nodes.words import parse_spec
 from sandbox.systems import SYSTEMS
 from scripts.nodes import description
 
-from . import nfs, whole
+from . import nfs, three_nodes
 from .existing_layouts import LAYOUTS
 
 NODES = (
@@ -60,7 +60,7 @@ def _make_network(
     replacement.
     """
     lines = [own.replace("NN", str(250 + number)) for number in range(1, count + 1)]
-    text = then = description(target, lines, network=network, limits=whole.LIMITS)
+    text = then = description(target, lines, network=network, limits=three_nodes.LIMITS)
     for before, after in zip(changes[::2], changes[1::2], strict=True):
         assert before in then
         then = then.replace(before, after)
@@ -223,6 +223,6 @@ def select_networks(*names: str) -> list[str]:
 def list_descriptions() -> list[str]:
     """Returns all descriptions whose scripts the host must build."""
     texts = {text for network in NETWORKS.values() for text in (network.text, network.changed_text)}
-    texts |= {Node(words_of(text)).description for text in NODES}
+    texts |= {Node(parse_spec(text)).description for text in NODES}
     texts |= {layout.description for layout in LAYOUTS.values()}
-    return sorted(texts | {whole.describe_cluster(target) for target in TARGETS} | {nfs.TEXT, nfs.MORE})
+    return sorted(texts | {three_nodes.describe_cluster(target) for target in TARGETS} | {nfs.TEXT, nfs.MORE})

@@ -9,7 +9,7 @@ from sandbox.holder import Holder
 from sandbox.systems import load_system
 from scripts.nodes import Nodes, description
 
-from . import whole
+from . import three_nodes
 
 TARGET = "alt-p10"
 SERVER = "10.0.0.9"
@@ -33,7 +33,7 @@ content = ["images"]
 
 
 def _describe(*storages: str) -> str:
-    return description(TARGET, 3, tables="".join(storages), limits=whole.LIMITS)
+    return description(TARGET, 3, tables="".join(storages), limits=three_nodes.LIMITS)
 
 
 TEXT = _describe(_STORAGE.replace("ID", "data"))

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from sandbox import Sandbox
 from scripts import support
-from scripts.receipt_support import lines, value
+from scripts.receipt_support import get_receipt_value, read_receipt_lines
 
 pytestmark = [pytest.mark.lab, pytest.mark.vm, pytest.mark.xdist_group("vm")]
 
@@ -52,8 +52,12 @@ def test_scripts_run_from_a_fat_usb_stick_and_write_receipts_to_it(box: Sandbox)
     box.run(f"umount {MEDIUM}").check()
 
     mount(box, "/tmp/stick")
-    found = lines(box, receipt)
-    assert (value(found, "call"), value(found, "status"), "step names ok" in found) == ("verify", "0", True)
+    found = read_receipt_lines(box, receipt)
+    assert (get_receipt_value(found, "call"), get_receipt_value(found, "status"), "step names ok" in found) == (
+        "verify",
+        "0",
+        True,
+    )
     assert sorted(box.run(f"ls {MEDIUM}").stdout.split()) == ["mypve", "pve1.receipt"]
     box.run(f"umount {MEDIUM}").check()
 

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 from sandbox import Sandbox
-from sandbox.waiting import until
+from sandbox.waiting import wait_until
 
-from . import found, wanted
+from . import actual_network, expected_network
 from .cluster import Cluster
 from .networks import BRIEF, USUAL, select_networks
 
@@ -47,12 +47,12 @@ def test_pings_succeed_and_guests_reach_only_allowed_vlans(cluster: Cluster) -> 
 @on_usual_networks
 def test_bond_survives_the_loss_of_either_cable(cluster: Cluster) -> None:
     """With one cable of a bond unplugged, all addresses stay reachable over the other."""
-    links = wanted.derive_links(cluster.network.text, "pve1")
+    links = expected_network.derive_links(cluster.network.text, "pve1")
     for bond in [name for name, link in links.items() if link.get("kind") == "bond"]:
         first, second = (nic for nic, link in links.items() if link["master"] == bond)
         for nic in (first, second):
             cluster.switch.cable("pve1", nic, plugged=False)
-            assert not found.read_links(cluster.node["pve1"])[nic]["up"]
+            assert not actual_network.read_links(cluster.node["pve1"])[nic]["up"]
             assert cluster.list_failed_pings() == []
             cluster.switch.cable("pve1", nic, plugged=True)
             wait_until_bond_is_healthy(cluster.node["pve1"], bond)
@@ -65,7 +65,7 @@ def wait_until_bond_is_healthy(box: Sandbox, bond: str) -> None:
         status = box.run(f"cat /proc/net/bonding/{bond}").check().stdout
         return status.count("MII Status: up") == 3 and ("802.3ad" not in status or "Number of ports: 2" in status)
 
-    until(is_healthy, f"both NICs of {bond} are in use")
+    wait_until(is_healthy, f"both NICs of {bond} are in use")
 
 
 FAULTS = {

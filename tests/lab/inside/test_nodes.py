@@ -5,8 +5,8 @@ tests/nodes.
 from __future__ import annotations
 
 import pytest
-from nodes.trial import trial
-from nodes.words import words_of
+from nodes.trial import run_trial
+from nodes.words import parse_spec
 from scripts import support
 
 from .networks import NODES
@@ -17,5 +17,5 @@ pytestmark = [pytest.mark.lab, pytest.mark.vm, pytest.mark.xdist_group("vm")]
 @pytest.mark.parametrize("text", NODES)
 def test_node_keeps_its_vlans_bonds_and_vlan_aware_bridges(text: str) -> None:
     """A node keeps its VLANs, bonds and VLAN-aware bridges."""
-    outcome = trial(words_of(text), build=lambda description: support.build(description)["pve1"])
+    outcome = run_trial(parse_spec(text), build=lambda description: support.build(description)["pve1"])
     assert outcome.violations == [], outcome.end

@@ -78,8 +78,8 @@ def _build_update_script(target: str) -> str:
     from pvegen.plan.update import UPDATE, plan_update_script
     from pvegen.targets import get_builtin_targets
 
-    return support.renderer().render_auxiliary_script(
-        UPDATE, plan_update_script(support.view(description(target)), get_builtin_targets())[UPDATE]
+    return support.get_renderer().render_auxiliary_script(
+        UPDATE, plan_update_script(support.load_view(description(target)), get_builtin_targets())[UPDATE]
     )
 
 

@@ -27,18 +27,18 @@ SHORT = {"migration": "type="}
 def read_options(text: str) -> dict[str, str]:
     """Parses datacenter.cfg. Lines that start with # form the description."""
     found = dict(line.split(": ", 1) for line in text.splitlines() if re.match(r"[a-z_-]+: ", line))
-    notes = [sections.decoded(line[1:]) for line in text.splitlines() if line.startswith("#")]
+    notes = [sections.decode_text(line[1:]) for line in text.splitlines() if line.startswith("#")]
     return found | ({"description": "\n".join(notes)} if notes else {})
 
 
-def written_options(options: dict[str, str]) -> str:
+def format_options(options: dict[str, str]) -> str:
     """Returns the text of datacenter.cfg."""
     notes = options.get("description", "")
-    head = "".join(f"#{sections.encoded(line)}\n" for line in notes.split("\n")) if notes else ""
+    head = "".join(f"#{sections.encode_text(line)}\n" for line in notes.split("\n")) if notes else ""
     return head + "\n" + "".join(f"{key}: {value}\n" for key, value in sorted(options.items()) if key != "description")
 
 
-def evened(options: dict[str, str]) -> dict[str, str]:
+def normalize_options(options: dict[str, str]) -> dict[str, str]:
     """Returns existing options in the normalized form that any later write gives them."""
     return {key: value.removeprefix(SHORT.get(key, "\0")) for key, value in options.items()}
 
@@ -49,10 +49,10 @@ def set_options(_: str, words: list[str]) -> None:
     if "migration" in found and "type=" not in found["migration"]:
         die("400 Parameter verification failed.\nmigration.type: property is missing and it is not optional\n")
     with command.lock_file("datacenter_cfg"):
-        options = evened(read_options(command.content("datacenter.cfg"))) | found
+        options = normalize_options(read_options(command.content("datacenter.cfg"))) | found
         if options.get("mac_prefix") == "BC:24:11":
             del options["mac_prefix"]
-        command.store("datacenter.cfg", written_options(options))
+        command.store("datacenter.cfg", format_options(options))
 
 
 def _has_job_ids() -> bool:
@@ -77,7 +77,7 @@ def new_job(_: str, words: list[str]) -> None:
         if name in jobs:
             die(f"Job '{name}' already exists\n")
         jobs[name] = {"": "vzdump", "enabled": "1"} | found
-        command.store("jobs.cfg", sections.written(jobs, "jobs", command.CHANCE))
+        command.store("jobs.cfg", sections.format_sections(jobs, "jobs", command.CHANCE))
 
 
 def set_job(name: str, words: list[str]) -> None:
@@ -101,7 +101,7 @@ def set_job(name: str, words: list[str]) -> None:
             for key in chosen:
                 jobs[name].pop(key, None)
         jobs[name].update(found)
-        command.store("jobs.cfg", sections.written(jobs, "jobs", command.CHANCE))
+        command.store("jobs.cfg", sections.format_sections(jobs, "jobs", command.CHANCE))
 
 
 def _validate_job_id(name: str) -> None:
@@ -125,7 +125,7 @@ def new_sync(name: str, words: list[str]) -> None:
         if name in jobs:
             die(f"Job '{name}' already exists\n")
         jobs[name] = {"": "realm-sync"} | found
-        command.store("jobs.cfg", sections.written(jobs, "jobs", command.CHANCE))
+        command.store("jobs.cfg", sections.format_sections(jobs, "jobs", command.CHANCE))
 
 
 def set_sync(name: str, words: list[str]) -> None:
@@ -143,7 +143,7 @@ def set_sync(name: str, words: list[str]) -> None:
         if jobs.get(name, {"": ""})[""] != "realm-sync":
             die("no such realm-sync job\n")
         jobs[name].update(found)
-        command.store("jobs.cfg", sections.written(jobs, "jobs", command.CHANCE))
+        command.store("jobs.cfg", sections.format_sections(jobs, "jobs", command.CHANCE))
 
 
 def cron_line(options: dict[str, str]) -> str:

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from . import command, ssh
-from .sections import decoded, encoded
+from .sections import decode_text, encode_text
 from .settings import STANDIN, die, failing, nodename, setting, version
 
 USAGE = "pvesh <COMMAND> [ARGS] [OPTIONS]"
@@ -214,7 +214,7 @@ def _read(one: dict[str, Any]) -> Iterator[tuple[str, Values]]:
             values: Values = {"": [kind]}
             for line in lines:
                 key, _, value = line.strip().partition(" ")
-                values.setdefault(key, []).append(decoded(value) if one.get("text") == "percent" else value)
+                values.setdefault(key, []).append(decode_text(value) if one.get("text") == "percent" else value)
             yield (f"{kind}:{name}" if one["name"] == "sid" else name), values
 
 
@@ -245,4 +245,4 @@ def _format_value(one: dict[str, Any], key: str, value: str) -> str:
             die("Wide character in subroutine entry\n")
         if one.get("text") == "lost":
             return "\0"
-    return encoded(value) if one.get("text") == "percent" and key == "comment" else value
+    return encode_text(value) if one.get("text") == "percent" and key == "comment" else value

@@ -34,7 +34,7 @@ def _update_realms(change: Callable[[dict[str, sections.Section]], None], what: 
         for name, comment in OWN_REALMS.items():
             realms.setdefault(name, {"": name, "comment": comment})
         change(realms)
-        command.store("domains.cfg", sections.written(realms, "domains", command.CHANCE))
+        command.store("domains.cfg", sections.format_sections(realms, "domains", command.CHANCE))
 
 
 def _new_realm(_: str, words: list[str]) -> None:

@@ -46,7 +46,7 @@ def _read_storages() -> dict[str, sections.Section]:
 
 
 def _write(found: dict[str, sections.Section]) -> None:
-    command.store(FILE, sections.written(found, "storage", command.CHANCE))
+    command.store(FILE, sections.format_sections(found, "storage", command.CHANCE))
 
 
 def _add(words: list[str]) -> None:

@@ -112,10 +112,10 @@ def _acl(call: str, words: list[str]) -> None:
                     if role not in users.roles and role not in BUILT_IN:
                         die(f"ACL update failed: role '{role}' does not exist\n")
                     if call == "acldel":
-                        users.rights.pop((path, at + who, role), None)
+                        users.acls.pop((path, at + who, role), None)
                     elif who != "root@pam":
                         # ACL entries for root@pam are silently dropped.
-                        users.rights[path, at + who, role] = found.get("propagate", "1")
+                        users.acls[path, at + who, role] = found.get("propagate", "1")
 
     _update_user_cfg("ACL update", change)
 

@@ -16,7 +16,7 @@ SETS = {"content", "nodes", "prune-backups", "content-dirs"}
 FIRST = {"storage": ("path", "pool", "vgname"), "jobs": ("schedule",), "domains": ()}
 
 
-def encoded(text: str) -> str:
+def encode_text(text: str) -> str:
     """Percent-encodes `:`, control and non-ASCII characters, and `%` since pve-common 8.2.2
     (PVE::Tools::encode_text).
     """
@@ -26,7 +26,7 @@ def encoded(text: str) -> str:
     )
 
 
-def decoded(text: str) -> str:
+def decode_text(text: str) -> str:
     """Decodes percent-encoded text."""
     plain = re.sub(rb"%([0-9A-Fa-f]{2})", lambda found: bytes([int(found[1], 16)]), text.encode())
     return plain.decode("utf-8", "replace")
@@ -42,11 +42,11 @@ def read(text: str) -> dict[str, Section]:
         elif head := re.fullmatch(r"([a-z-]+): (\S+)", line):
             section = found[head[2]] = {"": head[1]}
         elif section is not None and (body := re.fullmatch(r"\s+(\S+)(?:\s+(.*))?", line)):
-            section[body[1]] = decoded(body[2] or "1") if body[1] == "comment" else body[2] or "1"
+            section[body[1]] = decode_text(body[2] or "1") if body[1] == "comment" else body[2] or "1"
     return found
 
 
-def written(sections: dict[str, Section], kind: str, chance: random.Random) -> str:
+def format_sections(sections: dict[str, Section], kind: str, chance: random.Random) -> str:
     """Returns the text of a section file. KIND is the file name without .cfg."""
     names = list(sections)
     if kind == "storage":
@@ -70,5 +70,5 @@ def _body(section: Section, kind: str, chance: random.Random) -> str:
         if key in ("disable", "sparse") and value == "1":
             lines.append(f"\t{key}\n")
         else:
-            lines.append(f"\t{key} {encoded(value) if key == 'comment' else value}\n")
+            lines.append(f"\t{key} {encode_text(value) if key == 'comment' else value}\n")
     return "".join(lines)

@@ -7,7 +7,7 @@ tokens with the same roles on a path share a line. The ACL entries of deleted on
 from collections.abc import Iterator
 from itertools import groupby
 
-from .sections import decoded, encoded
+from .sections import decode_text, encode_text
 
 Fields = dict[str, str]
 
@@ -23,10 +23,10 @@ class Users:
         self.groups: dict[str, Fields] = {}
         self.pools: dict[str, Fields] = {}
         self.roles: dict[str, str] = {}
-        self.rights: dict[tuple[str, str, str], str] = {}
+        self.acls: dict[tuple[str, str, str], str] = {}
         for line in text.splitlines():
             kind, *rest = line.split(":")
-            fields = [decoded(field) for field in rest] + [""] * 8
+            fields = [decode_text(field) for field in rest] + [""] * 8
             name = fields[0]
             if kind == "user":
                 names = ("enable", "expire", "firstname", "lastname", "email", "comment", "keys")
@@ -42,7 +42,7 @@ class Users:
             elif kind == "acl":
                 for who in fields[2].split(","):
                     for role in fields[3].split(","):
-                        self.rights[fields[1], who, role] = name
+                        self.acls[fields[1], who, role] = name
         self.users.setdefault("root@pam", {"enable": "1"})
 
     def __str__(self) -> str:
@@ -52,14 +52,16 @@ class Users:
         kinds = [
             "".join(self._format_users()),
             "".join(
-                line("group", name, ",".join(sorted(filter(None, one["users"].split(",")))), encoded(one["comment"]))
+                line(
+                    "group", name, ",".join(sorted(filter(None, one["users"].split(",")))), encode_text(one["comment"])
+                )
                 for name, one in sorted(self.groups.items())
             ),
             "".join(
                 line(
                     "pool",
                     name,
-                    encoded(one["comment"]),
+                    encode_text(one["comment"]),
                     one["vms"],
                     ",".join(sorted(filter(None, one["storage"].split(",")))),
                 )
@@ -75,18 +77,18 @@ class Users:
     def _format_users(self) -> Iterator[str]:
         for name, user in sorted(self.users.items()):
             names = ("firstname", "lastname", "email", "comment", "keys")
-            rest = [encoded(user.get(key, "")) for key in names]
+            rest = [encode_text(user.get(key, "")) for key in names]
             yield ":".join(["user", name, user.get("enable") or "0", user.get("expire") or "0", *rest]) + ":\n"
             for token, one in sorted(self.tokens.items()):
                 if token.startswith(f"{name}!"):
-                    yield f"token:{token}:{one.get('expire') or 0}:{one['privsep']}:{encoded(one['comment'])}:\n"
+                    yield f"token:{token}:{one.get('expire') or 0}:{one['privsep']}:{encode_text(one['comment'])}:\n"
 
     def _exists(self, who: str) -> bool:
         return who[1:] in self.groups if who.startswith("@") else who in self.users or who in self.tokens
 
     def _format_acls(self) -> Iterator[str]:
         """Yields the ACL lines. Users, groups and tokens with the same roles on a path share a line."""
-        kept = {key: value for key, value in self.rights.items() if self._exists(key[1])}
+        kept = {key: value for key, value in self.acls.items() if self._exists(key[1])}
         for (path, propagate), entries in groupby(
             sorted(kept, key=lambda k: (k[0], kept[k])), key=lambda k: (k[0], kept[k])
         ):

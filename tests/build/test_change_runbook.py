@@ -1,0 +1,124 @@
+"""Tests `pvegen diff --runbook`, which lists the manual commands that move a running cluster to a new description."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.change_support import QDEVICE, SECOND_LINK, STORAGE_AND_USER, build_change_runbook, describe_cluster
+
+from pvegen.plan.update import UPDATE, plan_update_script
+from pvegen.runbook.change import HTML, MARKDOWN, SCRIPT
+from pvegen.targets import Targets
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "wanted"),
+    [
+        (describe_cluster(1, 2, 3), describe_cluster(1, 2), ["leaves pve3"]),
+        (describe_cluster(1, 2), describe_cluster(1, 2, 3), ["comes pve3"]),
+        (describe_cluster(1, 2, 3), describe_cluster(1, 2, 3).replace('"10.0.0.3/24"', '"10.0.0.33/24"'), ["leaves pve3", "comes pve3"]),
+        (describe_cluster(1, 2), describe_cluster(1, 2, more=SECOND_LINK), ["links"]),
+        (describe_cluster(1, 2, more=SECOND_LINK), describe_cluster(1, 2), ["links"]),
+        (describe_cluster(1, 2, more=SECOND_LINK), describe_cluster(1, 2, second="10.2.0", more=SECOND_LINK.replace("10.1", "10.2")), ["links"]),
+        (describe_cluster(1, 2), describe_cluster(1, 2, more=QDEVICE), ["qdevice"]),
+        (describe_cluster(1, 2, more=QDEVICE), describe_cluster(1, 2), ["qdevice"]),
+        (describe_cluster(1, 2, more=QDEVICE), describe_cluster(1, 2, 3, more=QDEVICE), ["comes pve3", "qdevice"]),
+        (describe_cluster(1, 2, target="pve-8"), describe_cluster(1, 2), ["upgrade"]),
+        (describe_cluster(1, 2, more=STORAGE_AND_USER), describe_cluster(1, 2), ["things"]),
+        (describe_cluster(1, 2), describe_cluster(1, 2, own="10.9.0"), ["none_stays"]),
+        (describe_cluster(1, 2), describe_cluster(1, 2).replace("eth0", "eth3"), []),
+    ],
+)  # fmt: skip
+def test_each_change_produces_its_manual_operations(tmp_path: Path, old: str, new: str, wanted: list[str]) -> None:
+    kinds, files = build_change_runbook(tmp_path, old, new)
+    assert kinds == wanted
+    assert "None" not in files[MARKDOWN] and "<h1>Change runbook for <code>mypve</code></h1>" in files[HTML]
+    assert (SCRIPT in files) == (wanted not in ([], ["none_stays"], ["upgrade"]))
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "by_update"),
+    [
+        ("pve-8", "pve-9", True),
+        ("pve-7", "pve-8", True),
+        ("pve-7", "pve-9", False),
+        ("pve-6", "pve-7", True),
+        ("alt-p9", "alt-p10", True),
+        ("alt-p10", "alt-p11", True),
+        ("alt-p9", "alt-p11", False),
+    ],
+)
+def test_update_sh_is_used_only_for_an_upgrade_to_the_next_release(
+    tmp_path: Path, old: str, new: str, by_update: bool
+) -> None:
+    _, files = build_change_runbook(tmp_path, describe_cluster(1, 2, target=old), describe_cluster(1, 2, target=new))
+    assert ("sh update.sh" in files[MARKDOWN]) == by_update
+    assert ("following the vendor's upgrade guide" in files[MARKDOWN]) != by_update
+    assert ("does not read etcnet" in files[MARKDOWN]) == (new == "alt-p11")
+    built = plan_update_script(
+        workstation.load_view_from_text(describe_cluster(1, 2, target=new), tmp_path), Targets(None)
+    )
+    assert UPDATE in built or not by_update
+
+
+def test_diff_suggests_and_writes_the_change_runbook(tmp_path: Path) -> None:
+    (tmp_path / "old.toml").write_text(describe_cluster(1, 2, 3))
+    (tmp_path / "new.toml").write_text(describe_cluster(1, 2))
+    plain = workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
+    assert "`pvegen diff --against old.toml --runbook change new.toml` writes the procedure." in plain.stdout
+    done = workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
+    assert (done.returncode, done.stderr) == (0, "change: CHANGE.md, change.html, change.sh\n")
+    assert "pvecm delnode pve3" in (tmp_path / "change" / "CHANGE.md").read_text()
+    wrong = workstation.run_pvegen(
+        "diff", "new.toml", "--against", "old.toml", "--runbook", "x", "--replaced", "pve3", cwd=tmp_path
+    )
+    assert (
+        wrong.returncode == 1
+        and "--replaced pve3: the node must be in both the old and the new description." in wrong.stderr
+    )
+
+
+def test_a_change_runbook_is_kept_after_the_change_is_built(tmp_path: Path) -> None:
+    """Requesting it again after the build explains how to regenerate it, and leaves the existing files unchanged."""
+    (tmp_path / "cluster.toml").write_text(describe_cluster(1, 2), "utf-8")
+    workstation.run_pvegen("build", cwd=tmp_path)
+    (tmp_path / "old.toml").write_text(describe_cluster(1, 2), "utf-8")
+    (tmp_path / "cluster.toml").write_text(describe_cluster(1, 2, 3), "utf-8")
+    call = ("diff", "--runbook", "change")
+    workstation.run_pvegen(*call, cwd=tmp_path)
+    written = {path.name: path.read_bytes() for path in (tmp_path / "change").iterdir()}
+    assert SCRIPT in written
+    workstation.run_pvegen("build", cwd=tmp_path)
+    again = workstation.run_pvegen(*call, cwd=tmp_path)
+    assert again.returncode == 0 and "--against FILE" in again.stdout
+    assert {path.name: path.read_bytes() for path in (tmp_path / "change").iterdir()} == written
+    assert "pve3: new" in workstation.run_pvegen(*call, "--against", "old.toml", cwd=tmp_path).stdout
+    # A change without manual steps removes the script of the previous change.
+    (tmp_path / "cluster.toml").write_text(describe_cluster(1, 2, 3).replace("eth0", "eth3"), "utf-8")
+    workstation.run_pvegen(*call, cwd=tmp_path)
+    assert sorted(path.name for path in (tmp_path / "change").iterdir()) == [MARKDOWN, HTML]
+
+
+def test_renaming_the_cluster_is_refused_with_one_explanation(tmp_path: Path) -> None:
+    (tmp_path / "old.toml").write_text(describe_cluster(1, 2, 3, more=STORAGE_AND_USER))
+    (tmp_path / "new.toml").write_text(describe_cluster(1, 2).replace("mypve", "other"))
+    answer = 'Proxmox VE cannot rename a cluster, so its nodes will refuse these scripts. Keep cluster.name = "mypve"'
+    report = workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
+    assert answer in report.stdout and "Scripts to run" not in report.stdout and "--runbook" not in report.stdout
+    refused = workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
+    assert refused.returncode == 1 and answer in refused.stderr and not (tmp_path / "change").exists()
+
+
+def test_the_runbook_lists_all_scripts_to_copy_before_the_first_command(tmp_path: Path) -> None:
+    (tmp_path / "old.toml").write_text(describe_cluster(1, 2, 3))
+    (tmp_path / "new.toml").write_text(
+        describe_cluster(1, 2, 3, more=SECOND_LINK).replace("10.0.0.3/24", "10.0.0.33/24")
+    )
+    workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
+    before, _, rest = (tmp_path / "change/CHANGE.md").read_text().partition("sh pve")
+    assert "with `pvegen build`, and copied each to its node: `pve1.sh`, `pve2.sh`, `pve3.sh`" in before
+    assert "Build the new scripts" not in rest
+    # A manual task without a command also gets a checkbox.
+    assert "- [ ] **pve3**: reinstall the system with this host name and the address `10.0.0.33`" in rest

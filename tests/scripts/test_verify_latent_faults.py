@@ -1,0 +1,60 @@
+"""verify fails on a node that has lost redundancy or would fail after a reboot, and only then."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+
+from . import support
+from .conftest import Make
+from .join_support import wait
+from .nodes import Nodes, description
+from .scheduled_check_support import inject_drift
+
+pytestmark = pytest.mark.sandbox
+
+NEW_CERTIFICATE = """
+openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pve1 -keyout /tmp/own.key -out /tmp/own.pem 2>/dev/null
+cat /tmp/own.key >/etc/pve/local/pveproxy-ssl.key; cat /tmp/own.pem >/etc/pve/local/pveproxy-ssl.pem
+"""
+
+
+@pytest.fixture(scope="module")
+def cluster() -> Iterator[Nodes]:
+    with Nodes(description("alt-p11", 2)) as nodes:
+        nodes.form()
+        yield nodes
+
+
+def test_verify_fails_if_pveproxy_has_not_loaded_the_custom_certificate(cluster: Nodes) -> None:
+    """The other nodes accept only the custom certificate (PVE/Cluster.pm, get_node_fingerprint)."""
+    with inject_drift(cluster["pve1"], NEW_CERTIFICATE, "rm /etc/pve/local/pveproxy-ssl.*; systemctl restart pveproxy"):
+        assert cluster.verify("pve1").expect(1).failures == [
+            "the web interface presents a certificate that the other nodes do not expect"
+        ]
+        cluster["pve1"].run("systemctl restart pveproxy").check()
+        cluster.verify("pve1").expect(0)
+
+
+def test_verify_fails_if_quorum_depends_on_lowered_expected_votes(cluster: Nodes) -> None:
+    cluster["pve2"].power_off()
+    try:
+        wait(cluster["pve1"], "grep -q '\"quorate\": 0' /etc/pve/.members")
+        cluster["pve1"].run("pvecm expected 1").check()
+        wait(cluster["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
+        assert cluster.verify("pve1").expect(1).failures == ["corosync expects fewer votes than the cluster has"]
+        cluster.apply("pve1").expect(0)
+    finally:
+        cluster["pve2"].boot()
+    wait(cluster["pve1"], "! grep -q '\"online\": 0' /etc/pve/.members")
+    assert "corosync expects fewer votes than the cluster has" not in cluster.verify("pve1").failures
+
+
+def test_a_gateway_that_drops_ping_passes_after_an_idle_period(make: Make) -> None:
+    """The kernel confirms a stale neighbour only five seconds after it was used (delay_first_probe_time)."""
+    box = make(support.ONE.format(target="pve-9"))
+    support.apply(box, "--only", "bridge").expect(0)
+    box.put("/usr/sbin/ping", '#!/bin/sh\n/usr/bin/ping "$@"\nexit 1\n', 0o755)
+    box.run("ping -c 1 10.0.0.1; ip neighbour change 10.0.0.1 dev vmbr0 nud stale").check()
+    support.run(box, "verify", "--only", "bridge").expect(0)
