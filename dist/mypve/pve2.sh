@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='44c352ec721002aeb97f747454512f01fe08e984464de3f59b136e99c8abd11b'
+digest='f12abe563086b611e4b7d0a08e920546b43a610adf423509e57570a5ad3f7a20'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1332,7 +1332,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 954ad4488b5d8e4c313a33f9c242c3e70162d88c00816e0de260f29798dd7602
+# RUNTIME 0.5.0 etcnet 227621ed10d77c7009327950a40ef6db2f33a261769ebe42a75d4f8d7de28987
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2954,6 +2954,46 @@ print_check_output() {
     subtest_end
 }
 
+# --- The filter that keeps secrets on the node
+
+# has_secrets <TEXT: returns whether clean_plan_text would hide a part of this file content.
+has_secrets() {
+    sed 's/^/ /' | clean_plan_text | grep -F -e '(hidden)' >/dev/null
+}
+
+# clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
+# trailing spaces and control characters. Secrets are recognized by the name of their setting or option.
+clean_plan_text() {
+    tr '\000-\010\013-\037\177' '?' | awk '
+        BEGIN {
+            name = "(passwd|password|passphrase|psk|secret|token|bearer|community|headers?|(api|auth|private|shared)key"
+            name = name "|[^a-z](key|pass|pin))[0-9]?"
+        }
+        # hide_values(TEXT): hides the value in each "--NAME VALUE" and "NAME=VALUE" of a command.
+        function hide_values(text,    done) {
+            while (match(tolower(text), "( -[a-z-]*" name " |" name "=)")) {
+                done = done substr(text, 1, RSTART + RLENGTH - 1)
+                text = substr(text, RSTART + RLENGTH)
+                if (sub(/^(\047[^\047]*\047|[^ ]+)/, "", text)) done = done "(hidden)"
+            }
+            return done text
+        }
+        {
+            sub(/[ \t]+$/, "")
+            gsub(/:\/\/[^\/ \t]*@/, "://(hidden)@")
+            gsub(/ (-u|--user)[ =][^ :]*:[^ ]+/, " --user (hidden)")
+        }
+        /^(--- \/|[+][+][+] \/|@@ |change )/ { print; next }
+        !/^[-+ ]/ { print hide_values($0); next }
+        /-----END / { in_private_key = 0 }
+        in_private_key { $0 = substr($0, 1, 1) "(hidden)" }
+        /-----BEGIN .*PRIVATE KEY/ { in_private_key = 1 }
+        match(tolower($0), name "[\"\047]?[ \t]*[=: \t][ \t]*") && RSTART + RLENGTH <= length($0) {
+            $0 = substr($0, 1, RSTART + RLENGTH - 1) "(hidden)"
+        }
+        { print }'
+}
+
 # --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
 # and compares it with the given plan in apply. A change is a line "change STEP KIND OBJECT", followed by its details.
 
@@ -3098,44 +3138,6 @@ describe_content() {
     fi
     content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines")
     if [ -n "$content_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$content_difference"; fi
-}
-
-# has_secrets <TEXT: returns whether clean_plan_text would hide a part of this file content.
-has_secrets() {
-    sed 's/^/ /' | clean_plan_text | grep -F -e '(hidden)' >/dev/null
-}
-
-# clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
-# trailing spaces and control characters. Secrets are recognized by the name of their setting or option.
-clean_plan_text() {
-    tr '\000-\010\013-\037\177' '?' | awk '
-        BEGIN {
-            name = "(passwd|password|passphrase|psk|secret|token|bearer|community|headers?|(api|auth|private|shared)key"
-            name = name "|[^a-z](key|pass|pin))[0-9]?"
-        }
-        # hide_values(TEXT): hides the value in each "--NAME VALUE" and "NAME=VALUE" of a command.
-        function hide_values(text,    done) {
-            while (match(tolower(text), "( -[a-z-]*" name " |" name "=)")) {
-                done = done substr(text, 1, RSTART + RLENGTH - 1)
-                text = substr(text, RSTART + RLENGTH)
-                if (sub(/^(\047[^\047]*\047|[^ ]+)/, "", text)) done = done "(hidden)"
-            }
-            return done text
-        }
-        {
-            sub(/[ \t]+$/, "")
-            gsub(/:\/\/[^\/ \t]*@/, "://(hidden)@")
-            gsub(/ (-u|--user)[ =][^ :]*:[^ ]+/, " --user (hidden)")
-        }
-        /^(--- \/|[+][+][+] \/|@@ |change )/ { print; next }
-        !/^[-+ ]/ { print hide_values($0); next }
-        /-----END / { in_private_key = 0 }
-        in_private_key { $0 = substr($0, 1, 1) "(hidden)" }
-        /-----BEGIN .*PRIVATE KEY/ { in_private_key = 1 }
-        match(tolower($0), name "[\"\047]?[ \t]*[=: \t][ \t]*") && RSTART + RLENGTH <= length($0) {
-            $0 = substr($0, 1, RSTART + RLENGTH - 1) "(hidden)"
-        }
-        { print }'
 }
 
 # --- Plan files: "plan FILE" saves one, and --plan FILE limits a run to the changes in it

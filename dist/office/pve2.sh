@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d2970d7a0e636a7141a5eeceafd3b60a1b4f46edd802e43d53bda0b92b21c089'
+digest='8f071fe876cdc20b1593558ccaa31bb8f943f7b4cac2e19c1de792823094b131'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1197,7 +1197,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 8421589226478853abf73059cac2b3bef9dbab1e9bc079266807a09975b43123
+# RUNTIME 0.5.0 ifupdown2 b222143d1a6318c8c63c04906cdde27625be046b0e46a38570c4eaf79ffefa9b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2820,6 +2820,46 @@ print_check_output() {
     subtest_end
 }
 
+# --- The filter that keeps secrets on the node
+
+# has_secrets <TEXT: returns whether clean_plan_text would hide a part of this file content.
+has_secrets() {
+    sed 's/^/ /' | clean_plan_text | grep -F -e '(hidden)' >/dev/null
+}
+
+# clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
+# trailing spaces and control characters. Secrets are recognized by the name of their setting or option.
+clean_plan_text() {
+    tr '\000-\010\013-\037\177' '?' | awk '
+        BEGIN {
+            name = "(passwd|password|passphrase|psk|secret|token|bearer|community|headers?|(api|auth|private|shared)key"
+            name = name "|[^a-z](key|pass|pin))[0-9]?"
+        }
+        # hide_values(TEXT): hides the value in each "--NAME VALUE" and "NAME=VALUE" of a command.
+        function hide_values(text,    done) {
+            while (match(tolower(text), "( -[a-z-]*" name " |" name "=)")) {
+                done = done substr(text, 1, RSTART + RLENGTH - 1)
+                text = substr(text, RSTART + RLENGTH)
+                if (sub(/^(\047[^\047]*\047|[^ ]+)/, "", text)) done = done "(hidden)"
+            }
+            return done text
+        }
+        {
+            sub(/[ \t]+$/, "")
+            gsub(/:\/\/[^\/ \t]*@/, "://(hidden)@")
+            gsub(/ (-u|--user)[ =][^ :]*:[^ ]+/, " --user (hidden)")
+        }
+        /^(--- \/|[+][+][+] \/|@@ |change )/ { print; next }
+        !/^[-+ ]/ { print hide_values($0); next }
+        /-----END / { in_private_key = 0 }
+        in_private_key { $0 = substr($0, 1, 1) "(hidden)" }
+        /-----BEGIN .*PRIVATE KEY/ { in_private_key = 1 }
+        match(tolower($0), name "[\"\047]?[ \t]*[=: \t][ \t]*") && RSTART + RLENGTH <= length($0) {
+            $0 = substr($0, 1, RSTART + RLENGTH - 1) "(hidden)"
+        }
+        { print }'
+}
+
 # --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
 # and compares it with the given plan in apply. A change is a line "change STEP KIND OBJECT", followed by its details.
 
@@ -2964,44 +3004,6 @@ describe_content() {
     fi
     content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines")
     if [ -n "$content_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$content_difference"; fi
-}
-
-# has_secrets <TEXT: returns whether clean_plan_text would hide a part of this file content.
-has_secrets() {
-    sed 's/^/ /' | clean_plan_text | grep -F -e '(hidden)' >/dev/null
-}
-
-# clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
-# trailing spaces and control characters. Secrets are recognized by the name of their setting or option.
-clean_plan_text() {
-    tr '\000-\010\013-\037\177' '?' | awk '
-        BEGIN {
-            name = "(passwd|password|passphrase|psk|secret|token|bearer|community|headers?|(api|auth|private|shared)key"
-            name = name "|[^a-z](key|pass|pin))[0-9]?"
-        }
-        # hide_values(TEXT): hides the value in each "--NAME VALUE" and "NAME=VALUE" of a command.
-        function hide_values(text,    done) {
-            while (match(tolower(text), "( -[a-z-]*" name " |" name "=)")) {
-                done = done substr(text, 1, RSTART + RLENGTH - 1)
-                text = substr(text, RSTART + RLENGTH)
-                if (sub(/^(\047[^\047]*\047|[^ ]+)/, "", text)) done = done "(hidden)"
-            }
-            return done text
-        }
-        {
-            sub(/[ \t]+$/, "")
-            gsub(/:\/\/[^\/ \t]*@/, "://(hidden)@")
-            gsub(/ (-u|--user)[ =][^ :]*:[^ ]+/, " --user (hidden)")
-        }
-        /^(--- \/|[+][+][+] \/|@@ |change )/ { print; next }
-        !/^[-+ ]/ { print hide_values($0); next }
-        /-----END / { in_private_key = 0 }
-        in_private_key { $0 = substr($0, 1, 1) "(hidden)" }
-        /-----BEGIN .*PRIVATE KEY/ { in_private_key = 1 }
-        match(tolower($0), name "[\"\047]?[ \t]*[=: \t][ \t]*") && RSTART + RLENGTH <= length($0) {
-            $0 = substr($0, 1, RSTART + RLENGTH - 1) "(hidden)"
-        }
-        { print }'
 }
 
 # --- Plan files: "plan FILE" saves one, and --plan FILE limits a run to the changes in it

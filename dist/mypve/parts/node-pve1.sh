@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='305ff95ffd263ad9a8627ddfab5044867df149fb0bacb4d6bb3515cc805ec211'
+digest='811d396c423b070ab5bacdc468a7b4673e031b03d68cb98447ca905e51c73379'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

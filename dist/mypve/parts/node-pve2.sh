@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='44c352ec721002aeb97f747454512f01fe08e984464de3f59b136e99c8abd11b'
+digest='f12abe563086b611e4b7d0a08e920546b43a610adf423509e57570a5ad3f7a20'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

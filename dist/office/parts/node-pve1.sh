@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1f207f57cb0ecca76954d79876de00725a4b8dbb9664c63131cf1931bcca8fde'
+digest='44e27a1457135bafd70666a7f62ea4dfa2e821b00829cac256ea2dd26b97e8f7'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

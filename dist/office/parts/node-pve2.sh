@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d2970d7a0e636a7141a5eeceafd3b60a1b4f46edd802e43d53bda0b92b21c089'
+digest='8f071fe876cdc20b1593558ccaa31bb8f943f7b4cac2e19c1de792823094b131'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='532a0dfd46354a571bc3fdd3fc01c2fc478778b18646d68d799f7ac5d82454fd'
+digest='0111fa5c335ec9216b5a78d3f2419dbee6cae07a4d89c82ba9ea109672a489e7'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
