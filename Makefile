@@ -1,7 +1,7 @@
 # Shortcuts for the commands in the README and the docs. PYTEST=... selects another pytest.
 PYTEST = .venv/bin/pytest
 
-.PHONY: quick check check-all bench properties nodes check-busy faults matrix table lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
+.PHONY: quick check check-all bench properties nodes check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
 	lab-cut lab-plug lab-unplug lab-put lab-get lab-install
 
 # Tests, first tier: `pytest` alone. A few minutes; needs no root and no Debian packages.
@@ -81,6 +81,13 @@ ifeq ($(PVEGEN_ROOT),)
 else
 	$(PYTEST) -q -m 'not vm' tests/lab $(wildcard tests/contracts)
 endif
+
+# The etcnet contracts and the wiki's cluster. ETCNET=DIR names an installed etcnet, which replaces the mock in every target.
+ifeq ($(origin ETCNET),command line)
+export PVEGEN_ETCNET = $(if $(filter-out /%,$(firstword $(ETCNET))),$(CALLER)/)$(ETCNET)
+endif
+etcnet-check:
+	$(PYTEST) -q $(wildcard tests/contracts/in_sandbox/test_etcnet.py tests/scripts/test_*etcnet*.py)
 
 # Every network and cluster of the virtual machine (docs/lab-vm.md), for changes to bonds and VLANs: hours, in no tier.
 lab-networks:

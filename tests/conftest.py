@@ -11,7 +11,7 @@ import tiers
 import worker_groups
 from faults import sample, table
 from lab import real, record
-from sandbox import failure_summary
+from sandbox import failure_summary, real_etcnet
 from sandbox.once import folder_of_this_run
 from sandbox.requirements import describe_missing_needs, describe_missing_shells, require, require_sandbox
 from sandbox.signals import restore_signals_for_children
@@ -41,6 +41,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         help="the tier to run (tests/tiers.py); by default quick, or all tests of the given paths",
     )
     real.check_root()  # in the earliest hook, because the lab's modules read the root when they are imported
+    real_etcnet.check_directory()
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -47,6 +47,7 @@ def make_layer(name: str) -> Path:
     recipe = workdir.compute_digest(
         [
             Path(__file__).read_bytes(),
+            *(file.read_bytes() for file in system.own_files.values()),  # also inherited files, and real etcnet
             *(part for f in files for part in (str(f.relative_to(HERE.parent)), f.read_bytes())),
         ]
     )

@@ -12,9 +12,10 @@ import re
 import subprocess
 import tempfile
 from collections.abc import Callable, Container, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from . import real_etcnet
 from .base import get_base_root
 from .once import make_once
 from .system_definitions import SYSTEMS, read_definition
@@ -102,7 +103,7 @@ def load_system(name: str) -> System:
     found = read_definition(base)
     data = found.data
     changes = data["variant"][variant] if variant else {}
-    return System(
+    system = System(
         name=name,
         folder=SYSTEMS / base,
         sh=data["sh"],
@@ -119,6 +120,19 @@ def load_system(name: str) -> System:
         units=found.units,
         owned=found.owned,
         packages="".join(f"{n} {v}\n" for n, v in {**found.packages, **changes.get("packages", {})}.items()),
+    )
+    return _use_real_etcnet(system) if real_etcnet.is_real() and real_etcnet.MOCK in system.mocks else system
+
+
+def _use_real_etcnet(system: System) -> System:
+    """Returns SYSTEM with the installed etcnet and its default configuration in place of the mock."""
+    own = {path: file for path, file in system.own_files.items() if not path.startswith("/etc/net/scripts/")}
+    return replace(
+        system,
+        mocks=tuple(name for name in system.mocks if name != real_etcnet.MOCK),
+        own_files=own | real_etcnet.list_files(),
+        links={**system.links, **real_etcnet.LINKS},
+        units={**system.units, "network": {**system.units["network"], **real_etcnet.UNIT}},
     )
 
 
