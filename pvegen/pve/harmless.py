@@ -1,0 +1,47 @@
+"""Loads harmless.toml, which declares the options whose values may leave a node."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterable
+from functools import cache
+from typing import Any
+
+from pvegen.cache import parse_toml_cached
+
+
+@cache
+def load_declaration() -> dict[str, Any]:
+    """Return the content of harmless.toml."""
+    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "harmless.toml"), "rb") as file:
+        return parse_toml_cached("harmless", file.read())
+
+
+@cache
+def get_harmless_options(file: str) -> dict[str, str]:
+    """Map the harmless options of a file such as "storage.cfg" to the form that a value must have, or "" for any."""
+    declaration = load_declaration()
+    forms = {"any": "", **declaration["forms"]}
+    groups = declaration["files"].get(file, {})
+    return {option: forms[form] for form, options in groups.items() if form != "never" for option in options}
+
+
+def is_harmless(file: str, option: str, value: str) -> bool:
+    """Return whether this value of an option in a file such as "storage.cfg" may leave a node."""
+    form = get_harmless_options(file).get(option)
+    return form is not None and (not form or re.fullmatch(form, value) is not None)
+
+
+def format_harmless_options(files: Iterable[str]) -> list[str]:
+    """Return the declaration for these files as lines for awk: "FILE OPTION,OPTION... [FORM]".
+
+    FORM is an anchored regular expression, and may contain spaces. Without it, any value is harmless.
+    """
+    lines = []
+    for file in files:
+        options_by_form: dict[str, list[str]] = {}
+        for option, form in get_harmless_options(file).items():
+            options_by_form.setdefault(form and f"^({form})$", []).append(option)
+        lines += [f"{file} {','.join(options)} {form}".strip() for form, options in options_by_form.items()]
+    return lines
