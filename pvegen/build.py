@@ -164,15 +164,18 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
     """Prints which output files differ from a fresh build, and returns the exit status.
 
     If several cluster descriptions are given, the output of any other cluster counts as stale. If only one is given,
-    other clusters are merely mentioned.
+    other clusters are compared only with their own manifests and parts.
     """
     with output.lock_for_reading(place):
         output.reject_files_not_from_build(place, folders)
         differences = list(output.find_stale_files(place, folders))
         others = output.find_other_cluster_folders(place, folders)
+        edited = [path for other in others for path in output.find_edited_files(Path(other))]
     for stale in differences:
         lines = stale.format_unified_diff() if diff else [_format(_classify_stale_file(stale), path=stale.path)]
         print(*lines, sep="\n", file=stream, flush=True)
+    for path in edited:
+        print(_format("edited", path=path), file=stream, flush=True)
     is_complete = len(folders) > 1
     if others:
         print(_format("left" if is_complete else "others", folders=", ".join(others)), file=sys.stderr)
@@ -180,6 +183,9 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
         print(_format("built_parts_only"), file=sys.stderr)
     if differences or (others and is_complete):
         print(_format("stale" if diff else "stale_named", path=place), file=sys.stderr)
+        return EXIT_CHANGES
+    if edited:
+        print(_format("edited_do"), file=sys.stderr)
         return EXIT_CHANGES
     print(_format("current", path=place), file=stream)
     return 0

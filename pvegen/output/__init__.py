@@ -20,7 +20,7 @@ from typing import NamedTuple
 
 from pvegen import catalogue
 from pvegen.diagnostic import VerbatimText
-from pvegen.output import lock, parts
+from pvegen.output import integrity, lock, parts
 from pvegen.output.manifest import MANIFEST, list_built_files
 
 # RENAME_EXCHANGE and AT_FDCWD of renameat2(2).
@@ -76,6 +76,17 @@ def find_other_cluster_folders(output: Path, folders: list[Folder]) -> list[str]
     built = {folder.name for folder in folders}
     rest = [entry for entry in sorted(output.iterdir()) if entry.name not in built and entry.is_dir()]
     return [f"{entry}/" for entry in rest if not entry.name.startswith(lock.PREFIX) and _is_built_folder(entry)]
+
+
+def find_edited_files(place: Path) -> list[Path]:
+    """Returns the files in another cluster's folder that differ from what that folder's build has recorded."""
+    try:
+        paths = _list_cluster_folder_entries(place)
+    except PermissionError:
+        return []  # see _is_built_folder
+    files = {name: path.read_bytes() for name, path in paths.items() if path.is_file() and not path.is_symlink()}
+    edited = integrity.list_inconsistent_files(files)
+    return [path for name, path in paths.items() if name in edited or name not in files]
 
 
 def _find_unexpected_files_in_cluster_folder(place: Path, folder: Folder) -> list[str]:

@@ -479,7 +479,7 @@ def test_check_of_several_descriptions_reports_a_folder_that_none_of_them_builds
     stale = workstation.run_pvegen("build", "--no-lint", "--check", *files, "-o", dist)
     assert stale.returncode == EXIT_CHANGES and f"none of the given descriptions builds {dist}/old/" in stale.stderr
     one = workstation.run_pvegen("build", "--no-lint", "--check", files[0], "-o", dist)
-    assert one.returncode == 0 and f"not checked, built from other descriptions: {dist}/b/, {dist}/old/" in one.stderr
+    assert one.returncode == 0 and f"manifests and parts: {dist}/b/, {dist}/old/" in one.stderr
 
 
 def _deny_access(monkeypatch: pytest.MonkeyPatch, folder: Path) -> None:

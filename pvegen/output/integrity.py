@@ -1,0 +1,37 @@
+"""Checks a cluster's output folder without its description, such as the folder that a renamed cluster leaves behind.
+
+Reviewers do not see collapsed files, so each of them must follow from the visible ones: the manifest and the parts.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping
+
+from pvegen.output import parts
+from pvegen.output.manifest import MANIFEST, SUMS, parse_manifest
+
+
+def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
+    """Returns the files that the folder's own manifest and parts do not account for.
+
+    A missing file is not listed, because a build with --parts-only keeps the scripts out of git.
+    """
+    try:
+        manifest = parse_manifest(files.get(MANIFEST, b"").decode())
+    except ValueError:
+        return [MANIFEST]
+    digests, nodes = manifest.digests, {script.file: script.node for script in manifest.scripts}
+    # Builds before 0.4.0 have no parts, and collapse nothing.
+    has_parts = any(name == parts.GITATTRIBUTES or parts.is_script_part_file(name) for name in files)
+
+    def is_consistent(name: str, content: bytes) -> bool:
+        if name in nodes and has_parts and content != parts.assemble_script(files, nodes[name]):
+            return False
+        if name in digests:
+            return hashlib.sha256(content).hexdigest() == digests[name]
+        if name == parts.GITATTRIBUTES:
+            return content == parts.render_gitattributes(parts.list_files_hidden_in_diffs(nodes.values()))
+        return name in (MANIFEST, SUMS, parts.GITIGNORE) or parts.is_script_part_file(name)
+
+    return [name for name, content in files.items() if not is_consistent(name, content)]
