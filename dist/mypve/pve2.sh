@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f12abe563086b611e4b7d0a08e920546b43a610adf423509e57570a5ad3f7a20'
+digest='76344eb2d8345ba8b0cc2ed7185dab19a0917c0fc87b50e6445471ab47e41836'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -375,7 +375,7 @@ need_name_servers() {
 
 # ---------------------------------------------------------------------------
 # Files that pvegen manages entirely, and files that must not exist.
-# CHAPTER files e112b473f0bb859efcf3bc2067d25097439f33232530c0f52dc0c1e22c28e063
+# CHAPTER files 1d0a7cc25f8e8e95935b6f8f8d6e172f4d67d1a6c5d7b990f5eb6d70a2712962
 
 # want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
@@ -397,24 +397,11 @@ describe_remove_file() {
     describe_content "$1" -
 }
 
-# describe_make_directory PATH: describes a new directory, for a plan.
-describe_make_directory() {
-    printf 'directory %s\n' "$1"
-    print_plan_command run mkdir -p "$1"
-}
-
 # remove_file PATH: saves the original, then removes the file.
 remove_file() {
     keep "$1" ''
     rm -f "$1" || cannot_write "$1"
     flush "${1%/*}/" || cannot_write "$1"
-}
-
-# make_directory PATH: creates the directory and any missing parents.
-make_directory() {
-    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
-    keep "$1" ''
-    mkdir "$1" || cannot_write "$1"
 }
 
 # ---------------------------------------------------------------------------
@@ -1332,7 +1319,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 227621ed10d77c7009327950a40ef6db2f33a261769ebe42a75d4f8d7de28987
+# RUNTIME 0.5.0 etcnet bb790dd4819d8c06360101decfcbe07cf8eb70db32954571241e58a34bb3f276
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1340,7 +1327,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS d7f04cb3fc4a824a9bad89309e36c02f2545837113c271e03eb2e8afb47a6e67
+# HANDS e9e6d8d843075116b060eb9cd9a5f152e6a6344d3f2aa7ac502c7361f3eabd7c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1549,11 +1536,21 @@ save() {
     { printf '%s' "$2" >"$state_dir/save.new" && replace "$state_dir/save.new" "$1"; } || cannot_write
 }
 
+# --- New directories, which the store lists so that a rollback removes them
+
+# make_directory PATH: creates the directory and any missing parents.
+make_directory() {
+    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
+    keep "$1" ''
+    mkdir "$1" || cannot_write "$1"
+}
+
 # --- Atomic file replacement, which preserves owner, mode and attributes
 
-# write_file PATH CONTENT [MODE] [edited]: replaces or creates the file. With the mode "link", it creates a symbolic
-# link to CONTENT.
+# write_file PATH CONTENT [MODE] [edited]: replaces or creates the file, and its directory if that is missing. With the
+# mode "link", it creates a symbolic link to CONTENT.
 write_file() {
+    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
     # If someone has changed our lines, the file is still written, but not recorded as ours.
     if keep "$1" "$2" "${4:-}"; then save "$state_dir/written$1" "$2"; fi
     new_file=$(beside "$1")
@@ -1671,6 +1668,10 @@ put_back() {
     fi
     if is_ours "$1"; then restore_result='restored'; else restore_result='pvegen'\''s lines removed, other changes kept'; fi
     if [ -d "$1" ] && [ ! -L "$1" ]; then
+        if ! is_created_directory "$1"; then
+            tell_left "$1" # someone has replaced the file with a directory
+            return 0
+        fi
         if rmdir "$1" 2>/dev/null; then changed "$1" 'removed'; else point ok "$1" 'SKIP kept: the directory is not empty'; fi
     elif ! merge_into_first "$1"; then
         tell_left "$1"
@@ -1795,6 +1796,7 @@ make_certificate() {
 # The directory $switch holds the whole state of the transaction:
 #   is-...       the stage: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
 #   old/ new/    the network files before and after; "paths" lists them
+#   directories  those of their directories that we create or have created; each is removed with its last file
 #   before       the running network before the change, as state lines
 #   state        the described network, as state lines; empty in a rollback
 #   carried      undescribed state lines that must still be in effect afterwards
@@ -1952,7 +1954,7 @@ prepare_network_change() {
     cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
     [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
         stop "$script_file was changed or removed while it was running" 'The network was not changed. Run the script again.'
-    (cd "$switch" && touch paths state before log) || cannot_write "$switch"
+    (cd "$switch" && touch paths directories state before log) || cannot_write "$switch"
     if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
     save_old_network
     if [ "$call" = apply ]; then
@@ -1999,6 +2001,9 @@ stage_file() {
 stage() {
     (umask 077 && mkdir -p "$switch/old${1%/*}" "$switch/new${1%/*}") || cannot_write "$switch"
     printf '%s\n' "$1" >>"$switch/paths" || cannot_write "$switch"
+    if [ ! -d "${1%/*}" ] || is_created_directory "${1%/*}"; then
+        printf '%s\n' "${1%/*}" >>"$switch/directories" || cannot_write "$switch"
+    fi
     if [ -e "$1" ]; then
         { cp -a "$1" "$switch/old$1" && cp -a "$1" "$switch/new$1"; } || cannot_write "$switch"
     fi
@@ -2146,9 +2151,11 @@ put_network() {
             fi
         else
             rm -f "$path" "$new_file"
-            rmdir "${path%/*}" # an interface's directory is removed with its last file
+            if grep -q -F -x -e "${path%/*}" "$switch/directories"; then rmdir "${path%/*}"; fi
         fi 2>/dev/null
     done <"$switch/paths"
+    # By itself, udev looks for changed link files only every three seconds (event_queue_start in systemd's udevd.c).
+    if grep -q -e '[.]link$' "$switch/paths"; then logged udevadm control --reload; fi
     flush_all
 }
 
@@ -3104,6 +3111,12 @@ describe_make_certificate() {
     printf '%s\n' 'command pvecm' 'mark irreversible' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
 }
 
+# describe_make_directory PATH: describes a new directory.
+describe_make_directory() {
+    printf 'directory %s\n' "$1"
+    print_plan_command run mkdir -p "$1"
+}
+
 # describe_write_file PATH CONTENT [MODE] [edited]: describes a new content or a new link.
 describe_write_file() {
     if [ "${3:-}" = link ]; then
@@ -3704,6 +3717,12 @@ is_blocked() {
 keep_etc_hosts() {
     blocked=$blocked/etc/hosts$line_break
     point ok /etc/hosts 'SKIP kept: it belongs to the network configuration, which was not rolled back'
+}
+
+# is_created_directory PATH: returns whether we created PATH as a directory: the store lists it, but not as a file.
+is_created_directory() {
+    if [ -f "$state_dir/first$1" ] || [ -L "$state_dir/first$1" ] || [ -f "$state_dir/written$1" ]; then return 1; fi
+    grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"
 }
 
 # is_written_by_other_step PATH STEP: returns whether any step other than STEP has also written PATH.
@@ -5174,10 +5193,10 @@ can_roll_back_network() {
     [ "$points_bad" = 0 ]
 }
 
-# is_first_network_change: returns whether the step has written no network file yet. Name server files do not count,
-# because they are written without a network change.
+# is_first_network_change: returns whether the step has written none of the network manager's interface files yet.
+# Its other files, such as hooks, link files and name servers, can be written without a network change.
 is_first_network_change() {
-    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -e '^bridge '
+    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -E -e '^bridge network [^ ]* /etc/net(work)?/'
 }
 
 # waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
@@ -6630,10 +6649,20 @@ print_original_state() {
     grep -s -v -E -e '^ip link .* (up|down|mtu|master|vlan|vlan_filtering|bond)( |$)' "/run/pvegen/$cluster.ran"
     # Classic ifupdown does not reset an MTU that has been removed from its file.
     configured=$(print_configured_mtus "$switch/new" | tr '\n' ' ')
-    grep -s ' mtu ' "$state_dir/links" | while read -r name size; do
+    print_original_mtus | while read -r name size; do
         is_word "$name" "$configured" || printf 'ip link set %s %s\n' "$name" "$size"
     done
     grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
+}
+
+# print_original_mtus: prints "NAME mtu SIZE" for the interfaces before pvegen's first network change. Scripts up to
+# 0.4.0 did not always record them. A NIC whose MTU our files set then gets the default, as it would at the next boot.
+print_original_mtus() {
+    if grep -s ' mtu ' "$state_dir/links"; then return 0; fi
+    for name in $(print_configured_mtus "$switch/old"); do
+        if [ -d "/sys/class/net/$name/bridge" ] || [ -d "/sys/class/net/$name/bonding" ]; then continue; fi
+        if [ -e "/sys/class/net/$name" ] && [ ! -e "/proc/net/vlan/$name" ]; then printf '%s mtu 1500\n' "$name"; fi
+    done
 }
 
 # --- Firewall and routing rules, which network hooks add and may wipe out
@@ -6841,6 +6870,7 @@ network_files() {
         *complete) ;;
         *) want_content /etc/net/ifaces '' ;; # awk has failed, which want_content reports
     esac
+    if [ -n "${wants_port_macs:-}" ]; then want_link_files; fi
     for made in $network_interfaces; do
         [ -d "/etc/net/ifaces/$made" ] ||
             path_differs "/etc/net/ifaces/$made/" 'create' '' make_directory "/etc/net/ifaces/$made"

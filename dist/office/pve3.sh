@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0111fa5c335ec9216b5a78d3f2419dbee6cae07a4d89c82ba9ea109672a489e7'
+digest='46a0a125a3ff944ffc0ae160de5ee30cb4989a3bea5b64f11e28d18fdf22e8d6'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1197,7 +1197,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 b222143d1a6318c8c63c04906cdde27625be046b0e46a38570c4eaf79ffefa9b
+# RUNTIME 0.5.0 ifupdown2 5057a5f2130466e25bda71a5aad36a8d9a575a15d22736cc718bbeb791a9410b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1205,7 +1205,7 @@ accepts_writes() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 242cb254267dd44d67296aa3930efbeeaed6d4406963efe35b34a35be17938ee
+# HANDS d64b261391d4587f3248f22821a01636fb5a15a41ba41803fe5fc981f5f9587f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1414,11 +1414,21 @@ save() {
     { printf '%s' "$2" >"$state_dir/save.new" && replace "$state_dir/save.new" "$1"; } || cannot_write
 }
 
+# --- New directories, which the store lists so that a rollback removes them
+
+# make_directory PATH: creates the directory and any missing parents.
+make_directory() {
+    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
+    keep "$1" ''
+    mkdir "$1" || cannot_write "$1"
+}
+
 # --- Atomic file replacement, which preserves owner, mode and attributes
 
-# write_file PATH CONTENT [MODE] [edited]: replaces or creates the file. With the mode "link", it creates a symbolic
-# link to CONTENT.
+# write_file PATH CONTENT [MODE] [edited]: replaces or creates the file, and its directory if that is missing. With the
+# mode "link", it creates a symbolic link to CONTENT.
 write_file() {
+    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
     # If someone has changed our lines, the file is still written, but not recorded as ours.
     if keep "$1" "$2" "${4:-}"; then save "$state_dir/written$1" "$2"; fi
     new_file=$(beside "$1")
@@ -1536,6 +1546,10 @@ put_back() {
     fi
     if is_ours "$1"; then restore_result='restored'; else restore_result='pvegen'\''s lines removed, other changes kept'; fi
     if [ -d "$1" ] && [ ! -L "$1" ]; then
+        if ! is_created_directory "$1"; then
+            tell_left "$1" # someone has replaced the file with a directory
+            return 0
+        fi
         if rmdir "$1" 2>/dev/null; then changed "$1" 'removed'; else point ok "$1" 'SKIP kept: the directory is not empty'; fi
     elif ! merge_into_first "$1"; then
         tell_left "$1"
@@ -1660,6 +1674,7 @@ make_certificate() {
 # The directory $switch holds the whole state of the transaction:
 #   is-...       the stage: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
 #   old/ new/    the network files before and after; "paths" lists them
+#   directories  those of their directories that we create or have created; each is removed with its last file
 #   before       the running network before the change, as state lines
 #   state        the described network, as state lines; empty in a rollback
 #   carried      undescribed state lines that must still be in effect afterwards
@@ -1817,7 +1832,7 @@ prepare_network_change() {
     cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
     [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
         stop "$script_file was changed or removed while it was running" 'The network was not changed. Run the script again.'
-    (cd "$switch" && touch paths state before log) || cannot_write "$switch"
+    (cd "$switch" && touch paths directories state before log) || cannot_write "$switch"
     if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
     save_old_network
     if [ "$call" = apply ]; then
@@ -1864,6 +1879,9 @@ stage_file() {
 stage() {
     (umask 077 && mkdir -p "$switch/old${1%/*}" "$switch/new${1%/*}") || cannot_write "$switch"
     printf '%s\n' "$1" >>"$switch/paths" || cannot_write "$switch"
+    if [ ! -d "${1%/*}" ] || is_created_directory "${1%/*}"; then
+        printf '%s\n' "${1%/*}" >>"$switch/directories" || cannot_write "$switch"
+    fi
     if [ -e "$1" ]; then
         { cp -a "$1" "$switch/old$1" && cp -a "$1" "$switch/new$1"; } || cannot_write "$switch"
     fi
@@ -2011,9 +2029,11 @@ put_network() {
             fi
         else
             rm -f "$path" "$new_file"
-            rmdir "${path%/*}" # an interface's directory is removed with its last file
+            if grep -q -F -x -e "${path%/*}" "$switch/directories"; then rmdir "${path%/*}"; fi
         fi 2>/dev/null
     done <"$switch/paths"
+    # By itself, udev looks for changed link files only every three seconds (event_queue_start in systemd's udevd.c).
+    if grep -q -e '[.]link$' "$switch/paths"; then logged udevadm control --reload; fi
     flush_all
 }
 
@@ -2970,6 +2990,12 @@ describe_make_certificate() {
     printf '%s\n' 'command pvecm' 'mark irreversible' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
 }
 
+# describe_make_directory PATH: describes a new directory.
+describe_make_directory() {
+    printf 'directory %s\n' "$1"
+    print_plan_command run mkdir -p "$1"
+}
+
 # describe_write_file PATH CONTENT [MODE] [edited]: describes a new content or a new link.
 describe_write_file() {
     if [ "${3:-}" = link ]; then
@@ -3570,6 +3596,12 @@ is_blocked() {
 keep_etc_hosts() {
     blocked=$blocked/etc/hosts$line_break
     point ok /etc/hosts 'SKIP kept: it belongs to the network configuration, which was not rolled back'
+}
+
+# is_created_directory PATH: returns whether we created PATH as a directory: the store lists it, but not as a file.
+is_created_directory() {
+    if [ -f "$state_dir/first$1" ] || [ -L "$state_dir/first$1" ] || [ -f "$state_dir/written$1" ]; then return 1; fi
+    grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"
 }
 
 # is_written_by_other_step PATH STEP: returns whether any step other than STEP has also written PATH.
@@ -5040,10 +5072,10 @@ can_roll_back_network() {
     [ "$points_bad" = 0 ]
 }
 
-# is_first_network_change: returns whether the step has written no network file yet. Name server files do not count,
-# because they are written without a network change.
+# is_first_network_change: returns whether the step has written none of the network manager's interface files yet.
+# Its other files, such as hooks, link files and name servers, can be written without a network change.
 is_first_network_change() {
-    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -e '^bridge '
+    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -E -e '^bridge network [^ ]* /etc/net(work)?/'
 }
 
 # waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
@@ -6496,10 +6528,20 @@ print_original_state() {
     grep -s -v -E -e '^ip link .* (up|down|mtu|master|vlan|vlan_filtering|bond)( |$)' "/run/pvegen/$cluster.ran"
     # Classic ifupdown does not reset an MTU that has been removed from its file.
     configured=$(print_configured_mtus "$switch/new" | tr '\n' ' ')
-    grep -s ' mtu ' "$state_dir/links" | while read -r name size; do
+    print_original_mtus | while read -r name size; do
         is_word "$name" "$configured" || printf 'ip link set %s %s\n' "$name" "$size"
     done
     grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
+}
+
+# print_original_mtus: prints "NAME mtu SIZE" for the interfaces before pvegen's first network change. Scripts up to
+# 0.4.0 did not always record them. A NIC whose MTU our files set then gets the default, as it would at the next boot.
+print_original_mtus() {
+    if grep -s ' mtu ' "$state_dir/links"; then return 0; fi
+    for name in $(print_configured_mtus "$switch/old"); do
+        if [ -d "/sys/class/net/$name/bridge" ] || [ -d "/sys/class/net/$name/bonding" ]; then continue; fi
+        if [ -e "/sys/class/net/$name" ] && [ ! -e "/proc/net/vlan/$name" ]; then printf '%s mtu 1500\n' "$name"; fi
+    done
 }
 
 # --- Firewall and routing rules, which network hooks add and may wipe out

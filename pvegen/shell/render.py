@@ -52,7 +52,7 @@ _CALLS = {
     "watch": ("watches", "call_watch"),
 }  # fmt: skip
 # The chapter functions that the runtime itself calls, by network manager.
-_OF_MANAGER = {"etcnet": ["want_absent", "make_directory"]}
+_OF_MANAGER = {"etcnet": ["want_absent"]}
 # Optional options: name in message keys -> (the script values that enable it, its chapter function).
 _OPTIONS = {
     "new": (("creates_cluster",), ""),

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Files that pvegen manages entirely, and files that must not exist.
-# CHAPTER files e112b473f0bb859efcf3bc2067d25097439f33232530c0f52dc0c1e22c28e063
+# CHAPTER files 1d0a7cc25f8e8e95935b6f8f8d6e172f4d67d1a6c5d7b990f5eb6d70a2712962
 
 # want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
@@ -22,23 +22,10 @@ describe_remove_file() {
     describe_content "$1" -
 }
 
-# describe_make_directory PATH: describes a new directory, for a plan.
-describe_make_directory() {
-    printf 'directory %s\n' "$1"
-    print_plan_command run mkdir -p "$1"
-}
-
 # remove_file PATH: saves the original, then removes the file.
 remove_file() {
     keep "$1" ''
     rm -f "$1" || cannot_write "$1"
     flush "${1%/*}/" || cannot_write "$1"
-}
-
-# make_directory PATH: creates the directory and any missing parents.
-make_directory() {
-    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
-    keep "$1" ''
-    mkdir "$1" || cannot_write "$1"
 }
 

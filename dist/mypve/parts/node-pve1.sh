@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='811d396c423b070ab5bacdc468a7b4673e031b03d68cb98447ca905e51c73379'
+digest='c6b3427ea6bd8639c0a91097fd303975c417fba35d09a2f570f41311b15f8585'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f12abe563086b611e4b7d0a08e920546b43a610adf423509e57570a5ad3f7a20'
+digest='76344eb2d8345ba8b0cc2ed7185dab19a0917c0fc87b50e6445471ab47e41836'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

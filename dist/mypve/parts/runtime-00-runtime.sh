@@ -2,7 +2,7 @@
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 227621ed10d77c7009327950a40ef6db2f33a261769ebe42a75d4f8d7de28987
+# RUNTIME 0.5.0 etcnet bb790dd4819d8c06360101decfcbe07cf8eb70db32954571241e58a34bb3f276
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS d7f04cb3fc4a824a9bad89309e36c02f2545837113c271e03eb2e8afb47a6e67
+# HANDS e9e6d8d843075116b060eb9cd9a5f152e6a6344d3f2aa7ac502c7361f3eabd7c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

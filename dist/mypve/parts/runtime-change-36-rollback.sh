@@ -51,6 +51,10 @@ put_back() {
     fi
     if is_ours "$1"; then restore_result='restored'; else restore_result='pvegen'\''s lines removed, other changes kept'; fi
     if [ -d "$1" ] && [ ! -L "$1" ]; then
+        if ! is_created_directory "$1"; then
+            tell_left "$1" # someone has replaced the file with a directory
+            return 0
+        fi
         if rmdir "$1" 2>/dev/null; then changed "$1" 'removed'; else point ok "$1" 'SKIP kept: the directory is not empty'; fi
     elif ! merge_into_first "$1"; then
         tell_left "$1"

@@ -7,6 +7,7 @@
 # The directory $switch holds the whole state of the transaction:
 #   is-...       the stage: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
 #   old/ new/    the network files before and after; "paths" lists them
+#   directories  those of their directories that we create or have created; each is removed with its last file
 #   before       the running network before the change, as state lines
 #   state        the described network, as state lines; empty in a rollback
 #   carried      undescribed state lines that must still be in effect afterwards

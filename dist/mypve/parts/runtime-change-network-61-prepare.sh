@@ -8,7 +8,7 @@ prepare_network_change() {
     cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
     [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
         stop "$script_file was changed or removed while it was running" 'The network was not changed. Run the script again.'
-    (cd "$switch" && touch paths state before log) || cannot_write "$switch"
+    (cd "$switch" && touch paths directories state before log) || cannot_write "$switch"
     if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
     save_old_network
     if [ "$call" = apply ]; then
@@ -55,6 +55,9 @@ stage_file() {
 stage() {
     (umask 077 && mkdir -p "$switch/old${1%/*}" "$switch/new${1%/*}") || cannot_write "$switch"
     printf '%s\n' "$1" >>"$switch/paths" || cannot_write "$switch"
+    if [ ! -d "${1%/*}" ] || is_created_directory "${1%/*}"; then
+        printf '%s\n' "${1%/*}" >>"$switch/directories" || cannot_write "$switch"
+    fi
     if [ -e "$1" ]; then
         { cp -a "$1" "$switch/old$1" && cp -a "$1" "$switch/new$1"; } || cannot_write "$switch"
     fi

@@ -32,6 +32,7 @@ network_files() {
         *complete) ;;
         *) want_content /etc/net/ifaces '' ;; # awk has failed, which want_content reports
     esac
+    if [ -n "${wants_port_macs:-}" ]; then want_link_files; fi
     for made in $network_interfaces; do
         [ -d "/etc/net/ifaces/$made" ] ||
             path_differs "/etc/net/ifaces/$made/" 'create' '' make_directory "/etc/net/ifaces/$made"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='44e27a1457135bafd70666a7f62ea4dfa2e821b00829cac256ea2dd26b97e8f7'
+digest='a0ec343e03cecf7f66c661db72a08f0dc4966f1d57df5c59bc5d8fd38abfb398'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0111fa5c335ec9216b5a78d3f2419dbee6cae07a4d89c82ba9ea109672a489e7'
+digest='46a0a125a3ff944ffc0ae160de5ee30cb4989a3bea5b64f11e28d18fdf22e8d6'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 242cb254267dd44d67296aa3930efbeeaed6d4406963efe35b34a35be17938ee
+# HANDS d64b261391d4587f3248f22821a01636fb5a15a41ba41803fe5fc981f5f9587f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

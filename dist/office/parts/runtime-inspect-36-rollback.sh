@@ -110,6 +110,12 @@ keep_etc_hosts() {
     point ok /etc/hosts 'SKIP kept: it belongs to the network configuration, which was not rolled back'
 }
 
+# is_created_directory PATH: returns whether we created PATH as a directory: the store lists it, but not as a file.
+is_created_directory() {
+    if [ -f "$state_dir/first$1" ] || [ -L "$state_dir/first$1" ] || [ -f "$state_dir/written$1" ]; then return 1; fi
+    grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"
+}
+
 # is_written_by_other_step PATH STEP: returns whether any step other than STEP has also written PATH.
 is_written_by_other_step() {
     sed "/^$2 /d" "$state_dir/paths" | grep -q -e "$(print_path_pattern "$1")"

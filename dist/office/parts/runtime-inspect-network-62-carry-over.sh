@@ -311,9 +311,19 @@ print_original_state() {
     grep -s -v -E -e '^ip link .* (up|down|mtu|master|vlan|vlan_filtering|bond)( |$)' "/run/pvegen/$cluster.ran"
     # Classic ifupdown does not reset an MTU that has been removed from its file.
     configured=$(print_configured_mtus "$switch/new" | tr '\n' ' ')
-    grep -s ' mtu ' "$state_dir/links" | while read -r name size; do
+    print_original_mtus | while read -r name size; do
         is_word "$name" "$configured" || printf 'ip link set %s %s\n' "$name" "$size"
     done
     grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
+}
+
+# print_original_mtus: prints "NAME mtu SIZE" for the interfaces before pvegen's first network change. Scripts up to
+# 0.4.0 did not always record them. A NIC whose MTU our files set then gets the default, as it would at the next boot.
+print_original_mtus() {
+    if grep -s ' mtu ' "$state_dir/links"; then return 0; fi
+    for name in $(print_configured_mtus "$switch/old"); do
+        if [ -d "/sys/class/net/$name/bridge" ] || [ -d "/sys/class/net/$name/bonding" ]; then continue; fi
+        if [ -e "/sys/class/net/$name" ] && [ ! -e "/proc/net/vlan/$name" ]; then printf '%s mtu 1500\n' "$name"; fi
+    done
 }
 

@@ -21,9 +21,3 @@ want_absent() {
 describe_remove_file() {
     describe_content "$1" -
 }
-
-# describe_make_directory PATH: describes a new directory, for a plan.
-describe_make_directory() {
-    printf 'directory %s\n' "$1"
-    print_plan_command run mkdir -p "$1"
-}

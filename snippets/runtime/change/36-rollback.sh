@@ -51,6 +51,10 @@ put_back() {
     fi
     if is_ours "$1"; then restore_result={{ m("rollback.put_back") }}; else restore_result={{ m("rollback.taken_out") }}; fi
     if [ -d "$1" ] && [ ! -L "$1" ]; then
+        if ! is_created_directory "$1"; then
+            tell_left "$1" # someone has replaced the file with a directory
+            return 0
+        fi
         if rmdir "$1" 2>/dev/null; then changed "$1" {{ m("file.removed") }}; else point ok "$1" {{ m("rollback.not_empty") }}; fi
     elif ! merge_into_first "$1"; then
         tell_left "$1"

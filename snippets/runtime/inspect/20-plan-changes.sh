@@ -108,6 +108,12 @@ describe_make_certificate() {
     printf '%s\n' 'command pvecm' 'mark irreversible' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
 }
 
+# describe_make_directory PATH: describes a new directory.
+describe_make_directory() {
+    printf 'directory %s\n' "$1"
+    print_plan_command run mkdir -p "$1"
+}
+
 # describe_write_file PATH CONTENT [MODE] [edited]: describes a new content or a new link.
 describe_write_file() {
     if [ "${3:-}" = link ]; then

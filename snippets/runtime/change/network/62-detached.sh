@@ -109,9 +109,11 @@ put_network() {
             fi
         else
             rm -f "$path" "$new_file"
-            rmdir "${path%/*}" # an interface's directory is removed with its last file
+            if grep -q -F -x -e "${path%/*}" "$switch/directories"; then rmdir "${path%/*}"; fi
         fi 2>/dev/null
     done <"$switch/paths"
+    # By itself, udev looks for changed link files only every three seconds (event_queue_start in systemd's udevd.c).
+    if grep -q -e '[.]link$' "$switch/paths"; then logged udevadm control --reload; fi
     flush_all
 }
 

@@ -113,10 +113,10 @@ can_roll_back_network() {
     [ "$points_bad" = 0 ]
 }
 
-# is_first_network_change: returns whether the step has written no network file yet. Name server files do not count,
-# because they are written without a network change.
+# is_first_network_change: returns whether the step has written none of the network manager's interface files yet.
+# Its other files, such as hooks, link files and name servers, can be written without a network change.
 is_first_network_change() {
-    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -e '^bridge '
+    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -E -e '^bridge network [^ ]* /etc/net(work)?/'
 }
 
 # waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
