@@ -17,13 +17,14 @@ FORMATS = ("text", "json", "github", "sarif")
 
 
 class Finding(NamedTuple):
-    """An error or warning that is ready to be printed, with its file position and formatted message."""
+    """An error or warning that is ready to be printed, with its position, message and source line."""
 
     diagnostic: Diagnostic
     place: Place | None
     title: str
     what: str
     do: str
+    source_line: str = ""
 
     @property
     def severity(self) -> str:
@@ -74,14 +75,19 @@ def render_report(
 def _collect_findings(texts: Catalogue, diagnostics: list[Diagnostic]) -> list[Finding]:
     """Formats the diagnostics of one file, removes duplicates, and sorts them by position."""
     found: dict[tuple[Place, str, str], Finding] = {}
-    for diagnostic in diagnostics:
+    for original in diagnostics:
+        from pvegen.report.credentials import hide_credentials
+
+        place = _locate_diagnostic(original)
+        diagnostic, source_line = hide_credentials(original, place) if place else (original, "")
         entry = texts.get_diagnostic_texts(diagnostic.code)
         finding = Finding(
             diagnostic,
-            _locate_diagnostic(diagnostic),
+            place,
             entry.title,
             texts.format_diagnostic(entry.what, diagnostic),
             texts.format_diagnostic(entry.do, diagnostic),
+            source_line,
         )
         found.setdefault((finding.place or Place(0, 0, 0, 0), diagnostic.code, finding.what), finding)
     return [found[key] for key in sorted(found)]

@@ -42,7 +42,7 @@ def _format_finding(finding: Finding, texts: Catalogue, paint: _Colourizer) -> s
     severity = texts.get_message_section("report")[finding.severity]
     lines = [f"{where}: {paint(finding.severity, severity + ' ' + diagnostic.code)}: {finding.what}"]
     if place is not None and diagnostic.source.text is not None:
-        lines += _format_source_excerpt(diagnostic.source.lines, place, finding.severity, paint)
+        lines += _format_source_excerpt(finding.source_line, place, finding.severity, paint)
     label = texts.get_message_section("report")["help"] + ": "
     first, *others = finding.do.splitlines()
     lines.append("  " + paint("help", label) + first)
@@ -50,9 +50,8 @@ def _format_finding(finding: Finding, texts: Catalogue, paint: _Colourizer) -> s
     return "\n".join(lines) + "\n"
 
 
-def _format_source_excerpt(lines: list[str], place: Place, severity: str, paint: _Colourizer) -> list[str]:
+def _format_source_excerpt(line: str, place: Place, severity: str, paint: _Colourizer) -> list[str]:
     """Returns the source line of a finding, and a line of carets that underlines its position."""
-    line = lines[place.line - 1] if place.line <= len(lines) else ""
     start = place.column - 1
     end = place.end_column - 1 if place.end_line == place.line else len(line)
     line, start, end = _crop_long_line(line, start, max(end, start + 1))

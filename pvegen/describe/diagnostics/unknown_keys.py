@@ -48,7 +48,7 @@ _TABLE_SYNONYMS = {"dns": "network", "ntp": "time", "hosts": "node", "servers": 
 _OPEN_VSWITCH = ("ovs", "openvswitch", "open_vswitch")
 
 # Names of secrets, for which no other key is suggested.
-_SECRETS = frozenset({
+SECRET_KEYS = frozenset({
     "bind_password", "client_key", "client_secret", "encryption_key", "pass", "passphrase", "passwd", "password", "pwd",
     "root_password", "secret",
 })  # fmt: skip
@@ -93,7 +93,7 @@ class UnknownKeyExplainer:
         self, kind: type[Table], path: Path, name: str, data: dict[str, Any]
     ) -> tuple[list[Fault], str | None]:
         """Return the errors for the unknown key `name` in the table `data`, and the key that was meant, if known."""
-        if not name or name.lower() in (*_SECRETS, *getattr(kind, "SECRETS", ())):
+        if not name or name.lower() in (*SECRET_KEYS, *getattr(kind, "SECRETS", ())):
             return [Fault("PVE134" if name else "PVE133", {})], None
         if any(isinstance(word, str) and word.lower().startswith(_OPEN_VSWITCH) for word in (name, data[name])):
             return [Fault("PVE357", {"name": name})], None

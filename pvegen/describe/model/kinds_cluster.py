@@ -283,7 +283,7 @@ class PackageRepository:
 
 
 def _parse_mirror_url(value: str) -> str:
-    if re.match("[a-z]+://[^/]*@", value):
+    if re.match("[a-z]+://.*@", value):
         raise InvalidValue("PVE134", value="")
     if not re.fullmatch(_MIRROR, value) or value.rstrip("/") == "file:":
         raise InvalidValue("PVE820", value=value)
