@@ -25,7 +25,7 @@ def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]
     Return the tables, and the realms whose type pvegen does not know.
     """
     found, others = [], []
-    for section in parse_config_sections(lines):
+    for section in parse_config_sections("domains.cfg", lines):
         if section.type not in known.REALMS:
             others.append(f"{section.type}: {section.id}")
         elif section.type not in ("pam", "pve"):
@@ -45,7 +45,7 @@ def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]
     """Add the daily sync jobs in jobs.cfg to their [[realm]] tables, and return the IDs of those jobs."""
     told = {"realm", "schedule", "scope", "remove-vanished", "enabled"}
     taken = set()
-    for section in parse_config_sections(lines):
+    for section in parse_config_sections("jobs.cfg", lines):
         words = dict(section.options)
         one = next((one for one in realms if one.table["name"] == words.get("realm")), None)
         if section.type != "realm-sync" or one is None or "sync_time" in one.table:
@@ -67,10 +67,11 @@ def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]
 
 def find_directory_realms(realms: Sequence[str], jobs: Sequence[str]) -> dict[str, bool]:
     """Map each LDAP or Active Directory realm to whether its users are synced."""
-    synced = {dict(job.options).get("realm") for job in parse_config_sections(jobs) if job.type == "realm-sync"}
+    sections = parse_config_sections("jobs.cfg", jobs)
+    synced = {dict(job.options).get("realm") for job in sections if job.type == "realm-sync"}
     return {
         realm.id: realm.id in synced or any(option.startswith("sync") for option, _ in realm.options)
-        for realm in parse_config_sections(realms)
+        for realm in parse_config_sections("domains.cfg", realms)
         if realm.type in ("ad", "ldap")
     }
 

@@ -13,6 +13,7 @@ from pvegen.describe.model.kinds_cluster import CONFIG_ID
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
 from pvegen.pve import acme
+from pvegen.pve.harmless import is_harmless
 
 Table = dict[str, Any]
 _OPTION = re.compile(r"(acme|acmedomain[0-5]):(.*)")
@@ -22,10 +23,11 @@ _PUBLIC_SERVER = re.compile(r"https://[^/]+\.letsencrypt\.org/")
 def import_acme(ordered: Sequence[Facts], data: Table) -> dict[Path, list[str]]:
     """Adds the accounts, and the domains of each node in `data`. Returns comments by path."""
     notes: dict[Path, list[str]] = {}
-    for number, account in enumerate(_read_accounts(ordered)):
+    for number, (account, hidden) in enumerate(_read_accounts(ordered)):
         data.setdefault("acme", {}).setdefault("account", []).append(account)
+        notes["acme", "account", number] = [import_message("hidden", option=key) for key in hidden]
         if "directory" in account and "ca" not in account and not _PUBLIC_SERVER.match(account["directory"]):
-            notes["acme", "account", number] = [import_message("acme_no_ca")]
+            notes["acme", "account", number].append(import_message("acme_no_ca"))
     for number, facts in enumerate(ordered):
         lines = _select_lines(facts, "config")
         tables = parse_node_settings(lines)
@@ -43,18 +45,25 @@ def _select_lines(facts: Facts, topic: str) -> list[str]:
     return [line.removeprefix(f"{topic} ") for line in facts.lines["acme"] if line.startswith(f"{topic} ")]
 
 
-def _read_accounts(ordered: Sequence[Facts]) -> list[Table]:
-    """Reads "account NAME [KEY VALUE]" and "ca NAME LINE". A CA is imported only if all nodes have the same."""
+def _read_accounts(ordered: Sequence[Facts]) -> list[tuple[Table, list[str]]]:
+    """Reads "account NAME [KEY VALUE]" and "ca NAME LINE". A CA is imported only if all nodes have the same.
+
+    Returns each account's table, and the keys that it lacks because their values are not harmless.
+    """
     accounts = []
     for name in dict.fromkeys(line.split()[0] for line in _select_lines(ordered[0], "account")):
         account: Table = {"name": name}
+        hidden = []
         for key, stored in (("directory", "directory"), ("contact", "mailto"), ("tos_url", "tos")):
-            if values := _select_lines(ordered[0], f"account {name} {stored}"):
+            values = _select_lines(ordered[0], f"account {name} {stored}")
+            if not all(is_harmless("priv/acme", stored, value) for value in values):
+                hidden.append(key)
+            elif values:
                 account[key] = values if key == "contact" else values[0]
         cas = {"\n".join(_select_lines(facts, f"ca {name}")) for facts in ordered}
         if len(cas) == 1 and (ca := cas.pop()):
             account["ca"] = ca
-        accounts.append(account)
+        accounts.append((account, hidden))
     return accounts
 
 

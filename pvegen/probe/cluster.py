@@ -26,6 +26,7 @@ from pvegen.probe.node import ImportedNode, import_node
 from pvegen.probe.persistence import filter_persistent_network_state
 from pvegen.probe.sections import ImportedTable
 from pvegen.probe.storage import import_storages
+from pvegen.pve.harmless import load_declaration
 from pvegen.targets import Targets
 
 Notes = dict[Path, list[str]]
@@ -304,9 +305,15 @@ def _import_cluster_objects(facts: Facts, data: dict[str, Any], notes: Notes, ta
         data["firewall"] = table
     elif facts.lines["firewall"]:
         notes[("firewall",)] = [import_message("other_thing", thing="firewall")]
-    for line in facts.lines["other"]:
-        file, *names = line.split()
-        notes[()].append(import_message("other_thing", thing=f"{file}: {', '.join(names)}"))
+    notes[()] += [import_message("other_thing", thing=_format_other_file(line)) for line in facts.lines["other"]]
+
+
+def _format_other_file(line: str) -> str:
+    """Format the fact "FILE NAME...". In a file of unknown format, older probes took values for section names."""
+    file, *names = line.split()
+    declared = load_declaration()
+    is_known = file.removeprefix("/etc/pve/") in ("local/config", *declared["section-files"], *declared["files"])
+    return f"{file}: {', '.join(names)}" if names and is_known else file
 
 
 def _add_imported_tables(

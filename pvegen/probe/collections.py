@@ -11,6 +11,7 @@ from pvegen.describe.model.kinds import ListOf
 from pvegen.probe import import_message
 from pvegen.probe.sections import ImportedTable, Section, import_option, parse_config_sections
 from pvegen.pve.collections import Collection, load_cluster_object_kinds
+from pvegen.pve.harmless import HIDDEN
 
 Notes = dict[Path, list[str]]
 
@@ -26,7 +27,7 @@ def import_section_config_objects(lines: Sequence[str], data: dict[str, Any]) ->
         file, _, rest = line.partition(" ")
         files.setdefault(file, []).append(rest)
     for file, those in files.items():
-        for section in parse_config_sections(those):
+        for section in parse_config_sections(file, those):
             one = next(
                 (
                     one
@@ -45,7 +46,7 @@ def import_section_config_objects(lines: Sequence[str], data: dict[str, Any]) ->
             tables = _get_tables_of_object_kind(data, one.name)
             tables.append(found.table)
             notes[(*one.name.split("."), len(tables) - 1)] = [
-                import_message("option", option=option) for option in found.left
+                import_message("option", option=option) for option in dict.fromkeys(found.left)
             ]
     return notes
 
@@ -75,7 +76,7 @@ def _convert_section_to_table(one: Collection, section: Section) -> ImportedTabl
     if one.types:
         found.table["type"] = section.type
     for option, text in section.options:
-        if option in one.keys and one.keys[option].kind.startswith("many "):
+        if option in one.keys and one.keys[option].kind.startswith("many ") and text != HIDDEN:
             assert isinstance(kind.KEYS[option].kind, ListOf)
             found.table.setdefault(option, []).append(text)
         elif option != "source" or one.name != "replication":

@@ -153,7 +153,7 @@ def _decode_line(line: bytes) -> str:
 
 
 _SINGLE = (
-    "user", "node", "pve", "machine-id", "timezone", "domain", "trust", "user-key", "known-as", "described-as", "tells",
+    "user", "node", "pve", "timezone", "domain", "trust", "user-key", "known-as", "described-as", "tells",
     "name-servers", "on-loopback", "custom-certificate",
 )  # fmt: skip
 

@@ -11,6 +11,7 @@ from pvegen.describe.model.description import Description
 from pvegen.diagnostic import Diagnostic
 from pvegen.probe import import_message
 from pvegen.probe.validation import format_error_reason, validate_imported_data
+from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.targets import Targets
 
 Data = dict[str, Any]
@@ -106,7 +107,8 @@ def _drop_setting(
         return True
     if len(path) < 2 or not isinstance(path[-1], int) or path[:-1] == ("node",):
         return False
-    name = next((str(table[name]) for name in _NAMES if name in table), "")
+    collection = load_cluster_object_kinds().get(".".join(map(str, path[:-1])))
+    name = next((str(table[name]) for name in ((collection.id,) if collection else _NAMES) if name in table), "")
     more = _remove_table(data, notes, path)
     notes.setdefault(path[:-1], [])[:0] = [import_message("no_table", table=path[-2], name=name, why=why), *more]
     return True

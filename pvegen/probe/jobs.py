@@ -8,10 +8,12 @@ from collections.abc import Container, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.describe.model.jobs import Backup, Datacenter
+from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
 from pvegen.probe.sections import ImportedTable, convert_to_toml_value, import_option, parse_config_sections
 from pvegen.pve import datacenter as known
 from pvegen.pve.calendar_event import find_invalid_part
+from pvegen.pve.harmless import HIDDEN, hide_unless_harmless, is_harmless
 from pvegen.pve.storage import list_legacy_options
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Target
@@ -40,7 +42,10 @@ def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:
     found = ImportedTable({}, [])
     keys = {(option.name, option.part): key for key, option in known.OPTIONS.items()}
     for line in lines:
-        name, _, text = line.partition(": ")
+        name, _, text = (part.strip() for part in line.partition(":"))
+        if not is_harmless("datacenter.cfg", name, text):
+            found.left.append(import_message("hidden", option=name.partition(" ")[0]))
+            continue
         if name == "description":
             text = "\n".join(other.partition(": ")[2] for other in lines if other.startswith("description:"))
         if (name, "") in keys:
@@ -75,7 +80,8 @@ def import_backup_jobs(
     Return the tables, and a short text for each job that could not be converted. Jobs in `told_already` are skipped.
     """
     has_names = not target_lacks_feature(target, known.NAMED_JOBS_SINCE)
-    named = [_Job(*section) for section in parse_config_sections(facts.lines["job"]) if section.id not in told_already]
+    sections = parse_config_sections("jobs.cfg", facts.lines["job"])
+    named = [_Job(*section) for section in sections if section.id not in told_already]
     names = _NAMES | list_legacy_options(target)
     found, others = [], []
     for number, job in enumerate([*named, *map(_parse_vzdump_cron_line, facts.lines["cron"])], 1):
@@ -135,10 +141,13 @@ def _parse_vzdump_cron_line(line: str) -> _Job:
     minute, hour, _, _, days, _, command, *words = [*line.replace("'", "").split(), *["-"] * 7]
     options, guests, rest = [], [], iter(words[:-7])
     for word in rest:
-        if word.startswith("--"):
-            options.append((word[2:], next(rest, "")))
-        else:
+        if re.fullmatch("--[a-z][a-z-]*", word):
+            options.append((word[2:], hide_unless_harmless("jobs.cfg", word[2:], next(rest, ""))))
+        elif re.fullmatch("[0-9,]+", word):
             guests.append(word)
+        else:
+            options.append((import_message("rest_of_line"), HIDDEN))
+            break
     options = [(option, text) for option, text in options if option != "quiet"]
     options += [("vmid", ",".join(guests))] if guests else []
     options.append(("enabled", str(int("#" not in command))))

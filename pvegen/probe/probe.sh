@@ -4,7 +4,8 @@
 #   sh probe.sh >NODE.facts
 #
 # The script changes nothing. Its output is plain text that you can review before you pass
-# it on, and contains no passwords, private keys or tokens.
+# it on. It has the values of options only if they are known to be harmless (see $harmless_options
+# below), and "<hidden>" for all others. Names and comments of objects count as harmless.
 
 # fact WORD...: prints one fact. Control characters are removed, because a file may contain anything.
 fact() {
@@ -18,7 +19,7 @@ read_line() {
     printf '%s\n' "$line"
 }
 
-# print_system: prints the user, host name, operating system, Proxmox VE version, machine ID and time zone.
+# print_system: prints the user, host name, operating system, Proxmox VE version and time zone.
 print_system() {
     fact user "$(id -u)"
     fact node "$(uname -n)"
@@ -28,7 +29,6 @@ print_system() {
     version=$(pveversion 2>/dev/null)
     version=${version#pve-manager/}
     fact pve "${version%%/*}"
-    fact machine-id "$(read_line /etc/machine-id)"
     # Some zones have several names. /etc/timezone gives the intended one if it agrees with /etc/localtime.
     zone=$(read_line /etc/timezone)
     if [ -z "$zone" ] || [ "$(readlink -f "/usr/share/zoneinfo/$zone")" != "$(readlink -f /etc/localtime)" ]; then
@@ -196,53 +196,53 @@ print_managed_blocks() {
     done
 }
 
-# print_corosync_conf: prints corosync.conf. The authentication key is in another file.
+# print_corosync_conf: prints corosync.conf.
 print_corosync_conf() {
     for file in /etc/pve/corosync.conf /etc/corosync/corosync.conf; do
         [ -r "$file" ] || continue
-        sed -e 's/^[[:blank:]]*//' -e '/^#/d' -e '/^$/d' -e 's/^/corosync /' "$file"
+        print_options corosync corosync "$file" corosync.conf
         break
     done
 }
 
-# print_cluster_objects: prints the cluster-wide configuration. Proxmox VE keeps passwords in other files; any line that
-# could still hold a secret or a second factor is left out.
+# print_cluster_objects: prints the cluster-wide configuration.
 print_cluster_objects() {
-    print_lines storage /etc/pve/storage.cfg '^[^ ]*(pass|secret|key|token)'
-    print_lines realm /etc/pve/domains.cfg '^[^ ]*(pass|secret|key|token|tfa)'
-    print_lines job /etc/pve/jobs.cfg '^[^ ]*(pass|secret|key|token)'
+    print_options storage sections /etc/pve/storage.cfg
+    print_options realm sections /etc/pve/domains.cfg
+    print_options job sections /etc/pve/jobs.cfg
     # Before Proxmox VE 7.1, backup jobs are cron lines.
-    [ ! -r /etc/pve/vzdump.cron ] || awk '$3 $4 $6 == "**root" && $7 ~ /vzdump$/ { $1 = $1; print "cron", $0 }' /etc/pve/vzdump.cron
+    print_options cron cron /etc/pve/vzdump.cron jobs.cfg
     [ ! -r /etc/pve/firewall/cluster.fw ] ||
         sed -e 's/[[:blank:]]*#.*//' -e '/^$/d' -e 's/^/firewall /' /etc/pve/firewall/cluster.fw
-    print_lines option /etc/pve/datacenter.cfg '^(http_proxy:.*@|u2f|webauthn)'
-    # The datacenter notes are stored as comments (PVE::DataCenterConfig).
-    [ ! -r /etc/pve/datacenter.cfg ] || sed -n 's/^#/option description: /p' /etc/pve/datacenter.cfg
+    print_options option datacenter /etc/pve/datacenter.cfg
     # The field after a user's comment holds a second factor.
-    [ ! -r /etc/pve/user.cfg ] || cut -d : -f 1-8 /etc/pve/user.cfg | sed -n 's/^[a-z]*:/account &/p'
-    # High availability, notifications and so on. Some section headers have a name but no type.
+    [ ! -r /etc/pve/user.cfg ] ||
+        cut -d : -f 1-8 /etc/pve/user.cfg | sed -n -E 's/^(user|token|group|role|pool|acl):/account &/p'
+    # High availability, notifications and so on.
     for file in ha/resources.cfg ha/groups.cfg ha/rules.cfg status.cfg notifications.cfg replication.cfg mapping/pci.cfg \
         mapping/usb.cfg mapping/directory.cfg sdn/controllers.cfg sdn/ipams.cfg sdn/dns.cfg sdn/zones.cfg sdn/vnets.cfg \
         sdn/subnets.cfg; do
-        [ ! -r "/etc/pve/$file" ] || awk -v file="$file" '
-            /^[ \t]*(#|$)/ || /^[ \t]/ && tolower($1) ~ /pass|secret|key|token|headers/ { next }
-            # A metric server without a name is named after its type (parse_section_header of PVE::Status::Plugin).
-            file == "status.cfg" && /^[^ \t:]+:[ \t]*$/ { $0 = $1 " " substr($1, 1, length($1) - 1) }
-            /^[^ \t:]+$/ { $0 = "id: " $0 }
-            { sub(/^[ \t]+/, ""); print "object", file, $0 }' "/etc/pve/$file"
+        print_options "object $file" sections "/etc/pve/$file"
     done
-    # For all other files, print only the names of their sections, or of the node's options.
-    for file in /etc/pve/*.cfg /etc/pve/ha/*.cfg /etc/pve/sdn/*.cfg /etc/pve/mapping/*.cfg /etc/pve/virtual-guest/*.conf \
-        /etc/pve/local/config; do
+}
+
+# print_other_files: prints the names of the files that cannot be imported, with the names of their sections if the format
+# is known, and the names of the node's options.
+print_other_files() {
+    for file in /etc/pve/*.cfg /etc/pve/sdn/*.cfg /etc/pve/virtual-guest/*.conf /etc/pve/local/config; do
         case ${file#/etc/pve/} in
             storage.cfg | domains.cfg | jobs.cfg | datacenter.cfg | user.cfg | status.cfg | notifications.cfg | replication.cfg | \
-                ha/* | mapping/* | sdn/[cidvz]*.cfg | sdn/subnets.cfg) continue ;;
-            *) ;;
+                sdn/[cidvz]*.cfg | sdn/subnets.cfg) continue ;;
+            {{ section_files }}) shown=sections ;;
+            local/config) shown=options ;;
+            *) shown='' ;;
         esac
-        [ ! -r "$file" ] || awk -v file="$file" '
-            /^acme(domain[0-5])?:/ { next }
-            /^[a-z][a-z0-9_-]*: *[^ ]/ { names = names " " (file ~ /config$/ ? substr($1, 1, length($1) - 1) : $2) }
-            END { if (names != "") print "other", file names }' "$file"
+        [ ! -r "$file" ] || awk -v file="$file" -v shown="$shown" '
+            /^acme(domain[0-5])?:/ || !/^[a-z][a-z0-9_-]*: *[^ ]/ { next }
+            { found = 1 }
+            shown == "sections" { names = names " " $2 }
+            shown == "options" { names = names " " substr($0, 1, index($0, ":") - 1) }
+            END { if (found) print "other", file names }' "$file"
     done
 }
 
@@ -252,17 +252,13 @@ print_acme() {
     for file in /etc/pve/priv/acme/*; do
         name=${file##*/}
         case $name in _deactivated_* | *[!A-Za-z0-9_-]*) continue ;; *) fact acme account "$name" ;; esac
-        # A URL with "@" may contain a password.
-        grep -o -E -e '"(directory|tos)" *: *"[^"@]*"' -e '"mailto:[^"]*"' "$file" | tr -d '"' | sed "s/ *: */ /; s/^/acme account $name /"
+        grep -o -E -e '"(directory|tos)" *: *"[^"]*"' -e '"mailto:[^"]*"' "$file" | tr -d '"' | sed 's/ *: */ /; s/^/ /' |
+            print_options "acme account $name" sections - priv/acme
         for folder in /usr/local/share/ca-certificates /etc/pki/ca-trust/source/anchors; do
             sed -n "/BEGIN CERTIFICATE/,/END CERTIFICATE/s/^/acme ca $name /p" "$folder/pvegen-acme-$name.crt" 2>/dev/null
         done
     done
-    [ ! -r /etc/pve/priv/acme/plugins.cfg ] || awk '
-        /^[a-z]+:/ && $2 != "standalone" || /^[ \t]+(api|validation-delay|nodes|disable)( |$)/ {
-            $1 = $1
-            print "object priv/acme/plugins.cfg", $0
-        }' /etc/pve/priv/acme/plugins.cfg
+    print_options 'object priv/acme/plugins.cfg' sections /etc/pve/priv/acme/plugins.cfg | grep -v -e '^[^:]* standalone: standalone$'
     grep -s -E -e '^acme(domain[0-5])?:' /etc/pve/local/config | sed 's/^/acme config /'
     openssl x509 -noout -checkend 0 -in /etc/pve/local/pveproxy-ssl.pem >/dev/null 2>&1 || return 0
     openssl x509 -noout -text -in /etc/pve/local/pveproxy-ssl.pem | grep -o -e 'DNS:[^, ]*' | sed 's/^DNS:/acme name /'
@@ -378,9 +374,11 @@ get_stable_name() {
     printf '%s\n' "$stable_name"
 }
 
-# print_lines KEY FILE PATTERN: prints each line of the file after KEY, except comments and lines that match PATTERN.
-print_lines() {
-    [ ! -r "$2" ] || sed -e 's/^[[:blank:]]*//' -e '/^#/d' -e '/^$/d' "$2" | grep -v -i -E -e "$3" | sed "s/^/$1 /"
+# print_options PREFIX SYNTAX PATH [FILE]: prints the lines of a configuration file after PREFIX, with the values of its
+# harmless options only. PATH may be "-". FILE is its name in $harmless_options, by default the path below /etc/pve.
+print_options() {
+    [ "$3" = - ] || [ -r "$3" ] || return 0
+    HARMLESS=$harmless_options awk -v Prefix="$1" -v Syntax="$2" -v File="${4:-${3#/etc/pve/}}" "$awk_options" "$3"
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -391,6 +389,8 @@ print_lines() {
     awk_probe={{ awk("probe/routes", "probe/guest_routing") }}
     awk_ifupdown={{ awk("probe/interfaces") }}
     awk_etcnet={{ awk("etcnet/model", "etcnet/parse", "probe/etcnet") }}
+    awk_options={{ awk("common/harmless", "probe/options") }}
+    harmless_options={{ harmless_options }}
     awk_zfs_vdevs={{ awk("disks/vdevs") }}
 }
 
@@ -409,6 +409,7 @@ main() {
         print_managed_blocks
         print_corosync_conf
         print_cluster_objects
+        print_other_files
         print_acme
         print_ceph
         print_custom_certificate

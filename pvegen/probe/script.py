@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import re
+import shlex
 from pathlib import Path
 
+from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell.awk import quote_awk_program
 
 _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
@@ -13,7 +15,12 @@ _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
 def build_probe_script() -> str:
     """Return the text of probe.sh, the read-only script that collects a node's configuration.
 
-    Each `{{ awk("NAME", ...) }}` in its template is replaced by the named files of snippets/awk.
+    Each `{{ awk("NAME", ...) }}` in its template is replaced by the named files of snippets/awk. The
+    other placeholders come from pve/harmless.toml.
     """
     template = Path(__file__).with_name("probe.sh").read_text("utf-8")
+    declaration = load_declaration()
+    harmless_options = "\n".join(format_harmless_options(declaration["files"]))
+    template = template.replace("{{ harmless_options }}", shlex.quote(harmless_options))
+    template = template.replace("{{ section_files }}", " | ".join(declaration["section-files"]))
     return _AWK_FILES.sub(lambda found: quote_awk_program(*re.findall(r'"([^"]+)"', found[1])), template)

@@ -9,6 +9,8 @@ from urllib.parse import unquote
 
 from pvegen.describe.model.declarations import Key
 from pvegen.describe.model.kinds import Kind, ListOf
+from pvegen.probe import import_message
+from pvegen.pve.harmless import HIDDEN, hide_unless_harmless
 
 _HEAD = re.compile(r"([a-z0-9-]+): *(\S+)")
 # parse_boolean of PVE::JSONSchema; "disable" may appear without a value.
@@ -31,8 +33,11 @@ class Section(NamedTuple):
     options: list[tuple[str, str]]
 
 
-def parse_config_sections(lines: Sequence[str]) -> Iterator[Section]:
-    """Yield the sections of a file such as storage.cfg, domains.cfg or jobs.cfg."""
+def parse_config_sections(file: str, lines: Sequence[str]) -> Iterator[Section]:
+    """Yield the sections of a file such as storage.cfg, domains.cfg or jobs.cfg.
+
+    Values that are not harmless are replaced by HIDDEN, because the probes before version 0.5.0 exported some.
+    """
     last: Section | None = None
     for line in lines:
         if head := _HEAD.fullmatch(line):
@@ -41,7 +46,7 @@ def parse_config_sections(lines: Sequence[str]) -> Iterator[Section]:
             last = Section(head[1], head[2], [])
         elif last:
             option, _, value = line.partition(" ")
-            last.options.append((option, value.strip()))
+            last.options.append((option, hide_unless_harmless(file, option, value.strip())))
     if last:
         yield last
 
@@ -53,7 +58,9 @@ def import_option(
 
     `keys` are the settings that the table supports, and `names` maps Proxmox VE's option names to them.
     """
-    if option == "prune-backups":
+    if text == HIDDEN:
+        one.left.append(import_message("hidden", option=option))
+    elif option == "prune-backups":
         for part in text.split(","):
             keep = _KEEP.fullmatch(part)
             if keep and keep[1].replace("-", "_") in keys:

@@ -17,7 +17,7 @@ _FIRST = {"backup", "iso", "vztmpl"}
 def import_storages(lines: Sequence[str], target: Target) -> tuple[list[ImportedTable], list[str]]:
     """Return the [[storage]] tables for storage.cfg, and "type: id" for each storage of an unknown type."""
     found, others = [], []
-    for section in parse_config_sections(lines):
+    for section in parse_config_sections("storage.cfg", lines):
         if section.type not in known.TYPES:
             others.append(f"{section.type}: {section.id}")
             continue

@@ -10,6 +10,9 @@ from typing import Any
 
 from pvegen.cache import parse_toml_cached
 
+HIDDEN = "<hidden>"
+"""The text that replaces a value that is not harmless. No form matches it."""
+
 
 @cache
 def load_declaration() -> dict[str, Any]:
@@ -23,6 +26,7 @@ def get_harmless_options(file: str) -> dict[str, str]:
     """Map the harmless options of a file such as "storage.cfg" to the form that a value must have, or "" for any."""
     declaration = load_declaration()
     forms = {"any": "", **declaration["forms"]}
+    forms |= {name: f"({item})(,({item}))*" for name, item in declaration["list-forms"].items()}
     groups = declaration["files"].get(file, {})
     return {option: forms[form] for form, options in groups.items() if form != "never" for option in options}
 
@@ -31,6 +35,11 @@ def is_harmless(file: str, option: str, value: str) -> bool:
     """Return whether this value of an option in a file such as "storage.cfg" may leave a node."""
     form = get_harmless_options(file).get(option)
     return form is not None and (not form or re.fullmatch(form, value) is not None)
+
+
+def hide_unless_harmless(file: str, option: str, value: str) -> str:
+    """Return the value of an option in a file such as "storage.cfg" if it is harmless, and otherwise HIDDEN."""
+    return value if is_harmless(file, option, value) else HIDDEN
 
 
 def format_harmless_options(files: Iterable[str]) -> list[str]:

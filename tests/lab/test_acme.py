@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -62,7 +63,7 @@ def standalone() -> Iterator[tuple[Lab, pebble.Pebble]]:
 def import_description(nodes: Lab) -> str:
     """Returns the imported description, after checking that the facts contain no secret."""
     outputs = {name: node.run(PROBE, timeout=120).check().stdout for name, node in nodes.node.items()}
-    assert not any("PRIVATE" in output or "plugins.cfg data" in output for output in outputs.values())
+    assert not any(re.search("PRIVATE|plugins.cfg data (?!<hidden>)", output) for output in outputs.values())
     facts = [parse_facts(name, output.encode()) for name, output in outputs.items()]
     return commented_toml.dump_commented_toml(*import_cluster(facts, get_builtin_targets()))
 

@@ -11,6 +11,7 @@ import pytest
 from sandbox import Sandbox
 
 from pvegen import targets
+from pvegen.probe import import_message
 from pvegen.probe.collections import import_section_config_objects
 from pvegen.probe.facts import parse_facts
 from pvegen.pve.collections import Collection, load_cluster_object_kinds
@@ -142,12 +143,16 @@ def test_every_kind_of_object_is_created_verified_and_imported(member: Nodes) ->
     ]
 
     found: dict[str, Any] = {}
-    assert not any(
-        import_section_config_objects(
-            parse_facts("pve1", box.run(PROBE).check().stdout.encode()).lines["object"], found
-        ).values()
+    notes = import_section_config_objects(
+        parse_facts("pve1", box.run(PROBE).check().stdout.encode()).lines["object"], found
     )
+    hidden = ("token", "key", "data", "url", "header", "body")
+    assert {note for lines in notes.values() for note in lines} <= {
+        import_message("hidden", option=option) for option in hidden
+    }
     wanted = tomllib.loads(text)
+    for webhook in wanted.get("notifications", {}).get("webhook", ()):
+        del webhook["url"], webhook["header"], webhook["body"]
     for group in {one.group for one in load_cluster_object_kinds().values()} & wanted.keys():
         assert normalize(found[group]) == normalize(wanted[group]), group
 

@@ -26,6 +26,7 @@ PROGRAMS = {
     "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),
     "probe-interfaces": (*COMMON, *MODEL, "probe/routes", "probe/guest_routing", "probe/interfaces"),
     "probe-etcnet": (*COMMON, *ETCNET_MODEL, "probe/routes", "probe/guest_routing", "probe/etcnet"),
+    "probe-options": ("common/harmless", "probe/options"),
     "read-ip-output": ("running/read_ip_output",),
     "read-settings": ("running/read_settings",),
     "missing": (*STATE, "running/missing"),

@@ -7,6 +7,7 @@ from typing import Any
 
 import tomli_w
 
+from pvegen.catalogue import escape_unprintable
 from pvegen.describe.document.source import Path
 
 Notes = Mapping[Path, list[str]]
@@ -24,7 +25,7 @@ def _format_table(path: Path, header: str, data: Mapping[str, Any], notes: Notes
     # A table that contains only other tables needs no header.
     if header and (values or notes.get(path) or not inner or header.startswith("[[")):
         yield from ("", header)
-    yield from (f"# {note}" for note in notes.get(path, ()))
+    yield from (_format_comment(note) for note in notes.get(path, ()))
     if values:
         yield tomli_w.dumps(values).rstrip("\n")
     for name, value in inner.items():
@@ -42,7 +43,12 @@ def _format_table(path: Path, header: str, data: Mapping[str, Any], notes: Notes
 
 def _format_comment_paragraph(lines: Iterable[str]) -> Iterator[str]:
     """Yield a blank line followed by the lines as comments, or nothing if there are no lines."""
-    yield from ("", *(f"# {line}" for line in lines)) if lines else ()
+    yield from ("", *map(_format_comment, lines)) if lines else ()
+
+
+def _format_comment(text: str) -> str:
+    """Return a comment line. TOML does not allow control characters in it."""
+    return f"# {escape_unprintable(text)}"
 
 
 def _contains_tables(value: object) -> bool:

@@ -1,0 +1,129 @@
+"""Only the values of harmless options reach the facts and the imported description."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+import pytest
+from helpers.awk_support import AWKS, get_awk_command
+from helpers.planted_markers import build_planted_files, find_planted
+
+from pvegen.describe.load import load_description
+from pvegen.describe.writing.commented_toml import dump_commented_toml
+from pvegen.probe import import_message
+from pvegen.probe.cluster import import_cluster
+from pvegen.probe.facts import parse_facts
+from pvegen.probe.script import build_probe_script
+from pvegen.pve.harmless import HIDDEN, is_harmless
+from pvegen.targets import get_builtin_targets
+
+NODE = """\
+pvegen-facts 1
+node pve1
+release /etc/debian_version 13.1
+pve 9.0.10
+host 10.0.0.11 pve1.example.org pve1
+link eno1 kind nic
+address eno1 10.0.0.11/24 static
+"""
+FILES = build_planted_files()
+COROSYNC = "totem {\n  cluster_name: mypve\n  key: PLANTEDtotem\n}\n"
+
+
+def run_probe(folder: Path, files: dict[str, str], awk: str = AWKS[0]) -> str:
+    """Return the facts about these files, which are in `folder` instead of /etc/pve."""
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    script = build_probe_script().removesuffix("main\n").replace("/etc/pve", str(folder))
+    script += f'awk() {{ command {shlex.join(get_awk_command(awk))} "$@"; }}\n'
+    script += "print_cluster_objects; print_other_files; print_acme\n"
+    script += "print_corosync_conf\n" if "corosync.conf" in files else ""
+    done = subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=True)
+    assert done.stderr == ""
+    return done.stdout.replace(str(folder), "/etc/pve")
+
+
+def import_facts(folder: Path, facts: str) -> str:
+    """Return the imported description, after asserting that it has no errors."""
+    parsed = parse_facts("pve1", f"{NODE}{facts}end\n".encode())
+    text = dump_commented_toml(*import_cluster([parsed], get_builtin_targets()))
+    (folder / "cluster.toml").write_text(text)
+    assert [one.code for one in load_description(str(folder / "cluster.toml")).mistakes if not one.is_warning] == []
+    return text
+
+
+def format_unfiltered_facts() -> str:
+    """Return the files as facts with all their values, which is more than any released probe exported."""
+    prefixes = {"storage.cfg": "storage", "domains.cfg": "realm", "jobs.cfg": "job", "user.cfg": "account"}
+    prefixes |= {"datacenter.cfg": "option", "vzdump.cron": "cron"}
+    facts = "other /etc/pve/plugin.cfg PLANTEDunknownfile\nacme account default\n"
+    facts += "acme account default directory https://ca.example.org/acme?key=PLANTEDdirectory\n"
+    for file in FILES.keys() - {"plugin.cfg", "firewall/cluster.fw", "priv/acme/default"}:
+        lines = [line.strip() for line in FILES[file].splitlines() if line and line[0] != "#"]
+        facts += "".join(f"{prefixes.get(file, f'object {file}')} {line}\n" for line in lines)
+    return facts
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_facts_have_all_harmless_values_and_no_others(tmp_path: Path, awk: str) -> None:
+    facts = run_probe(tmp_path, FILES | {"corosync.conf": COROSYNC}, awk)
+    assert find_planted(facts) == set()
+    assert set(re.findall(r"HARMLESS\w+", facts)) == set(re.findall(r"HARMLESS\w+", "".join(FILES.values())))
+    assert "corosync totem {\ncorosync cluster_name: mypve\ncorosync key: <hidden>\ncorosync }\n" in facts
+
+
+def test_the_marker_search_finds_plain_and_encoded_values() -> None:
+    assert {"PLANTEDcifsoptions", "PLANTEDwebhookbody"} <= find_planted("".join(FILES.values()))
+
+
+@pytest.mark.parametrize("probe", ["current", "released"])
+def test_import_names_hidden_options_without_their_values(tmp_path: Path, probe: str) -> None:
+    text = import_facts(tmp_path, run_probe(tmp_path, FILES) if probe == "current" else format_unfiltered_facts())
+    assert find_planted(text) == set() and HIDDEN not in text
+    for option in ("options", "header", "body", "url", "server", "http_proxy", "directory", "data", "future"):
+        assert f"# {import_message('hidden', option=option)}\n" in text
+    assert 'id = "cifs"' in text and "HARMLESSsmtpcomment" in text and "/etc/pve/plugin.cfg" in text
+    assert "webhook chat: " in text and "ipam netbox: " in text
+
+
+def test_a_cron_job_is_imported_without_a_second_command(tmp_path: Path) -> None:
+    facts = run_probe(tmp_path, {"vzdump.cron": FILES["vzdump.cron"]})
+    assert facts == "cron 0 21 * * * root vzdump 100 --storage local --future <hidden> <hidden>\n"
+    old_node = NODE.replace("9.0.10", "6.4.15").replace("13.1", "10.13")
+    for lines in (facts, f"cron {FILES['vzdump.cron']}"):
+        data, notes = import_cluster([parse_facts("pve1", f"{old_node}{lines}end\n".encode())], get_builtin_targets())
+        assert data["backup"][0]["guests"] == [100] and find_planted(dump_commented_toml(data, notes)) == set()
+
+
+def test_control_characters_in_an_option_do_not_break_the_description(tmp_path: Path) -> None:
+    import_facts(tmp_path, "storage dir: data\nstorage path /srv\nstorage format a\x01\x7fb\n")
+
+
+FORMS = [
+    ("storage.cfg", "options", "vers=4.2,soft,nconnect=4", True),
+    ("storage.cfg", "options", "credentials=/root/smb", True),
+    ("storage.cfg", "options", "soft,pass=x", False),
+    ("storage.cfg", "options", "user=me%x", False),
+    ("storage.cfg", "options", "vers=3 password=x", False),
+    ("storage.cfg", "portal", "[fd00::9]:3260", True),
+    ("storage.cfg", "username", "pve@pbs!token", True),
+    ("storage.cfg", "username", HIDDEN, False),
+    ("notifications.cfg", "server", "mail.example.org", True),
+    ("notifications.cfg", "server", "fd00::9", True),
+    ("notifications.cfg", "server", "https://[fd00::9]:8443/gotify/", True),
+    ("notifications.cfg", "server", "https://token@example.org", False),
+    ("notifications.cfg", "server", "https://me:123/x@example.org", False),
+    ("notifications.cfg", "server", "https://example.org/#x", False),
+]
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_the_probe_and_the_import_agree_on_the_forms_of_values(tmp_path: Path, awk: str) -> None:
+    files = {name: "".join(f"\t{o} {v}\n" for file, o, v, _ in FORMS if file == name) for name, *_ in FORMS}
+    values = [line.split()[-1] for line in run_probe(tmp_path, files, awk).splitlines()]
+    assert values == [value if harmless else HIDDEN for _, _, value, harmless in FORMS]
+    assert [is_harmless(*case[:3]) for case in FORMS] == [case[3] for case in FORMS]
