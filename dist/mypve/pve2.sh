@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='76344eb2d8345ba8b0cc2ed7185dab19a0917c0fc87b50e6445471ab47e41836'
+digest='118a4a90bdaf946cc6f9c49fb0093300d2da6fad305dc7ad2ea03ebd25c46c98'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1319,7 +1319,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet bb790dd4819d8c06360101decfcbe07cf8eb70db32954571241e58a34bb3f276
+# RUNTIME 0.5.0 etcnet 6a963d73b89060f91b84f0c7aea8a0d855e9fabffba1dcff4ef6262467b53ae5
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3158,6 +3158,7 @@ describe_content() {
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
     printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.5.0'
+    printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
     # The plan must not depend on where the script is stored.
@@ -3174,8 +3175,9 @@ print_plan() {
     printf '%s\n' "$planned_changes"
 }
 
-# need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan.
+# need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan, or without a salt.
 need_plan_path() {
+    has_machine_id || refuse 'This node has no machine ID, which a plan needs. To create one, run: systemd-machine-id-setup'
     if ! is_there "$plan_to"; then return 0; fi
     if [ -f "$plan_to" ] && [ ! -L "$plan_to" ]; then
         if [ ! -s "$plan_to" ] || is_plan_file "$plan_to"; then return 0; fi
@@ -3193,7 +3195,8 @@ normalize_plan() {
     tr '\000' '?' | sed "1s/^$(printf '\357\273\277')//; s/[[:space:]]*\$//"
 }
 
-# need_plan: requires that the plan given with --plan is intact, was made by this script, and has all pending changes.
+# need_plan: requires that the plan given with --plan is intact, was made by this script on this machine, and has all
+# pending changes.
 need_plan() {
     step=plan failures_before=$bad
     if [ ! -f "$plan_from" ] || [ ! -r "$plan_from" ]; then
@@ -3211,7 +3214,11 @@ need_plan() {
         return 0
     elif [ "$(get_plan_field script)" != "$digest" ]; then
         need_failed --fault 'plan.other_script' 'the plan was made by a script with a different checksum' "$plan_again" "-script $(get_plan_field script)$line_break+script $digest"
+    elif [ "$(get_plan_field machine)" != "$(print_salted_checksum machine)" ]; then
+        need_failed --fault "plan.other_machine|node=$node" "the plan was made on another machine with the name $node, or before this node was reinstalled" "Check that you are logged in to the right machine. If so, make a new plan and review it: sh $again plan FILE"
+        return 0
     fi
+    need_planned_options
     # The changes cannot be computed unless the steps' requirements are met.
     if [ "$failures_before" -gt 0 ]; then return 0; fi
     if ! pending_changes=$(print_changes_of print_check_output) ||
@@ -3221,6 +3228,15 @@ need_plan() {
     fi
     for_each_line report_deviation "$(printf '%s\n' "$deviations" | grep -e '^[0-9]')"
     if [ "$bad" = 0 ]; then point ok "$step: ""all pending changes are in the plan $plan_code"; fi
+}
+
+# need_planned_options: requires that each option that overrides a refusal was also given when the plan was made.
+need_planned_options() {
+    for plan_option in ${overwrite:+--overwrite} ${take_back:+--take-back} ${new_cluster:+--new-cluster}; do
+        if is_word "$plan_option" "$(get_plan_field options)"; then continue; fi
+        need_failed --fault "plan.other_option|option=$plan_option" "the plan was made without $plan_option" \
+            "Leave out $plan_option, or make a new plan with it and review that: sh $again plan FILE $plan_option"
+    done
 }
 
 # read_plan: reads $plan_from into $approved_plan and its code into $plan_code. Fails unless the code fits the text.
@@ -3236,9 +3252,9 @@ get_plan_field() {
     printf '%s\n' "$approved_plan" | sed -n "1,/^\$/s/^$1 //p"
 }
 
-# compare_with_plan CHANGES: prints "NUMBER new|edited|different TITLE" for each change that $approved_plan does not
-# cover, then the differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING". A change is covered if the plan has all
-# of its details for the same step and object. The plan may have more, such as changes that are already made.
+# compare_with_plan CHANGES: prints "NUMBER new|edited|value|disk|different TITLE" for each change that $approved_plan
+# does not cover, then the differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING". A change is covered if the plan
+# has all of its details for the same step and object. The plan may have more, such as changes that are already made.
 compare_with_plan() {
     printf '%s\n' "$approved_plan" 'pending' "$1" | awk '
         $0 == "pending" { is_pending = 1; next }
@@ -3247,6 +3263,8 @@ compare_with_plan() {
         /^title / { title = substr($0, 7); next }
         $0 == "mark conditional" { is_conditional = is_pending; next }
         $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
+        !is_pending && /^(may-)?run / { commands[change, ++command_count[change]] = $0 }
+        /^may-run / { next }
         is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
         match($0, /^[+][^=]*[+]=/) { merged[change, substr($0, 1, RLENGTH - 1)] }
         { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
@@ -3254,36 +3272,58 @@ compare_with_plan() {
 
         function is_covered(line,    key) {
             if ((change, line) in planned) return 1
-            # The command that changes an object follows from its values.
-            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown)
+            # The options of the command that changes an object follow from its values, which are compared instead.
+            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown) && has_command(line)
             if (!(change in is_unknown)) return 0
             # The old value is unknown, and so is the result of adding parts to it ("+KEY+=PARTS").
             key = line
             sub(/=.*/, "", key)
-            return line ~ /^-/ || (change, key "+") in merged
+            return line ~ /^(-|before value )/ || (change, key "+") in merged
         }
-        function judge(    i, added, is_now, reason, text) {
+        # Returns whether the plan has this command, apart from its options. A planned "<NAME>" stands for any word.
+        function has_command(line,    actual, size, wanted, i, at) {
+            size = split_command(line, actual)
+            for (i = 1; i <= command_count[change]; i++) {
+                if (split_command(commands[change, i], wanted) != size) continue
+                for (at = 2; at <= size && (wanted[at] "" == actual[at] "" || wanted[at] ~ /^<[A-Z]+>$/);) at++
+                if (at > size) return 1
+            }
+            return 0
+        }
+        function split_command(line, words) {
+            sub(/ --.*/, "", line)
+            return split(line, words, " ")
+        }
+        function judge(    i, added, is_now, is_lacking, reason, text) {
             for (i = 1; i <= count; i++) {
                 is_now[pending[i]]
                 if (is_covered(pending[i])) continue
                 added = added "+" pending[i] "\n"
-                if (pending[i] ~ /^before /) reason = "edited"
+                is_lacking[classify(pending[i])]
             }
             if (added != "" && !is_conditional) {
-                if (kind == "command" || !(change in planned_count)) reason = "new"
+                if (!(change in planned_count) || kind == "command" && "different" in is_lacking) reason = "new"
+                else if ("edited" in is_lacking) reason = "edited"
+                else if ("different" in is_lacking) reason = "different"
+                else reason = "disk" in is_lacking ? "disk" : "value"
                 for (i = 1; reason != "new" && i <= planned_count[change]; i++)
                     if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"
-                print ++number, (reason == "" ? "different" : reason), title
+                print ++number, reason, title
                 print_difference(text added)
             }
             count = has_values = is_conditional = 0
+        }
+        function classify(line) {
+            if (line ~ /^before value /) return "value"
+            return line ~ /^before / ? "edited" : line ~ /^disk / ? "disk" : "different"
         }
         # Checksums and line numbers come last, because a terminal shows only the first lines.
         function print_difference(text,    line, total, i, is_late) {
             total = split(text, line, "\n")
             for (is_late = 0; is_late < 2; is_late++)
                 for (i = 1; i < total; i++)
-                    if ((line[i] ~ /^.(before |after |@@ )/) == is_late) print "#" number, line[i]
+                    if ((line[i] ~ /^.(before |after |@@ )/) == is_late && line[i] !~ /^.before value /)
+                        print "#" number, line[i]
         }'
 }
 
@@ -3295,6 +3335,8 @@ explain_deviation() {
     case $deviation in
         new*) deviation="this change is not in the plan: $deviation_title" ;;
         edited*) deviation="${deviation_title%: *} has been modified since the plan was made" ;;
+        value*) deviation="a value that the plan does not show has been modified since the plan was made: $deviation_title" ;;
+        disk*) deviation="a disk is not the one that the plan names: $deviation_title" ;;
         *) deviation="this change differs from the plan: $deviation_title" ;;
     esac
 }
@@ -3323,6 +3365,29 @@ with_commands_allowed() {
     set -- "$?"
     allows_commands=''
     return "$1"
+}
+
+# --- Salted checksums bind a plan to what it must not show: the machine's identity and hidden values
+
+# has_machine_id: returns whether the machine has an ID (machine-id(5)), without which a checksum would have no salt.
+has_machine_id() {
+    grep -q -s -x -E -e '[0-9a-f]{32}' /etc/machine-id
+}
+
+# print_salted_checksum TEXT: prints a checksum that only this machine can compute, so that a reader of the plan cannot
+# test guesses for TEXT. The firmware's UUID differs between clones with one machine ID. Its case depends on the kernel.
+print_salted_checksum() {
+    {
+        cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
+        printf 'pvegen plan\n%s' "$1"
+    } | sha256sum | cut -c -32
+}
+
+# print_value_checksums <LINES: prints a detail of a change for each line. The plan is stale if a line differs later.
+print_value_checksums() {
+    while IFS= read -r checked_value; do
+        printf 'before value %s\n' "$(print_salted_checksum "$checked_value")"
+    done
 }
 
 # --- The contents that check would have written. A later step must see them, as it does in apply

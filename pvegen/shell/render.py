@@ -18,6 +18,7 @@ from pvegen.bytecode import TemplateCache
 from pvegen.describe.model.description import Limits
 from pvegen.plan import Script, Step
 from pvegen.plan.script import NO_NETWORK
+from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell import awk, quote, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
@@ -148,6 +149,7 @@ class Renderer:
             "t": self.messages.format_plain_message,
             "v": quote.mark_for_variable_expansion,
             "awk": awk.quote_awk_program,
+            "harmless_options": "\n".join(format_harmless_options(load_declaration()["files"])),
         }
         environment.filters |= {
             "string": quote.quote_string,

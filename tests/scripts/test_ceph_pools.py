@@ -116,6 +116,11 @@ def test_a_change_names_its_risks_and_keeps_what_is_not_described(nodes: Nodes) 
     plan = make_plan(nodes["pve1"], path="/root/pve1.sh")
     assert "REDUCES REDUNDANCY: Ceph deletes copies of the data, from 3 to 2" in plan
     assert "MOVES DATA: Ceph moves the whole pool to OSDs of class ssd" in plan
+    # Without the rule, apply would have to create it, which the plan does not list.
+    state = read_state(nodes)
+    nodes["pve1"].put(STATE, json.dumps(state | {"rules": state["rules"][:-1]}))
+    assert "create-replicated" in apply_plan(nodes["pve1"], "--only", "ceph", path="/root/pve1.sh").expect(78).stdout
+    nodes["pve1"].put(STATE, json.dumps(state))
     assert apply_plan(nodes["pve1"], path="/root/pve1.sh").expect(0).changes == 2
     assert read_pool(nodes, "guests") == (2, 1, "warn", "replicated_rule")
     assert read_pool(nodes, "fast")[3] == "replicated_ssd"

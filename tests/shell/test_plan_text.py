@@ -94,7 +94,7 @@ def test_text_cannot_forge_lines_of_a_plan(tmp_path: Path) -> None:
 
 
 OBJECT = "change access object user/a\ntitle t\nrun mod --x 1 --y 2\n-x=0\n+x=1\n-y=0\n+y=2"
-UNKNOWN = "change access object user/a\ntitle t\nmark unknown\nrun add --x 1 --y 2\n+x=1\n+y+=2"
+UNKNOWN = "change access object user/a\ntitle t\nmark unknown\nrun add --x 1 --y 2\nmay-run mod\n+x=1\n+y+=2"
 UNIT = "change time unit chrony\ntitle t\nrun systemctl enable chrony\nrun systemctl start chrony"
 
 

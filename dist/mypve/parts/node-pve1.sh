@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c6b3427ea6bd8639c0a91097fd303975c417fba35d09a2f570f41311b15f8585'
+digest='649dbb18c419e421dac61d6a9791b2eb9c177c1d114a4c0c962fc6babca82174'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='76344eb2d8345ba8b0cc2ed7185dab19a0917c0fc87b50e6445471ab47e41836'
+digest='118a4a90bdaf946cc6f9c49fb0093300d2da6fad305dc7ad2ea03ebd25c46c98'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

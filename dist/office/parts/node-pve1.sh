@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a0ec343e03cecf7f66c661db72a08f0dc4966f1d57df5c59bc5d8fd38abfb398'
+digest='33184851fc740003fa2856c00c60bb26ea0298f80f1a789091bb108add615479'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

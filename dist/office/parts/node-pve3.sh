@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='46a0a125a3ff944ffc0ae160de5ee30cb4989a3bea5b64f11e28d18fdf22e8d6'
+digest='149c69d587977b4a61ddf07eb016926a70c07e5c81a3e0dfdda5feec4dd83285'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

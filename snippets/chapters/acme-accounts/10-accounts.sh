@@ -45,6 +45,7 @@ sort_contacts() {
 describe_register_acme_account() {
     describe_acme_object "$thing" pvesh create /cluster/acme/account --name "$1" --directory "$2" --contact "$3" \
         ${4:+--tos_url "$4"}
+    if is_cluster_state_unknown; then print_plan_command may-run pvenode acme account update "$1"; fi
     if [ -e "$account_file" ]; then printf 'info %s\n' {{ m("acme.remains", file=v("$account_file")) }}; fi
 }
 

@@ -53,6 +53,20 @@ plan_unknown_pool() {
     differs "$thing" {{ m("ceph.pool_later") }} "$(printf '+%s\n' "application=$pool_application" "$@")" change_ceph_pool
 }
 
+# list_possible_pool_commands: prints each command that a pool with unknown values may need to get the described ones.
+list_possible_pool_commands() {
+    crush_rules=$(list_crush_rules)
+    if [ -n "$new_class" ] && [ -z "$(find_class_rule)" ]; then print_rule_command; fi
+    if [ "$pool_application" = rbd ]; then printf '%s\n' "pveceph pool create $ceph_pool"; fi
+    printf 'ceph -c /etc/pve/ceph.conf osd pool %s\n' "application enable $ceph_pool $pool_application"
+    # A new size is followed by a min_size, which may be the old one.
+    set -- ${new_min_size:+"min_size $new_min_size"}
+    if [ -n "$new_size" ]; then set -- "size $new_size" 'min_size <NUMBER>'; fi
+    for pool_setting in "$@" ${new_class:+'crush_rule <RULE>'} ${new_autoscale:+"pg_autoscale_mode $new_autoscale"}; do
+        printf 'ceph -c /etc/pve/ceph.conf osd pool %s\n' "set $ceph_pool $pool_setting"
+    done
+}
+
 # want_new_pool KEY=VALUE...: handles a missing pool, and succeeds only if it has created it.
 want_new_pool() {
     if [ "$pool_application" = cephfs ]; then
@@ -203,7 +217,7 @@ choose_class_rule() {
         failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
         return 1
     fi
-    pool_rule=$(printf '%s\n' "$crush_rules" | awk -v class="$new_class" '$3 == "standard" && $4 == class { print $2; exit }')
+    pool_rule=$(find_class_rule)
     if [ -n "$pool_rule" ]; then return 0; fi
     pool_rule=replicated_$new_class
     if is_word "$pool_rule" "$(printf '%s\n' "$crush_rules" | awk '{ printf "%s ", $2 }')"; then
@@ -211,13 +225,26 @@ choose_class_rule() {
             {{ m("ceph.rule_taken_do", class=v("$new_class")) }}
         return 1
     fi
-    add_pool_command "ceph -c /etc/pve/ceph.conf osd crush rule create-replicated $pool_rule default host $new_class"
+    add_pool_command "$(print_rule_command)"
+}
+
+# find_class_rule: prints the name of the first standard rule for $new_class in $crush_rules, if there is one.
+find_class_rule() {
+    printf '%s\n' "$crush_rules" | awk -v class="$new_class" '$3 == "standard" && $4 == class { print $2; exit }'
+}
+
+# print_rule_command: prints the command that creates a standard rule for $new_class.
+print_rule_command() {
+    printf '%s\n' "ceph -c /etc/pve/ceph.conf osd crush rule create-replicated replicated_$new_class default host $new_class"
 }
 
 # describe_change_ceph_pool: describes the change of a pool by its values and commands, for a plan.
 describe_change_ceph_pool() {
     printf 'object ceph-pool/%s\n' "$ceph_pool"
-    if [ -n "${has_unknown_values:-}" ]; then printf 'mark unknown\n'; fi
+    if [ -n "${has_unknown_values:-}" ]; then
+        printf 'mark unknown\n'
+        list_possible_pool_commands | sed 's/^/may-run /'
+    fi
     printf '%s\n' "$pool_commands" | sed -n 's/^./run &/p'
     print_change_difference
 }

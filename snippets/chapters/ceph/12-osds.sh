@@ -9,7 +9,7 @@ want_ceph_disk() {
         return 0
     fi
     can_use_ceph || return 0
-    irreversible make_so has_ceph_data pveceph osd create "$1"
+    irreversible with_planned_disk "$1" make_so has_ceph_data pveceph osd create "$1"
     # An interrupted run may leave an OSD that is formatted but not started.
     if [ -z "$(list_osd_volumes)" ]; then conditionally differs "$thing" {{ m("ceph.osd_start") }} '' start_osd; fi
     for osd_volume in $(list_osd_volumes); do

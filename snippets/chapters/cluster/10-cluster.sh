@@ -56,6 +56,7 @@ change_thing() {
 
 # describe_run_in_cluster COMMAND...: describes a change of $thing, for a plan. If $changed_object names it, the change
 # is identified by its old and new values. If the old ones are unknown, all described values are listed.
+# $thing_details has further lines.
 describe_run_in_cluster() {
     if [ -z "${changed_object:-}" ]; then
         printf 'command %s\n' "$1"
@@ -67,7 +68,8 @@ describe_run_in_cluster() {
         change_difference=$(decode_escapes "$(list_described_values)")
     fi
     printf 'run %s\n' "$thing_ran"
-    print_change_difference | hide_old_values
+    print_change_difference
+    if [ -n "${thing_details:-}" ]; then printf '%s\n' "$thing_details"; fi
 }
 
 # list_described_values: prints "+KEY=VALUE" for each key in $thing_words. Several values are joined by commas.
@@ -79,21 +81,6 @@ list_described_values() {
             values[key] = values[key] substr($0, at + 1)
         }
         END { for (i = 1; i <= count; i++) print "+" keys[i] values[keys[i]] }'
-}
-
-# hide_old_values <DIFFERENCE: replaces an old URL or request body by a salted checksum. These do not come from the
-# description, and the URL of a webhook is often its only credential.
-hide_old_values() {
-    while IFS= read -r value_line; do
-        case ${value_line%%=*} in -url | -body | -*-url)
-            if [ -n "${value_line#*=}" ]; then
-                value_sum=$(printf '%s' "$(cat /etc/machine-id 2>/dev/null)$value_line" | sha256sum | cut -c -16)
-                value_line="${value_line%%=*}=(hidden, checksum $value_sum)"
-            fi
-            ;;
-        esac
-        printf '%s\n' "$value_line"
-    done
 }
 
 # make_so [--fault ID TEXT] TEST COMMAND...: runs the command for $thing unless the test succeeds. TEST is a function

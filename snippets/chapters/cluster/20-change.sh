@@ -9,11 +9,14 @@ run_in_cluster() {
 
 # in_utf8 COMMAND...: runs the command in a UTF-8 locale, with %XX escapes decoded. Scripts contain escapes because not
 # every shell can read other characters. In comments and names any escape is decoded, elsewhere only non-ASCII ones. In
-# the C locale Proxmox VE would lose those characters.
+# the C locale Proxmox VE would lose those characters. Each "--KEY (hidden)" gets its value from $hidden_options.
 in_utf8() {
     # shellcheck disable=SC2016 # for perl
-    env LC_ALL="$(locale -a | grep -i -m 1 -e 'utf-*8')" perl -e '
+    hidden=${hidden_options:-} env LC_ALL="$(locale -a | grep -i -m 1 -e 'utf-*8')" perl -e '
+        my %hidden;
+        for (split /\n/, delete $ENV{hidden}) { push @{$hidden{$1}}, $2 if /^(\S+) (.*)/ }
         for (1 .. $#ARGV) {
+            $ARGV[$_] = shift @{$hidden{$ARGV[$_ - 1]}} if $ARGV[$_] eq "(hidden)" && $hidden{$ARGV[$_ - 1]};
             if ($ARGV[$_ - 1] =~ /^--(comment|firstname|lastname|description)$/) {
                 $ARGV[$_] =~ s/%([0-9A-F]{2})/chr(hex($1))/ge;
             } elsif ($ARGV[$_] !~ /^https?:/) {

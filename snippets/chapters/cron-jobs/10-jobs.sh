@@ -65,7 +65,8 @@ tell_old_jobs() {
     while value_of "cron/$job_number" type; do
         if ! is_word "$job_number" "${job_lines:-}"; then
             old_digest=$(sha1sum </etc/pve/vzdump.cron)
-            old_job=$(cluster_values "cron/$job_number" | sed -e '1d' -e 's/^[^ ]* //' -e 's/ /=/' | tr '\n' ' ')
+            old_job=$(list_present_values "cron/$job_number" |
+                sed -e '1d' -e 's/^\(hidden [^ ]* \).*/\1(hidden)/' -e 's/^[^ ]* //' -e 's/ /=/' | tr '\n' ' ')
             note "also: "{{ m("job.old", job=v("${old_job% }"), command=v("pvesh delete /cluster/backup/${old_digest%% *}:$job_number")) }}
         fi
         job_number=$((job_number + 1))

@@ -95,6 +95,8 @@ list_formatted_disks() {
 # describe_create_local_pool POOL RECORD DISKS TEST COMMAND...: describes the creation for a plan, with each disk.
 describe_create_local_pool() {
     printf 'object %s\n' "$1"
+    # shellcheck disable=SC2086 # split into words on purpose
+    describe_disks $3
     shift 4
     print_plan_command run "$@"
     print_change_difference

@@ -42,13 +42,6 @@ want_thing() {
     if is_cluster_state_unknown; then conditionally plan_all_values "$@"; fi
 }
 
-# are_old_values_unknown: returns whether check cannot read the values that $thing will have before its change. A
-# built-in object has default values, which appear in its file only when something else is written there.
-are_old_values_unknown() {
-    if is_cluster_state_unknown; then return 0; fi
-    [ "$thing_create" = "$thing_change" ] && [ "$thing" != options ] && ! value_of "$thing" type
-}
-
 # plan_all_values WORD...: plans to set every described value of $thing, although it seems to have them already.
 plan_all_values() {
     thing_always=all
@@ -67,11 +60,24 @@ END
     # shellcheck disable=SC2086 # split into words on purpose
     set -- "$@" ${thing_more:-}
     changed_object=$thing
-    if [ -n "$is_planning" ] && are_old_values_unknown; then has_unknown_values=yes; fi
+    if [ -n "$is_planning" ] && is_cluster_state_unknown; then has_unknown_values=yes; fi
+    if [ -n "$is_planning$plan_from" ]; then thing_details=$(print_thing_details); fi
+    hidden_options=$(printf '%s\n' "$thing_differs" | sed -n 's/^hidden //p')
     change_thing "$@"
     set -- "$?"
-    changed_object='' has_unknown_values=''
+    changed_object='' has_unknown_values='' thing_details='' hidden_options=''
     return "$1"
+}
+
+# print_thing_details: prints the checksums of the values that the change of $thing replaces, for a plan. If these are
+# unknown, so is whether the object exists: it then prints the command for the other case.
+print_thing_details() {
+    if [ -z "${has_unknown_values:-}" ]; then
+        printf '%s\n' "$thing_differs" | sed -n 's/^old //p' | print_value_checksums
+    elif [ -n "$thing_change" ] && [ "$thing_create" != "$thing_change" ]; then
+        case $thing_differs in new*) set -- "$thing_change" ;; *) set -- "$thing_create" ;; esac
+        printf 'may-run %s\n' "$1"
+    fi
 }
 
 # value_of OBJECT KEY: sets $value to the value of the option. Fails if it is not set.

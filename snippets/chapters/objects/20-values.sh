@@ -1,14 +1,24 @@
 # thing_is [FIXED... --] WORD...: returns whether $thing exists with these options. If not, $thing_differs has "new" or
 # the differences ("-KEY=VALUE" and "+KEY=VALUE", also in $thing_lacks), then the options to pass ("--KEY VALUE"). These
 # include the keys in $thing_always, which may be "all". If a fixed option differs, $other_is has its current value.
+# Two kinds of lines must never be shown: "old KEY=VALUE" for each difference, and "hidden --KEY VALUE" for each option
+# that is listed as "--KEY (hidden)".
 thing_is() {
     thing_there='' other_is=''
     if [ -n "${is_planning:-}" ]; then thing_words=$(printf '%s\n' "$@"); fi
     if [ "${thing_create:-}" = "${thing_change:-}" ]; then thing_there=yes; fi
-    thing_differs=$(cluster_values "$thing" | perl -e '
+    thing_differs=$({ list_present_values "$thing"; list_default_values "$thing"; } | perl -e '
         my ($there, $always, @words) = @ARGV;
-        my (%has, %wants, @lacks, @options);
-        for (<STDIN>) { push @{$has{$1}}, $2 if /^\S+ (\S+) (.*)/ }
+        my (%has, %is_hidden, %wants, @lacks, @options);
+        for (<STDIN>) {
+            my ($mark, $key, $value) = /^(\S+) (\S+) (.*)/ or next;
+            next if $mark eq "default" && $has{type};
+            $is_hidden{$key} = 1 if $mark eq "hidden";
+            # Proxmox VE writes a set in another order each time, which must not make a plan stale.
+            $value = join ",", sort split /,/, $value
+                if $key =~ /^(content|content-dirs|(exit)?nodes|resources|prune-backups|privs|groups)$/;
+            push @{$has{$key}}, $value;
+        }
         my ($type) = @{$has{type} || []};
         $there ||= $type;
         # Default values (schemas of PVE::VZDump::Common, HA::Resources, Auth::*, Status::*).
@@ -23,6 +33,10 @@ thing_is() {
             return "network=" . unpack "B$prefix", $bytes || "";
         }
         sub evened { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
+        sub format_options {
+            my ($key, $is_hidden, @values) = @_;
+            return map { $is_hidden ? ("--$key (hidden)", "hidden --$key $_") : "--$key $_" } @values;
+        }
 
         # An option with several values is repeated.
         for (@words) { push @{$wants{$1}}, $2 if /^(.+?)=(.*)/ }
@@ -57,16 +71,20 @@ thing_is() {
                 $$wanted[0] = ($how eq "+" && $days || "") . $value;
                 $holds = grep { $_ eq $$wanted[0] } $actual, @{$has{"schedule-as-written"} || []};
             }
-            push @lacks, "-$key=$actual", "+$key=" . join ",", @$wanted if !$holds;
+            my $keeps_hidden = $how eq "+" && $is_hidden{$key};
+            my $old = join ",", sort split /\n/, $actual;
+            push @lacks, "-$key=" . ($is_hidden{$key} ? "(hidden)" : $old),
+                "+$key=" . join(",", $keeps_hidden ? ($value, "(hidden)") : @$wanted), "old $key=$old" if !$holds;
             # The type is in the command.
             next if $key eq "type" || ($there ? $holds && !$whole && " $always " !~ / ($key|all) / : $value eq "");
             # update_rule in PVE::API2::HA::Rules ignores "--disable 0".
             ($key, $$wanted[0]) = ("delete", $key) if $there && "$type $key $value" =~ /-affinity disable 0$/;
-            push @options, map { "--$key $_" } @$wanted;
+            push @options, format_options($key, $keeps_hidden, @$wanted);
         }
         # Headers may be secret, and PVE keeps them (update in API2::Cluster::MetricServer).
         for my $key ($there && $whole ? sort keys %has : ()) {
-            push @options, map { "--$key $_" } @{$has{$key}} if !$described{$key} && $key !~ /^(type|otel-headers)$/;
+            next if $described{$key} || $key =~ /^(type|otel-headers)$/;
+            push @options, format_options($key, $is_hidden{$key}, @{$has{$key}});
         }
         print map { "$_\n" } $there ? @lacks : "new", @options if !$there || @lacks || $always eq "all"' \
         "$thing_there" "${thing_always:-}" "$@")
@@ -157,6 +175,8 @@ cluster_values() {
         open my $lines, "<", $kind eq "cron" ? "/dev/stdin" : "$root/$file" or exit;
         while (<$lines>) {
             chomp;
+            # These files store comments verbatim, so "%" starts no escape (PVE::Mapping::*, HA::Resources, HA::Groups).
+            s/%/%25/g if $file =~ m{^(mapping/|notifications|ha/(resources|groups))} && /^\s+(comment|description)\s/;
             if (/[^\t -~]/) {
                 # Proxmox VE stores the names of users in Latin-1.
                 utf8::decode($_);

@@ -3,6 +3,7 @@
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
     printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" {{ ("pvegen " ~ version) | string }}
+    printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
     # The plan must not depend on where the script is stored.
@@ -19,8 +20,9 @@ print_plan() {
     printf '%s\n' "$planned_changes"
 }
 
-# need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan.
+# need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan, or without a salt.
 need_plan_path() {
+    has_machine_id || refuse {{ m("plan.no_machine_id") }}
     if ! is_there "$plan_to"; then return 0; fi
     if [ -f "$plan_to" ] && [ ! -L "$plan_to" ]; then
         if [ ! -s "$plan_to" ] || is_plan_file "$plan_to"; then return 0; fi
@@ -38,7 +40,8 @@ normalize_plan() {
     tr '\000' '?' | sed "1s/^$(printf '\357\273\277')//; s/[[:space:]]*\$//"
 }
 
-# need_plan: requires that the plan given with --plan is intact, was made by this script, and has all pending changes.
+# need_plan: requires that the plan given with --plan is intact, was made by this script on this machine, and has all
+# pending changes.
 need_plan() {
     step=plan failures_before=$bad
     if [ ! -f "$plan_from" ] || [ ! -r "$plan_from" ]; then
@@ -56,7 +59,11 @@ need_plan() {
         return 0
     elif [ "$(get_plan_field script)" != "$digest" ]; then
         need_failed {{ fault("plan.other_script") }} "$plan_again" "-script $(get_plan_field script)$line_break+script $digest"
+    elif [ "$(get_plan_field machine)" != "$(print_salted_checksum machine)" ]; then
+        need_failed {{ fault("plan.other_machine", node=v("$node")) }} {{ m("plan.other_machine_do", again=v("$again")) }}
+        return 0
     fi
+    need_planned_options
     # The changes cannot be computed unless the steps' requirements are met.
     if [ "$failures_before" -gt 0 ]; then return 0; fi
     if ! pending_changes=$(print_changes_of print_check_output) ||
@@ -66,6 +73,15 @@ need_plan() {
     fi
     for_each_line report_deviation "$(printf '%s\n' "$deviations" | grep -e '^[0-9]')"
     if [ "$bad" = 0 ]; then point ok "$step: "{{ m("plan.valid", code=v("$plan_code")) }}; fi
+}
+
+# need_planned_options: requires that each option that overrides a refusal was also given when the plan was made.
+need_planned_options() {
+    for plan_option in ${overwrite:+--overwrite} ${take_back:+--take-back} ${new_cluster:+--new-cluster}; do
+        if is_word "$plan_option" "$(get_plan_field options)"; then continue; fi
+        need_failed {{ fault("plan.other_option", option=v("$plan_option")) }} \
+            {{ m("plan.other_option_do", option=v("$plan_option"), again=v("$again")) }}
+    done
 }
 
 # read_plan: reads $plan_from into $approved_plan and its code into $plan_code. Fails unless the code fits the text.
@@ -81,9 +97,9 @@ get_plan_field() {
     printf '%s\n' "$approved_plan" | sed -n "1,/^\$/s/^$1 //p"
 }
 
-# compare_with_plan CHANGES: prints "NUMBER new|edited|different TITLE" for each change that $approved_plan does not
-# cover, then the differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING". A change is covered if the plan has all
-# of its details for the same step and object. The plan may have more, such as changes that are already made.
+# compare_with_plan CHANGES: prints "NUMBER new|edited|value|disk|different TITLE" for each change that $approved_plan
+# does not cover, then the differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING". A change is covered if the plan
+# has all of its details for the same step and object. The plan may have more, such as changes that are already made.
 compare_with_plan() {
     printf '%s\n' "$approved_plan" 'pending' "$1" | awk '
         $0 == "pending" { is_pending = 1; next }
@@ -92,6 +108,8 @@ compare_with_plan() {
         /^title / { title = substr($0, 7); next }
         $0 == "mark conditional" { is_conditional = is_pending; next }
         $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
+        !is_pending && /^(may-)?run / { commands[change, ++command_count[change]] = $0 }
+        /^may-run / { next }
         is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
         match($0, /^[+][^=]*[+]=/) { merged[change, substr($0, 1, RLENGTH - 1)] }
         { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
@@ -99,36 +117,58 @@ compare_with_plan() {
 
         function is_covered(line,    key) {
             if ((change, line) in planned) return 1
-            # The command that changes an object follows from its values.
-            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown)
+            # The options of the command that changes an object follow from its values, which are compared instead.
+            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown) && has_command(line)
             if (!(change in is_unknown)) return 0
             # The old value is unknown, and so is the result of adding parts to it ("+KEY+=PARTS").
             key = line
             sub(/=.*/, "", key)
-            return line ~ /^-/ || (change, key "+") in merged
+            return line ~ /^(-|before value )/ || (change, key "+") in merged
         }
-        function judge(    i, added, is_now, reason, text) {
+        # Returns whether the plan has this command, apart from its options. A planned "<NAME>" stands for any word.
+        function has_command(line,    actual, size, wanted, i, at) {
+            size = split_command(line, actual)
+            for (i = 1; i <= command_count[change]; i++) {
+                if (split_command(commands[change, i], wanted) != size) continue
+                for (at = 2; at <= size && (wanted[at] "" == actual[at] "" || wanted[at] ~ /^<[A-Z]+>$/);) at++
+                if (at > size) return 1
+            }
+            return 0
+        }
+        function split_command(line, words) {
+            sub(/ --.*/, "", line)
+            return split(line, words, " ")
+        }
+        function judge(    i, added, is_now, is_lacking, reason, text) {
             for (i = 1; i <= count; i++) {
                 is_now[pending[i]]
                 if (is_covered(pending[i])) continue
                 added = added "+" pending[i] "\n"
-                if (pending[i] ~ /^before /) reason = "edited"
+                is_lacking[classify(pending[i])]
             }
             if (added != "" && !is_conditional) {
-                if (kind == "command" || !(change in planned_count)) reason = "new"
+                if (!(change in planned_count) || kind == "command" && "different" in is_lacking) reason = "new"
+                else if ("edited" in is_lacking) reason = "edited"
+                else if ("different" in is_lacking) reason = "different"
+                else reason = "disk" in is_lacking ? "disk" : "value"
                 for (i = 1; reason != "new" && i <= planned_count[change]; i++)
                     if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"
-                print ++number, (reason == "" ? "different" : reason), title
+                print ++number, reason, title
                 print_difference(text added)
             }
             count = has_values = is_conditional = 0
+        }
+        function classify(line) {
+            if (line ~ /^before value /) return "value"
+            return line ~ /^before / ? "edited" : line ~ /^disk / ? "disk" : "different"
         }
         # Checksums and line numbers come last, because a terminal shows only the first lines.
         function print_difference(text,    line, total, i, is_late) {
             total = split(text, line, "\n")
             for (is_late = 0; is_late < 2; is_late++)
                 for (i = 1; i < total; i++)
-                    if ((line[i] ~ /^.(before |after |@@ )/) == is_late) print "#" number, line[i]
+                    if ((line[i] ~ /^.(before |after |@@ )/) == is_late && line[i] !~ /^.before value /)
+                        print "#" number, line[i]
         }'
 }
 
@@ -140,6 +180,8 @@ explain_deviation() {
     case $deviation in
         new*) deviation={{ m("plan.new", change=v("$deviation_title")) }} ;;
         edited*) deviation={{ m("plan.edited", path=v("${deviation_title%: *}")) }} ;;
+        value*) deviation={{ m("plan.other_value", change=v("$deviation_title")) }} ;;
+        disk*) deviation={{ m("plan.other_disk", change=v("$deviation_title")) }} ;;
         *) deviation={{ m("plan.different", change=v("$deviation_title")) }} ;;
     esac
 }

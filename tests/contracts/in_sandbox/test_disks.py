@@ -81,6 +81,11 @@ def test_lsblk_lists_partitions_mounts_and_holders(node: Node) -> None:
     assert read_rows(node, f"lsblk -n -d -r -o KNAME,PKNAME {D}") == [[name]]
 
 
+def test_lsblk_prints_the_identity_of_a_disk_with_escaped_blanks(node: Node) -> None:
+    model, serial, _, size = node.run(f"lsblk -n -d -r -b -o MODEL,SERIAL,WWN,SIZE {E}").stdout.strip().split(" ")
+    assert model.startswith(r"QEMU\x20HARDDISK") and serial and int(size) > 0
+
+
 def test_a_zfs_pool_is_on_labelled_first_partitions(node: Node) -> None:
     assert "zfs_member tank" in node.run(f"lsblk -n -r -o FSTYPE,LABEL {A}").stdout.splitlines()
     rows = re.findall(r"(?m)^\t( *\S+)", node.run("zpool status -P tank").check().stdout)

@@ -88,6 +88,7 @@ def _list_rows(path: str) -> list[dict[str, str]]:
     (name, wanted), disk = split_device(path), read_disk(path)
     mounts = dict(line.split()[:2] for line in Path("/proc/self/mounts").read_text().splitlines())
     rows = [{"NAME": name, "TYPE": "disk", "FSTYPE": disk.get("other", ""), "PARTLABEL": disk.get("partlabel", "")}]
+    rows[0] |= {"MODEL": r"QEMU\x20HARDDISK", "SERIAL": name, "SIZE": str(1 << 30)}
     for number, partition in disk.get("partitions", {}).items():
         columns = {"FSTYPE": partition.get("fstype", ""), "LABEL": partition.get("label", "")}
         rows.append({"NAME": name + number, "TYPE": "part", "PKNAME": name, **columns})

@@ -39,10 +39,17 @@ def main(words: list[str]) -> None:
 def _read_storages() -> dict[str, sections.Section]:
     """Returns all storages. PVE always adds `local`, and fills in the defaults that the file omits."""
     found = sections.read(command.content(FILE))
-    local = {"": "dir", "path": "/var/lib/vz", "content": "backup,iso,vztmpl"}
     for section in found.values():
         section.setdefault("content", CONTENT.get(section[""], "images,rootdir"))
-    return {"local": local} | found
+    return {"local": _make_default_local()} | found
+
+
+def _make_default_local() -> sections.Section:
+    """Returns the storage `local` of a node whose file lacks it (PVE::Storage::Plugin, parse_config)."""
+    pve = version(setting("pve-version", "8.4.1"))
+    content = "images,rootdir,vztmpl,iso" + ",snippets" * (pve >= (5, 4)) + ",backup" * (pve >= (7,))
+    retention = {"prune-backups": "keep-all=1"} if pve >= (7,) else {"maxfiles": "0"}
+    return {"": "dir", "path": "/var/lib/vz", "content": content} | retention
 
 
 def _write(found: dict[str, sections.Section]) -> None:

@@ -1,0 +1,34 @@
+# ---------------------------------------------------------------------------
+# The identity of the disks that a plan formats. A name such as /dev/sdb may lead to another disk after a reboot.
+# CHAPTER disk-identity {{ digest }}
+
+# describe_disks DISK...: prints a detail of a change for each disk or partition, for a plan.
+describe_disks() {
+    for planned_disk in "$@"; do
+        # A partition has the model and the serial number of its disk.
+        parent_disk=$(lsblk -n -d -r -o PKNAME "$planned_disk" 2>/dev/null)
+        if [ -n "$parent_disk" ]; then parent_disk=/dev/$parent_disk; fi
+        printf 'disk %s: %s, size %s bytes\n' "$planned_disk" "$(print_disk_model "${parent_disk:-$planned_disk}")" \
+            "$(lsblk -n -d -r -b -o SIZE "$planned_disk" 2>/dev/null)"
+    done
+}
+
+# print_disk_model DISK: prints its model, its serial number and any WWN. In lsblk's raw format, one blank separates the
+# columns even if they are empty, and a blank in a value is "\x20".
+print_disk_model() {
+    lsblk -n -d -r -o MODEL,SERIAL,WWN "$1" 2>/dev/null | awk -F '[ ]' '
+        function format(name, value) {
+            gsub(/(\\x20)+/, " ", value)
+            gsub(/^ | $/, "", value)
+            return name " " (value == "" ? "unknown" : value)
+        }
+        NR == 1 { print format("model", $1) ", " format("serial number", $2) ($3 == "" ? "" : ", WWN " $3) }'
+}
+
+# with_planned_disk DISK COMMAND...: runs a command that calls change_thing, and binds its change to the disk.
+with_planned_disk() {
+    if [ -n "$is_planning$plan_from" ]; then thing_details=$(describe_disks "$1"); fi
+    shift
+    "$@"
+    thing_details=''
+}
