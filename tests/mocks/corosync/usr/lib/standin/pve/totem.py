@@ -6,7 +6,8 @@ its links is up. The state is published in a file that corosyncd.py reads. SIGHU
 SIGUSR1 the expected votes.
 
 The setting "token" is how long a silent node counts as online (0.6 s; facts: "A cut cable shows after 7 s").
-"corosync-interval" is the interval between datagrams (0.05 s).
+To save processor time, a node sends datagrams only ten times in that period, unless a link or
+the configuration has changed.
 """
 
 import contextlib
@@ -29,6 +30,7 @@ CONF = Path("/etc/corosync/corosync.conf")
 VIEW = RUNNING / "corosync.json"  # corosync's view of the cluster
 EXPECTED = RUNNING / "corosync.expected"  # `pvecm expected` writes its number here, then signals corosync
 PORT = 5405
+SIGNAL_DELAY = 0.05  # seconds until the main loop acts on a signal
 
 
 class Corosync:
@@ -42,7 +44,7 @@ class Corosync:
         self.todo: list[Callable[[], None]] = []  # actions requested by signals, in order
         self.shown = ""
         self.token = seconds("token", 0.6)
-        self.interval = seconds("corosync-interval", 0.05)
+        self.next_send = 0.0
 
     def load(self) -> None:
         """Reads the configuration, and exits if it is unusable."""
@@ -73,7 +75,6 @@ class Corosync:
             wires = {
                 link: stack.enter_context(self._open_socket(name)) for link, name in self._get_own_addresses().items()
             }
-            due = 0.0
             while True:
                 # Read the datagrams that arrived while this process was not scheduled before declaring a node offline.
                 while ready := select.select(wires.values(), [], [], 0)[0]:
@@ -81,16 +82,15 @@ class Corosync:
                         self._receive(wire.recv(65536))
                 while self.todo:
                     self.todo.pop(0)()
-                for link in (
-                    self._get_own_addresses().keys() - wires.keys()
-                ):  # a link that was added to the configuration
+                    self.next_send = 0.0
+                # The configuration may have new links.
+                for link in self._get_own_addresses().keys() - wires.keys():
                     wires[link] = stack.enter_context(self._open_socket(self._get_own_addresses()[link]))
-                now = time.monotonic()
-                if now >= due:
+                if time.monotonic() >= self.next_send:
                     self._send(wires)
                     self._publish_state()
-                    due = now + self.interval
-                select.select(wires.values(), [], [], max(0.0, due - now))
+                    self.next_send = time.monotonic() + self.token / 10
+                select.select(wires.values(), [], [], SIGNAL_DELAY)
 
     def _get_own_addresses(self) -> dict[int, str]:
         return self.me.addresses if self.me else {0: "127.0.0.1"}
@@ -124,9 +124,11 @@ class Corosync:
             VIEW.unlink(missing_ok=True)
             os._exit(1)
         if message["nodeid"] in {nodeid for nodeid, _ in self.addresses}:
-            self.heard[message["nodeid"], message["link"]] = time.monotonic()
-            if message["heard"]:
-                self.answered[message["nodeid"], message["link"]] = time.monotonic()
+            link, now = (message["nodeid"], message["link"]), time.monotonic()
+            for times in (self.heard, self.answered) if message["heard"] else (self.heard,):
+                if now - times.get(link, -1e9) >= self.token:
+                    self.next_send = 0.0
+                times[link] = now
 
     def _publish_state(self) -> None:
         now = time.monotonic()

@@ -1,5 +1,6 @@
 """Parses the relevant parts of corosync.conf, and writes the file as pvecm does."""
 
+import functools
 import re
 from typing import NamedTuple
 
@@ -61,6 +62,7 @@ def _get_first_value(section: Section, key: str, default: str = "") -> str:
     return values[0] if values else default
 
 
+@functools.cache  # pmxcfs parses the same text several times a second
 def parse(text: str) -> Conf:
     """Parses corosync.conf. A file without a nodelist (the packaged example) has no nodes and version 0."""
     top = _parse_sections(text)
