@@ -1,22 +1,25 @@
 # Shortcuts for the commands in the README and the docs. PYTEST=... selects another pytest.
 PYTEST = .venv/bin/pytest
 
-.PHONY: quick check check-all bench properties nodes check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
+.PHONY: quick check check-ci check-all bench properties nodes check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
 	lab-cut lab-plug lab-unplug lab-put lab-get lab-install
 
-# Tests, first tier: `pytest` alone. A few minutes; needs no root and no Debian packages.
+# The tiers of tests/tiers.py. All but quick need root on Debian 12, and .ci/install.
+RUN_TIERS = $(PYTEST) -n auto --dist loadgroup --durations 25 tests
 quick:
-	$(PYTEST) 2>&1
+	$(PYTEST)
 
-# Second tier: the tests that every change must pass. About 20 minutes on a fresh Debian 12, as root, with .ci/install.
+# The check before a commit.
 check: quick
-	$(PYTEST) --tier ci -n auto --dist loadgroup --durations 25 tests 2>&1
+	$(RUN_TIERS) --tier core
 
-# Third tier: what the second leaves out. Further shells and targets, runs that are killed, cut off from power or short of disk
-# space at a fixed sample of points, pages in a browser, the lab. About an hour on two processors, as
-# root, with .ci/install all. Run it after changing network, state, join or rollback code, and before a release.
-check-all:
-	$(PYTEST) --tier rest -n auto --dist loadgroup --durations 25 tests 2>&1
+# The tests of .ci/run.
+check-ci: quick
+	$(RUN_TIERS) --tier core --tier ci
+
+# Every tier. Run it before a release.
+check-all: quick
+	$(RUN_TIERS) --tier core --tier ci --tier weekly
 
 # Benchmarks, as ratios within one run; the property tests with ten times as many examples.
 bench:
@@ -31,7 +34,7 @@ SEED = 1
 nodes:
 	@PYTHONPATH=tests:. $(dir $(PYTEST))python -m nodes --seed $(SEED) --count $(COUNT) --node "$(NODE)" $(if $(PLAN),--plan)
 
-# Ten runs of the second tier while two other processes keep the processors busy: none may fail.
+# Ten runs of the core tier while two other processes keep the processors busy: none may fail.
 check-busy:
 	$(dir $(PYTEST))python tests/bench/under_load.py
 
@@ -39,8 +42,8 @@ check-busy:
 faults:
 	PVEGEN_EVERY=1 $(PYTEST) -q -n auto tests/faults
 
-# Every target by clusters of one, two and three nodes in dash, bash and busybox, and by joins through the API: hours. The third
-# tier has three of them.
+# Every target by clusters of one, two and three nodes in dash, bash and busybox, and by joins through the API: hours. The tiers
+# have three of them.
 matrix:
 	PVEGEN_EVERY=1 $(PYTEST) -q -n auto tests/scripts/test_matrix.py tests/scripts/test_join_api_targets.py
 

@@ -37,8 +37,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--renew", action="store_true", help="rewrite the expected files instead of comparing them")
     parser.addoption(
         "--tier",
+        action="append",
         choices=tiers.TIERS,
-        help="the tier to run (tests/tiers.py); by default quick, or all tests of the given paths",
+        help="a tier to run (tests/tiers.py); by default quick, or all tests of the given paths",
     )
     real.check_root()  # in the earliest hook, because the lab's modules read the root when they are imported
     real_etcnet.check_directory()
@@ -49,8 +50,8 @@ def pytest_cmdline_main(config: pytest.Config) -> None:
     """Runs the quick tier in parallel by default. Workers inherit the tier, and start no workers of their own."""
     if hasattr(config, "workerinput"):
         return
-    config.option.tier = tiers.get_requested_tier(config)
-    if config.option.tier == "quick" and getattr(config.option, "numprocesses", 0) is None:
+    config.option.tier = tiers.get_requested_tiers(config)
+    if config.option.tier == ["quick"] and getattr(config.option, "numprocesses", 0) is None:
         config.option.numprocesses, config.option.dist = tiers.count_processors() + 1, "worksteal"
 
 
@@ -58,7 +59,7 @@ def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
     """Adds one worker in the tiers whose nodes often wait, for a join or a network change."""
     if "PYTEST_XDIST_AUTO_NUM_WORKERS" in os.environ:
         return None
-    return tiers.count_processors() + (tiers.get_requested_tier(config) in ("ci", "weekly"))
+    return tiers.count_processors() + bool({"ci", "weekly"} & set(tiers.get_requested_tiers(config)))
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:

@@ -25,10 +25,10 @@ REQUIREMENT_MARKERS = ("sandbox", "lab", "faults", "browser", "shells", "needs",
 DEFAULT_SHELL = "dash"
 
 
-def get_requested_tier(config: pytest.Config) -> str:
-    """Returns the tier to run: quick by default, or "" for all tests of the paths on the command line."""
+def get_requested_tiers(config: pytest.Config) -> list[str]:
+    """Returns the tiers to run: quick by default, or no tier for all tests of the paths on the command line."""
     has_paths = config.args_source is pytest.Config.ArgsSource.ARGS
-    return str(config.option.tier or ("" if has_paths else "quick"))
+    return list(config.option.tier or ([] if has_paths else ["quick"]))
 
 
 def assign_tiers(items: Sequence[pytest.Item]) -> dict[pytest.Item, str]:
@@ -75,11 +75,11 @@ def get_shells(item: pytest.Item) -> set[str]:
 
 
 def select_tests(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselects the tests outside the requested tier."""
-    if requested := get_requested_tier(config):
+    """Deselects the tests outside the requested tiers."""
+    if requested := get_requested_tiers(config):
         tiers = assign_tiers(items)
-        config.hook.pytest_deselected(items=[item for item in items if tiers[item] != requested])
-        items[:] = [item for item in items if tiers[item] == requested]
+        config.hook.pytest_deselected(items=[item for item in items if tiers[item] not in requested])
+        items[:] = [item for item in items if tiers[item] in requested]
     # The longest tests start first, so that all workers finish at about the same time.
     items.sort(key=lambda item: item.get_closest_marker("lab") is None)
 

@@ -81,7 +81,7 @@ def describe_missing_needs(*needs: str) -> str | None:
 def require_system(name: str) -> None:
     """Skips the test if the packages for a sandbox of this system are not unpacked. In CI it fails instead."""
     lacking = [str(file) for file in load_system(name).borrowed.values() if not file.exists()]
-    reason = f"{name} needs Debian packages unpacked, as .ci/install all does it: there is no {', '.join(lacking)}"
+    reason = f"{name} needs Debian packages unpacked, as .ci/install does: there is no {', '.join(lacking)}"
     require(f"tests of {name}", reason if lacking else None)
 
 

@@ -110,7 +110,7 @@ def test_findings_that_were_accepted_under_a_release_stay_accepted(cluster: Node
             assert (run_scheduled_check(box).status, fetch_mails(box)) == (0, [])
             report = " ".join(cluster.call("pve1", "watch", tap=False).expect(0).stdout.split())
             for finding in ("link 1 to pve2 is down", "crond is not running", "pve3 is offline"):
-                assert f"{finding}: accepted" in report
+                assert f"{finding}: accepted" in report, report
     finally:
         cluster.switch.cable("pve2", "eth1", plugged=True)
         cluster["pve3"].boot()

@@ -1,0 +1,41 @@
+# Runs parts of .ci/run as parallel jobs, for ci.yml and weekly.yml.
+name: Checks
+
+on:
+  workflow_call:
+    inputs:
+      parts:
+        description: A JSON list of parts of .ci/run, one for each job
+        type: string
+        required: true
+      timeout-minutes:
+        type: number
+        required: true
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(inputs.parts) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ inputs.timeout-minutes }}
+    container:
+      image: debian:12
+      # The tests create mount and network namespaces, and boot nodes in systemd-nspawn. Overlay mounts need volumes.
+      options: --privileged --init --volume /tmp
+    steps:
+      - name: Install git and Python
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3 python3-venv
+      - uses: actions/checkout@v4
+        with:
+          # The compatibility tests build with earlier releases from the history.
+          fetch-depth: 0
+      - name: Run the checks
+        env:
+          PART: ${{ matrix.part }}
+        run: git config --system --add safe.directory "$GITHUB_WORKSPACE" && .ci/run "$PART"
