@@ -9,8 +9,9 @@ from __future__ import annotations
 import codecs
 import re
 
-# Converting CR LF to Windows line endings a second time produces CR CR LF.
-_ENDS = re.compile("\r+\n")
+# Converting CR LF to Windows line endings a second time produces CR CR LF. Without the lookbehind, the search would
+# start again at each CR of a run that no LF follows, which takes quadratic time.
+_ENDS = re.compile("(?<!\r)\r+\n")
 _UTF_16 = {codecs.BOM_UTF16_LE: "utf-16-le", codecs.BOM_UTF16_BE: "utf-16-be"}
 
 

@@ -30,13 +30,13 @@ def test_a_manual_edit_of_a_managed_file_is_refused_without_overwrite(make: Make
         run = support.run(box, call, *words).expect(78)
         (failure,) = run.tap.failures()
         assert f"{path} was edited manually" in failure.description
-        assert "+# by hand\n" in failure.yaml["diff"]
+        assert "+# (hidden)\n" in failure.yaml["diff"]
         assert "apply --overwrite" in failure.yaml["help"]
     assert support.run(box, "verify", *words).status == 1
     assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
 
     run = support.apply(box, "--overwrite", *words).expect(0)
-    assert "-# by hand\n" in run.stdout and box.read(path) == ours
+    assert "-# (hidden)\n" in run.stdout and box.read(path) == ours
     assert support.apply(box, *words).expect(0).changes == 0
 
 

@@ -60,7 +60,7 @@ def test_the_same_state_produces_an_identical_plan_file(planned_node: Sandbox) -
     assert planned_node.read("/tmp/again.plan") == plan
     assert f"Its code: {plan.split()[-1]}\n" in done.expect(2).stdout and "apply --plan /tmp/again.plan" in done.stdout
     [hosts] = [change for change in parse_changes(plan) if change.name == "/etc/hosts"]
-    assert f"before {hashlib.sha256(planned_node.read('/etc/hosts').encode()).hexdigest()}" in hosts.lines
+    assert hashlib.sha256(planned_node.read("/etc/hosts").encode()).hexdigest() not in plan
     assert "+10.0.0.251 pve1.example.net pve1" in hosts.lines
     assert "\nrun pveum groupmod admins --comment described\n-comment=old\n+comment=described\n" in plan
 

@@ -21,6 +21,7 @@ ETCNET_MODEL = ("etcnet/model", "etcnet/parse")
 ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "print", "main")
 # The files that form one program.
 PROGRAMS = {
+    "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/filter"),
     "zpool-vdevs": ("disks/vdevs",),
     "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"etcnet/{name}" for name in ETCNET_EDITS)),
     "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),

@@ -11,7 +11,7 @@ want_file() {
 # want_absent PATH: ensures that the file does not exist.
 want_absent() {
     if is_there "$1"; then
-        path_differs "$1" {{ m("file.remove") }} "$(difference "$1" /dev/null)" remove_file "$1"
+        path_differs "$1" {{ m("file.remove") }} "$(difference "$1" /dev/null "$1")" remove_file "$1"
     elif [ "$phase" = want ]; then
         same {{ m("file.absent", path=v("$1")) }}
     fi

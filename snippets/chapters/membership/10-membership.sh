@@ -35,7 +35,13 @@ predict_membership() {
 in_quorum() {
     actual=$(members)
     case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
-    actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
+    actual=''
+    if cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf; then
+        [ -s /etc/corosync/authkey ]
+    else
+        actual=$(difference /etc/pve/corosync.conf /etc/corosync/corosync.conf)
+        return 1
+    fi
 }
 
 # expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.

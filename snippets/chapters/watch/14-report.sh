@@ -65,7 +65,7 @@ print_watch_report() {
         else
             printf '# %s\n' {{ m("end.verify") }}
         fi
-    } | people
+    } | hide_secrets text | people
 }
 
 # format_findings_as_tap <FINDINGS: prints the findings as TAP. Diffs are left out, because they contain file contents.

@@ -1,39 +1,59 @@
-# --- The filter that keeps secrets on the node
+# --- The filter that keeps secrets on the node. All output passes it, and a line of a node's file is shown only if it
+# is known to be harmless
 
-# has_secrets <TEXT: returns whether clean_plan_text would hide a part of this file content.
-has_secrets() {
-    sed 's/^/ /' | clean_plan_text | grep -F -e '(hidden)' >/dev/null
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_secrets={{ awk("secrets/text", "secrets/keywords", "secrets/lines", "secrets/filter") }}
+
+# hide_secrets text|plan|quote|diff [PATH [OWN-SIGNS]] <TEXT: hides secrets, and replaces control characters by "?". The
+# arguments are explained in filter.awk above.
+hide_secrets() {
+    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} \
+        awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
+}
+
+# may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
+# of output need none.
+may_need_filter() {
+    case $1 in
+        *[[:cntrl:]]* | *://*@* | *-u\ *:* | *--user*:* | *Bearer*) return 0 ;;
+        *=* | *-[-A-Za-z0-9_]*\ *) ;;
+        *) return 1 ;;
+    esac
+    case $1 in
+        *[Pp][Aa][Ss][Ss]* | *[Pp][Ww][Dd]* | *[Pp][Ss][Kk]* | *[Pp][Ii][Nn]* | *[Kk][Ee][Yy]*) ;;
+        *[Ss][Ee][Cc][Rr][Ee][Tt]* | *[Tt][Oo][Kk][Ee][Nn]* | *[Bb][Ee][Aa][Rr][Ee][Rr]*) ;;
+        *[Hh][Ee][Aa][Dd][Ee][Rr]* | *[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy]*) ;;
+        *) return 1 ;;
+    esac
+}
+
+# hide_in_change PATH [MODE [edited]] <DIFF: filters the diff from the file to the content that the script wants.
+hide_in_change() {
+    if is_merged_file "$@"; then
+        hide_secrets diff "$1"
+    elif [ -n "${3:-}" ]; then
+        hide_secrets diff "$1" +
+    elif is_private_file "$@"; then
+        hide_secrets diff "$1"
+    else
+        hide_secrets diff "$1" '+ '
+    fi
+}
+
+# is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
+# when a hook moves to the bridge.
+is_merged_file() {
+    case $1:${2:-}:${3:-} in /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;; *) return 1 ;; esac
+}
+
+# is_private_file PATH [MODE]: returns whether the file is not world-readable, now or with this mode.
+is_private_file() {
+    case ${2:-} in *[0-3]) return 0 ;; esac
+    [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]
 }
 
 # clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
-# trailing spaces and control characters. Secrets are recognized by the name of their setting or option.
+# trailing spaces and control characters.
 clean_plan_text() {
-    tr '\000-\010\013-\037\177' '?' | awk '
-        BEGIN {
-            name = "(passwd|password|passphrase|psk|secret|token|bearer|community|headers?|(api|auth|private|shared)key"
-            name = name "|[^a-z](key|pass|pin))[0-9]?"
-        }
-        # hide_values(TEXT): hides the value in each "--NAME VALUE" and "NAME=VALUE" of a command.
-        function hide_values(text,    done) {
-            while (match(tolower(text), "( -[a-z-]*" name " |" name "=)")) {
-                done = done substr(text, 1, RSTART + RLENGTH - 1)
-                text = substr(text, RSTART + RLENGTH)
-                if (sub(/^(\047[^\047]*\047|[^ ]+)/, "", text)) done = done "(hidden)"
-            }
-            return done text
-        }
-        {
-            sub(/[ \t]+$/, "")
-            gsub(/:\/\/[^\/ \t]*@/, "://(hidden)@")
-            gsub(/ (-u|--user)[ =][^ :]*:[^ ]+/, " --user (hidden)")
-        }
-        /^(--- \/|[+][+][+] \/|@@ |change )/ { print; next }
-        !/^[-+ ]/ { print hide_values($0); next }
-        /-----END / { in_private_key = 0 }
-        in_private_key { $0 = substr($0, 1, 1) "(hidden)" }
-        /-----BEGIN .*PRIVATE KEY/ { in_private_key = 1 }
-        match(tolower($0), name "[\"\047]?[ \t]*[=: \t][ \t]*") && RSTART + RLENGTH <= length($0) {
-            $0 = substr($0, 1, RSTART + RLENGTH - 1) "(hidden)"
-        }
-        { print }'
+    hide_secrets plan
 }

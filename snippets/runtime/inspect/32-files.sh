@@ -18,10 +18,11 @@ want_content() {
     fi
     if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
         need_failed {{ fault("file.by_hand", path=v("$1")) }} {{ m("file.by_hand_do", again=v("$again")) }} \
-            "$(difference "$state_dir/written$1" "$1")"
+            "$(print_manual_edits "$1" "$3")"
     fi
     if [ -e "$1" ] || is_planned_file "$1"; then content_how={{ m("file.change") }}; else content_how={{ m("file.create") }}; fi
-    path_differs "$1" "$content_how" "$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3)" write_file "$@"
+    content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
+    path_differs "$1" "$content_how" "$content_change" write_file "$@"
     if [ "$call $phase" = 'check want' ]; then remember_planned_file "$1" "$2"; fi
 }
 
@@ -92,9 +93,16 @@ beside() {
     printf '%s\n' "${1%/*}/.${1##*/}.pvegen"
 }
 
-# difference PATH OTHER: prints a unified diff without its two header lines.
+# difference OLD NEW [PATH [OWN-SIGNS]]: prints a unified diff without its two header lines, and without secrets. The
+# files are versions of PATH, which defaults to NEW. See hide_secrets.
 difference() {
-    diff -u "$(existing "$1")" "$2" | tail -n +3
+    diff -a -u "$(existing "$1")" "$(existing "$2")" | tail -n +3 | hide_secrets diff "${3:-$2}" "${4:-}"
+}
+
+# print_manual_edits PATH MODE: prints the diff from the content that we wrote last to the present one.
+print_manual_edits() {
+    if is_merged_file "$@" || is_private_file "$@"; then set -- "$1" ''; else set -- "$1" '- '; fi
+    difference "$state_dir/written$1" "$1" "$1" "$2"
 }
 
 # sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.

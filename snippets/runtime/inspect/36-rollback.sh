@@ -138,7 +138,7 @@ report_kept() {
 # tell_left PATH: reports that PATH is not restored because others have changed it, and shows how it differs from the
 # original.
 tell_left() {
-    failed {{ fault("rollback.left", path=v("$1")) }} diff "$(difference "$state_dir/first$1" "$(existing "$1")")" \
+    failed {{ fault("rollback.left", path=v("$1")) }} diff "$(difference "$state_dir/first$1" "$1")" \
         help {{ m("rollback.first", copy=v("$state_dir/first$1")) }}
 }
 

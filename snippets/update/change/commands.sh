@@ -108,7 +108,7 @@ run() {
     if [ "$1 ${2:-}" = "on_node $here" ]; then
         shift 2
     fi
-    printf '+ %s\n' "$*" | sed 's/^+ on_node /+ ssh /; s/^+ call_ceph /+ ceph /'
+    printf '+ %s\n' "$*" | sed 's/^+ on_node /+ ssh /; s/^+ call_ceph /+ ceph /' | hide_credentials
     "$@" </dev/null
 }
 

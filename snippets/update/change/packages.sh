@@ -17,7 +17,8 @@ call_apt() {
 download_packages() {
     say 'Downloading the packages ...'
     output=$(call_apt get -y --download-only dist-upgrade 2>&1) ||
-        fail "$(say "$output" | tail -n 5)" 'The download failed. Fix the error above, and run this command again.' \
+        fail "$(say "$output" | tail -n 5 | hide_credentials)" \
+            'The download failed. Fix the error above, and run this command again.' \
             "To cancel the update: $(format_command back)"
     add_notes downloaded "${source_dir:-system}"
 }
@@ -26,6 +27,7 @@ download_packages() {
 run_installation() {
     if ! is_installing; then
         : >"$log"
+        chmod 600 "$log" # APT may print the URL of a repository with its password
         rm -f "$installation_failed"
         run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||
             exit 1

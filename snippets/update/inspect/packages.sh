@@ -84,7 +84,7 @@ describe_apt_error() {
         *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
         *) advice='' ;;
     esac
-    say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice"
+    say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
 }
 
 # find_source_files URL: prints the APT source files that use this URL, given without its scheme.

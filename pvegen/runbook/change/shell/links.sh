@@ -80,7 +80,8 @@ do_links() {
         rm "$conf.new"
         refuse "The current links differ from those in the old description. See: grep ring $conf"
     fi
-    diff -u "$conf" "$conf.new" | sed 1,2d
+    # totem.key is the cluster's authentication key, if that is not in its own file (corosync.conf(5)).
+    diff -u "$conf" "$conf.new" | sed '1,2d; s/^\(.[[:space:]]*key[[:space:]]*:\).*/\1 (hidden)/'
     cp "$conf" "$backup" || refuse "Cannot write $backup"
     # The rename is atomic. pmxcfs distributes the file to all nodes, and corosync reloads it.
     run mv "$conf.new" "$conf"

@@ -21,7 +21,7 @@ network_files() {
     [ "$call-$phase" = check-want ] || files_text=$(new_network whole && echo complete)
     case $files_text in
         unclear:*)
-            unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p')
+            unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p' | hide_secrets quote)
             [ "$phase" = want ] || need_failed {{ fault("etcnet.unclear", lines=v("$unclear")) }} {{ m("etcnet.unclear_do") }}
             return 0
             ;;

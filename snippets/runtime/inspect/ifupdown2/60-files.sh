@@ -18,7 +18,8 @@ want_interfaces() {
     fi
     case $interfaces in
         unclear:*)
-            unclear_lines=$(printf '%s\n' "${interfaces%x}" | sed 's/^unclear: //')
+            unclear_lines=$(printf '%s\n' "${interfaces%x}" | sed 's/^unclear: //' |
+                hide_secrets quote /etc/network/interfaces)
             [ "$phase" = want ] || need_failed {{ fault("net.unclear", lines=v("$unclear_lines")) }} {{ m("net.unclear_do") }}
             return 0
             ;;

@@ -1,0 +1,196 @@
+"""The filter for a script's output: secrets stay on the node, and no text adds or hides anything else."""
+
+from __future__ import annotations
+
+import random
+import shlex
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.awk_support import AWKS
+from helpers.runtime_support import run_runtime
+
+SECRET = "hunter2"
+INTERFACES, SOURCES = "/etc/network/interfaces", "/etc/apt/sources.list"
+SETUP = """
+line_break='
+'
+set -u
+call=check phase=want step=site planned_files='' change_marks='' stage='' on_change='' touched='' is_planning=''
+log='' text='' quiet='' tap='' points=0 points_todo=0 points_bad=0 bad=0 changes=0 plan_from=''
+"""
+SECRET_LINES = [
+    (INTERFACES, f"\twpa-psk {SECRET}", "\twpa-psk (hidden)"),
+    (INTERFACES, f"\tnew-option {SECRET}", "\tnew-option (hidden)"),
+    (INTERFACES, f"{SECRET} is the password", "(hidden)"),
+    (INTERFACES, f"# address of the router, login {SECRET}", "# (hidden)"),
+    (INTERFACES, f"\taddress 10.0.0.1/24 # {SECRET}", "\taddress 10.0.0.1/24 (hidden)"),
+    (INTERFACES, f"\tpost-up /root/login {SECRET}", "\tpost-up /root/login (hidden)"),
+    (INTERFACES, f"\tup ip link set a up && curl -d {SECRET} b", "\tup ip link set a up && curl (hidden)"),
+    (INTERFACES, f"\tup ip link set a up;login {SECRET}", "\tup ip link set a up;login (hidden)"),
+    (INTERFACES, f"\tup ip xfrm state add enc aes {SECRET}", "\tup ip (hidden)"),
+    (INTERFACES, f"\tup ip route add $(login {SECRET})", "\tup ip route add (hidden)"),
+    (SOURCES, f"deb https://me:{SECRET}/x@y@host/debian trixie main", "deb https://(hidden)@host/debian trixie main"),
+    (SOURCES, f"# deb https://host/{SECRET}/debian trixie main", "# deb https://host/(hidden)/debian trixie main"),
+    ("/etc/net/ifaces/eth0/options", f"WPA_PSK={SECRET}", "WPA_PSK=(hidden)"),
+    ("/etc/net/ifaces/eth0/options", f"TYPE=eth; X={SECRET}", "(hidden)"),
+    ("/etc/corosync/corosync.conf", f"  key: {SECRET}", "  (hidden)"),
+    ("/etc/ipsec.secrets", f"10.0.0.1 10.0.0.2 : XAUTH {SECRET}", "(hidden)"),
+    ("/etc/site.conf", f"address {SECRET}", "(hidden)"),
+]
+HARMLESS_LINES = [
+    (INTERFACES, "iface vmbr0 inet static"),
+    (INTERFACES, "\tbridge_ports eno1 eno2"),
+    (INTERFACES, "#\tgateway 10.0.0.1"),
+    (INTERFACES, "\tpost-up echo 1 > /proc/sys/net/ipv4/ip_forward"),
+    (INTERFACES, "\tpost-up /sbin/ip -6 route add default via fe80::1 dev $IFACE 2>/dev/null || true"),
+    (INTERFACES, "\tpost-up iptables -t nat -A POSTROUTING -s '10.1.0.0/24' ! -o vmbr1 -j MASQUERADE"),
+    (SOURCES, "deb [signed-by=/usr/share/keyrings/a.gpg] http://mirror.example.org/debian/pve trixie pvetest"),
+    ("/etc/hosts", "::1 localhost ip6-localhost"),
+    ("/etc/hosts", "# BEGIN pvegen office: names"),
+    ("/etc/net/ifaces/eth0/options", "HOST='eth0 eth1'"),
+    ("/etc/net/ifaces/eth0/ipv4route", "default via 10.0.0.1"),
+    ("/etc/ssh/sshd_config", "#PermitRootLogin prohibit-password"),
+    ("/etc/chrony/chrony.conf", "pool 2.pool.example.org iburst"),
+    ("/etc/timezone", "Etc/UTC"),
+]
+# Pieces of text that mean something to a plan, to TAP, to the shell or to the filter.
+PIECES = [
+    *("\n", "\n", " ", " ", "\r", "\t", "\x1b[2K", "'", '"', "\\", "#", " # TODO ", "|", "=", "@", "://", "x", "%0A"),
+    *("change disks object tank", "mark irreversible", "code 1", "pending", "--- /x", "@@ ", "ok 1 - x", "Bail out!"),
+    *("pin=", "pin='", 'token="', "--key", " --password ", "-u", " -u a:", "Bearer", "(hidden)"),
+    "-----BEGIN RSA PRIVATE KEY-----",
+]
+
+
+def run(commands: str, awk: str = AWKS[0]) -> str:
+    return run_runtime(SETUP + commands, "ifupdown2", awk)
+
+
+def pipe(text: str, command: str) -> str:
+    return f"printf '%s\\n' {shlex.quote(text)} | {command}\n"
+
+
+def generate_texts(seed: int, count: int, pieces: list[str] = PIECES) -> list[str]:
+    """Return each piece alone, and COUNT random combinations."""
+    chance = random.Random(seed)
+    return [*pieces, *("".join(chance.choices(pieces, k=chance.randint(2, 5))) for _ in range(count))]
+
+
+def run_each(commands: list[str]) -> list[list[str]]:
+    """Run the commands in one shell, and return the output lines of each."""
+    outputs = run("".join(f"{command}\nprintf '\\0'\n" for command in commands)).split("\0")[:-1]
+    assert len(outputs) == len(commands)
+    return [output.split("\n")[:-1] for output in outputs]
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_only_harmless_parts_of_a_nodes_lines_are_shown(awk: str) -> None:
+    cases = [*SECRET_LINES, *((path, line, line) for path, line in HARMLESS_LINES)]
+    output = run("".join(pipe(f"-{line}", f"hide_secrets diff {path}") for path, line, _ in cases), awk)
+    assert output.splitlines() == [f"-{shown}" for _, _, shown in cases]
+
+
+def test_a_line_stays_hidden_when_it_is_moved_or_disabled() -> None:
+    hook = f"\tpost-up login {SECRET}"
+    output = run(
+        "described_lines='post-up described'\n"
+        + pipe(f"-{hook} eth0\n+{hook} vmbr0\n+\tpost-up described", f"hide_in_change {INTERFACES} '' edited")
+        + pipe(f"+login {SECRET}", "hide_in_change /etc/net/ifaces/vmbr0/options")
+        + pipe(f"-login {SECRET}\n+# login {SECRET}\n+ours", "hide_in_change /etc/site.conf '' edited")
+        + pipe(f"+login {SECRET}", "hide_in_change /etc/site.conf 600")
+    )
+    assert SECRET not in output and "\n+\tpost-up described\n" in output and "\n+ours\n" in output
+
+
+def test_a_refusal_quotes_only_the_keyword_and_addresses_of_an_unknown_line() -> None:
+    lines = f"/etc/ppp/peers/dsl: connect {SECRET} 10.0.0.1:80\nin use: python3 is bound to eth0"
+    output = run(
+        pipe(lines, "hide_secrets quote") + pipe(f"pppoe-password {SECRET}", f"hide_secrets quote {INTERFACES}")
+    )
+    assert output.splitlines() == [
+        "/etc/ppp/peers/dsl: connect (hidden) 10.0.0.1:80",
+        "in use: python3 is bound to eth0",
+        "pppoe-password (hidden)",
+    ]
+
+
+def test_the_output_the_log_and_the_source_of_the_receipt_are_filtered(tmp_path: Path) -> None:
+    (tmp_path / "file").write_text(f"login {SECRET}\n")
+    output = run(f"""
+        log={tmp_path}/log; exec 8>"$log"
+        want_content {tmp_path}/file 'newx'
+        failed --fault 'a|key=mtu|command=b --token {SECRET}' 'c http://me:{SECRET}/x@d' found "PIN='a {SECRET}'"
+        note 'curl -u me:{SECRET}'
+        out "$(margin '    #   ' '-----BEGIN PRIVATE KEY-----\n{SECRET}')" lines
+        say 'Authorization: Bearer {SECRET}'
+        printf '%s' "$tap" | cat - "$log"
+    """)
+    assert SECRET not in output
+    assert output.count("# id: a|key=mtu|command=b --token (hidden)\n") == output.count("        +new\n") == 3
+
+
+def test_ordinary_output_starts_no_process() -> None:
+    output = run(
+        "PATH=; awk() { :; }; subtest=''; top=0\n"
+        "subtest ssh keys; same /root/.ssh/authorized_keys; note '+ pvesh set /a --b c=d'; subtest_end"
+    )
+    assert len(output.splitlines()) == 5 and "" not in output.splitlines()
+
+
+def test_text_that_skips_the_filter_would_not_be_changed_by_it() -> None:
+    names = "passwd PASSWORD passphrase pwd psk secret token bearer community headers apikey key pass pin1".split()  # noqa: SIM905
+    texts = [form.format(name) for name in names for form in ("{}=x", "a --{} x", "-{} x")]
+    texts += ["--user=a:b", "--user a:b", *generate_texts(1, 2000, [piece for piece in PIECES if piece != "\n"])]
+    script = "".join(f"may_need_filter {shlex.quote(text)} || printf '%s\\n' {shlex.quote(text)}\n" for text in texts)
+    skipped = run(script)
+    assert skipped.count("\n") > 100 and run(f"printf %s {shlex.quote(skipped)} | hide_secrets text") == skipped
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_no_argument_adds_a_line_or_hides_another_argument(seed: int) -> None:
+    texts = generate_texts(seed, 40)
+    commands = [
+        f"set -- tool --comment {shlex.quote(text)} --next 'a b' --last c\n"
+        """format_change "$3" how '' run what "$@"; points=0; point 'not ok' "$3" 'TODO kept'"""
+        for text in texts
+    ]
+    for text, lines in zip(texts, run_each(commands), strict=True):
+        assert [line.split()[0] for line in lines] == ["change", "title", "run", "not"], text
+        assert lines[2].endswith(" --next 'a b' --last c") and lines[3].endswith(" # TODO kept"), text
+        assert not {"\r", "\x1b"} & set("".join(lines)), text
+
+
+def test_no_comment_of_an_object_adds_a_line_or_hides_another_value() -> None:
+    runtime = workstation.get_renderer().get_runtime("ifupdown2")
+    chapter = next(chapter.text for chapter in runtime.chapters if chapter.name == "cluster")
+    texts = generate_texts(2, 20)
+    commands = [f"{chapter}\nmakes=yes is_planning=yes thing=user/a changed_object=user/a"]
+    for text in texts:
+        # cluster_values escapes like this.
+        value = "".join(one if " " <= one <= "~" and one not in "%:" else f"%{ord(one):02X}" for one in text)
+        difference = shlex.quote(f"-comment={value}\n+comment=new\n-enable=0\n+enable=1")
+        commands.append(
+            f"planned_changes='' thing_lacks={difference}\n"
+            f"change_thing tool --description {shlex.quote(value)} --next 'a b' >/dev/null\n"
+            'printf %s "$planned_changes"'
+        )
+    for text, lines in zip(texts, run_each(commands)[1:], strict=True):
+        assert len(lines) == 8 and lines[-3:] == ["+comment=new", "-enable=0", "+enable=1"], text
+        assert lines[3].endswith(" --next 'a b'"), text
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_no_content_or_name_of_a_file_adds_a_line_or_hides_a_change(tmp_path: Path, seed: int) -> None:
+    texts = generate_texts(seed, 15, [*PIECES, "\0"])[-16 if seed else 0 :]
+    commands = []
+    for number, text in enumerate(texts):
+        path = tmp_path / f"{number}\nmark irreversible"
+        path.write_bytes(f"{text}\nold\n".encode())
+        path.chmod(0o644)
+        content = shlex.quote(text.replace("\0", "") + "\nour line\n")
+        commands.append(f"format_change what how '' write_file {shlex.quote(str(path))} {content} '' edited")
+    for text, lines in zip(texts, run_each(commands), strict=True):
+        assert [line.split()[0] for line in lines[:7]] == ["change", "title", "before", "after", "---", "+++", "@@"]
+        assert all(line[:1] in "-+ @" for line in lines[7:]) and lines[-1] == "+our line", text
