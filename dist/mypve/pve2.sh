@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='118a4a90bdaf946cc6f9c49fb0093300d2da6fad305dc7ad2ea03ebd25c46c98'
+digest='261416e00de64b5dec335b51ead3a4ab861447b0f3ff128a3c3e8a05c6f72d4e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -375,7 +375,7 @@ need_name_servers() {
 
 # ---------------------------------------------------------------------------
 # Files that pvegen manages entirely, and files that must not exist.
-# CHAPTER files 1d0a7cc25f8e8e95935b6f8f8d6e172f4d67d1a6c5d7b990f5eb6d70a2712962
+# CHAPTER files 8be825f6f80414adee71623d8df8881f8eb12c0c50e8968a2594f7236e4b7546
 
 # want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
@@ -386,7 +386,7 @@ want_file() {
 # want_absent PATH: ensures that the file does not exist.
 want_absent() {
     if is_there "$1"; then
-        path_differs "$1" 'remove' "$(difference "$1" /dev/null)" remove_file "$1"
+        path_differs "$1" 'remove' "$(difference "$1" /dev/null "$1")" remove_file "$1"
     elif [ "$phase" = want ]; then
         same "$1 is absent"
     fi
@@ -808,7 +808,7 @@ remove_key_backup() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 1659098d3824769df206f2c5e6e3d009b85703ed42a598fd8dec22e10d204582
+# CHAPTER membership 1c8ddb03c1478d44682d117cd40094bee2458b5bc838815f489ca6b64b6be382
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -843,7 +843,13 @@ predict_membership() {
 in_quorum() {
     actual=$(members)
     case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
-    actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
+    actual=''
+    if cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf; then
+        [ -s /etc/corosync/authkey ]
+    else
+        actual=$(difference /etc/pve/corosync.conf /etc/corosync/corosync.conf)
+        return 1
+    fi
 }
 
 # expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
@@ -1319,7 +1325,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 6a963d73b89060f91b84f0c7aea8a0d855e9fabffba1dcff4ef6262467b53ae5
+# RUNTIME 0.5.0 etcnet 534f1f495a688162efc5130d28c3cfbb5de155ebc57d8c84fa038bc0e4a74511
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1327,7 +1333,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e9e6d8d843075116b060eb9cd9a5f152e6a6344d3f2aa7ac502c7361f3eabd7c
+# HANDS 8206f9b9e2c402862343d5f438c63794027d1915cc5e91401a7195da324117db
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1337,6 +1343,7 @@ is_as_packaged() {
 #   phase     "need" while requirements are tested, then "want"
 #   step      the current step; on_change is the service to reload if the step changes a file
 #   log       set once changes are allowed; descriptor 8 writes to the log, and descriptor 9 holds the lock
+#   first_output  what the standard output was when the run began
 #   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
 #   allows_commands  set while a planned change or a backup is being made
 #   unit_...  the state that look_at_unit read last
@@ -1381,6 +1388,22 @@ begin_changes() {
     open_store
     forget_receipts
     if [ "$call" = apply ]; then record_build; fi
+}
+
+# restore_output: reopens the log and the run's standard output in a signal handler, which inherits the redirections of
+# the function that it interrupts. The shell has saved the standard output under another descriptor. A copy of our own
+# would be inherited by every command, and one that hangs would then keep the reader waiting.
+restore_output() {
+    if [ -n "$log" ]; then { command exec 8>>"$log"; } 2>/dev/null; fi
+    if [ "$(readlink "/proc/$$/fd/1")" = "$first_output" ]; then return 0; fi
+    # Opening a named pipe would block if its reader is gone.
+    if [ -p "$first_output" ]; then return 0; fi
+    for descriptor in "/proc/$$/fd/"*; do
+        if [ "$(readlink "$descriptor")" != "$first_output" ]; then continue; fi
+        # A terminal may be gone, and a socket cannot be reopened.
+        if (true >>"$descriptor") 2>/dev/null; then exec >>"$descriptor"; fi
+        return 0
+    done
 }
 
 # run WHAT COMMAND...: runs the command and returns its exit status. The output is logged, and its last lines are in
@@ -2278,6 +2301,7 @@ run_call() {
     read -r _ 2>/dev/null <<END || refuse '/run is full, so the shell cannot create temporary files. See: df /run; du -xm /run | sort -n | tail'
 yes
 END
+    first_output=$(readlink "/proc/$$/fd/1")
     trap 'interrupted 129' HUP
     trap 'interrupted 130' INT
     trap 'interrupted 143' TERM
@@ -2518,6 +2542,7 @@ stop() {
 # interrupted STATUS: ends a run that has received a signal.
 interrupted() {
     trap '' HUP INT TERM
+    restore_output
     tidy
     # The rollback may take a while, so report it right after Ctrl+C.
     if [ "$undo" = end_network_change ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi
@@ -2536,9 +2561,11 @@ abort_run() {
 
 # --- Output as TAP version 14, for programs, the log and the receipt. The function "people" converts it to text
 
-# out TEXT [lines]: outputs TEXT as one line, or with its line breaks. A closed standard output is not an error.
+# out TEXT [lines]: outputs TEXT as one line, or with its line breaks. The terminal, the log and the receipt get nothing
+# but this output, so secrets are hidden here. A closed standard output is not an error.
 out() {
     case ${2:-}$1 in lines*) ;; *"$line_break"*) set -- "$(printf '%s' "$1" | tr '\n' ' ')" ;; esac
+    if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi
     tap=$tap$1$line_break
     if [ -n "$log" ]; then printf '%s\n' "$1" 2>/dev/null >&8; fi
     if [ -z "$text$quiet" ]; then printf '%s\n' "$1" 2>/dev/null; fi
@@ -2571,6 +2598,7 @@ announce() {
 
 # say TEXT: prints a message in a command that does not run the steps.
 say() {
+    if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi
     if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | people; else printf '%s\n' "$1"; fi
 }
 
@@ -2590,7 +2618,8 @@ subtest_end() {
         0-*) sum="not ok $top - $subtest_title # TODO ""pending changes: $points_todo" ;;
         *) sum="not ok $top - $subtest_title" ;;
     esac
-    out "    1..$points$line_break$sum" lines
+    out "    1..$points"
+    out "$sum"
     subtest=''
     show
 }
@@ -2846,7 +2875,7 @@ print_lock_holder() {
     printf '%s\n' ". It is process $lock_pid, since $lock_since: $lock_command"
 }
 
-# --- The receipt: the results of a run, for the workstation. It contains no file contents and no command output
+# --- The receipt: the results of a run, for the workstation. It contains no diffs and no command output
 
 # receipt_begin: makes the run write a receipt however it ends from here on. check writes one only with --receipt.
 receipt_begin() {
@@ -2961,44 +2990,350 @@ print_check_output() {
     subtest_end
 }
 
-# --- The filter that keeps secrets on the node
+# --- The filter that keeps secrets on the node. All output passes it, and a line of a node's file is shown only if it
+# is known to be harmless
 
-# has_secrets <TEXT: returns whether clean_plan_text would hide a part of this file content.
-has_secrets() {
-    sed 's/^/ /' | clean_plan_text | grep -F -e '(hidden)' >/dev/null
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_secrets='
+# --- awk/secrets/text.awk
+# Hides secrets in free text, such as messages, commands and their output. Free text has no list of harmless forms, so a
+# secret is recognized by the name before it. A name hides one value, and never a part of another argument or line.
+#
+# The shell function may_need_filter must accept every text that these functions change.
+
+BEGIN {
+    SecretName = "(passwd|password|passphrase|pwd|psk|secret|token|bearer|community|headers?"
+    SecretName = SecretName "|(api|auth|private|shared)key|[^a-z](key|pass|pin))[0-9]?"
+}
+
+function hide_in_text(text,    at) {
+    if (IsInPrivateKey && text ~ /^[-+ #]*[A-Za-z0-9+\/=]+$/ && match(text, /^( *#)?[-+ ] */))
+        return substr(text, 1, RLENGTH) "(hidden)"
+    IsInPrivateKey = text ~ /^[-+ #]*-----BEGIN [A-Z ]*PRIVATE KEY-----$/
+    if (text ~ /^    # id: /) return hide_in_failure_id(text)
+    # A TAP directive is not a part of the description before it.
+    at = text ~ /^ *(not )?ok / ? index(text, " # ") : 0
+    return at ? hide_in_words(substr(text, 1, at)) hide_in_words(substr(text, at + 1)) : hide_in_words(text)
+}
+
+# An ID is "KEY|NAME=VALUE|...". Each NAME is a placeholder of a message, and says nothing about its value.
+function hide_in_failure_id(text,    parts, count, i, at) {
+    count = split(text, parts, "[|]")
+    text = hide_in_words(parts[1])
+    for (i = 2; i <= count; i++) {
+        at = match(parts[i], /^[a-z_]+=/) ? RLENGTH : 0
+        text = text "|" substr(parts[i], 1, at) hide_in_words(substr(parts[i], at + 1))
+    }
+    return text
+}
+
+function hide_in_words(text,    done, word, before) {
+    done = before = ""
+    while (match(text, /[^ \t]/)) {
+        done = done substr(text, 1, RSTART - 1)
+        text = substr(text, RSTART)
+        word = get_first_word(text)
+        text = substr(text, length(word) + 1)
+        done = done (is_secret_argument(before, word) ? "(hidden)" : hide_in_word(word))
+        before = word
+    }
+    return done text
+}
+
+# Returns one shell word. A quote counts only at its start, or at the start of an assigned value.
+function get_first_word(text) {
+    if (!match(text, /^([^ \t'\'']*=)?'\''[^'\'']*('\''\\'\'''\''[^'\'']*)*'\''[^ \t]*/) &&
+        !match(text, /^[^ \t"'\'']*="[^"]*"[^ \t]*/)) match(text, /^[^ \t]+/)
+    return substr(text, 1, RLENGTH)
+}
+
+function is_secret_argument(option, word) {
+    if (word ~ /^(--[a-z][a-z0-9_-]*$|[(]hidden)/) return 0
+    if (option == "-u" || option == "--user") return word ~ /:./
+    return option == "Bearer" || option ~ /^-[-A-Za-z0-9_]*$/ && tolower(option) ~ (SecretName "$")
+}
+
+function hide_in_word(word,    at) {
+    if (word ~ /^'\''.*'\''/) {
+        at = match(word, /'\''[^'\'']*$/)
+        return "'\''" hide_in_words(substr(word, 2, at - 2)) "'\''" hide_in_word(substr(word, at + 1))
+    }
+    # A password may contain "/" and "@".
+    sub(/:\/\/.*@/, "://(hidden)@", word)
+    sub(/^--user=.*:.+/, "--user=(hidden)", word)
+    if (!match(" " tolower(word), SecretName "=")) return word
+    at = RSTART + RLENGTH - 1
+    return at > length(word) || substr(word, at, 7) == "(hidden" ? word : substr(word, 1, at - 1) "(hidden)"
+}
+
+# In a configuration file, a value extends to the end of its line.
+function hide_named_setting(text) {
+    if (!match(" " tolower(text), SecretName "[\"'\'']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
+        return text
+    return substr(text, 1, RSTART + RLENGTH - 2) "(hidden)"
+}
+
+# --- awk/secrets/keywords.awk
+# What is known to be harmless in a node'\''s files. To show another setting in diffs, add its keyword here.
+
+# Returns a regular expression for the harmless keywords of a file, in lower case and with "-" for "_". The keyword of
+# a line that starts with an IP address is "0".
+function get_harmless_keywords(path) {
+    if (path ~ /^\/etc\/network\//)
+        return "0|auto|allow-[a-z0-9]+|iface|source|source-directory|address|netmask|broadcast|network|gateway|metric" \
+            "|pointopoint|scope|hwaddress|mtu|accept-ra|autoconf|privext|dad-[a-z]+|ip6?-forward|slaves|vrf|vrf-table" \
+            "|(bridge|bond|vlan|vxlan|link|dns|mstpctl|offload|address)-[a-z0-9-]+|ovs-(type|bridge|ports|bonds|mtu)"
+    if (path ~ /^\/etc\/net\//)
+        return "0|type|host|bootproto|onboot|disabled|vid|vids|vlan-aware|bondmode|bondoptions|bridge-options" \
+            "|(config|nm|systemd)-[a-z0-9]+|systemd-bootproto|requires|address|mtu|stp|setfd|default|to|from|iif|oif" \
+            "|add|append|replace|blackhole|unreachable|nameserver|search|domain|net([.][a-z0-9.-]+)?"
+    if (path ~ /^\/etc\/apt\//) return "(deb|rpm)(-src)?|types|uris|suites|components|enabled|signed-by|architectures"
+    if (path ~ /\/sshd?_config/)
+        return "port|listenaddress|addressfamily|include|match|host|permitrootlogin|[a-z]+authentication|usepam" \
+            "|acceptenv|sendenv|(allow|deny)(users|groups)|x11forwarding|printmotd|subsystem|hashknownhosts"
+    if (path ~ /\/authorized_keys$/) return "ssh-(rsa|ed25519)|ecdsa-sha2-nistp[0-9]+"
+    if (path ~ /^\/etc\/.*(chrony|ntp|timesyncd)/)
+        return "servers?|pool|peer|(fallback)?ntp|allow|restrict|driftfile|makestep|rtcsync|(log|conf|source)dir" \
+            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile"
+    if (path ~ /^\/etc\/(sysconfig|default)\//)
+        return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]"
+    if (path ~ /^\/etc\/systemd\//)
+        return "type|oncalendar|randomizeddelaysec|persistent|wantedby|after|before|originalname|macaddresspolicy"
+    if (path ~ /\/corosync[.]conf$/)
+        return "totem|nodelist|node|quorum|logging|interface|name|nodeid|ring[0-7]-addr|quorum-votes|cluster-name" \
+            "|(config-|ip-)?version|linknumber|link-mode|provider|secauth|crypto-(cipher|hash)|debug|to-[a-z]+"
+    if (path == "/etc/hosts") return "0"
+    if (path == "/etc/resolv.conf") return "nameserver|search|domain|options"
+    if (path == "/etc/timezone") return "[a-z0-9-]+"
+    if (path ~ /^\/etc\/modprobe[.]d\//) return "options"
+    return path ~ /^\/etc\/sysctl[.]/ ? "net[.][a-z0-9.-]+" : ""
+}
+
+# Returns whether TEXT starts with a command that takes no credentials. "ip xfrm" and "ip macsec" do.
+function is_harmless_command(text) {
+    sub(/^(\/usr)?\/s?bin\//, "", text)
+    text = text " "
+    return text ~ /^ip( +-[a-z0-9]+)* +(a|addr|address|r|ro|route|ru|rule|l|link|n|neigh|neighbou?r|nexthop) / ||
+        text ~ /^((ip6?|eb|arp)tables|bridge|brctl|ethtool|tc|sysctl|route|ifconfig|ifup|ifdown|sleep|true) / ||
+        text ~ /^echo +[0-9]+ *>/
+}
+
+# Some APT repositories have an access token in their path.
+function is_harmless_url_directory(name) {
+    return tolower(name) ~ /^(debian(-security)?|security|pve|pbs(-client)?|ceph-[a-z]+|mirrors?|proxmox|packages)$/ ||
+        tolower(name) ~ /^(pub|linux|distributions|alt|altlinux|[pc][0-9][0-9.f]*|branch)$/
+}
+
+# --- awk/secrets/lines.awk
+# Hides whatever is not known to be harmless (keywords.awk) in a line of a node'\''s file. No line affects another one.
+#
+# IsQuotation: the line is quoted in a refusal, and must be recognizable without its neighbours. Its first word and its
+# IPv4 addresses are then shown too.
+
+function hide_in_line(path, text,    lead) {
+    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+: [a-z ]+|#!\/bin\/(ba)?sh)$/) return text
+    match(text, /^[ \t]*(#+[ \t]*)?/)
+    lead = substr(text, 1, RLENGTH)
+    text = substr(text, RLENGTH + 1)
+    if (text ~ /^([{}]|\[[A-Z][a-z]+\])?[ \t?]*$/) return lead text
+    # A comment is free text, unless it is a disabled APT repository or a disabled setting with one value.
+    if (lead !~ /#/ || text ~ /^(deb|rpm)(-src)? .*:\//) return lead hide_in_setting(path, text)
+    return lead (text ~ /^[^ \t]+[ \t=]+[^ \t]+$/ && hide_in_setting(path, text) == text ? text : "(hidden)")
+}
+
+function hide_in_setting(path, text,    keyword, size, keywords) {
+    if (path ~ /^\/etc\/network\// && match(text, /^((pre|post)-)?(up|down)[ \t]+/)) {
+        size = RLENGTH
+        return substr(text, 1, size) hide_in_commands(substr(text, size + 1))
+    }
+    if (is_harmless_command(text) || text ~ /^\/(usr|etc|s?bin|opt|root|srv)\//) return hide_in_commands(text)
+    if (path ~ /^\/etc\/.*iptables/ && text ~ /^-[A-Za-z] /) return hide_in_values(text)    # a firewall rule
+    size = match(text, /^[A-Za-z][A-Za-z0-9_.-]*/) ? RLENGTH : 0
+    keyword = tolower(substr(text, 1, size))
+    gsub(/_/, "-", keyword)
+    if (text ~ /^([0-9]+[.][0-9]+[.][0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)([ \t\/]|$)/) keyword = "0"
+    keywords = get_harmless_keywords(path)
+    if (keywords != "" && keyword ~ ("^(" keywords ")$")) return hide_in_values(text)
+    # The first word may be the secret itself, so it is shown only if it is shaped like the name of a setting.
+    if (match(text, /^([a-z]+([-_][a-z]+)+[0-9]?[ \t]+|[A-Z][A-Z_]*=)[^=]/) ||
+        IsQuotation && match(text, /^[A-Za-z][A-Za-z_-]*[ \t=]+[^=]/)) size = RLENGTH - 1
+    else size = 0
+    return substr(text, 1, size) hide_rest(substr(text, size + 1))
+}
+
+# Shows the commands of a shell line up to the first one that is not known to be harmless, and the name of that one.
+function hide_in_commands(text,    done, size, shown) {
+    for (done = ""; is_harmless_command(text); text = substr(text, size + 1)) {
+        if (!match(text, /(;|&&|[|][|]?)[ \t]*/)) return done hide_in_values(text)
+        size = RSTART + RLENGTH - 1
+        shown = substr(text, 1, RSTART - 1)
+        if (hide_in_values(shown) != shown) return done hide_in_values(text)
+        done = done substr(text, 1, size)
+    }
+    size = match(text, /^[a-z\/][A-Za-z0-9_.\/-]*([ \t]+|$)/) ? RLENGTH : 0
+    return done substr(text, 1, size) hide_rest(substr(text, size + 1))
+}
+
+# Shows the words up to the first one that may start a comment, a command or free text.
+function hide_in_values(text,    done, word, plain) {
+    done = ""
+    while (match(text, /[^ \t]+/)) {
+        done = done substr(text, 1, RSTART - 1)
+        word = plain = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        gsub(/[$][{]?[A-Za-z0-9_]|^[0-9]?>>?(&[0-9])?|[][{}\\]/, "", plain)
+        if (word ~ /^[a-z+]+:\/\// && word !~ /^file:/) word = hide_in_url(word)
+        else if (plain ~ /[^A-Za-z0-9_.:,\/@%+*=!?"'\''-]/ || word ~ /^(key|--comment|--(hex-)?string)$/)
+            return done hide_rest(word text)
+        done = done word
+    }
+    return done text
+}
+
+function hide_in_url(url,    parts, count, i) {
+    sub(/:\/\/.*@/, "://(hidden)@", url)
+    count = split(url, parts, "/")
+    url = parts[1] "//" (parts[3] ~ /[?#]/ ? "(hidden)" : parts[3])
+    for (i = 4; i <= count; i++)
+        url = url "/" (parts[i] == "" || is_harmless_url_directory(parts[i]) ? parts[i] : "(hidden)")
+    return url
+}
+
+function hide_rest(text,    done) {
+    if (text == "") return ""
+    done = "(hidden)"
+    while (IsQuotation && match(text, /[0-9]+[.][0-9]+[.][0-9]+[.][0-9]+([:\/][0-9]+)?/)) {
+        done = done " " substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+    }
+    return done
+}
+
+# --- awk/secrets/filter.awk
+# The filter for everything that leaves a script. Each input line gives one output line. Form is one of:
+#   text    messages, commands and TAP
+#   plan    lines of a plan, which also lose their trailing spaces
+#   quote   lines "PLACE: LINE", or lines of the file $path
+#   diff    the hunks of a unified diff of the file $path
+#
+# OwnSigns has the first characters of those diff lines that come from the script and not from the node. So does an
+# added line that is a part of $described. A line that has only been moved or disabled still comes from the node.
+
+BEGIN {
+    Path = ENVIRON["path"]
+    IsQuotation = Form == "quote"
+    Count = 0
+}
+
+Form == "text" { print hide_in_text($0) }
+Form == "plan" { print strip_trailing_spaces(/^change / ? $0 : hide_in_text($0)) }
+Form == "quote" { print hide_in_text(hide_in_quotation($0)) }
+Form == "diff" {
+    DiffLine[++Count] = $0
+    if (/^-/) IsRemoved[strip_comment_sign(substr($0, 2))] = 1
+}
+
+END { print_difference() }
+
+function print_difference(    i, sign, text) {
+    for (i = 1; i <= Count; i++) {
+        sign = substr(DiffLine[i], 1, 1)
+        text = substr(DiffLine[i], 2)
+        if (sign ~ /[-+ ]/) text = is_own_line(sign, text) ? hide_named_setting(text) : hide_in_line(Path, text)
+        print hide_in_text(sign text)
+    }
+}
+
+function is_own_line(sign, text) {
+    if (index(OwnSigns, sign)) return OwnSigns != "+" || !(strip_comment_sign(text) in IsRemoved)
+    sub(/^[ \t]+/, "", text)
+    return sign == "+" && text != "" && index(ENVIRON["described"], text)
+}
+
+function strip_comment_sign(text) {
+    sub(/^[# \t]+/, "", text)
+    return text
+}
+
+# A place that is neither a file nor a hook describes the running system (running/references.awk).
+function hide_in_quotation(text,    at) {
+    if (Path != "") return hide_in_line(Path, text)
+    at = index(text, ": ")
+    if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
+    if (text !~ /^\//) return text
+    return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))
+}
+
+# The regular expression / +$/ would take quadratic time for a long run of spaces inside a line.
+function strip_trailing_spaces(text,    size) {
+    for (size = length(text); size > 0 && substr(text, size, 1) ~ /[ \t]/; size--) continue
+    return substr(text, 1, size)
+}
+'
+
+# hide_secrets text|plan|quote|diff [PATH [OWN-SIGNS]] <TEXT: hides secrets, and replaces control characters by "?". The
+# arguments are explained in filter.awk above.
+hide_secrets() {
+    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} \
+        awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
+}
+
+# may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
+# of output need none.
+may_need_filter() {
+    case $1 in
+        *[[:cntrl:]]* | *://*@* | *-u\ *:* | *--user*:* | *Bearer*) return 0 ;;
+        *=* | *-[-A-Za-z0-9_]*\ *) ;;
+        *) return 1 ;;
+    esac
+    case $1 in
+        *[Pp][Aa][Ss][Ss]* | *[Pp][Ww][Dd]* | *[Pp][Ss][Kk]* | *[Pp][Ii][Nn]* | *[Kk][Ee][Yy]*) ;;
+        *[Ss][Ee][Cc][Rr][Ee][Tt]* | *[Tt][Oo][Kk][Ee][Nn]* | *[Bb][Ee][Aa][Rr][Ee][Rr]*) ;;
+        *[Hh][Ee][Aa][Dd][Ee][Rr]* | *[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy]*) ;;
+        *) return 1 ;;
+    esac
+}
+
+# hide_in_change PATH [MODE [edited]] <DIFF: filters the diff from the file to the content that the script wants.
+hide_in_change() {
+    if is_merged_file "$@"; then
+        hide_secrets diff "$1"
+    elif [ -n "${3:-}" ]; then
+        hide_secrets diff "$1" +
+    elif is_private_file "$@"; then
+        hide_secrets diff "$1"
+    else
+        hide_secrets diff "$1" '+ '
+    fi
+}
+
+# is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
+# when a hook moves to the bridge.
+is_merged_file() {
+    case $1:${2:-}:${3:-} in /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;; *) return 1 ;; esac
+}
+
+# is_private_file PATH [MODE]: returns whether the file is not world-readable, now or with this mode.
+is_private_file() {
+    case ${2:-} in *[0-3]) return 0 ;; esac
+    [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]
+}
+
+# has_watched_secrets DIFF: returns whether a scheduled check must add a checksum to the diff. It identifies a finding
+# by its diff, and would miss a change of a hidden part.
+has_watched_secrets() {
+    case ${watching:-}$1 in yes*'(hidden)'*) ;; *) return 1 ;; esac
+}
+
+# add_checksum DIFF TEXT: prints the diff, and the salted checksum of the text from which it was made.
+add_checksum() {
+    printf '%s\n\\ checksum %s\n' "$1" "$(print_salted_checksum "$2")"
 }
 
 # clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
-# trailing spaces and control characters. Secrets are recognized by the name of their setting or option.
+# trailing spaces and control characters.
 clean_plan_text() {
-    tr '\000-\010\013-\037\177' '?' | awk '
-        BEGIN {
-            name = "(passwd|password|passphrase|psk|secret|token|bearer|community|headers?|(api|auth|private|shared)key"
-            name = name "|[^a-z](key|pass|pin))[0-9]?"
-        }
-        # hide_values(TEXT): hides the value in each "--NAME VALUE" and "NAME=VALUE" of a command.
-        function hide_values(text,    done) {
-            while (match(tolower(text), "( -[a-z-]*" name " |" name "=)")) {
-                done = done substr(text, 1, RSTART + RLENGTH - 1)
-                text = substr(text, RSTART + RLENGTH)
-                if (sub(/^(\047[^\047]*\047|[^ ]+)/, "", text)) done = done "(hidden)"
-            }
-            return done text
-        }
-        {
-            sub(/[ \t]+$/, "")
-            gsub(/:\/\/[^\/ \t]*@/, "://(hidden)@")
-            gsub(/ (-u|--user)[ =][^ :]*:[^ ]+/, " --user (hidden)")
-        }
-        /^(--- \/|[+][+][+] \/|@@ |change )/ { print; next }
-        !/^[-+ ]/ { print hide_values($0); next }
-        /-----END / { in_private_key = 0 }
-        in_private_key { $0 = substr($0, 1, 1) "(hidden)" }
-        /-----BEGIN .*PRIVATE KEY/ { in_private_key = 1 }
-        match(tolower($0), name "[\"\047]?[ \t]*[=: \t][ \t]*") && RSTART + RLENGTH <= length($0) {
-            $0 = substr($0, 1, RSTART + RLENGTH - 1) "(hidden)"
-        }
-        { print }'
+    hide_secrets plan
 }
 
 # --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
@@ -3055,7 +3390,8 @@ format_change() {
     else
         describe_call call "$change_function" "$@"
     fi | title=$change_title awk -v step="$step" -v marks="$change_marks" '
-        NR > 1 { print; next }
+        # Only the first line may start a change, or look like the end of a plan.
+        NR > 1 { print (/^(change|code|title|pending)([ \t]|$)/ ? "info " : "") $0; next }
         {
             print "change", step, $0
             print "title", ENVIRON["title"]
@@ -3131,26 +3467,24 @@ describe_write_file() {
 # A file that only root may read can hold secrets of any form. Its diff has no context, and is shown only for an
 # "edited" file, in which we change nothing but described settings.
 describe_content() {
-    new_content='' context_lines=3 salt=''
+    new_content='' context_lines=3 shown_path=$(printf '%s' "$1" | tr '\n' '?')
     if [ "$2" != - ]; then new_content=$2; fi
-    if [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]; then context_lines=0; fi
-    case ${3:-} in *[0-3]) context_lines=0 ;; esac
+    if is_private_file "$1" "${3:-}"; then context_lines=0; fi
     # A plain checksum would let a reader of the plan test guesses for a secret.
-    if [ "$context_lines" = 0 ] || { read_planned_file "$1" && printf '%s' "$2"; } | has_secrets; then
-        salt=$(cat /etc/machine-id 2>/dev/null)
-    fi
+    salt=$(cat /etc/machine-id 2>/dev/null)
     old_sum=none new_sum=none
     if is_there "$1" || is_planned_file "$1"; then
         old_sum=$({ printf '%s' "$salt" && read_planned_file "$1"; } | sha256sum)
     fi
     if [ "$2" != - ]; then new_sum=$(printf '%s' "$salt$2" | sha256sum); fi
-    printf '%s\n' "file $1" "before ${old_sum%% *}" "after ${new_sum%% *}" ${3:+"mode $3"}
+    printf '%s\n' "file $shown_path" "before ${old_sum%% *}" "after ${new_sum%% *}" ${3:+"mode $3"}
     if [ "$context_lines${4:-}" = 0 ]; then
         printf 'info %s\n' 'The content is not shown, because the file is not world-readable.'
         return 0
     fi
-    content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines")
-    if [ -n "$content_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$content_difference"; fi
+    content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines" |
+        hide_in_change "$1" "${3:-}" "${4:-}")
+    if [ -n "$content_difference" ]; then printf '%s\n' "--- $shown_path" "+++ $shown_path" "$content_difference"; fi
 }
 
 # --- Plan files: "plan FILE" saves one, and --plan FILE limits a run to the changes in it
@@ -3429,8 +3763,9 @@ END
 }
 
 # diff_to_input LINES FILE <TEXT: prints the hunks of a unified diff from FILE to TEXT, with LINES lines of context.
+# Without -a, a NUL byte in FILE would suppress them. The caller must filter them with hide_in_change.
 diff_to_input() {
-    diff -U "$1" "$2" - | tail -n +3
+    diff -a -U "$1" "$2" - | tail -n +3
 }
 
 # --- Files: comparing their content, showing the difference and testing whether they can be replaced
@@ -3453,10 +3788,11 @@ want_content() {
     fi
     if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
         need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
-            "$(difference "$state_dir/written$1" "$1")"
+            "$(print_manual_edits "$1" "$3")"
     fi
     if [ -e "$1" ] || is_planned_file "$1"; then content_how='change'; else content_how='create'; fi
-    path_differs "$1" "$content_how" "$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3)" write_file "$@"
+    content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
+    path_differs "$1" "$content_how" "$content_change" write_file "$@"
     if [ "$call $phase" = 'check want' ]; then remember_planned_file "$1" "$2"; fi
 }
 
@@ -3492,6 +3828,7 @@ path_differs() {
 
 # report_path_fault WHAT HOW DIFF FUNCTION PATH [CONTENT [MODE]]: fails verify on a difference; see path_differs.
 report_path_fault() {
+    if has_watched_secrets "$3"; then set -- "$1" "$2" "$(add_checksum "$3" "$(sum_of "$5")")" "$4" "$5"; fi
     if [ "$4" = remove_file ]; then
         failed --fault "file.unwanted|path=$1" "$1 exists, but should be absent" diff "$3"
     elif [ "${7:-}" = link ]; then
@@ -3527,9 +3864,16 @@ beside() {
     printf '%s\n' "${1%/*}/.${1##*/}.pvegen"
 }
 
-# difference PATH OTHER: prints a unified diff without its two header lines.
+# difference OLD NEW [PATH [OWN-SIGNS]]: prints a unified diff without its two header lines, and without secrets. The
+# files are versions of PATH, which defaults to NEW. See hide_secrets.
 difference() {
-    diff -u "$(existing "$1")" "$2" | tail -n +3
+    diff -a -u "$(existing "$1")" "$(existing "$2")" | tail -n +3 | hide_secrets diff "${3:-$2}" "${4:-}"
+}
+
+# print_manual_edits PATH MODE: prints the diff from the content that we wrote last to the present one.
+print_manual_edits() {
+    if is_merged_file "$@" || is_private_file "$@"; then set -- "$1" ''; else set -- "$1" '- '; fi
+    difference "$state_dir/written$1" "$1" "$1" "$2"
 }
 
 # sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
@@ -3812,7 +4156,7 @@ report_kept() {
 # tell_left PATH: reports that PATH is not restored because others have changed it, and shows how it differs from the
 # original.
 tell_left() {
-    failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" diff "$(difference "$state_dir/first$1" "$(existing "$1")")" \
+    failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" diff "$(difference "$state_dir/first$1" "$1")" \
         help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
 }
 
@@ -5384,7 +5728,7 @@ report_network_change() {
     for path in ${staged_directories:-}; do changed "$path" 'create'; done
     while read -r path; do
         changed "$path" 'change'
-        detail diff "$(difference "$switch/old$path" "$(existing "$path")")"
+        detail diff "$(difference "$switch/old$path" "$path")"
     done <"$switch/paths"
 }
 
@@ -6308,7 +6652,8 @@ function check_socket(entry, state, endpoint,    address, program) {
 
 # print_broken_references OLD NEW: prints the lines that refer to the old one and have no counterpart for the new one.
 print_broken_references() {
-    print_references "$1" "$2" | awk -v Old="$1" -v New="$2" "$awk_common$awk_firewall_rules$awk_references"
+    print_references "$1" "$2" | awk -v Old="$1" -v New="$2" "$awk_common$awk_firewall_rules$awk_references" |
+        hide_secrets quote
 }
 
 # print_unreachable_routes OLD: prints the undescribed routes whose router can be reached only through this address.
@@ -6924,7 +7269,7 @@ network_files() {
     [ "$call-$phase" = check-want ] || files_text=$(new_network whole && echo complete)
     case $files_text in
         unclear:*)
-            unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p')
+            unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p' | hide_secrets quote)
             [ "$phase" = want ] || need_failed --fault "etcnet.unclear|lines=$unclear" "the script cannot safely edit these lines of etcnet's files: $unclear" 'Write each option as one NAME=VALUE on a line of its own, and replace variables with their values. Then run the script again.'
             return 0
             ;;

@@ -143,7 +143,7 @@ run() {
     if [ "$1 ${2:-}" = "on_node $here" ]; then
         shift 2
     fi
-    printf '+ %s\n' "$*" | sed 's/^+ on_node /+ ssh /; s/^+ call_ceph /+ ceph /'
+    printf '+ %s\n' "$*" | sed 's/^+ on_node /+ ssh /; s/^+ call_ceph /+ ceph /' | hide_credentials
     "$@" </dev/null
 }
 
@@ -386,7 +386,8 @@ call_apt() {
 download_packages() {
     say 'Downloading the packages ...'
     output=$(call_apt get -y --download-only dist-upgrade 2>&1) ||
-        fail "$(say "$output" | tail -n 5)" 'The download failed. Fix the error above, and run this command again.' \
+        fail "$(say "$output" | tail -n 5 | hide_credentials)" \
+            'The download failed. Fix the error above, and run this command again.' \
             "To cancel the update: $(format_command back)"
     add_notes downloaded "${source_dir:-system}"
 }
@@ -395,6 +396,7 @@ download_packages() {
 run_installation() {
     if ! is_installing; then
         : >"$log"
+        chmod 600 "$log" # APT may print the URL of a repository with its password
         rm -f "$installation_failed"
         run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||
             exit 1
@@ -565,6 +567,11 @@ fail() {
     exit 1
 }
 
+# hide_credentials: copies APT's output or a command, without the user and password of any URL. It does not buffer.
+hide_credentials() {
+    sed -u 's|://[^ ]*@|://(hidden)@|g'
+}
+
 # format_command ACTION: prints the command line for it.
 format_command() {
     say "sh update.sh $1${source_dir:+ $source_dir}"
@@ -607,7 +614,7 @@ follow_log() {
         tail -n +1 -f --pid="$process" "$log"
     else
         cat "$log"
-    fi
+    fi | hide_credentials
 }
 
 is_clustered() {
@@ -1496,7 +1503,7 @@ describe_apt_error() {
         *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
         *) advice='' ;;
     esac
-    say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice"
+    say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
 }
 
 # find_source_files URL: prints the APT source files that use this URL, given without its scheme.

@@ -93,7 +93,7 @@ DIRECTLY_CALLABLE = {
     "begin_changes", "cannot_write", "copy_cluster", "end_earlier_network_change", "roll_back", "take_lock",
     "run", "save_plan", "stage_file", "take_over",
     "begin_sharing", "save_findings", "save_watch_receipt", "mail_root", "need_place_for_token", "wait_for_other_runs",
-    "confirm_switch", "forget_receipts", "switch_part", "tidy", "write_receipt",
+    "confirm_switch", "forget_receipts", "restore_output", "switch_part", "tidy", "write_receipt",
 }  # fmt: skip
 # Parameter expansions that the parser cannot read. They contain no commands.
 EXPANSION = re.compile(r"\$\{\w+(?::?[-+=?]|##?|%%?)[^{}$`]*(?:\$\w+[^{}$`]*)*\}")

@@ -51,6 +51,8 @@ HARMLESS_LINES = [
     ("/etc/hosts", "# BEGIN pvegen office: names"),
     ("/etc/net/ifaces/eth0/options", "HOST='eth0 eth1'"),
     ("/etc/net/ifaces/eth0/ipv4route", "default via 10.0.0.1"),
+    ("/etc/net/ifaces/eth0/sysctl.conf", "net/ipv4/conf/eth0.5/forwarding=1"),
+    ("/etc/net/ifaces/eth0/fw/iptables/filter/INPUT", "-d $IPV4ADDRESS -p tcp --dport 8006 -j DROP"),
     ("/etc/ssh/sshd_config", "#PermitRootLogin prohibit-password"),
     ("/etc/chrony/chrony.conf", "pool 2.pool.example.org iburst"),
     ("/etc/timezone", "Etc/UTC"),
@@ -129,6 +131,13 @@ def test_the_output_the_log_and_the_source_of_the_receipt_are_filtered(tmp_path:
     """)
     assert SECRET not in output
     assert output.count("# id: a|key=mtu|command=b --token (hidden)\n") == output.count("        +new\n") == 3
+
+
+def test_a_scheduled_check_sees_each_edit_of_a_hidden_line(tmp_path: Path) -> None:
+    path = tmp_path / "file"
+    commands = [f"call=verify watching=yes points=0; echo {word} >{path}; want_content {path} newx" for word in "aab"]
+    first, same, edited = run_each(commands)
+    assert "        -(hidden)" in first and first == same != edited
 
 
 def test_ordinary_output_starts_no_process() -> None:

@@ -9,7 +9,7 @@ URL = "https://me:hunter2/x@mirror.example.org/debian"
 
 def test_errors_commands_and_the_log_are_shown_without_credentials(node: ScriptedNode) -> None:
     log = node.write("update.log", f"Get:1 {URL} trixie\n")
-    output = node.call(
+    output = node.run(
         f"describe_apt_error 'E: Failed to fetch {URL}/dists/trixie/InRelease'; run true rpm {URL}; "
         f"systemctl() {{ :; }}; log={log}; follow_log"
     ).stdout

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Files that pvegen manages entirely, and files that must not exist.
-# CHAPTER files 1d0a7cc25f8e8e95935b6f8f8d6e172f4d67d1a6c5d7b990f5eb6d70a2712962
+# CHAPTER files 8be825f6f80414adee71623d8df8881f8eb12c0c50e8968a2594f7236e4b7546
 
 # want_file PATH [MODE] <<END: ensures that the file has exactly this content.
 want_file() {
@@ -11,7 +11,7 @@ want_file() {
 # want_absent PATH: ensures that the file does not exist.
 want_absent() {
     if is_there "$1"; then
-        path_differs "$1" 'remove' "$(difference "$1" /dev/null)" remove_file "$1"
+        path_differs "$1" 'remove' "$(difference "$1" /dev/null "$1")" remove_file "$1"
     elif [ "$phase" = want ]; then
         same "$1 is absent"
     fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='649dbb18c419e421dac61d6a9791b2eb9c177c1d114a4c0c962fc6babca82174'
+digest='69f8572f2a2272857d970db65b616d9b1c98ee2f6d42fa8740e8264c44d1d977'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='118a4a90bdaf946cc6f9c49fb0093300d2da6fad305dc7ad2ea03ebd25c46c98'
+digest='261416e00de64b5dec335b51ead3a4ab861447b0f3ff128a3c3e8a05c6f72d4e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e9e6d8d843075116b060eb9cd9a5f152e6a6344d3f2aa7ac502c7361f3eabd7c
+# HANDS 8206f9b9e2c402862343d5f438c63794027d1915cc5e91401a7195da324117db
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -11,6 +11,7 @@
 #   phase     "need" while requirements are tested, then "want"
 #   step      the current step; on_change is the service to reload if the step changes a file
 #   log       set once changes are allowed; descriptor 8 writes to the log, and descriptor 9 holds the lock
+#   first_output  what the standard output was when the run began
 #   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
 #   allows_commands  set while a planned change or a backup is being made
 #   unit_...  the state that look_at_unit read last

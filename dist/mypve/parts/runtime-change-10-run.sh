@@ -38,6 +38,22 @@ begin_changes() {
     if [ "$call" = apply ]; then record_build; fi
 }
 
+# restore_output: reopens the log and the run's standard output in a signal handler, which inherits the redirections of
+# the function that it interrupts. The shell has saved the standard output under another descriptor. A copy of our own
+# would be inherited by every command, and one that hangs would then keep the reader waiting.
+restore_output() {
+    if [ -n "$log" ]; then { command exec 8>>"$log"; } 2>/dev/null; fi
+    if [ "$(readlink "/proc/$$/fd/1")" = "$first_output" ]; then return 0; fi
+    # Opening a named pipe would block if its reader is gone.
+    if [ -p "$first_output" ]; then return 0; fi
+    for descriptor in "/proc/$$/fd/"*; do
+        if [ "$(readlink "$descriptor")" != "$first_output" ]; then continue; fi
+        # A terminal may be gone, and a socket cannot be reopened.
+        if (true >>"$descriptor") 2>/dev/null; then exec >>"$descriptor"; fi
+        return 0
+    done
+}
+
 # run WHAT COMMAND...: runs the command and returns its exit status. The output is logged, and its last lines are in
 # $run_output.
 run() {

@@ -58,6 +58,7 @@ stop() {
 # interrupted STATUS: ends a run that has received a signal.
 interrupted() {
     trap '' HUP INT TERM
+    restore_output
     tidy
     # The rollback may take a while, so report it right after Ctrl+C.
     if [ "$undo" = end_network_change ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi

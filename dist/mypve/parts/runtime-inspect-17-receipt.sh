@@ -1,4 +1,4 @@
-# --- The receipt: the results of a run, for the workstation. It contains no file contents and no command output
+# --- The receipt: the results of a run, for the workstation. It contains no diffs and no command output
 
 # receipt_begin: makes the run write a receipt however it ends from here on. check writes one only with --receipt.
 receipt_begin() {

@@ -138,7 +138,7 @@ report_kept() {
 # tell_left PATH: reports that PATH is not restored because others have changed it, and shows how it differs from the
 # original.
 tell_left() {
-    failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" diff "$(difference "$state_dir/first$1" "$(existing "$1")")" \
+    failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" diff "$(difference "$state_dir/first$1" "$1")" \
         help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
 }
 

@@ -21,7 +21,7 @@ network_files() {
     [ "$call-$phase" = check-want ] || files_text=$(new_network whole && echo complete)
     case $files_text in
         unclear:*)
-            unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p')
+            unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p' | hide_secrets quote)
             [ "$phase" = want ] || need_failed --fault "etcnet.unclear|lines=$unclear" "the script cannot safely edit these lines of etcnet's files: $unclear" 'Write each option as one NAME=VALUE on a line of its own, and replace variables with their values. Then run the script again.'
             return 0
             ;;

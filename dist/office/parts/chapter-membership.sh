@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 1659098d3824769df206f2c5e6e3d009b85703ed42a598fd8dec22e10d204582
+# CHAPTER membership 1c8ddb03c1478d44682d117cd40094bee2458b5bc838815f489ca6b64b6be382
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -35,7 +35,13 @@ predict_membership() {
 in_quorum() {
     actual=$(members)
     case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
-    actual=$(diff /etc/pve/corosync.conf /etc/corosync/corosync.conf 2>&1) && [ -s /etc/corosync/authkey ]
+    actual=''
+    if cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf; then
+        [ -s /etc/corosync/authkey ]
+    else
+        actual=$(difference /etc/pve/corosync.conf /etc/corosync/corosync.conf)
+        return 1
+    fi
 }
 
 # expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.

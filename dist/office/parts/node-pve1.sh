@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='33184851fc740003fa2856c00c60bb26ea0298f80f1a789091bb108add615479'
+digest='bdebd1123b8f2009fdd5d403cd8c0151a2a9d00ca94eb62591d75b2df25b9ebd'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3eccbccc85a40d46ac44074b6b59621e72f54471957c96c6ca05c383e55df9d5'
+digest='8ce58927cbab96b174d633c4f150ac8335acfc9338c242674701347ddc6b92ce'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS d64b261391d4587f3248f22821a01636fb5a15a41ba41803fe5fc981f5f9587f
+# HANDS d067bbcbf34ef5485923c6277ff31e1df8d3478fc550a8034c4fcbadfd34e1e6
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -11,6 +11,7 @@
 #   phase     "need" while requirements are tested, then "want"
 #   step      the current step; on_change is the service to reload if the step changes a file
 #   log       set once changes are allowed; descriptor 8 writes to the log, and descriptor 9 holds the lock
+#   first_output  what the standard output was when the run began
 #   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
 #   allows_commands  set while a planned change or a backup is being made
 #   unit_...  the state that look_at_unit read last

@@ -38,6 +38,7 @@ run_call() {
     read -r _ 2>/dev/null <<END || refuse '/run is full, so the shell cannot create temporary files. See: df /run; du -xm /run | sort -n | tail'
 yes
 END
+    first_output=$(readlink "/proc/$$/fd/1")
     trap 'interrupted 129' HUP
     trap 'interrupted 130' INT
     trap 'interrupted 143' TERM

@@ -1,8 +1,10 @@
 # --- Output as TAP version 14, for programs, the log and the receipt. The function "people" converts it to text
 
-# out TEXT [lines]: outputs TEXT as one line, or with its line breaks. A closed standard output is not an error.
+# out TEXT [lines]: outputs TEXT as one line, or with its line breaks. The terminal, the log and the receipt get nothing
+# but this output, so secrets are hidden here. A closed standard output is not an error.
 out() {
     case ${2:-}$1 in lines*) ;; *"$line_break"*) set -- "$(printf '%s' "$1" | tr '\n' ' ')" ;; esac
+    if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi
     tap=$tap$1$line_break
     if [ -n "$log" ]; then printf '%s\n' "$1" 2>/dev/null >&8; fi
     if [ -z "$text$quiet" ]; then printf '%s\n' "$1" 2>/dev/null; fi
@@ -35,6 +37,7 @@ announce() {
 
 # say TEXT: prints a message in a command that does not run the steps.
 say() {
+    if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi
     if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | people; else printf '%s\n' "$1"; fi
 }
 
@@ -54,7 +57,8 @@ subtest_end() {
         0-*) sum="not ok $top - $subtest_title # TODO ""pending changes: $points_todo" ;;
         *) sum="not ok $top - $subtest_title" ;;
     esac
-    out "    1..$points$line_break$sum" lines
+    out "    1..$points"
+    out "$sum"
     subtest=''
     show
 }

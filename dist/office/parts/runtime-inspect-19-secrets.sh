@@ -1,40 +1,346 @@
-# --- The filter that keeps secrets on the node
+# --- The filter that keeps secrets on the node. All output passes it, and a line of a node's file is shown only if it
+# is known to be harmless
 
-# has_secrets <TEXT: returns whether clean_plan_text would hide a part of this file content.
-has_secrets() {
-    sed 's/^/ /' | clean_plan_text | grep -F -e '(hidden)' >/dev/null
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_secrets='
+# --- awk/secrets/text.awk
+# Hides secrets in free text, such as messages, commands and their output. Free text has no list of harmless forms, so a
+# secret is recognized by the name before it. A name hides one value, and never a part of another argument or line.
+#
+# The shell function may_need_filter must accept every text that these functions change.
+
+BEGIN {
+    SecretName = "(passwd|password|passphrase|pwd|psk|secret|token|bearer|community|headers?"
+    SecretName = SecretName "|(api|auth|private|shared)key|[^a-z](key|pass|pin))[0-9]?"
+}
+
+function hide_in_text(text,    at) {
+    if (IsInPrivateKey && text ~ /^[-+ #]*[A-Za-z0-9+\/=]+$/ && match(text, /^( *#)?[-+ ] */))
+        return substr(text, 1, RLENGTH) "(hidden)"
+    IsInPrivateKey = text ~ /^[-+ #]*-----BEGIN [A-Z ]*PRIVATE KEY-----$/
+    if (text ~ /^    # id: /) return hide_in_failure_id(text)
+    # A TAP directive is not a part of the description before it.
+    at = text ~ /^ *(not )?ok / ? index(text, " # ") : 0
+    return at ? hide_in_words(substr(text, 1, at)) hide_in_words(substr(text, at + 1)) : hide_in_words(text)
+}
+
+# An ID is "KEY|NAME=VALUE|...". Each NAME is a placeholder of a message, and says nothing about its value.
+function hide_in_failure_id(text,    parts, count, i, at) {
+    count = split(text, parts, "[|]")
+    text = hide_in_words(parts[1])
+    for (i = 2; i <= count; i++) {
+        at = match(parts[i], /^[a-z_]+=/) ? RLENGTH : 0
+        text = text "|" substr(parts[i], 1, at) hide_in_words(substr(parts[i], at + 1))
+    }
+    return text
+}
+
+function hide_in_words(text,    done, word, before) {
+    done = before = ""
+    while (match(text, /[^ \t]/)) {
+        done = done substr(text, 1, RSTART - 1)
+        text = substr(text, RSTART)
+        word = get_first_word(text)
+        text = substr(text, length(word) + 1)
+        done = done (is_secret_argument(before, word) ? "(hidden)" : hide_in_word(word))
+        before = word
+    }
+    return done text
+}
+
+# Returns one shell word. A quote counts only at its start, or at the start of an assigned value.
+function get_first_word(text) {
+    if (!match(text, /^([^ \t'\'']*=)?'\''[^'\'']*('\''\\'\'''\''[^'\'']*)*'\''[^ \t]*/) &&
+        !match(text, /^[^ \t"'\'']*="[^"]*"[^ \t]*/)) match(text, /^[^ \t]+/)
+    return substr(text, 1, RLENGTH)
+}
+
+function is_secret_argument(option, word) {
+    if (word ~ /^(--[a-z][a-z0-9_-]*$|[(]hidden)/) return 0
+    if (option == "-u" || option == "--user") return word ~ /:./
+    return option == "Bearer" || option ~ /^-[-A-Za-z0-9_]*$/ && tolower(option) ~ (SecretName "$")
+}
+
+function hide_in_word(word,    at) {
+    if (word ~ /^'\''.*'\''/) {
+        at = match(word, /'\''[^'\'']*$/)
+        return "'\''" hide_in_words(substr(word, 2, at - 2)) "'\''" hide_in_word(substr(word, at + 1))
+    }
+    # A password may contain "/" and "@".
+    sub(/:\/\/.*@/, "://(hidden)@", word)
+    sub(/^--user=.*:.+/, "--user=(hidden)", word)
+    if (!match(" " tolower(word), SecretName "=")) return word
+    at = RSTART + RLENGTH - 1
+    return at > length(word) || substr(word, at, 7) == "(hidden" ? word : substr(word, 1, at - 1) "(hidden)"
+}
+
+# In a configuration file, a value extends to the end of its line.
+function hide_named_setting(text) {
+    if (!match(" " tolower(text), SecretName "[\"'\'']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
+        return text
+    return substr(text, 1, RSTART + RLENGTH - 2) "(hidden)"
+}
+
+# --- awk/secrets/keywords.awk
+# What is known to be harmless in a node'\''s files. To show another setting in diffs, add its keyword here.
+
+# Returns a regular expression for the harmless keywords of a file, in lower case and with "-" for "_". The keyword of
+# a line that starts with an IP address is "0".
+function get_harmless_keywords(path) {
+    if (path ~ /^\/etc\/network\//)
+        return "0|auto|allow-[a-z0-9]+|iface|source|source-directory|address|netmask|broadcast|network|gateway|metric" \
+            "|pointopoint|scope|hwaddress|mtu|accept-ra|autoconf|privext|dad-[a-z]+|ip6?-forward|slaves|vrf|vrf-table" \
+            "|(bridge|bond|vlan|vxlan|link|dns|mstpctl|offload|address)-[a-z0-9-]+|ovs-(type|bridge|ports|bonds|mtu)"
+    if (path ~ /^\/etc\/net\//)
+        return "0|type|host|bootproto|onboot|disabled|vid|vids|vlan-aware|bondmode|bondoptions|bridge-options" \
+            "|(config|nm|systemd)-[a-z0-9]+|systemd-bootproto|requires|address|mtu|stp|setfd|default|to|from|iif|oif" \
+            "|add|append|replace|blackhole|unreachable|nameserver|search|domain|net([.][a-z0-9.-]+)?"
+    if (path ~ /^\/etc\/apt\//) return "(deb|rpm)(-src)?|types|uris|suites|components|enabled|signed-by|architectures"
+    if (path ~ /\/sshd?_config/)
+        return "port|listenaddress|addressfamily|include|match|host|permitrootlogin|[a-z]+authentication|usepam" \
+            "|acceptenv|sendenv|(allow|deny)(users|groups)|x11forwarding|printmotd|subsystem|hashknownhosts"
+    if (path ~ /\/authorized_keys$/) return "ssh-(rsa|ed25519)|ecdsa-sha2-nistp[0-9]+"
+    if (path ~ /^\/etc\/.*(chrony|ntp|timesyncd)/)
+        return "servers?|pool|peer|(fallback)?ntp|allow|restrict|driftfile|makestep|rtcsync|(log|conf|source)dir" \
+            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile"
+    if (path ~ /^\/etc\/(sysconfig|default)\//)
+        return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]"
+    if (path ~ /^\/etc\/systemd\//)
+        return "type|oncalendar|randomizeddelaysec|persistent|wantedby|after|before|originalname|macaddresspolicy"
+    if (path ~ /\/corosync[.]conf$/)
+        return "totem|nodelist|node|quorum|logging|interface|name|nodeid|ring[0-7]-addr|quorum-votes|cluster-name" \
+            "|(config-|ip-)?version|linknumber|link-mode|provider|secauth|crypto-(cipher|hash)|debug|to-[a-z]+"
+    if (path == "/etc/hosts") return "0"
+    if (path == "/etc/resolv.conf") return "nameserver|search|domain|options"
+    if (path == "/etc/timezone") return "[a-z0-9-]+"
+    if (path ~ /^\/etc\/modprobe[.]d\//) return "options"
+    return path ~ /^\/etc\/sysctl[.]/ ? "net[.][a-z0-9.-]+" : ""
+}
+
+# Returns whether TEXT starts with a command that takes no credentials. "ip xfrm" and "ip macsec" do.
+function is_harmless_command(text) {
+    sub(/^(\/usr)?\/s?bin\//, "", text)
+    text = text " "
+    return text ~ /^ip( +-[a-z0-9]+)* +(a|addr|address|r|ro|route|ru|rule|l|link|n|neigh|neighbou?r|nexthop) / ||
+        text ~ /^((ip6?|eb|arp)tables|bridge|brctl|ethtool|tc|sysctl|route|ifconfig|ifup|ifdown|sleep|true) / ||
+        text ~ /^echo +[0-9]+ *>/
+}
+
+# Some APT repositories have an access token in their path.
+function is_harmless_url_directory(name) {
+    return tolower(name) ~ /^(debian(-security)?|security|pve|pbs(-client)?|ceph-[a-z]+|mirrors?|proxmox|packages)$/ ||
+        tolower(name) ~ /^(pub|linux|distributions|alt|altlinux|[pc][0-9][0-9.f]*|branch)$/
+}
+
+# --- awk/secrets/lines.awk
+# Hides whatever is not known to be harmless (keywords.awk) in a line of a node'\''s file. No line affects another one.
+#
+# IsQuotation: the line is quoted in a refusal, and must be recognizable without its neighbours. Its first word and its
+# IPv4 addresses are then shown too.
+
+function hide_in_line(path, text,    lead) {
+    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+: [a-z ]+|#!\/bin\/(ba)?sh)$/) return text
+    match(text, /^[ \t]*(#+[ \t]*)?/)
+    lead = substr(text, 1, RLENGTH)
+    text = substr(text, RLENGTH + 1)
+    if (text ~ /^([{}]|\[[A-Z][a-z]+\])?[ \t?]*$/) return lead text
+    # A comment is free text, unless it is a disabled APT repository or a disabled setting with one value.
+    if (lead !~ /#/ || text ~ /^(deb|rpm)(-src)? .*:\//) return lead hide_in_setting(path, text)
+    return lead (text ~ /^[^ \t]+[ \t=]+[^ \t]+$/ && hide_in_setting(path, text) == text ? text : "(hidden)")
+}
+
+function hide_in_setting(path, text,    keyword, size, keywords) {
+    if (path ~ /^\/etc\/network\// && match(text, /^((pre|post)-)?(up|down)[ \t]+/)) {
+        size = RLENGTH
+        return substr(text, 1, size) hide_in_commands(substr(text, size + 1))
+    }
+    if (is_harmless_command(text) || text ~ /^\/(usr|etc|s?bin|opt|root|srv)\//) return hide_in_commands(text)
+    if (path ~ /^\/etc\/.*iptables/ && text ~ /^-[A-Za-z] /) return hide_in_values(text)    # a firewall rule
+    size = match(text, /^[A-Za-z][A-Za-z0-9_.-]*/) ? RLENGTH : 0
+    keyword = tolower(substr(text, 1, size))
+    gsub(/_/, "-", keyword)
+    if (text ~ /^([0-9]+[.][0-9]+[.][0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)([ \t\/]|$)/) keyword = "0"
+    keywords = get_harmless_keywords(path)
+    if (keywords != "" && keyword ~ ("^(" keywords ")$")) return hide_in_values(text)
+    # The first word may be the secret itself, so it is shown only if it is shaped like the name of a setting.
+    if (match(text, /^([a-z]+([-_][a-z]+)+[0-9]?[ \t]+|[A-Z][A-Z_]*=)[^=]/) ||
+        IsQuotation && match(text, /^[A-Za-z][A-Za-z_-]*[ \t=]+[^=]/)) size = RLENGTH - 1
+    else size = 0
+    return substr(text, 1, size) hide_rest(substr(text, size + 1))
+}
+
+# Shows the commands of a shell line up to the first one that is not known to be harmless, and the name of that one.
+function hide_in_commands(text,    done, size, shown) {
+    for (done = ""; is_harmless_command(text); text = substr(text, size + 1)) {
+        if (!match(text, /(;|&&|[|][|]?)[ \t]*/)) return done hide_in_values(text)
+        size = RSTART + RLENGTH - 1
+        shown = substr(text, 1, RSTART - 1)
+        if (hide_in_values(shown) != shown) return done hide_in_values(text)
+        done = done substr(text, 1, size)
+    }
+    size = match(text, /^[a-z\/][A-Za-z0-9_.\/-]*([ \t]+|$)/) ? RLENGTH : 0
+    return done substr(text, 1, size) hide_rest(substr(text, size + 1))
+}
+
+# Shows the words up to the first one that may start a comment, a command or free text.
+function hide_in_values(text,    done, word, plain) {
+    done = ""
+    while (match(text, /[^ \t]+/)) {
+        done = done substr(text, 1, RSTART - 1)
+        word = plain = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        gsub(/[$][{]?[A-Za-z0-9_]|^[0-9]?>>?(&[0-9])?|[][{}\\]/, "", plain)
+        if (word ~ /^[a-z+]+:\/\// && word !~ /^file:/) word = hide_in_url(word)
+        else if (plain ~ /[^A-Za-z0-9_.:,\/@%+*=!?"'\''-]/ || word ~ /^(key|--comment|--(hex-)?string)$/)
+            return done hide_rest(word text)
+        done = done word
+    }
+    return done text
+}
+
+function hide_in_url(url,    parts, count, i) {
+    sub(/:\/\/.*@/, "://(hidden)@", url)
+    count = split(url, parts, "/")
+    url = parts[1] "//" (parts[3] ~ /[?#]/ ? "(hidden)" : parts[3])
+    for (i = 4; i <= count; i++)
+        url = url "/" (parts[i] == "" || is_harmless_url_directory(parts[i]) ? parts[i] : "(hidden)")
+    return url
+}
+
+function hide_rest(text,    done) {
+    if (text == "") return ""
+    done = "(hidden)"
+    while (IsQuotation && match(text, /[0-9]+[.][0-9]+[.][0-9]+[.][0-9]+([:\/][0-9]+)?/)) {
+        done = done " " substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+    }
+    return done
+}
+
+# --- awk/secrets/filter.awk
+# The filter for everything that leaves a script. Each input line gives one output line. Form is one of:
+#   text    messages, commands and TAP
+#   plan    lines of a plan, which also lose their trailing spaces
+#   quote   lines "PLACE: LINE", or lines of the file $path
+#   diff    the hunks of a unified diff of the file $path
+#
+# OwnSigns has the first characters of those diff lines that come from the script and not from the node. So does an
+# added line that is a part of $described. A line that has only been moved or disabled still comes from the node.
+
+BEGIN {
+    Path = ENVIRON["path"]
+    IsQuotation = Form == "quote"
+    Count = 0
+}
+
+Form == "text" { print hide_in_text($0) }
+Form == "plan" { print strip_trailing_spaces(/^change / ? $0 : hide_in_text($0)) }
+Form == "quote" { print hide_in_text(hide_in_quotation($0)) }
+Form == "diff" {
+    DiffLine[++Count] = $0
+    if (/^-/) IsRemoved[strip_comment_sign(substr($0, 2))] = 1
+}
+
+END { print_difference() }
+
+function print_difference(    i, sign, text) {
+    for (i = 1; i <= Count; i++) {
+        sign = substr(DiffLine[i], 1, 1)
+        text = substr(DiffLine[i], 2)
+        if (sign ~ /[-+ ]/) text = is_own_line(sign, text) ? hide_named_setting(text) : hide_in_line(Path, text)
+        print hide_in_text(sign text)
+    }
+}
+
+function is_own_line(sign, text) {
+    if (index(OwnSigns, sign)) return OwnSigns != "+" || !(strip_comment_sign(text) in IsRemoved)
+    sub(/^[ \t]+/, "", text)
+    return sign == "+" && text != "" && index(ENVIRON["described"], text)
+}
+
+function strip_comment_sign(text) {
+    sub(/^[# \t]+/, "", text)
+    return text
+}
+
+# A place that is neither a file nor a hook describes the running system (running/references.awk).
+function hide_in_quotation(text,    at) {
+    if (Path != "") return hide_in_line(Path, text)
+    at = index(text, ": ")
+    if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
+    if (text !~ /^\//) return text
+    return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))
+}
+
+# The regular expression / +$/ would take quadratic time for a long run of spaces inside a line.
+function strip_trailing_spaces(text,    size) {
+    for (size = length(text); size > 0 && substr(text, size, 1) ~ /[ \t]/; size--) continue
+    return substr(text, 1, size)
+}
+'
+
+# hide_secrets text|plan|quote|diff [PATH [OWN-SIGNS]] <TEXT: hides secrets, and replaces control characters by "?". The
+# arguments are explained in filter.awk above.
+hide_secrets() {
+    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} \
+        awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
+}
+
+# may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
+# of output need none.
+may_need_filter() {
+    case $1 in
+        *[[:cntrl:]]* | *://*@* | *-u\ *:* | *--user*:* | *Bearer*) return 0 ;;
+        *=* | *-[-A-Za-z0-9_]*\ *) ;;
+        *) return 1 ;;
+    esac
+    case $1 in
+        *[Pp][Aa][Ss][Ss]* | *[Pp][Ww][Dd]* | *[Pp][Ss][Kk]* | *[Pp][Ii][Nn]* | *[Kk][Ee][Yy]*) ;;
+        *[Ss][Ee][Cc][Rr][Ee][Tt]* | *[Tt][Oo][Kk][Ee][Nn]* | *[Bb][Ee][Aa][Rr][Ee][Rr]*) ;;
+        *[Hh][Ee][Aa][Dd][Ee][Rr]* | *[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy]*) ;;
+        *) return 1 ;;
+    esac
+}
+
+# hide_in_change PATH [MODE [edited]] <DIFF: filters the diff from the file to the content that the script wants.
+hide_in_change() {
+    if is_merged_file "$@"; then
+        hide_secrets diff "$1"
+    elif [ -n "${3:-}" ]; then
+        hide_secrets diff "$1" +
+    elif is_private_file "$@"; then
+        hide_secrets diff "$1"
+    else
+        hide_secrets diff "$1" '+ '
+    fi
+}
+
+# is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
+# when a hook moves to the bridge.
+is_merged_file() {
+    case $1:${2:-}:${3:-} in /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;; *) return 1 ;; esac
+}
+
+# is_private_file PATH [MODE]: returns whether the file is not world-readable, now or with this mode.
+is_private_file() {
+    case ${2:-} in *[0-3]) return 0 ;; esac
+    [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]
+}
+
+# has_watched_secrets DIFF: returns whether a scheduled check must add a checksum to the diff. It identifies a finding
+# by its diff, and would miss a change of a hidden part.
+has_watched_secrets() {
+    case ${watching:-}$1 in yes*'(hidden)'*) ;; *) return 1 ;; esac
+}
+
+# add_checksum DIFF TEXT: prints the diff, and the salted checksum of the text from which it was made.
+add_checksum() {
+    printf '%s\n\\ checksum %s\n' "$1" "$(print_salted_checksum "$2")"
 }
 
 # clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
-# trailing spaces and control characters. Secrets are recognized by the name of their setting or option.
+# trailing spaces and control characters.
 clean_plan_text() {
-    tr '\000-\010\013-\037\177' '?' | awk '
-        BEGIN {
-            name = "(passwd|password|passphrase|psk|secret|token|bearer|community|headers?|(api|auth|private|shared)key"
-            name = name "|[^a-z](key|pass|pin))[0-9]?"
-        }
-        # hide_values(TEXT): hides the value in each "--NAME VALUE" and "NAME=VALUE" of a command.
-        function hide_values(text,    done) {
-            while (match(tolower(text), "( -[a-z-]*" name " |" name "=)")) {
-                done = done substr(text, 1, RSTART + RLENGTH - 1)
-                text = substr(text, RSTART + RLENGTH)
-                if (sub(/^(\047[^\047]*\047|[^ ]+)/, "", text)) done = done "(hidden)"
-            }
-            return done text
-        }
-        {
-            sub(/[ \t]+$/, "")
-            gsub(/:\/\/[^\/ \t]*@/, "://(hidden)@")
-            gsub(/ (-u|--user)[ =][^ :]*:[^ ]+/, " --user (hidden)")
-        }
-        /^(--- \/|[+][+][+] \/|@@ |change )/ { print; next }
-        !/^[-+ ]/ { print hide_values($0); next }
-        /-----END / { in_private_key = 0 }
-        in_private_key { $0 = substr($0, 1, 1) "(hidden)" }
-        /-----BEGIN .*PRIVATE KEY/ { in_private_key = 1 }
-        match(tolower($0), name "[\"\047]?[ \t]*[=: \t][ \t]*") && RSTART + RLENGTH <= length($0) {
-            $0 = substr($0, 1, RSTART + RLENGTH - 1) "(hidden)"
-        }
-        { print }'
+    hide_secrets plan
 }
 

@@ -52,7 +52,8 @@ format_change() {
     else
         describe_call call "$change_function" "$@"
     fi | title=$change_title awk -v step="$step" -v marks="$change_marks" '
-        NR > 1 { print; next }
+        # Only the first line may start a change, or look like the end of a plan.
+        NR > 1 { print (/^(change|code|title|pending)([ \t]|$)/ ? "info " : "") $0; next }
         {
             print "change", step, $0
             print "title", ENVIRON["title"]
@@ -128,25 +129,23 @@ describe_write_file() {
 # A file that only root may read can hold secrets of any form. Its diff has no context, and is shown only for an
 # "edited" file, in which we change nothing but described settings.
 describe_content() {
-    new_content='' context_lines=3 salt=''
+    new_content='' context_lines=3 shown_path=$(printf '%s' "$1" | tr '\n' '?')
     if [ "$2" != - ]; then new_content=$2; fi
-    if [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]; then context_lines=0; fi
-    case ${3:-} in *[0-3]) context_lines=0 ;; esac
+    if is_private_file "$1" "${3:-}"; then context_lines=0; fi
     # A plain checksum would let a reader of the plan test guesses for a secret.
-    if [ "$context_lines" = 0 ] || { read_planned_file "$1" && printf '%s' "$2"; } | has_secrets; then
-        salt=$(cat /etc/machine-id 2>/dev/null)
-    fi
+    salt=$(cat /etc/machine-id 2>/dev/null)
     old_sum=none new_sum=none
     if is_there "$1" || is_planned_file "$1"; then
         old_sum=$({ printf '%s' "$salt" && read_planned_file "$1"; } | sha256sum)
     fi
     if [ "$2" != - ]; then new_sum=$(printf '%s' "$salt$2" | sha256sum); fi
-    printf '%s\n' "file $1" "before ${old_sum%% *}" "after ${new_sum%% *}" ${3:+"mode $3"}
+    printf '%s\n' "file $shown_path" "before ${old_sum%% *}" "after ${new_sum%% *}" ${3:+"mode $3"}
     if [ "$context_lines${4:-}" = 0 ]; then
         printf 'info %s\n' 'The content is not shown, because the file is not world-readable.'
         return 0
     fi
-    content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines")
-    if [ -n "$content_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$content_difference"; fi
+    content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines" |
+        hide_in_change "$1" "${3:-}" "${4:-}")
+    if [ -n "$content_difference" ]; then printf '%s\n' "--- $shown_path" "+++ $shown_path" "$content_difference"; fi
 }
 

@@ -37,7 +37,8 @@ END
 }
 
 # diff_to_input LINES FILE <TEXT: prints the hunks of a unified diff from FILE to TEXT, with LINES lines of context.
+# Without -a, a NUL byte in FILE would suppress them. The caller must filter them with hide_in_change.
 diff_to_input() {
-    diff -U "$1" "$2" - | tail -n +3
+    diff -a -U "$1" "$2" - | tail -n +3
 }
 

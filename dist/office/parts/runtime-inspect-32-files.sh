@@ -18,10 +18,11 @@ want_content() {
     fi
     if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
         need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
-            "$(difference "$state_dir/written$1" "$1")"
+            "$(print_manual_edits "$1" "$3")"
     fi
     if [ -e "$1" ] || is_planned_file "$1"; then content_how='change'; else content_how='create'; fi
-    path_differs "$1" "$content_how" "$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3)" write_file "$@"
+    content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
+    path_differs "$1" "$content_how" "$content_change" write_file "$@"
     if [ "$call $phase" = 'check want' ]; then remember_planned_file "$1" "$2"; fi
 }
 
@@ -57,6 +58,7 @@ path_differs() {
 
 # report_path_fault WHAT HOW DIFF FUNCTION PATH [CONTENT [MODE]]: fails verify on a difference; see path_differs.
 report_path_fault() {
+    if has_watched_secrets "$3"; then set -- "$1" "$2" "$(add_checksum "$3" "$(sum_of "$5")")" "$4" "$5"; fi
     if [ "$4" = remove_file ]; then
         failed --fault "file.unwanted|path=$1" "$1 exists, but should be absent" diff "$3"
     elif [ "${7:-}" = link ]; then
@@ -92,9 +94,16 @@ beside() {
     printf '%s\n' "${1%/*}/.${1##*/}.pvegen"
 }
 
-# difference PATH OTHER: prints a unified diff without its two header lines.
+# difference OLD NEW [PATH [OWN-SIGNS]]: prints a unified diff without its two header lines, and without secrets. The
+# files are versions of PATH, which defaults to NEW. See hide_secrets.
 difference() {
-    diff -u "$(existing "$1")" "$2" | tail -n +3
+    diff -a -u "$(existing "$1")" "$(existing "$2")" | tail -n +3 | hide_secrets diff "${3:-$2}" "${4:-}"
+}
+
+# print_manual_edits PATH MODE: prints the diff from the content that we wrote last to the present one.
+print_manual_edits() {
+    if is_merged_file "$@" || is_private_file "$@"; then set -- "$1" ''; else set -- "$1" '- '; fi
+    difference "$state_dir/written$1" "$1" "$1" "$2"
 }
 
 # sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.

@@ -35,7 +35,7 @@ report_network_change() {
     for path in ${staged_directories:-}; do changed "$path" 'create'; done
     while read -r path; do
         changed "$path" 'change'
-        detail diff "$(difference "$switch/old$path" "$(existing "$path")")"
+        detail diff "$(difference "$switch/old$path" "$path")"
     done <"$switch/paths"
 }
 

@@ -220,7 +220,8 @@ function check_socket(entry, state, endpoint,    address, program) {
 
 # print_broken_references OLD NEW: prints the lines that refer to the old one and have no counterpart for the new one.
 print_broken_references() {
-    print_references "$1" "$2" | awk -v Old="$1" -v New="$2" "$awk_common$awk_firewall_rules$awk_references"
+    print_references "$1" "$2" | awk -v Old="$1" -v New="$2" "$awk_common$awk_firewall_rules$awk_references" |
+        hide_secrets quote
 }
 
 # print_unreachable_routes OLD: prints the undescribed routes whose router can be reached only through this address.

@@ -10,7 +10,7 @@ function get_harmless_keywords(path) {
     if (path ~ /^\/etc\/net\//)
         return "0|type|host|bootproto|onboot|disabled|vid|vids|vlan-aware|bondmode|bondoptions|bridge-options" \
             "|(config|nm|systemd)-[a-z0-9]+|systemd-bootproto|requires|address|mtu|stp|setfd|default|to|from|iif|oif" \
-            "|add|append|replace|blackhole|unreachable|nameserver|search|domain|net[.][a-z0-9.-]+"
+            "|add|append|replace|blackhole|unreachable|nameserver|search|domain|net([.][a-z0-9.-]+)?"
     if (path ~ /^\/etc\/apt\//) return "(deb|rpm)(-src)?|types|uris|suites|components|enabled|signed-by|architectures"
     if (path ~ /\/sshd?_config/)
         return "port|listenaddress|addressfamily|include|match|host|permitrootlogin|[a-z]+authentication|usepam" \

@@ -20,6 +20,7 @@ function hide_in_setting(path, text,    keyword, size, keywords) {
         return substr(text, 1, size) hide_in_commands(substr(text, size + 1))
     }
     if (is_harmless_command(text) || text ~ /^\/(usr|etc|s?bin|opt|root|srv)\//) return hide_in_commands(text)
+    if (path ~ /^\/etc\/.*iptables/ && text ~ /^-[A-Za-z] /) return hide_in_values(text)    # a firewall rule
     size = match(text, /^[A-Za-z][A-Za-z0-9_.-]*/) ? RLENGTH : 0
     keyword = tolower(substr(text, 1, size))
     gsub(/_/, "-", keyword)

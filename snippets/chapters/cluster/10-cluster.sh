@@ -49,6 +49,7 @@ is_made_here() {
 change_thing() {
     is_made_here || return 1
     thing_ran=$(decode_escapes "$(as_typed "$@")") thing_lacks=$(decode_escapes "$thing_lacks") thing_had=$thing_lacks
+    if has_watched_secrets "$thing_lacks"; then thing_lacks=$(add_checksum "$thing_lacks" "${thing_differs:-}"); fi
     differs {{ fault("thing.differs", thing=v("$thing"), command=v("$thing_ran"), not_in_id="thing") }} \
         "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }} "$thing_lacks" run_in_cluster "$@"
     [ "$call" = apply ]

@@ -52,6 +52,17 @@ is_private_file() {
     [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]
 }
 
+# has_watched_secrets DIFF: returns whether a scheduled check must add a checksum to the diff. It identifies a finding
+# by its diff, and would miss a change of a hidden part.
+has_watched_secrets() {
+    case ${watching:-}$1 in yes*'(hidden)'*) ;; *) return 1 ;; esac
+}
+
+# add_checksum DIFF TEXT: prints the diff, and the salted checksum of the text from which it was made.
+add_checksum() {
+    printf '%s\n\\ checksum %s\n' "$1" "$(print_salted_checksum "$2")"
+}
+
 # clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
 # trailing spaces and control characters.
 clean_plan_text() {

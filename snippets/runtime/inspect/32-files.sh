@@ -58,6 +58,7 @@ path_differs() {
 
 # report_path_fault WHAT HOW DIFF FUNCTION PATH [CONTENT [MODE]]: fails verify on a difference; see path_differs.
 report_path_fault() {
+    if has_watched_secrets "$3"; then set -- "$1" "$2" "$(add_checksum "$3" "$(sum_of "$5")")" "$4" "$5"; fi
     if [ "$4" = remove_file ]; then
         failed {{ fault("file.unwanted", path=v("$1")) }} diff "$3"
     elif [ "${7:-}" = link ]; then
