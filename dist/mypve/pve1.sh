@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='69f8572f2a2272857d970db65b616d9b1c98ee2f6d42fa8740e8264c44d1d977'
+digest='3b172b128fe132cf774e556295cf11e930f88d88d8b738f0e0ea26bb06936b6e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1003,7 +1003,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 534f1f495a688162efc5130d28c3cfbb5de155ebc57d8c84fa038bc0e4a74511
+# RUNTIME 0.5.0 etcnet 3ab8732cc521a902c80d9c1b1a6d0dcddd639b63f0b6fc10e04effa0dc673d5a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3074,7 +3074,7 @@ format_change() {
             print "change", step, $0
             print "title", ENVIRON["title"]
             for (i = split(marks, mark, " "); i > 0; i--) if (!seen[mark[i]]++) print "mark", mark[i]
-        }' | clean_plan_text
+        }' | filter_change
 }
 
 # describe_call run|call COMMAND...: describes a change by its program or function, its arguments and its difference.
@@ -3183,7 +3183,7 @@ print_plan() {
         /^# Subtest: / { step = $3 }
         sub(/^    # also: /, "") { add("note", $0) }
         / # TODO by hand/ && sub(/^    not ok [0-9]+ - /, "") { sub(/ # TODO by hand/, ""); add("manual", $0) }' |
-        clean_plan_text
+        clean_plan_text | hide_machine_id
     printf '%s\n' "$planned_changes"
 }
 
@@ -3400,6 +3400,26 @@ print_value_checksums() {
     while IFS= read -r checked_value; do
         printf 'before value %s\n' "$(print_salted_checksum "$checked_value")"
     done
+}
+
+# filter_change <CHANGE: hides the secrets in a change, and adds a checksum for each compared line that has lost a part.
+# The checksums of a file cover its diff, and the values of an object cover its command.
+filter_change() {
+    full_change=$(tr '\000' '?')
+    shown_change=$(printf '%s\n' "$full_change" | clean_plan_text | hide_machine_id)
+    if [ -z "$shown_change" ]; then return 1; fi
+    printf '%s\n' "$shown_change"
+    if [ "$shown_change" = "$full_change" ]; then return 0; fi
+    printf '%s\n' "$shown_change" "$full_change" | awk '
+        /^change / { part++; kind = $3 }
+        part == 1 { is_shown[$0]; next }
+        $0 in is_shown || kind == "file" || kind == "network" { next }
+        /^([-+]|(change|call|disk|member) )/ || /^run / && kind != "object"' | print_value_checksums
+}
+
+# hide_machine_id <TEXT: hides the salt of the checksums, which a file or a command may contain.
+hide_machine_id() {
+    if has_machine_id; then sed "s/$(head -c 32 /etc/machine-id)/(hidden)/g"; else cat; fi
 }
 
 # --- The contents that check would have written. A later step must see them, as it does in apply

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3c7843b35c7873a8aa5a6f2550c80c7b5eb5d721e7973b43c8cc28021d520cad'
+digest='db5c67dbfd291ae16e20f83e13754badcb1b5a3fe2806488e795d8ed0b183c40'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1203,7 +1203,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 967e1f5ac5c0a452196b23899dc98d0e038db414b6ab4be4ef24ecc5b93e9bba
+# RUNTIME 0.5.0 ifupdown2 6c59e69b7dd1dcd4c9fd0b3613a98c1c33681f594753a89d9150a1cce6edee86
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3275,7 +3275,7 @@ format_change() {
             print "change", step, $0
             print "title", ENVIRON["title"]
             for (i = split(marks, mark, " "); i > 0; i--) if (!seen[mark[i]]++) print "mark", mark[i]
-        }' | clean_plan_text
+        }' | filter_change
 }
 
 # describe_call run|call COMMAND...: describes a change by its program or function, its arguments and its difference.
@@ -3384,7 +3384,7 @@ print_plan() {
         /^# Subtest: / { step = $3 }
         sub(/^    # also: /, "") { add("note", $0) }
         / # TODO by hand/ && sub(/^    not ok [0-9]+ - /, "") { sub(/ # TODO by hand/, ""); add("manual", $0) }' |
-        clean_plan_text
+        clean_plan_text | hide_machine_id
     printf '%s\n' "$planned_changes"
 }
 
@@ -3601,6 +3601,26 @@ print_value_checksums() {
     while IFS= read -r checked_value; do
         printf 'before value %s\n' "$(print_salted_checksum "$checked_value")"
     done
+}
+
+# filter_change <CHANGE: hides the secrets in a change, and adds a checksum for each compared line that has lost a part.
+# The checksums of a file cover its diff, and the values of an object cover its command.
+filter_change() {
+    full_change=$(tr '\000' '?')
+    shown_change=$(printf '%s\n' "$full_change" | clean_plan_text | hide_machine_id)
+    if [ -z "$shown_change" ]; then return 1; fi
+    printf '%s\n' "$shown_change"
+    if [ "$shown_change" = "$full_change" ]; then return 0; fi
+    printf '%s\n' "$shown_change" "$full_change" | awk '
+        /^change / { part++; kind = $3 }
+        part == 1 { is_shown[$0]; next }
+        $0 in is_shown || kind == "file" || kind == "network" { next }
+        /^([-+]|(change|call|disk|member) )/ || /^run / && kind != "object"' | print_value_checksums
+}
+
+# hide_machine_id <TEXT: hides the salt of the checksums, which a file or a command may contain.
+hide_machine_id() {
+    if has_machine_id; then sed "s/$(head -c 32 /etc/machine-id)/(hidden)/g"; else cat; fi
 }
 
 # --- The contents that check would have written. A later step must see them, as it does in apply

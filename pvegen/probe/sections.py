@@ -15,6 +15,8 @@ from pvegen.pve.harmless import HIDDEN, hide_unless_harmless
 _HEAD = re.compile(r"([a-z0-9-]+): *(\S+)")
 # parse_boolean of PVE::JSONSchema; "disable" may appear without a value.
 _SWITCH = dict.fromkeys(("", "1", "on", "yes", "true"), True) | dict.fromkeys(("0", "off", "no", "false"), False)
+# These files store comments without percent-encoding. cluster_values in the node script has the same list.
+_VERBATIM_FILES = ("mapping/", "notifications.cfg", "ha/resources.cfg", "ha/groups.cfg")
 _KEEP = re.compile(r"(keep-[a-z]+)=([0-9]{1,5})")
 
 
@@ -46,6 +48,8 @@ def parse_config_sections(file: str, lines: Sequence[str]) -> Iterator[Section]:
             last = Section(head[1], head[2], [])
         elif last:
             option, _, value = line.partition(" ")
+            if option in ("comment", "description") and file.startswith(_VERBATIM_FILES):
+                value = value.replace("%", "%25")
             last.options.append((option, hide_unless_harmless(file, option, value.strip())))
     if last:
         yield last

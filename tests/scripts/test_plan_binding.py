@@ -118,8 +118,11 @@ def test_options_that_override_a_refusal_must_be_in_the_plan(box: Sandbox) -> No
 
 
 def test_a_plan_is_bound_to_its_machine_without_showing_the_id(box: Sandbox) -> None:
+    machine_id = box.read("/etc/machine-id").strip()
+    step = f"""[ "$phase" = need ] || differs x create '' run x touch /srv/{machine_id}"""
+    support.edit(box, ("\nstep_disks() {\n", f"\nstep_disks() {{\n{step}\n"))
     plan = make_plan(box, "--only", "disks")
-    assert box.read("/etc/machine-id").strip() not in plan and parse_plan("plan", plan.encode()).node == "pve1"
+    assert machine_id not in plan and parse_plan("plan", plan.encode()).node == "pve1"
     box.put("/etc/machine-id", f"{1:032x}\n")
     assert list_failure_ids(apply_plan(box, "--only", "disks")) == ["plan.other_machine"]
     box.put("/etc/machine-id", "uninitialized\n")

@@ -61,3 +61,14 @@ def test_a_pending_change_needs_its_commands_values_and_disks_in_the_plan(
     plan: str, pending: str, expected: list[str]
 ) -> None:
     assert list_deviations(plan, pending) == expected
+
+
+@pytest.mark.parametrize(
+    "change",
+    ["""'' run what tool --password "$1" """, """"-token=$1$line_break+token=new" run what tool"""],
+    ids=["in a command", "in a difference"],
+)
+def test_a_hidden_value_of_any_step_is_compared(change: str) -> None:
+    plan, edited = (run_shell(f"format_change what how {change}", value) for value in ("hunter2", "hunter3"))
+    assert "hunter" not in plan + edited
+    assert list_deviations(plan, plan) == [] and list_deviations(plan, edited) == ["value"]

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='69f8572f2a2272857d970db65b616d9b1c98ee2f6d42fa8740e8264c44d1d977'
+digest='3b172b128fe132cf774e556295cf11e930f88d88d8b738f0e0ea26bb06936b6e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='261416e00de64b5dec335b51ead3a4ab861447b0f3ff128a3c3e8a05c6f72d4e'
+digest='22b41898827fc0037141e0eff05660e6cff9921956c9b087efcdd18c90b59b50'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -16,7 +16,7 @@ print_plan() {
         /^# Subtest: / { step = $3 }
         sub(/^    # also: /, "") { add("note", $0) }
         / # TODO by hand/ && sub(/^    not ok [0-9]+ - /, "") { sub(/ # TODO by hand/, ""); add("manual", $0) }' |
-        clean_plan_text
+        clean_plan_text | hide_machine_id
     printf '%s\n' "$planned_changes"
 }
 

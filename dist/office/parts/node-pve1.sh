@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bdebd1123b8f2009fdd5d403cd8c0151a2a9d00ca94eb62591d75b2df25b9ebd'
+digest='286e92443c22244af9e05c95e6a81026042dbab6b307f1135ccda64ac054b4e2'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3c7843b35c7873a8aa5a6f2550c80c7b5eb5d721e7973b43c8cc28021d520cad'
+digest='db5c67dbfd291ae16e20f83e13754badcb1b5a3fe2806488e795d8ed0b183c40'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -58,7 +58,7 @@ format_change() {
             print "change", step, $0
             print "title", ENVIRON["title"]
             for (i = split(marks, mark, " "); i > 0; i--) if (!seen[mark[i]]++) print "mark", mark[i]
-        }' | clean_plan_text
+        }' | filter_change
 }
 
 # describe_call run|call COMMAND...: describes a change by its program or function, its arguments and its difference.

@@ -21,3 +21,23 @@ print_value_checksums() {
     done
 }
 
+# filter_change <CHANGE: hides the secrets in a change, and adds a checksum for each compared line that has lost a part.
+# The checksums of a file cover its diff, and the values of an object cover its command.
+filter_change() {
+    full_change=$(tr '\000' '?')
+    shown_change=$(printf '%s\n' "$full_change" | clean_plan_text | hide_machine_id)
+    if [ -z "$shown_change" ]; then return 1; fi
+    printf '%s\n' "$shown_change"
+    if [ "$shown_change" = "$full_change" ]; then return 0; fi
+    printf '%s\n' "$shown_change" "$full_change" | awk '
+        /^change / { part++; kind = $3 }
+        part == 1 { is_shown[$0]; next }
+        $0 in is_shown || kind == "file" || kind == "network" { next }
+        /^([-+]|(change|call|disk|member) )/ || /^run / && kind != "object"' | print_value_checksums
+}
+
+# hide_machine_id <TEXT: hides the salt of the checksums, which a file or a command may contain.
+hide_machine_id() {
+    if has_machine_id; then sed "s/$(head -c 32 /etc/machine-id)/(hidden)/g"; else cat; fi
+}
+
