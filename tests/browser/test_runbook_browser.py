@@ -5,7 +5,6 @@ The tests use Debian's chromium (`apt-get install chromium`) in headless mode; s
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 from typing import Any
 
@@ -240,8 +239,7 @@ def test_the_checklist_fits_on_two_printed_pages(browser: Browser, tmp_path: Pat
     )
     browser.open(path)
     total_pages = _count_pages(browser.print_to_pdf())
-    browser.evaluate("(() => { const apart = document.querySelector('h2.apart');"
-                 "while (apart.nextElementSibling) apart.nextElementSibling.remove(); apart.remove(); })()")  # fmt: skip
+    browser.evaluate("document.querySelectorAll('h2.new-page, h2.new-page ~ *').forEach(one => one.remove())")
     assert _count_pages(browser.print_to_pdf()) <= 2 < total_pages
 
 
@@ -282,4 +280,3 @@ def test_the_layout_checks_detect_each_fault(browser: Browser, tmp_path: Path) -
     assert browser.evaluate(FIND_OVERFLOW)["out"] and browser.evaluate(FIND_LOW_CONTRAST)["found"]
     assert browser.evaluate(CHECK_ANCHORS)["lost"] == ["#nowhere"] and browser.evaluate(CHECK_ANCHORS)["twice"] == ["a"]
     assert len(browser.evaluate(FIND_OVERLAPS)["found"]) >= 2
-    assert json.dumps(browser.evaluate(FIND_OVERFLOW))

@@ -11,10 +11,6 @@ README = (support.ROOT / "README.md").read_text("utf-8")
 DIAGRAM = support.ROOT / "docs" / "flow.svg"
 
 
-def list_code_blocks(kind: str) -> list[str]:
-    return re.findall(rf"^```{kind}\n(.*?)^```$", README, re.MULTILINE | re.DOTALL)
-
-
 def test_readme_starts_with_the_install_build_and_test_commands() -> None:
     """.ci/run runs the two blocks verbatim."""
     first = "".join(README.splitlines(keepends=True)[:30])

@@ -584,6 +584,6 @@ def test_rollback_keeps_the_stanzas_that_an_old_release_wrote(tmp_path: Path) ->
     file = tmp_path / "interfaces"
     file.write_text(f"{LO}# BEGIN pvegen alone\n{BRIDGE.format('eth0')}# END pvegen alone\n\niface vmbr9 inet manual\n")
     runtime, _ = render_runtime_and_lines('nic = "eth0"\n')
-    shell = f"{runtime}\ncluster=alone ours={tmp_path}/none kept={tmp_path}/none\nwithout_ours {file} ''\n"
+    shell = f"{runtime}\ncluster=alone\nprint_without_blocks {file} ''\n"
     done = subprocess.run(["sh", "-s"], input=shell, capture_output=True, text=True, check=False)
-    assert done.returncode != 0 or "iface vmbr0" in done.stdout
+    assert (done.returncode, done.stdout) == (0, file.read_text())
