@@ -2,7 +2,7 @@
 
 import pytest
 
-from pvegen.describe.model.kinds_cluster import SHARE
+from pvegen.describe.model.kinds_cluster import TEXT
 from pvegen.probe.sections import convert_to_toml_value, parse_config_sections
 
 
@@ -16,4 +16,4 @@ from pvegen.probe.sections import convert_to_toml_value, parse_config_sections
 )
 def test_a_percent_sign_is_an_escape_only_in_files_that_encode_it(file: str, option: str, expected: str) -> None:
     [section] = parse_config_sections(file, ["type: name", f"{option} a%20b"])
-    assert convert_to_toml_value(SHARE, dict(section.options)[option]) == expected
+    assert convert_to_toml_value(TEXT, dict(section.options)[option]) == expected
