@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='22b41898827fc0037141e0eff05660e6cff9921956c9b087efcdd18c90b59b50'
+digest='4a4ec8446f69fe0f8f4509e7460d5c884e5cfade1200eeb1c26500eca8c2cbfb'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1325,7 +1325,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 3ab8732cc521a902c80d9c1b1a6d0dcddd639b63f0b6fc10e04effa0dc673d5a
+# RUNTIME 0.5.0 etcnet 59390f5870393a8beab219b431788d794591d6cc9dd22c14e23e17972c8028f0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3104,7 +3104,8 @@ function get_harmless_keywords(path) {
             "|(config-|ip-)?version|linknumber|link-mode|provider|secauth|crypto-(cipher|hash)|debug|to-[a-z]+"
     if (path == "/etc/hosts") return "0"
     if (path == "/etc/resolv.conf") return "nameserver|search|domain|options"
-    if (path == "/etc/timezone") return "[a-z0-9-]+"
+    if (path == "/etc/timezone")
+        return "utc|gmt|etc|us|africa|america|antarctica|arctic|asia|atlantic|australia|europe|indian|pacific"
     if (path ~ /^\/etc\/modprobe[.]d\//) return "options"
     return path ~ /^\/etc\/sysctl[.]/ ? "net[.][a-z0-9.-]+" : ""
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='db5c67dbfd291ae16e20f83e13754badcb1b5a3fe2806488e795d8ed0b183c40'
+digest='6d9d5f988efb4f958d86f3876bd008b9d35677f211d5bc4c7cb247d8c7fe4e7f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1203,7 +1203,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 6c59e69b7dd1dcd4c9fd0b3613a98c1c33681f594753a89d9150a1cce6edee86
+# RUNTIME 0.5.0 ifupdown2 94bda483f1a2c3f44e893885715a4f41fba8fe11f71f4a2c9a48bf403f0537bb
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2983,7 +2983,8 @@ function get_harmless_keywords(path) {
             "|(config-|ip-)?version|linknumber|link-mode|provider|secauth|crypto-(cipher|hash)|debug|to-[a-z]+"
     if (path == "/etc/hosts") return "0"
     if (path == "/etc/resolv.conf") return "nameserver|search|domain|options"
-    if (path == "/etc/timezone") return "[a-z0-9-]+"
+    if (path == "/etc/timezone")
+        return "utc|gmt|etc|us|africa|america|antarctica|arctic|asia|atlantic|australia|europe|indian|pacific"
     if (path ~ /^\/etc\/modprobe[.]d\//) return "options"
     return path ~ /^\/etc\/sysctl[.]/ ? "net[.][a-z0-9.-]+" : ""
 }

@@ -37,6 +37,7 @@ SECRET_LINES = [
     ("/etc/net/ifaces/eth0/options", f"TYPE=eth; X={SECRET}", "(hidden)"),
     ("/etc/corosync/corosync.conf", f"  key: {SECRET}", "  (hidden)"),
     ("/etc/ipsec.secrets", f"10.0.0.1 10.0.0.2 : XAUTH {SECRET}", "(hidden)"),
+    ("/etc/timezone", f"# login {SECRET}", "# (hidden)"),
     ("/etc/site.conf", f"address {SECRET}", "(hidden)"),
 ]
 HARMLESS_LINES = [

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3b172b128fe132cf774e556295cf11e930f88d88d8b738f0e0ea26bb06936b6e'
+digest='fc49bfa24c981905a7a0b90b8f6759f55e569c37d601effdbb9998d54f37af8c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

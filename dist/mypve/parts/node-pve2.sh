@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='22b41898827fc0037141e0eff05660e6cff9921956c9b087efcdd18c90b59b50'
+digest='4a4ec8446f69fe0f8f4509e7460d5c884e5cfade1200eeb1c26500eca8c2cbfb'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -112,7 +112,8 @@ function get_harmless_keywords(path) {
             "|(config-|ip-)?version|linknumber|link-mode|provider|secauth|crypto-(cipher|hash)|debug|to-[a-z]+"
     if (path == "/etc/hosts") return "0"
     if (path == "/etc/resolv.conf") return "nameserver|search|domain|options"
-    if (path == "/etc/timezone") return "[a-z0-9-]+"
+    if (path == "/etc/timezone")
+        return "utc|gmt|etc|us|africa|america|antarctica|arctic|asia|atlantic|australia|europe|indian|pacific"
     if (path ~ /^\/etc\/modprobe[.]d\//) return "options"
     return path ~ /^\/etc\/sysctl[.]/ ? "net[.][a-z0-9.-]+" : ""
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='286e92443c22244af9e05c95e6a81026042dbab6b307f1135ccda64ac054b4e2'
+digest='daa08d927c6ecc00d942627c3b7de5588fd5ffe8442d451aaefa2432185f234f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='18f39ab4824820e2cbb9555df7f9f1d328ced845eee1e468dfb833902f1bc698'
+digest='1c92a784b561366c18ebc5a5bca5d03fda06b3edb8d8fdfb0e1e3d509937de76'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='db5c67dbfd291ae16e20f83e13754badcb1b5a3fe2806488e795d8ed0b183c40'
+digest='6d9d5f988efb4f958d86f3876bd008b9d35677f211d5bc4c7cb247d8c7fe4e7f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
