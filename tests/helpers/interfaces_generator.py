@@ -6,6 +6,7 @@ The expectations come from the tables below and share no code with the merge.
 from __future__ import annotations
 
 import random
+import re
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -37,7 +38,7 @@ FOLLOWS_ADDRESS = (
     "up ip route add 10.{n}.0.0/17 via 10.0.0.2 && ip route add 10.{n}.128.0/17 via 10.0.0.2 dev {name}",
     "up ip route add 10.{n}.0.0/16 via 10.0.0.2 dev {name} # ethtool on {device}, mtu 1200",
     "up ip route add default via 10.0.0.9 dev {name} table {n}",
-    "up ip link set {device} txqueuelen {n} && ip route add 10.{n}.0.0/16 dev {name}",
+    "post-up ip link set {device} txqueuelen {n} && ip route add 10.{n}.0.0/16 dev {name}",
     "up route add -net 10.{n}.0.0 netmask 255.255.0.0 gw 10.0.0.2 dev {name}",
     "down ip route del 10.{n}.0.0/16 via 10.0.0.2 dev {name}",
     "up ip address add 172.16.{n}.1/24 dev {name} label {name}:{n}",
@@ -212,6 +213,8 @@ class _Generator:
             changed = line.replace("add 10.8.0.0/16 via 10.0.0.2", "replace 10.8.0.0/16 via 10.0.0.3")
             groups.append([self._keep(name, line, changed if "10.8.0.0/16" in sample.description else line)])
         self._random.shuffle(groups)
+        # No hook may depend on one that moves, or it would move too (tests/shell/test_hook_order.py).
+        groups.sort(key=lambda group: bool(re.search(r"[.]sh |txqueuelen \d+ &&", group[0])) - ("dummy" in group[0]))
         text = self._format_stanza(name, "inet static", [line for group in groups for line in group])
         if self._chance(0.2):
             label = self._random.choice([name, f"{name}:1"])

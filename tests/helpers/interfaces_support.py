@@ -11,8 +11,8 @@ from helpers.awk_support import AWKS, COMMON, run_awk
 from pvegen import network
 
 _MODEL = (*COMMON, "interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports")
-_EDITS = ("merge", "edit", "edit_moves", "edit_addresses", "edit_routes", "edit_ports", "edit_mtu", "edit_lines")
-MERGE_PROGRAM = (*_MODEL, *(f"interfaces/{name}" for name in _EDITS))
+_EDITS = ("moves", "hooks", "addresses", "routes", "ports", "mtu", "lines")
+MERGE_PROGRAM = (*_MODEL, "interfaces/merge", "interfaces/edit", *(f"interfaces/edit_{name}" for name in _EDITS))
 _DESCRIPTION = """\
 format = 1
 [cluster]

@@ -14,7 +14,7 @@ from helpers.awk_support import AWKS, COMMON, get_awk_command
 from pvegen.shell.awk import list_awk_files, quote_awk_program, read_awk_program
 
 MODEL = ("interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports")
-EDITS = ("edit", "edit_lines", "edit_moves", "edit_addresses", "edit_routes", "edit_ports", "edit_mtu")
+EDITS = ("edit", "edit_lines", "edit_moves", "edit_hooks", "edit_addresses", "edit_routes", "edit_ports", "edit_mtu")
 STATE = (*COMMON, "running/state_lines")
 HEIRS, MENTIONS = "running/heirs", "running/mentions"
 ETCNET_MODEL = ("etcnet/model", "etcnet/parse")

@@ -262,10 +262,10 @@ CASES = {
     "a logger call stays with the link command beside it": Case(
         'nic = "eno1"\n',
         f'{LO}\n{STATIC.format("eno1")}\tpost-up logger -t ifup "no offload" && ethtool -K $IFACE tso off\n'
-        "\tup ethtool -s $IFACE wol g || true\n\tup ip link set $IFACE txqueuelen 5000 && ip route add 10.8.0.0/16 via 10.0.0.2 dev $IFACE\n",
+        "\tup ethtool -s $IFACE wol g || true\n\tpost-up ip link set $IFACE txqueuelen 5000 && ip route add 10.8.0.0/16 via 10.0.0.2 dev $IFACE\n",
         has=(
             'iface eno1 inet manual\n\tpost-up logger -t ifup "no offload" && ethtool -K $IFACE tso off\n\tup ethtool -s $IFACE wol g || true',
-            "\tgateway 10.0.0.1\n\tup ip link set eno1 txqueuelen 5000 && ip route add 10.8.0.0/16 via 10.0.0.2 dev $IFACE",
+            "\tgateway 10.0.0.1\n\tpost-up ip link set eno1 txqueuelen 5000 && ip route add 10.8.0.0/16 via 10.0.0.2 dev $IFACE",
         ),
     ),
     "the MTU by an old command": Case(

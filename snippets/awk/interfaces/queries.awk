@@ -11,6 +11,7 @@
 #   boot               the addresses and ports that come up at boot, as commands of ip
 #   gateways           "NAME ROUTER" for each default route
 #   mtus               "NAME SIZE" for each MTU that an option or a command sets
+#   hooks              "NAME LINE" for each hook
 #   unknown-commands   the commands that run a program that we do not know when an interface comes up
 #   rule-removals      for each command that adds a routing rule, the command that deletes it
 
@@ -28,6 +29,7 @@ END {
     else if (Query == "boot") print_boot_commands()
     else if (Query == "gateways") print_values("gateway")
     else if (Query == "mtus") print_values("mtu set-mtu")
+    else if (Query == "hooks") print_hooks()
     else if (Query == "unknown-commands") print_unknown_commands()
     else if (Query == "rule-removals") print_rule_removals()
     else exit 2
@@ -101,7 +103,12 @@ function print_unknown_commands(    commands, count, i) {
     count = select_settings(File, "", "command", commands)
     for (i = 1; i <= count; i++)
         if (has_word("unknown mixed", classify_command(Setting[commands[i], "subject"])))
-            print squeeze_spaces(Setting[commands[i], "text"])
+            print squeeze_spaces(expand_iface_variable(Setting[commands[i], "text"], get_owner(commands[i]), 0))
+}
+
+function print_hooks(    lines, count, i) {
+    count = select_lines(File, "hook", lines)
+    for (i = 1; i <= count; i++) print get_interface(lines[i]), squeeze_spaces(Line[lines[i], "text"])
 }
 
 function print_rule_removals(    commands, count, i, words) {

@@ -79,9 +79,23 @@ print_rule_removals() {
 }
 
 # files_of NIC HEIR: prints the commands in hooks that run a program which we do not know. If such a command names the
-# NIC, it could mean either the device or its address.
+# NIC, even by a variable, it could mean either the device or its address.
 files_of() {
-    query_interfaces unknown-commands | prefix_lines 'a command of the interface:'
+    { query_interfaces unknown-commands; print_device_scripts "$1"; } | prefix_lines 'a command of the interface:'
+}
+
+# print_device_scripts NIC: prints "IFACE=NIC PATH" for each script that a hook of the NIC calls, if it takes its
+# interface from the environment and configures a device. After the move it would configure the heir instead.
+print_device_scripts() {
+    query_interfaces hooks | awk -v nic="$1" '$1 == nic' | print_called_scripts | while read -r hook_script; do
+        if ! grep -q -s -I -E -e '^[^#]*[$][{]?(IFACE|LOGICAL)([^A-Za-z0-9_]|$)' "$hook_script"; then continue; fi
+        awk -v call="IFACE=$1 $hook_script" "$awk_common"'
+            /^[ \t]*IFACE=[^$]*$/ { exit }
+            {
+                for (Number = split_commands($0, Commands); Number > 0; Number--)
+                    if (has_word("link mixed", classify_command(get_command_words(Commands[Number])))) { print call; exit }
+            }' "$hook_script"
+    done
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
