@@ -55,13 +55,14 @@ function is_self_contained(line,    settings, i, words, program) {
         words = get_command_words(Setting[settings[i], "text"])
         program = get_first_word(words)
         if (!has_word("address neutral", classify_command(words)) || has_word("modprobe sleep", program)) return 0
-        if (program == "ip" && !is_ip_object_of_addresses(get_first_word(skip_ip_options(drop_first_word(words))))) return 0
+        if (program == "ip" && !is_about_addresses(skip_ip_options(drop_first_word(words)))) return 0
     }
     return 1
 }
 
-# Other objects, such as tunnel, tuntap and netns, create something that a link command can refer to.
-function is_ip_object_of_addresses(object) {
+# Takes the arguments of ip. Other objects, such as tunnel and netns, create something that a link command can refer to.
+function is_about_addresses(arguments,    object) {
+    object = get_first_word(arguments)
     return is_abbreviation(object, "address") || is_abbreviation(object, "route") || is_abbreviation(object, "rule") ||
         is_abbreviation(object, "neighbour") || object == "neighbor"
 }
@@ -75,9 +76,10 @@ function configures_only(line, name,    settings, i) {
 
 # Returns true if LINE has a command that is about the addresses of NAME, and names that interface.
 function needs_heir(line, name,    settings, i) {
-    for (i = select_line_settings(line, settings); i > 0; i--)
-        if (has_word("address unknown", Setting[settings[i], "scope"]) && names_interface(Setting[settings[i], "text"], name))
-            return 1
+    for (i = select_line_settings(line, settings); i > 0; i--) {
+        if (has_word("link neutral", Setting[settings[i], "scope"])) continue
+        if (names_interface(Setting[settings[i], "text"], name)) return 1
+    }
     return 0
 }
 
