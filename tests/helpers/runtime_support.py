@@ -24,3 +24,9 @@ def run_runtime(commands: str, manager: str = "etcnet", awk: str = AWKS[0], *, i
 def mock_output(function: str, text: str) -> str:
     """Return the definition of a shell function that prints the text."""
     return f"{function}() {{ printf %s {shlex.quote(text)}; }}\n"
+
+
+def read_chapters(*names: str) -> str:
+    """Return the function definitions of these chapters."""
+    chapters = workstation.get_renderer().get_runtime("etcnet").chapters
+    return "".join(chapter.text for chapter in chapters if chapter.name in names)

@@ -42,13 +42,51 @@ get_pool_bytes() {
         is_wanted && $1 ~ /\/stats\/stored$/ { print $2 }'
 }
 
-# is_pool_unused: returns whether $ceph_pool is known to hold no data, and sets $pool_is_unused if so. The metadata pool
-# of a new file system has some objects, so its data pool decides. The managers' pool has only their statistics.
+# is_pool_unused: returns whether $ceph_pool is known to hold no data, and sets $pool_is_unused if so. The managers'
+# pool has only their statistics.
 is_pool_unused() {
-    set -- "$ceph_pool"
-    if [ "$pool_application" = cephfs ]; then set -- "${ceph_pool%_*}_data"; fi
     pool_is_unused=''
-    { [ "$pool_application" = mgr ] || [ "$(get_pool_bytes "$1")" = 0 ]; } && pool_is_unused=yes
+    if [ "$pool_application" != mgr ]; then
+        # A new pool or OSD reports its placement groups after some seconds.
+        if [ "$call" = apply ] && [ "$changes" -gt 0 ]; then wait_for "$thing" "$limit_unit" has_pool_statistics; fi
+        has_pool_statistics && data_pools=$(list_data_pools) && are_pools_empty "$data_pools" || return 1
+    fi
+    pool_is_unused=yes
+}
+
+# has_pool_statistics: returns whether "ceph df" can be trusted. It shows no data for a placement group that has not
+# reported to the active manager. Without any OSD that has ever started, there is no data.
+has_pool_statistics() {
+    printf '%s\n' "$osd_map" | grep -E -e '^osd[.][0-9]+ ' | grep -q -v -E -e '[ ,]new[ ,]' || return 0
+    ceph_status=$(ask_ceph status --format json | flatten_json)
+    [ "$(get_ceph_status /mgrmap/available)" = true ] &&
+        ! get_ceph_status '/pgmap/pgs_by_state/[0-9]*/state_name' | grep -q -e unknown
+}
+
+# list_data_pools: prints all data pools of the file system that uses $ceph_pool, or else that pool itself. Even a new
+# metadata pool has objects, and files in any data pool need the first one too ("fs ls" in MDSMonitor::preprocess_command).
+list_data_pools() {
+    file_systems=$(ask_ceph fs ls --format json | flatten_json) || return 1
+    printf '%s\n' "$file_systems" | awk -v pool="$ceph_pool" '
+        { split($1, path, "/"); name = substr($0, length($1) + 2) }
+        path[3] == "data_pools" { pools[path[2]] = pools[path[2]] name "\n" }
+        path[3] ~ /^(metadata_pool|data_pools)$/ && name == pool { uses_pool[path[2]] = is_used = 1 }
+        END {
+            for (number in uses_pool) printf "%s", pools[number]
+            if (!is_used) print pool
+        }'
+}
+
+# are_pools_empty LINES: returns whether Ceph reports no bytes and no objects for each of these pools. Objects without
+# bytes are in use too: they describe the images or files whose data is in another pool.
+are_pools_empty() {
+    [ -n "$1" ] && ask_ceph df --format json | flatten_json | pools=$1 awk '
+        $1 ~ /^\/pools\/[0-9]+\/name$/ { name = substr($0, length($1) + 2) }
+        $1 ~ /^\/pools\/[0-9]+\/stats\/(stored|objects)$/ && $2 == "0" { zeros[name]++ }
+        END {
+            for (i = split(ENVIRON["pools"], names, "\n"); i > 0; i--)
+                if (zeros[names[i]] != 2) exit 1
+        }'
 }
 
 # has_enough_hosts CLASS COUNT: returns whether that many hosts have a running OSD of the class, or of any for "-".

@@ -235,7 +235,13 @@ class Ceph:
             "name: {name}, metadata pool: {metadata}, data pools: [{data} ]".format(**fs) for fs in self.file_systems
         ]
         found = [
-            {"name": fs["name"], "metadata_pool_id": self.find_pool(fs["metadata"])["pool"]} for fs in self.file_systems
+            {
+                "name": fs["name"],
+                "metadata_pool": fs["metadata"],
+                "metadata_pool_id": self.find_pool(fs["metadata"])["pool"],
+                "data_pools": [fs["data"]],
+            }
+            for fs in self.file_systems
         ]
         return "\n".join(lines) or "No filesystems enabled", found
 
