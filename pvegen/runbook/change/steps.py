@@ -28,6 +28,8 @@ _HEAD = """\
 _SHELLCHECK_DIRECTIVE = "# shellcheck disable=SC2034,SC2317,SC2329\n"
 # Parts for which change.sh has no steps.
 _NO_STEPS = ("upgrade", "none_stays")
+# The files in snippets/shared that a kind of step needs.
+_SHARED_FILES = {"links": "corosync.sh", "gone": "guest_disks.sh"}
 _LEAVING_USAGE = "#   sh change.sh leaving NODE    lists what must still be moved off a node\n"
 
 
@@ -87,10 +89,12 @@ def render_change_script(
         for one in all_steps
     ]
     leaving = "empty" in kinds
-    files = [*kinds, "migrate"] if leaving else kinds
+    files = [*kinds, "migrate"] if leaving else [*kinds]
+    if "gone" in kinds or "named" in kinds:
+        files.append("storage_keys")
     functions = [(_SHELL / f"{name}.sh").read_text("utf-8") for name in files]
-    if "links" in kinds:
-        functions.append(Path(find_snippets_folder(), "shared", "corosync.sh").read_text("utf-8"))
+    shared = [name for kind, name in _SHARED_FILES.items() if kind in kinds]
+    functions += [Path(find_snippets_folder(), "shared", name).read_text("utf-8") for name in shared]
     texts = {
         "steps": "".join(["steps() {\n", *lines, "}\n"]),
         "kinds": "\n".join(functions),

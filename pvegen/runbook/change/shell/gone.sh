@@ -5,8 +5,11 @@ is_done_gone() {
 list_blockers_gone() {
     [ "$1" = storage.cfg ] || return 0
     for id do :; done
-    users=$(grep -l -s -e "^[a-z0-9]*: $id:" /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf)
+    disks=$(list_guest_disks) || echo 'The configurations of the guests cannot be read. See: systemctl status pve-cluster'
+    users=$(printf '%s\n' "$disks" | awk -v id="$id" '
+        index($6, id ":") == 1 && !seen[$3]++ { print "/etc/pve/nodes/" $1 "/" $2 "/" $3 ".conf" }')
     [ -z "$users" ] || printf "%s\n" "These guests have disks on the storage:" "$users"
+    explain_unsaved_keys "$id"
 }
 do_gone() {
     shift 2

@@ -16,6 +16,11 @@ list_node_references() {
 is_done_named() {
     [ -z "$(list_node_references "$1")" ]
 }
+# The removal of a storage is not offered until its keys are saved.
 list_blockers_named() {
-    list_node_references "$1"
+    list_node_references "$1" | while read -r command; do
+        unsaved=''
+        case $command in 'pvesm remove '*) unsaved=$(explain_unsaved_keys "${command##* }") ;; esac
+        printf '%s\n' "${unsaved:-$command}"
+    done
 }
