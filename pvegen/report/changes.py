@@ -33,7 +33,7 @@ from pvegen.targets.facts import format_os_property_value
 _COLOURS = dict.fromkeys(RISKS, "33") | {
     "none": "2", "harmless": "32", "ceph_network": "1;33", "login": "1;33", "firewall": "1;33", "reload": "1;31",
     "link": "1;31", "erases": "1;31", "member": "1;31", "renamed": "1;31", "remade": "1;31", "refused": "1;31",
-    "ceph_minimum": "1;33", "ceph_moves": "1;33", "ceph_copies": "1;31",
+    "ceph_minimum": "1;33", "ceph_moves": "1;33", "ceph_copies": "1;31", "volumes": "1;31",
 }  # fmt: skip
 
 # The number of nodes that one line lists. The JSON format lists all.

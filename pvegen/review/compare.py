@@ -19,7 +19,7 @@ from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
 from pvegen.plan import Script, plan_node_scripts
 from pvegen.pve.immutable import is_immutable_setting
-from pvegen.review import acme, ceph, disks
+from pvegen.review import acme, ceph, disks, storages
 from pvegen.review import variants as vary
 from pvegen.review.renames import find_renamed_nodes
 from pvegen.review.trace import format_key_path
@@ -32,7 +32,7 @@ RISKS = (
     "none", "harmless", "left", "zfs_tuning", "certificate", "acme_order", "service", "shared", "ceph_mds",
     "ceph_daemon", "guests", "reload", "firewall", "trusted_ca", "login", "joining", "compared", "ceph_minimum",
     "ceph_moves", "ceph_copies", "acme_remains", "acme_api", "acme_directory", "ceph_network", "pool_differs", "link",
-    "formats", "erases", "member", "renamed", "remade", "upgraded", "refused",
+    "formats", "erases", "volumes", "member", "renamed", "remade", "upgraded", "refused",
 )  # fmt: skip
 # Keys that no script can change on a cluster member.
 _FIXED = {("cluster", "name"), ("cluster", "target")}
@@ -160,6 +160,8 @@ def compare_clusters(
             steps = [step._replace(risk="compared") if step.step == "create" else step for step in steps]
         elif kind == "changed" and is_immutable_setting(origin, path):
             steps = [step._replace(risk="remade") if step.risk in ("shared", "guests") else step for step in steps]
+        elif kind == "changed" and storages.may_cut_off_volumes(origin, path, was, now):
+            steps = [step._replace(risk="volumes") if step.risk == "shared" else step for step in steps]
         elif kind == "changed" and now in (None, ()) and _look_up_key_definition(path).is_unmanaged_if_omitted:
             steps = [step._replace(risk="left") for step in steps]
         elif path in _FIXED:

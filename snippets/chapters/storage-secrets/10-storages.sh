@@ -5,6 +5,10 @@
 # want_secret_storage TYPE ID FIXED... -- WORD...: like want_storage, for a storage that needs a password or key. The
 # "secret" command creates it.
 want_secret_storage() {
+    # "pvesm add" deletes a key that it is not given (on_add_hook in PVE::Storage::PBSPlugin).
+    if [ "$phase-${secret:-}" = "need-storage/$2" ] && [ -e "/etc/pve/priv/storage/$2.enc" ] && is_new_storage "$2"; then
+        need_failed {{ fault("storage.stray_key", id=v("$2")) }} {{ m("storage.stray_key_do", id=v("$2")) }}
+    fi
     if [ "$phase-${secret:-}" = "want-storage/$2" ]; then
         ask_secret
         give_storage_secret "$@"

@@ -1,0 +1,104 @@
+# ---------------------------------------------------------------------------
+# Keeping the volumes of guests reachable. Proxmox VE changes a storage without looking at them (update in
+# PVE::API2::Storage::Config).
+# CHAPTER storage-volumes {{ digest }}
+
+# check_storage_volumes WORD...: refuses each change of the storage $storage_id that may cut off a volume, and then fails.
+# apply checks again just before the change, because /etc/pve may not have been readable at its start. See want_thing.
+check_storage_volumes() {
+    thing=storage/$storage_id
+    if [ -z "$makes" ] || [ "${secret:-$thing}" != "$thing" ] || [ ! -d /etc/pve/nodes ]; then return 0; fi
+    if [ "$phase" = want ] && [ "$call" != apply ]; then return 0; fi
+    if ! storage_volumes=$(list_storage_volumes); then
+        refuse_storage_change {{ fault("storage.guests_unknown", id=v("$storage_id")) }} {{ m("storage.guests_unknown_do") }}
+        return 1
+    fi
+    if [ -z "$storage_volumes" ] || { [ "$node" != "$maker" ] && ! is_member; }; then return 0; fi
+    thing_create='' thing_change='' cut_status=0
+    if thing_is "$@" || [ -n "$other_is" ] || { [ "$storage_id" != local ] && is_new_storage "$storage_id"; }; then return 0; fi
+    while IFS='=' read -r _ cut_old && IFS='=' read -r cut_key cut_new; do
+        cut_key=${cut_key#+}
+        cut_volumes=$(printf '%s\n' "$storage_volumes" | select_cut_volumes "$cut_key" "$cut_old" "$cut_new" | summarize_volumes)
+        if [ -z "$cut_volumes" ]; then continue; fi
+        cut_command=$(as_typed pvesm set "$storage_id" "--$cut_key" "$cut_new") cut_status=1
+        refuse_storage_change {{ fault("storage.cuts_volumes", option=v("$cut_key"), id=v("$storage_id"), volumes=v("$cut_volumes")) }} \
+            {{ m("storage.cuts_volumes_do", command=v("$cut_command")) }}
+    done <<END
+$thing_lacks
+END
+    return "$cut_status"
+}
+
+# refuse_storage_change --fault ID TEXT ADVICE
+refuse_storage_change() {
+    if [ "$phase" = need ]; then need_failed "$@"; else failed "$1" "$2" "$3" help "$4"; fi
+}
+
+# list_storage_volumes: prints the records of list_guest_disks for the storage $storage_id, and for the LVM storages
+# that have their base on it. It omits the ISO images of snapshots, without which a guest still starts.
+list_storage_volumes() {
+    storage_volumes=$(list_guest_disks) || return 1
+    if [ -z "$storage_volumes" ]; then return 0; fi
+    { cluster_values storage; printf '%s\n' "$storage_volumes"; } | awk -v id="$storage_id" '
+        $1 ~ /^storage\// { if ($2 == "base" && index($3, id ":") == 1) is_built_on_it[substr($1, 9)]; next }
+        split($6, part, ":") < 2 || $4 != "-" && part[2] ~ /^iso\// { next }
+        part[1] == id || part[1] in is_built_on_it'
+}
+
+# select_cut_volumes KEY OLD NEW <RECORDS: prints the records of the volumes that may become unreachable by this change.
+# A VM does not start if the storage lacks the content type of a volume (check_volume_storage_type in PVE::QemuServer).
+select_cut_volumes() {
+    if is_storage_change_safe "$@"; then return 0; fi
+    awk -v key="$1" -v old="$2" -v new="$3" -v id="$storage_id" -v node="$node" -v is_mounted="$(has_mountpoint "$@" && echo yes)" '
+        function has(list, word) { gsub(/[; ]/, ",", list); return list == "" || index("," list ",", "," word ",") }
+        function loses(word) { return has(old, word) && !has(new, word) }
+        key == "nodes" && !loses($1) { next }
+        key == "content" && !(index($6, id ":") == 1 && loses($6 ~ /:iso\// ? "iso" : $2 == "lxc" ? "rootdir" : "images")) { next }
+        # The mounts of other nodes are unknown.
+        is_mounted && $1 == node { next }
+        { print }'
+}
+
+# is_storage_change_safe KEY OLD NEW: returns whether all volumes are known to stay reachable. The first options apply
+# only to backups or new volumes, or choose how to access the same data (the options of PVE::Storage::*Plugin).
+is_storage_change_safe() {
+    case $1 in
+        prune-backups | maxfiles | sparse | blocksize | nocow | saferemove | data-pool) return 0 ;;
+        shared | krbd | fuse | options | smbversion | port | fingerprint) return 0 ;;
+        disable) [ "$3" = 0 ] ;;
+        is_mountpoint) [ "$3" = 0 ] || { has_mountpoint "$@" && value_of "$thing" shared && [ "$value" != 0 ]; } ;;
+        pool) [ "${2:-rbd}" = "$3" ] ;;
+        monhost) printf '%s\n' "$2" "$3" | have_common_monitor ;;
+        # The "secret" command sets the password or key of the new account along with its name.
+        username | domain)
+            [ -n "${secret:-}" ] || grep -q -s -x -F -e "[client.$3]" "/etc/pve/priv/ceph/$storage_id.keyring" ||
+                [ "$storage_type $2 $3" = 'cephfs  admin' ]
+            ;;
+        *) return 1 ;;
+    esac
+}
+
+# has_mountpoint KEY OLD NEW: returns whether KEY is is_mountpoint, and the new mount point is mounted on this node.
+has_mountpoint() {
+    [ "$1" = is_mountpoint ] || return 1
+    if [ "$3" = 1 ]; then value_of "$thing" path && is_mounted "$value"; else is_mounted "$3"; fi
+}
+
+# have_common_monitor <LISTS: returns whether two lines of monitors share a host, and so mean the same Ceph cluster.
+have_common_monitor() {
+    awk '{
+        for (i = split($0, monitors, /[,; ]+/); i > 0; i--) {
+            host = monitors[i]
+            if (host ~ /^\[/ || host !~ /:.*:/) sub(/:(3300|6789)$/, "", host)
+            gsub(/\[|\]/, "", host)
+            if (NR == 1) is_old[host] = 1
+            else if (host in is_old) is_common = 1
+        }
+    } END { exit !is_common }'
+}
+
+# summarize_volumes <RECORDS: prints up to five volumes with their guests, on one line.
+summarize_volumes() {
+    awk '!seen[$6]++ && ++count <= 5 { names = names ", " $6 " (" ($2 == "lxc" ? "CT " : "VM ") $3 ", " $1 ")" }
+        END { if (count) print substr(names, 3) (count > 5 ? " (+" count - 5 ")" : "") }'
+}
