@@ -471,6 +471,10 @@ REFUSALS = {
     "an open quote": ({"eth0/options": ETH + "NOTE='x\n"}, "eth0/options: NOTE='x"),
     "two options on a line": ({"eth0/options": "TYPE=eth; BOOTPROTO=dhcp\n"}, "eth0/options: TYPE=eth; BOOTPROTO=dhcp"),
     "ports in a variable": ({"vmbr0/options": 'TYPE=bri\nHOST="$PORTS"\n'}, 'vmbr0/options: HOST="$PORTS"'),
+    "a device that is named after $NAME": (
+        {"eth0/ipv4route": "10.7.0.0/16 dev $NAME\n10.8.0.0/16 dev $NAME.5\n"},
+        "eth0/ipv4route: 10.8.0.0/16 dev $NAME.5",
+    ),
     "a variable that would stay behind": (
         {"eth0/options": ETH + "ROUTER=10.0.0.2\n", "eth0/ipv4route": "10.8.0.0/16 via $ROUTER\n"},
         "eth0/ipv4route: 10.8.0.0/16 via $ROUTER",
