@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4a4ec8446f69fe0f8f4509e7460d5c884e5cfade1200eeb1c26500eca8c2cbfb'
+digest='bafe3f1e44d7f16129618f7c4ea2c2e05739250cdbc93eae2b8747fb460498e2'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1325,7 +1325,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 59390f5870393a8beab219b431788d794591d6cc9dd22c14e23e17972c8028f0
+# RUNTIME 0.5.0 etcnet d9ecfa8c3ae2194da289153ea5c9e534e60f1b0486259ac2270fb2ba3d8b5542
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5252,7 +5252,7 @@ function is_link_command(words,    program, arguments) {
     program = get_first_word(words)
     arguments = drop_first_word(words)
     if (program == "ip") return is_abbreviation(get_first_word(skip_ip_options(arguments)), "link")
-    if (program == "ifconfig") return arguments ~ / (mtu|txqueuelen|-?promisc|hw)( |$)/
+    if (program == "ifconfig") return arguments ~ / (mtu|txqueuelen|-?promisc|hw)( |$)|^[^ :]+ (up|down)$/
     if (program == "tc") return arguments ~ /(^| )(qdisc|class|filter) /
     if (program == "bridge") return arguments ~ /(^| )(link|fdb|mdb|vlan) /
     return has_word("ethtool mii-tool brctl vconfig ifenslave", program)
@@ -5296,30 +5296,41 @@ function has_only_link_commands(text) {
 
 # Returns the line TEXT as it must read once the interface NEW has the addresses of OLD.
 function move_commands(text, old, new,    commands, count, i, moved) {
+    if (old != new && has_only_link_commands(text)) return expand_iface_variable(text, old, 0)
     count = split_commands(text, commands)
     for (i = 1; i <= count; i++)
         moved = moved (is_comment(commands[i]) || old == new ? commands[i] : move_command(commands[i], old, new))
     return moved ""
 }
 
-# A link command must still mean the old device, and a file keeps its name.
+# A link command must still mean the old device, and a file or another device keeps its name.
 function move_command(command, old, new) {
     if (classify_command(get_command_words(command)) == "link") return expand_iface_variable(command, old, 0)
     return expand_iface_variable(rename_interface(command, old, new), old, 1)
 }
 
-function expand_iface_variable(text, name, only_in_paths,    done, variable) {
-    while (match(text, /[$](IFACE[A-Za-z0-9_]*|[{]IFACE[}])/)) {
+# With ONLY_IN_NAMES, the variable is expanded only as a part of the name of a file or another device, as in $IFACE.5.
+function expand_iface_variable(text, name, only_in_names,    done, variable, is_kept) {
+    while (match(text, /[$]([A-Za-z0-9_]+|[{][A-Za-z0-9_]+[}])/)) {
         done = done substr(text, 1, RSTART - 1)
         variable = substr(text, RSTART, RLENGTH)
         text = substr(text, RSTART + RLENGTH)
-        done = done (is_iface_variable(variable) && (!only_in_paths || ends_in_file_path(done)) ? name : variable)
+        is_kept = only_in_names && !ends_in_file_path(done) && is_whole_name(done, text)
+        done = done (is_iface_variable(variable) && !is_kept ? name : variable)
     }
     return done text
 }
 
+# Like stands_alone, for a variable. Quotes do not end a name, and an option letter is no part of it (-o$IFACE).
+function is_whole_name(before, after) {
+    gsub(/["\047]/, "", before)
+    gsub(/["\047]/, "", after)
+    sub(/[ \t]-[A-Za-z]$/, " ", before)
+    return stands_alone(before, after)
+}
+
 function is_iface_variable(word) {
-    return word == "$IFACE" || word == "${IFACE}"
+    return has_word("$IFACE ${IFACE} $LOGICAL ${LOGICAL}", word)
 }
 
 # In a dotted sysctl key, the dot of a VLAN name is written as a slash.
@@ -7860,7 +7871,9 @@ function move_line(line, name, heir,    text, size) {
 
 # etcnet expands variables in addresses, routes and rules (eval_string in its functions).
 # A variable that is set in the options of the old interface would be missing on its heir.
+# $NAME follows the move, but a name that is derived from it, such as $NAME.5, would mean another device.
 function uses_own_variable(code, name, heir,    variable) {
+    if (code ~ /[$](NAME|[{]NAME[}])(-|[.][0-9])|[$][{]NAME([}][A-Za-z0-9_]|[%#])|[A-Za-z0-9_-][$][{]?NAME/) return 1
     while (match(code, /[$][{]?[A-Za-z_][A-Za-z0-9_]*/)) {
         variable = substr(code, RSTART, RLENGTH)
         code = substr(code, RSTART + RLENGTH)

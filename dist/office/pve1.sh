@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='daa08d927c6ecc00d942627c3b7de5588fd5ffe8442d451aaefa2432185f234f'
+digest='c3164dfa3992d6c76d19055f0c94d8c82d0f6785d8c9e03a72fa003c02b4ec78'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -902,7 +902,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 94bda483f1a2c3f44e893885715a4f41fba8fe11f71f4a2c9a48bf403f0537bb
+# RUNTIME 0.5.0 ifupdown2 c356f5578ce67b83069c871cfc767db92313c56c4f549e8445eba16fe9048bca
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4830,7 +4830,7 @@ function is_link_command(words,    program, arguments) {
     program = get_first_word(words)
     arguments = drop_first_word(words)
     if (program == "ip") return is_abbreviation(get_first_word(skip_ip_options(arguments)), "link")
-    if (program == "ifconfig") return arguments ~ / (mtu|txqueuelen|-?promisc|hw)( |$)/
+    if (program == "ifconfig") return arguments ~ / (mtu|txqueuelen|-?promisc|hw)( |$)|^[^ :]+ (up|down)$/
     if (program == "tc") return arguments ~ /(^| )(qdisc|class|filter) /
     if (program == "bridge") return arguments ~ /(^| )(link|fdb|mdb|vlan) /
     return has_word("ethtool mii-tool brctl vconfig ifenslave", program)
@@ -4874,30 +4874,41 @@ function has_only_link_commands(text) {
 
 # Returns the line TEXT as it must read once the interface NEW has the addresses of OLD.
 function move_commands(text, old, new,    commands, count, i, moved) {
+    if (old != new && has_only_link_commands(text)) return expand_iface_variable(text, old, 0)
     count = split_commands(text, commands)
     for (i = 1; i <= count; i++)
         moved = moved (is_comment(commands[i]) || old == new ? commands[i] : move_command(commands[i], old, new))
     return moved ""
 }
 
-# A link command must still mean the old device, and a file keeps its name.
+# A link command must still mean the old device, and a file or another device keeps its name.
 function move_command(command, old, new) {
     if (classify_command(get_command_words(command)) == "link") return expand_iface_variable(command, old, 0)
     return expand_iface_variable(rename_interface(command, old, new), old, 1)
 }
 
-function expand_iface_variable(text, name, only_in_paths,    done, variable) {
-    while (match(text, /[$](IFACE[A-Za-z0-9_]*|[{]IFACE[}])/)) {
+# With ONLY_IN_NAMES, the variable is expanded only as a part of the name of a file or another device, as in $IFACE.5.
+function expand_iface_variable(text, name, only_in_names,    done, variable, is_kept) {
+    while (match(text, /[$]([A-Za-z0-9_]+|[{][A-Za-z0-9_]+[}])/)) {
         done = done substr(text, 1, RSTART - 1)
         variable = substr(text, RSTART, RLENGTH)
         text = substr(text, RSTART + RLENGTH)
-        done = done (is_iface_variable(variable) && (!only_in_paths || ends_in_file_path(done)) ? name : variable)
+        is_kept = only_in_names && !ends_in_file_path(done) && is_whole_name(done, text)
+        done = done (is_iface_variable(variable) && !is_kept ? name : variable)
     }
     return done text
 }
 
+# Like stands_alone, for a variable. Quotes do not end a name, and an option letter is no part of it (-o$IFACE).
+function is_whole_name(before, after) {
+    gsub(/["\047]/, "", before)
+    gsub(/["\047]/, "", after)
+    sub(/[ \t]-[A-Za-z]$/, " ", before)
+    return stands_alone(before, after)
+}
+
 function is_iface_variable(word) {
-    return word == "$IFACE" || word == "${IFACE}"
+    return has_word("$IFACE ${IFACE} $LOGICAL ${LOGICAL}", word)
 }
 
 # In a dotted sysctl key, the dot of a VLAN name is written as a slash.
@@ -6867,7 +6878,7 @@ want_interfaces() {
         unclear:*)
             unclear_lines=$(printf '%s\n' "${interfaces%x}" | sed 's/^unclear: //' |
                 hide_secrets quote /etc/network/interfaces)
-            [ "$phase" = want ] || need_failed --fault "net.unclear|lines=$unclear_lines" "these lines of /etc/network/interfaces cannot be changed safely: $unclear_lines" 'Edit those lines, then run the script again: list ports by name instead of by pattern, put each command on its own line, and remove a stray backslash. An option that pvegen does not know cannot follow the address to another interface: comment it out, and add it to the right stanza after apply. Open vSwitch interfaces are not managed: leave them out of the description, or convert them to Linux bridges first.'
+            [ "$phase" = want ] || need_failed --fault "net.unclear|lines=$unclear_lines" "these lines of /etc/network/interfaces cannot be changed safely: $unclear_lines" 'Edit those lines, then run the script again: list ports by name instead of by pattern, put each command on its own line, and remove a stray backslash. In a hook, replace variables with their values; if it cannot keep its place among the other hooks, comment it out until after apply. An option that pvegen does not know cannot follow the address to another interface: comment it out, and add it to the right stanza after apply. Open vSwitch interfaces are not managed: leave them out of the description, or convert them to Linux bridges first.'
             return 0
             ;;
         *' inet keep'*)
@@ -7000,9 +7011,24 @@ print_rule_removals() {
 }
 
 # files_of NIC HEIR: prints the commands in hooks that run a program which we do not know. If such a command names the
-# NIC, it could mean either the device or its address.
+# NIC, even by a variable, it could mean either the device or its address.
 files_of() {
-    query_interfaces unknown-commands | prefix_lines 'a command of the interface:'
+    { query_interfaces unknown-commands; print_device_scripts "$1"; } | prefix_lines 'a command of the interface:'
+}
+
+# print_device_scripts NIC: prints "IFACE=NIC PATH" for each script that a hook of the NIC calls, if it takes its
+# interface from the environment and configures a device. After the move it would configure the heir instead.
+print_device_scripts() {
+    query_interfaces hooks | awk -v nic="$1" '$1 == nic' | print_called_scripts | while read -r hook_script; do
+        if ! grep -q -s -I -E -e '^[^#]*[$][{]?(IFACE|LOGICAL)([^A-Za-z0-9_]|$)' "$hook_script"; then continue; fi
+        awk -v call="IFACE=$1 $hook_script" "$awk_common"'
+            /^[ \t]*IFACE=[^$]*$/ { Found = 0; exit }
+            {
+                for (Number = split_commands($0, Commands); Number > 0; Number--)
+                    if (classify_command(get_command_words(Commands[Number])) ~ /link|mixed/) Found = 1
+            }
+            END { if (Found) print call }' "$hook_script"
+    done
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -7524,6 +7550,7 @@ awk_interfaces_queries='
 #   boot               the addresses and ports that come up at boot, as commands of ip
 #   gateways           "NAME ROUTER" for each default route
 #   mtus               "NAME SIZE" for each MTU that an option or a command sets
+#   hooks              "NAME LINE" for each hook
 #   unknown-commands   the commands that run a program that we do not know when an interface comes up
 #   rule-removals      for each command that adds a routing rule, the command that deletes it
 
@@ -7541,6 +7568,7 @@ END {
     else if (Query == "boot") print_boot_commands()
     else if (Query == "gateways") print_values("gateway")
     else if (Query == "mtus") print_values("mtu set-mtu")
+    else if (Query == "hooks") print_hooks()
     else if (Query == "unknown-commands") print_unknown_commands()
     else if (Query == "rule-removals") print_rule_removals()
     else exit 2
@@ -7614,7 +7642,12 @@ function print_unknown_commands(    commands, count, i) {
     count = select_settings(File, "", "command", commands)
     for (i = 1; i <= count; i++)
         if (has_word("unknown mixed", classify_command(Setting[commands[i], "subject"])))
-            print squeeze_spaces(Setting[commands[i], "text"])
+            print squeeze_spaces(expand_iface_variable(Setting[commands[i], "text"], get_owner(commands[i]), 0))
+}
+
+function print_hooks(    lines, count, i) {
+    count = select_lines(File, "hook", lines)
+    for (i = 1; i <= count; i++) print get_interface(lines[i]), squeeze_spaces(Line[lines[i], "text"])
 }
 
 function print_rule_removals(    commands, count, i, words) {
@@ -7989,7 +8022,7 @@ function get_wanted_text(want) {
 
 # --- awk/interfaces/edit_moves.awk
 # Moving the addresses of one interface to another, its heir; typically
-# from a NIC to its new bridge. Routes and hooks go along, link settings stay.
+# from a NIC to its new bridge. Routes go along, link settings stay, and edit_hooks.awk divides the hooks.
 
 # The first described address that an interface has decides where all its addresses go.
 function choose_heirs(    found, count, i, name, deciding, heir) {
@@ -8069,12 +8102,19 @@ function rename_labels(line,    text, labels, label, name, heir) {
 }
 
 # The interface gets a new stanza at the end of the file for what stays with the device.
-function split_off_link_lines(name,    lines, count, i) {
+function split_off_link_lines(name,    lines, count, i, hooks, hook_count, stays) {
     count = select_lines(File, "option hook", lines)
-    append_stanza("iface " name " inet manual")
     for (i = 1; i <= count; i++) {
         if (Stanza[Line[lines[i], "stanza"], "label"] != name) continue
-        if (!is_link_line(lines[i])) continue
+        if (Line[lines[i], "type"] == "hook") hooks[++hook_count] = lines[i]
+        else stays[lines[i]] = is_link_line(lines[i])
+    }
+    choose_staying_hooks(hooks, hook_count + 0, name, stays)
+
+    append_stanza("iface " name " inet manual")
+    for (i = 1; i <= count; i++) {
+        if (!stays[lines[i]]) continue
+        if (uses_options(lines[i], "address")) refuse_line(lines[i])
         delete_line(lines[i])
         link_line(lines[i], Line[File, "previous"])
     }
@@ -8100,19 +8140,6 @@ function move_stanza(stanza, old, new,    label, lines, count, i) {
 function has_known_method(stanza) {
     return is_dynamic(stanza) || has_word("static manual loopback", Stanza[stanza, "method"]) ||
         Stanza[stanza, "method"] == ""
-}
-
-function move_hook(line, old, new,    text) {
-    text = move_commands(Line[line, "text"], old, new)
-    # Unlike a NIC, a bridge has no kernel settings before it is up.
-    if (Line[line, "keyword"] == "pre-up" && has_kernel_setting(line)) sub(/pre[-_]up/, "post-up", text)
-    rewrite_line(line, text)
-}
-
-function has_kernel_setting(line,    settings, i) {
-    for (i = select_line_settings(line, settings); i > 0; i--)
-        if (Setting[settings[i], "subject"] ~ /net[.\/]ipv[46][.\/](conf|neigh)[.\/]/) return 1
-    return 0
 }
 
 # --- awk/interfaces/edit_addresses.awk
@@ -8309,6 +8336,143 @@ function gives_foreign_address(line,    settings, i) {
     for (i = select_line_settings(line, settings); i > 0; i--)
         if (Setting[settings[i], "key"] == "address") return 1
     return 0
+}
+
+# --- awk/interfaces/edit_hooks.awk
+# Dividing the hooks of an interface between the device and the heir of its addresses (edit_moves.awk).
+#
+# On the way up, all hooks of the device run before those of its heir; on the way down, after them. So a hook may
+# stay with the device only if it needs none of the hooks that it would overtake. "Before" and "after" refer to the
+# way up here, and are reversed for the way down.
+
+# Sets STAYS[line] for each of HOOKS[1..count] that stays with the device NAME.
+function choose_staying_hooks(hooks, count, name, stays,    i) {
+    for (i = 1; i <= count; i++) stays[hooks[i]] = is_link_line(hooks[i])
+    while (keep_one_dependency(hooks, count, name, stays)) continue
+}
+
+# Reunites one staying hook with a moving hook that it may need. Returns false if there is no such pair. A pre-up
+# command may create the device, or need it to be down, so there the earlier hook stays. Otherwise the later one moves.
+function keep_one_dependency(hooks, count, name, stays,    i, j, earlier, later) {
+    for (i = 1; i <= count; i++)
+        for (j = 1; j <= count; j++) {
+            earlier = hooks[i]
+            later = hooks[j]
+            if (stays[earlier] || !stays[later] || !runs_before(earlier, later, i < j)) continue
+            if (get_hook_rank(later) > 1) {
+                if (is_self_contained(earlier) && configures_only(later, name)) continue
+                if (names_interface(Line[later, "text"], name) && !exists_before_heir(name)) refuse_line(later)
+                stays[later] = 0
+                return 1
+            }
+            if (is_self_contained(earlier) && (configures_only(later, name) || needs_heir(earlier, name))) continue
+            if (needs_heir(earlier, name)) refuse_line(earlier)
+            stays[earlier] = 1
+            return 1
+        }
+    return 0
+}
+
+# IS_ABOVE says whether LINE is above OTHER in the file.
+function runs_before(line, other, is_above) {
+    if (line == other || is_teardown(line) != is_teardown(other)) return 0
+    if (get_hook_rank(line) != get_hook_rank(other)) return get_hook_rank(line) < get_hook_rank(other)
+    return is_teardown(line) ? !is_above : is_above
+}
+
+function is_teardown(line) {
+    return Line[line, "keyword"] ~ /down$/
+}
+
+# For classic ifupdown, post-up is another name for up, and pre-down for down (interfaces(5)).
+function get_hook_rank(line) {
+    if (has_word("pre-up post-down", Line[line, "keyword"])) return 1
+    return Classic || has_word("up down", Line[line, "keyword"]) ? 2 : 3
+}
+
+# Returns true if LINE is known to prepare nothing for a later command that configures the device.
+function is_self_contained(line,    settings, i, words, program) {
+    for (i = select_line_settings(line, settings); i > 0; i--) {
+        words = get_command_words(Setting[settings[i], "text"])
+        program = get_first_word(words)
+        if (!has_word("address neutral", classify_command(words)) || has_word("modprobe sleep", program)) return 0
+        if (program == "ip" && !is_about_addresses(skip_ip_options(drop_first_word(words)))) return 0
+    }
+    return 1
+}
+
+# Takes the arguments of ip. Other objects, such as tunnel and netns, create something that a link command can refer to.
+function is_about_addresses(arguments,    object) {
+    object = get_first_word(arguments)
+    return is_abbreviation(object, "address") || is_abbreviation(object, "route") || is_abbreviation(object, "rule") ||
+        is_abbreviation(object, "neighbour") || object == "neighbor"
+}
+
+# Returns true if each command of LINE that matters is a link command for the interface NAME.
+function configures_only(line, name,    settings, i) {
+    for (i = select_line_settings(line, settings); i > 0; i--)
+        if (Setting[settings[i], "scope"] != "neutral" && !names_interface(Setting[settings[i], "text"], name)) return 0
+    return is_link_line(line)
+}
+
+# Returns true if LINE has a command that is about the addresses of NAME, and names that interface.
+function needs_heir(line, name,    settings, i) {
+    for (i = select_line_settings(line, settings); i > 0; i--) {
+        if (has_word("link neutral", Setting[settings[i], "scope"])) continue
+        if (names_interface(Setting[settings[i], "text"], name)) return 1
+    }
+    return 0
+}
+
+function names_interface(text, name) {
+    text = expand_iface_variable(text, name, 0)
+    return rename_interface(text, name, "") != text || index(text, "/sys/class/net/" name "/") > 0
+}
+
+# A NIC always exists. A bridge, bond or VLAN is created in time only if its heir is built on it.
+function exists_before_heir(name,    upper, options) {
+    for (upper = name; upper != ""; upper = Interface[upper, "upper"])
+        if (upper == Heir[name] || index(Heir[name], upper ".") == 1) return 1
+    return name !~ /[.]/ && !select_settings(File, name, "bridge-ports bond-slaves vlan-raw-device", options)
+}
+
+function move_hook(line, old, new,    text) {
+    if (uses_options(line, "link") || hides_device(line, old)) refuse_line(line)
+    text = move_commands(Line[line, "text"], old, new)
+    # Unlike a NIC, a bridge has no kernel settings before it is up.
+    if (Line[line, "keyword"] == "pre-up" && has_kernel_setting(line)) sub(/pre[-_]up/, "post-up", text)
+    rewrite_line(line, text)
+}
+
+function has_kernel_setting(line,    settings, i) {
+    for (i = select_line_settings(line, settings); i > 0; i--)
+        if (Setting[settings[i], "subject"] ~ /net[.\/]ipv[46][.\/](conf|neigh)[.\/]/) return 1
+    return 0
+}
+
+# A hook gets the options of its own stanza as variables, such as $IF_ADDRESS. Returns true if LINE uses one of SCOPE.
+function uses_options(line, scope,    text, key) {
+    text = Line[line, "text"]
+    while (match(text, /[$][{]?IF_[A-Z0-9_]+/)) {
+        key = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        sub(/^[${]+IF_/, "", key)
+        if (get_option_scope(normalize_key(key)) == scope) return 1
+    }
+    return 0
+}
+
+# Returns true if LINE derives another name from that of the interface NAME, as in ${IFACE#en}, or if it may
+# pass that name to a link command in another variable while the rest of the line is about the heir.
+function hides_device(line, name,    settings, i, text, has_variable, may_assign) {
+    for (i = select_line_settings(line, settings); i > 0; i--) {
+        if (is_comment(Setting[settings[i], "text"])) continue
+        text = expand_iface_variable(Setting[settings[i], "text"], name, 0)
+        if (text ~ /[$][{](IFACE|LOGICAL)[^A-Za-z0-9_]/) return 1
+        if (Setting[settings[i], "scope"] == "link" && text ~ /[$]/) has_variable = 1
+        if (Setting[settings[i], "scope"] == "neutral" && names_interface(text, name)) may_assign = 1
+    }
+    return has_variable && may_assign && !is_link_line(line)
 }
 
 # --- awk/interfaces/edit_routes.awk

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fc49bfa24c981905a7a0b90b8f6759f55e569c37d601effdbb9998d54f37af8c'
+digest='708d7924954bd6f68e6a534dc24512aa692fba712c82699aeef69c549ce5b24b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4a4ec8446f69fe0f8f4509e7460d5c884e5cfade1200eeb1c26500eca8c2cbfb'
+digest='bafe3f1e44d7f16129618f7c4ea2c2e05739250cdbc93eae2b8747fb460498e2'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -451,7 +451,9 @@ function move_line(line, name, heir,    text, size) {
 
 # etcnet expands variables in addresses, routes and rules (eval_string in its functions).
 # A variable that is set in the options of the old interface would be missing on its heir.
+# $NAME follows the move, but a name that is derived from it, such as $NAME.5, would mean another device.
 function uses_own_variable(code, name, heir,    variable) {
+    if (code ~ /[$](NAME|[{]NAME[}])(-|[.][0-9])|[$][{]NAME([}][A-Za-z0-9_]|[%#])|[A-Za-z0-9_-][$][{]?NAME/) return 1
     while (match(code, /[$][{]?[A-Za-z_][A-Za-z0-9_]*/)) {
         variable = substr(code, RSTART, RLENGTH)
         code = substr(code, RSTART + RLENGTH)

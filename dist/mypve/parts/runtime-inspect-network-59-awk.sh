@@ -286,7 +286,7 @@ function is_link_command(words,    program, arguments) {
     program = get_first_word(words)
     arguments = drop_first_word(words)
     if (program == "ip") return is_abbreviation(get_first_word(skip_ip_options(arguments)), "link")
-    if (program == "ifconfig") return arguments ~ / (mtu|txqueuelen|-?promisc|hw)( |$)/
+    if (program == "ifconfig") return arguments ~ / (mtu|txqueuelen|-?promisc|hw)( |$)|^[^ :]+ (up|down)$/
     if (program == "tc") return arguments ~ /(^| )(qdisc|class|filter) /
     if (program == "bridge") return arguments ~ /(^| )(link|fdb|mdb|vlan) /
     return has_word("ethtool mii-tool brctl vconfig ifenslave", program)
@@ -330,30 +330,41 @@ function has_only_link_commands(text) {
 
 # Returns the line TEXT as it must read once the interface NEW has the addresses of OLD.
 function move_commands(text, old, new,    commands, count, i, moved) {
+    if (old != new && has_only_link_commands(text)) return expand_iface_variable(text, old, 0)
     count = split_commands(text, commands)
     for (i = 1; i <= count; i++)
         moved = moved (is_comment(commands[i]) || old == new ? commands[i] : move_command(commands[i], old, new))
     return moved ""
 }
 
-# A link command must still mean the old device, and a file keeps its name.
+# A link command must still mean the old device, and a file or another device keeps its name.
 function move_command(command, old, new) {
     if (classify_command(get_command_words(command)) == "link") return expand_iface_variable(command, old, 0)
     return expand_iface_variable(rename_interface(command, old, new), old, 1)
 }
 
-function expand_iface_variable(text, name, only_in_paths,    done, variable) {
-    while (match(text, /[$](IFACE[A-Za-z0-9_]*|[{]IFACE[}])/)) {
+# With ONLY_IN_NAMES, the variable is expanded only as a part of the name of a file or another device, as in $IFACE.5.
+function expand_iface_variable(text, name, only_in_names,    done, variable, is_kept) {
+    while (match(text, /[$]([A-Za-z0-9_]+|[{][A-Za-z0-9_]+[}])/)) {
         done = done substr(text, 1, RSTART - 1)
         variable = substr(text, RSTART, RLENGTH)
         text = substr(text, RSTART + RLENGTH)
-        done = done (is_iface_variable(variable) && (!only_in_paths || ends_in_file_path(done)) ? name : variable)
+        is_kept = only_in_names && !ends_in_file_path(done) && is_whole_name(done, text)
+        done = done (is_iface_variable(variable) && !is_kept ? name : variable)
     }
     return done text
 }
 
+# Like stands_alone, for a variable. Quotes do not end a name, and an option letter is no part of it (-o$IFACE).
+function is_whole_name(before, after) {
+    gsub(/["\047]/, "", before)
+    gsub(/["\047]/, "", after)
+    sub(/[ \t]-[A-Za-z]$/, " ", before)
+    return stands_alone(before, after)
+}
+
 function is_iface_variable(word) {
-    return word == "$IFACE" || word == "${IFACE}"
+    return has_word("$IFACE ${IFACE} $LOGICAL ${LOGICAL}", word)
 }
 
 # In a dotted sysctl key, the dot of a VLAN name is written as a slash.

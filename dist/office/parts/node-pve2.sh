@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1c92a784b561366c18ebc5a5bca5d03fda06b3edb8d8fdfb0e1e3d509937de76'
+digest='073a77a69bb9e88234d2cc0b4118b0dfe9d6db994ebeb5ed5c08e8b0eed7e245'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

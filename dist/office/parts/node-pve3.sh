@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6d9d5f988efb4f958d86f3876bd008b9d35677f211d5bc4c7cb247d8c7fe4e7f'
+digest='49087e3ca2a1e839fd952d6e105ddd742d0c47c0f8faffd7f543772b1272c739'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

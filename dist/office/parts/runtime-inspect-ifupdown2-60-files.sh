@@ -20,7 +20,7 @@ want_interfaces() {
         unclear:*)
             unclear_lines=$(printf '%s\n' "${interfaces%x}" | sed 's/^unclear: //' |
                 hide_secrets quote /etc/network/interfaces)
-            [ "$phase" = want ] || need_failed --fault "net.unclear|lines=$unclear_lines" "these lines of /etc/network/interfaces cannot be changed safely: $unclear_lines" 'Edit those lines, then run the script again: list ports by name instead of by pattern, put each command on its own line, and remove a stray backslash. An option that pvegen does not know cannot follow the address to another interface: comment it out, and add it to the right stanza after apply. Open vSwitch interfaces are not managed: leave them out of the description, or convert them to Linux bridges first.'
+            [ "$phase" = want ] || need_failed --fault "net.unclear|lines=$unclear_lines" "these lines of /etc/network/interfaces cannot be changed safely: $unclear_lines" 'Edit those lines, then run the script again: list ports by name instead of by pattern, put each command on its own line, and remove a stray backslash. In a hook, replace variables with their values; if it cannot keep its place among the other hooks, comment it out until after apply. An option that pvegen does not know cannot follow the address to another interface: comment it out, and add it to the right stanza after apply. Open vSwitch interfaces are not managed: leave them out of the description, or convert them to Linux bridges first.'
             return 0
             ;;
         *' inet keep'*)

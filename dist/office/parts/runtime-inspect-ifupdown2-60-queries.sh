@@ -79,9 +79,24 @@ print_rule_removals() {
 }
 
 # files_of NIC HEIR: prints the commands in hooks that run a program which we do not know. If such a command names the
-# NIC, it could mean either the device or its address.
+# NIC, even by a variable, it could mean either the device or its address.
 files_of() {
-    query_interfaces unknown-commands | prefix_lines 'a command of the interface:'
+    { query_interfaces unknown-commands; print_device_scripts "$1"; } | prefix_lines 'a command of the interface:'
+}
+
+# print_device_scripts NIC: prints "IFACE=NIC PATH" for each script that a hook of the NIC calls, if it takes its
+# interface from the environment and configures a device. After the move it would configure the heir instead.
+print_device_scripts() {
+    query_interfaces hooks | awk -v nic="$1" '$1 == nic' | print_called_scripts | while read -r hook_script; do
+        if ! grep -q -s -I -E -e '^[^#]*[$][{]?(IFACE|LOGICAL)([^A-Za-z0-9_]|$)' "$hook_script"; then continue; fi
+        awk -v call="IFACE=$1 $hook_script" "$awk_common"'
+            /^[ \t]*IFACE=[^$]*$/ { Found = 0; exit }
+            {
+                for (Number = split_commands($0, Commands); Number > 0; Number--)
+                    if (classify_command(get_command_words(Commands[Number])) ~ /link|mixed/) Found = 1
+            }
+            END { if (Found) print call }' "$hook_script"
+    done
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -603,6 +618,7 @@ awk_interfaces_queries='
 #   boot               the addresses and ports that come up at boot, as commands of ip
 #   gateways           "NAME ROUTER" for each default route
 #   mtus               "NAME SIZE" for each MTU that an option or a command sets
+#   hooks              "NAME LINE" for each hook
 #   unknown-commands   the commands that run a program that we do not know when an interface comes up
 #   rule-removals      for each command that adds a routing rule, the command that deletes it
 
@@ -620,6 +636,7 @@ END {
     else if (Query == "boot") print_boot_commands()
     else if (Query == "gateways") print_values("gateway")
     else if (Query == "mtus") print_values("mtu set-mtu")
+    else if (Query == "hooks") print_hooks()
     else if (Query == "unknown-commands") print_unknown_commands()
     else if (Query == "rule-removals") print_rule_removals()
     else exit 2
@@ -693,7 +710,12 @@ function print_unknown_commands(    commands, count, i) {
     count = select_settings(File, "", "command", commands)
     for (i = 1; i <= count; i++)
         if (has_word("unknown mixed", classify_command(Setting[commands[i], "subject"])))
-            print squeeze_spaces(Setting[commands[i], "text"])
+            print squeeze_spaces(expand_iface_variable(Setting[commands[i], "text"], get_owner(commands[i]), 0))
+}
+
+function print_hooks(    lines, count, i) {
+    count = select_lines(File, "hook", lines)
+    for (i = 1; i <= count; i++) print get_interface(lines[i]), squeeze_spaces(Line[lines[i], "text"])
 }
 
 function print_rule_removals(    commands, count, i, words) {

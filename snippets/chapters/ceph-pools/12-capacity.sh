@@ -63,8 +63,8 @@ has_pool_statistics() {
         ! get_ceph_status '/pgmap/pgs_by_state/[0-9]*/state_name' | grep -q -e unknown
 }
 
-# list_data_pools: prints all data pools of the file system that uses $ceph_pool, or else that pool itself. Even a new
-# metadata pool has objects, and files in any data pool need the first one too ("fs ls" in MDSMonitor::preprocess_command).
+# list_data_pools: prints all data pools of the file system that uses $ceph_pool, or else that pool itself. Even a
+# new metadata pool has objects, so the data pools decide for it ("fs ls" in MDSMonitor::preprocess_command).
 list_data_pools() {
     file_systems=$(ask_ceph fs ls --format json | flatten_json) || return 1
     printf '%s\n' "$file_systems" | awk -v pool="$ceph_pool" '

@@ -6,7 +6,8 @@
 # "secret" command creates it.
 want_secret_storage() {
     # "pvesm add" deletes a key that it is not given (on_add_hook in PVE::Storage::PBSPlugin).
-    if [ "$phase-${secret:-}" = "need-storage/$2" ] && [ -e "/etc/pve/priv/storage/$2.enc" ] && is_new_storage "$2"; then
+    if [ "$phase-${secret:-}" = "need-storage/$2" ] && [ -e "/etc/pve/priv/storage/$2.enc" ] &&
+        is_new_storage "$2"; then
         need_failed {{ fault("storage.stray_key", id=v("$2")) }} {{ m("storage.stray_key_do", id=v("$2")) }}
     fi
     if [ "$phase-${secret:-}" = "want-storage/$2" ]; then

@@ -3,22 +3,25 @@
 # PVE::API2::Storage::Config).
 # CHAPTER storage-volumes {{ digest }}
 
-# check_storage_volumes WORD...: refuses each change of the storage $storage_id that may cut off a volume, and then fails.
-# apply checks again just before the change, because /etc/pve may not have been readable at its start. See want_thing.
+# check_storage_volumes WORD...: refuses each change of the storage $storage_id that may cut off a volume, and then
+# fails. apply checks again just before the change, because /etc/pve may have been unreadable at its start.
 check_storage_volumes() {
     thing=storage/$storage_id
     if [ -z "$makes" ] || [ "${secret:-$thing}" != "$thing" ] || [ ! -d /etc/pve/nodes ]; then return 0; fi
     if [ "$phase" = want ] && [ "$call" != apply ]; then return 0; fi
     if ! storage_volumes=$(list_storage_volumes); then
-        refuse_storage_change {{ fault("storage.guests_unknown", id=v("$storage_id")) }} {{ m("storage.guests_unknown_do") }}
+        refuse_storage_change {{ fault("storage.guests_unknown", id=v("$storage_id")) }} \
+            {{ m("storage.guests_unknown_do") }}
         return 1
     fi
     if [ -z "$storage_volumes" ] || { [ "$node" != "$maker" ] && ! is_member; }; then return 0; fi
     thing_create='' thing_change='' cut_status=0
-    if thing_is "$@" || [ -n "$other_is" ] || { [ "$storage_id" != local ] && is_new_storage "$storage_id"; }; then return 0; fi
+    if [ "$storage_id" != local ] && is_new_storage "$storage_id"; then return 0; fi
+    if thing_is "$@" || [ -n "$other_is" ]; then return 0; fi
     while IFS='=' read -r _ cut_old && IFS='=' read -r cut_key cut_new; do
         cut_key=${cut_key#+}
-        cut_volumes=$(printf '%s\n' "$storage_volumes" | select_cut_volumes "$cut_key" "$cut_old" "$cut_new" | summarize_volumes)
+        cut_volumes=$(printf '%s\n' "$storage_volumes" |
+            select_cut_volumes "$cut_key" "$cut_old" "$cut_new" | summarize_volumes)
         if [ -z "$cut_volumes" ]; then continue; fi
         cut_command=$(as_typed pvesm set "$storage_id" "--$cut_key" "$cut_new") cut_status=1
         refuse_storage_change {{ fault("storage.cuts_volumes", option=v("$cut_key"), id=v("$storage_id"), volumes=v("$cut_volumes")) }} \
@@ -49,11 +52,13 @@ list_storage_volumes() {
 # A VM does not start if the storage lacks the content type of a volume (check_volume_storage_type in PVE::QemuServer).
 select_cut_volumes() {
     if is_storage_change_safe "$@"; then return 0; fi
-    awk -v key="$1" -v old="$2" -v new="$3" -v id="$storage_id" -v node="$node" -v is_mounted="$(has_mountpoint "$@" && echo yes)" '
+    awk -v key="$1" -v old="$2" -v new="$3" -v id="$storage_id" -v node="$node" \
+        -v is_mounted="$(has_mountpoint "$@" && echo yes)" '
         function has(list, word) { gsub(/[; ]/, ",", list); return list == "" || index("," list ",", "," word ",") }
         function loses(word) { return has(old, word) && !has(new, word) }
         key == "nodes" && !loses($1) { next }
-        key == "content" && !(index($6, id ":") == 1 && loses($6 ~ /:iso\// ? "iso" : $2 == "lxc" ? "rootdir" : "images")) { next }
+        { content = $6 ~ /:iso\// ? "iso" : $2 == "lxc" ? "rootdir" : "images" }
+        key == "content" && !(index($6, id ":") == 1 && loses(content)) { next }
         # The mounts of other nodes are unknown.
         is_mounted && $1 == node { next }
         { print }'

@@ -90,11 +90,12 @@ print_device_scripts() {
     query_interfaces hooks | awk -v nic="$1" '$1 == nic' | print_called_scripts | while read -r hook_script; do
         if ! grep -q -s -I -E -e '^[^#]*[$][{]?(IFACE|LOGICAL)([^A-Za-z0-9_]|$)' "$hook_script"; then continue; fi
         awk -v call="IFACE=$1 $hook_script" "$awk_common"'
-            /^[ \t]*IFACE=[^$]*$/ { exit }
+            /^[ \t]*IFACE=[^$]*$/ { Found = 0; exit }
             {
                 for (Number = split_commands($0, Commands); Number > 0; Number--)
-                    if (has_word("link mixed", classify_command(get_command_words(Commands[Number])))) { print call; exit }
-            }' "$hook_script"
+                    if (classify_command(get_command_words(Commands[Number])) ~ /link|mixed/) Found = 1
+            }
+            END { if (Found) print call }' "$hook_script"
     done
 }
 

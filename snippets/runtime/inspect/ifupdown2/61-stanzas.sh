@@ -59,4 +59,5 @@ print_resolver_state() {
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_interfaces_merge={{ awk("interfaces/merge", "interfaces/edit", "interfaces/edit_moves", "interfaces/edit_addresses",
-    "interfaces/edit_hooks", "interfaces/edit_routes", "interfaces/edit_ports", "interfaces/edit_mtu", "interfaces/edit_lines") }}
+    "interfaces/edit_hooks", "interfaces/edit_routes", "interfaces/edit_ports", "interfaces/edit_mtu",
+    "interfaces/edit_lines") }}
