@@ -85,12 +85,12 @@ else
 	$(PYTEST) -q -m 'not vm' tests/lab $(wildcard tests/contracts)
 endif
 
-# The etcnet contracts and the wiki's cluster. ETCNET=DIR names an installed etcnet, which replaces the mock in every target.
+# The etcnet contracts and the wiki's cluster. ETCNET=DIR names an installed etcnet, which replaces the mock (docs/lab.md).
 ifeq ($(origin ETCNET),command line)
 export PVEGEN_ETCNET = $(if $(filter-out /%,$(firstword $(ETCNET))),$(CALLER)/)$(ETCNET)
 endif
 etcnet-check:
-	$(PYTEST) -q $(wildcard tests/contracts/in_sandbox/test_etcnet.py tests/scripts/test_*etcnet*.py)
+	$(PYTEST) -q tests/contracts/in_sandbox/test_etcnet.py tests/scripts/test_wiki_cluster.py
 
 # Every network and cluster of the virtual machine (docs/lab-vm.md), for changes to bonds and VLANs: hours, in no tier.
 lab-networks:
