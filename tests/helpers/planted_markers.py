@@ -41,7 +41,7 @@ _OTHER_FILES = {
     "user:anna@pve:1:0:HARMLESSfirst:HARMLESSlast:anna@example.org:HARMLESSuser:PLANTEDkeys:\n"
     "token:anna@pve!ci:0:1:HARMLESStoken:\ngroup:admins:anna@pve:HARMLESSgroup:\npool:web:HARMLESSpool:::\n",
     "jobs.cfg": "vzdump: nightly\n\tschedule 21:00\n\tall 1\n\tstorage local\n\tcomment HARMLESSjob\n"
-    "\tscript /root/hook-PLANTEDscript\n\tfuture PLANTEDjob\n",
+    "\tscript /root/hook --key=PLANTEDscript\n\tfuture PLANTEDjob\n",
     "vzdump.cron": "0 21 * * * root vzdump 100 --storage local --future PLANTEDcron && curl https://example.org/PLANTEDping\n",
     "firewall/cluster.fw": "# PLANTEDfirewall\n[RULES]\nIN SSH(ACCEPT) # PLANTEDrule\n",
     "plugin.cfg": "password: PLANTEDunknownfile\n",
