@@ -1,4 +1,4 @@
-"""Custom snippets copied from the last release must keep building with today's pvegen, not the packed 0.2.0."""
+"""Custom snippets copied from a release since 0.3.0 must keep building with today's pvegen, not the packed 0.2.0."""
 
 from __future__ import annotations
 
@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
-from history import LAST_RELEASE, export_release
+from history import RELEASES, export_release
+from scripts.acme_support import ACCOUNT, BY_HTTP, EXAMPLE_CA
 
 from pvegen.build import build_clusters
 from pvegen.describe.derivation.views import View
@@ -22,11 +23,11 @@ OVERRIDABLE = ("steps", "files", "messages")
 FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
 
 
-@pytest.fixture(scope="module")
-def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Returns a folder with the snippets of the last release, and descriptions that were valid for it."""
+@pytest.fixture(scope="module", params=RELEASES[RELEASES.index("9929fbd0") :])
+def release(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Returns a folder with the snippets of a release, and descriptions that were valid for it."""
     paths = ("snippets", "examples", "tests/fixtures/descriptions", "tests/golden/rich.toml")
-    return export_release(LAST_RELEASE, tmp_path_factory.mktemp("release"), *paths)
+    return export_release(request.param, tmp_path_factory.mktemp("release"), *paths)
 
 
 @pytest.fixture(scope="module")
@@ -41,7 +42,16 @@ def views(release: Path) -> list[View]:
     qdevice = (
         workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]) + '[qdevice]\naddress = "10.0.0.9"\n'
     )
-    for name, text in {"ceph.toml": ceph, "qdevice.toml": qdevice}.items():
+    texts = {"ceph.toml": ceph, "qdevice.toml": qdevice}
+    if (release / "snippets/steps/disks.sh").exists():
+        one_node = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
+        existing = (release / "tests/fixtures/descriptions/existing_network.toml").read_text("utf-8")
+        texts["acme.toml"] = one_node + BY_HTTP + ACCOUNT + EXAMPLE_CA
+        texts["disks.toml"] = (
+            one_node + '[[node.zfs]]\nname = "tank"\nraidlevel = "single"\ndevices = ["/dev/disk/by-id/ata-DISK_1"]\n'
+        )
+        texts["existing_etcnet.toml"] = existing.replace('"pve-9"', '"alt-p10"')
+    for name, text in texts.items():
         (release / name).write_text(text, "utf-8")
     paths = [path for path in sorted(release.rglob("*.toml")) if "snippets" not in path.relative_to(release).parts]
     return [view for view in map(workstation.load_view, paths) if len(view.nodes) <= 5]
