@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bafe3f1e44d7f16129618f7c4ea2c2e05739250cdbc93eae2b8747fb460498e2'
+digest='e19e4d070c9a99ee6c282b2908beb38fc4f052294f386ba784ddbd8b1445897a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1325,7 +1325,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet d9ecfa8c3ae2194da289153ea5c9e534e60f1b0486259ac2270fb2ba3d8b5542
+# RUNTIME 0.5.0 etcnet c8a63af23a62d1411eab91740a12ebb34b729d05fc5993d47279097bea79e413
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1333,7 +1333,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 8206f9b9e2c402862343d5f438c63794027d1915cc5e91401a7195da324117db
+# HANDS e6072de8b09c1997a14392694df38588d63686488fe6440cf9564727b778fe01
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -2204,7 +2204,9 @@ clear_interface() {
 # run_missing FILE: runs the commands that are needed to put the state lines in the file into effect.
 run_missing() {
     # Three passes, because a route may depend on one that is listed after it.
-    for _ in 1 2 3; do
+    for missing_pass in 1 2 3; do
+        # A bridge with STP needs 30 seconds to get a carrier, and only then does the kernel test its addresses.
+        if [ "$missing_pass" = 2 ]; then within 40 are_route_sources_ready "$1"; fi
         # "add" fails if the destination already has a route. A default route replaces that; others are appended.
         print_missing_state "$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
             while read -r line; do
@@ -6259,6 +6261,15 @@ print_missing_state() {
     filter_missing settings <"$1"
 }
 
+# are_route_sources_ready FILE: returns false while a missing IPv6 route in the file has a source address that is still
+# being tested for duplicates. Until then the kernel rejects the route (ipv6_chk_addr in ip6_route_info_create).
+are_route_sources_ready() {
+    grep -q -e '^ip -6 route .* src ' "$1" || return 0
+    for route_source in $(print_missing_state "$1" | sed -n 's/^ip -6 route .* src \([^ ]*\).*/\1/p'); do
+        if ip -o -6 address show to "$route_source" tentative | grep -q -v -e dadfailed; then return 1; fi
+    done
+}
+
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
     actual=$(filter_missing <<END
@@ -6932,8 +6943,9 @@ function is_restored_by_rollback(item,    word) {
     if (!(word in IsRunning) || item["is_dynamic"]) return 0
     # A file that mentions the same address probably does so for another purpose in these cases.
     if (has_word(item["text"], "lladdr") || item["table"] != "") return 1
-    if (item["family"] == "-4" && item["metric"] != "") return 1
-    return !is_mentioned("files", word) && !is_mentioned("new", word)
+    if (item["family"] == "-4" && (item["metric"] != "" || item["is_gateway"])) return 1
+    # The present files do not count if they are the ones that the rollback replaces.
+    return !is_mentioned("new", word) && (!is_mentioned("files", word) || is_mentioned("old", word))
 }
 
 # --- awk/running/carry_routes.awk
@@ -7074,7 +7086,7 @@ print_carried_state() {
     {
         sed 's/^/described /' "$switch/state"
         grep -r -h -e '' "$switch/old" | sed 's/^/old /'
-        grep -r -h -e '' "$switch/new" | sed 's/^/new /'
+        print_new_lines | sed 's/^/new /'
         network_text | sed 's/^/files /'
         for name in $network_interfaces; do echo "/sys/class/net/$name"/upper_*; done |
             sed 's/[^ ]*upper_//g; s/^/stacked /'
@@ -7083,6 +7095,14 @@ print_carried_state() {
         if [ "$call" = rollback ]; then print_original_state | sed 's/^/original /'; fi
     } 2>/dev/null |
         awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_mentions$awk_carry_over"
+}
+
+# print_new_lines: prints the lines of the staged files. A rollback omits the addresses and routes that have no effect
+# in etcnet's files because of a trailing comment: if they were in effect originally, they were added manually.
+print_new_lines() {
+    ineffective='^$'
+    if [ "$call" = rollback ]; then ineffective='^[^:]*/ipv[46](address|route):.*[[:blank:]]#'; fi
+    grep -r -H -e '' "$switch/new" | grep -v -E -e "$ineffective" | cut -d : -f 2-
 }
 
 # print_original_state: prints the state lines from before pvegen's first network change (see save_old_network), except
@@ -7302,7 +7322,7 @@ network_files() {
     case $files_text in
         unclear:*)
             unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p' | hide_secrets quote)
-            [ "$phase" = want ] || need_failed --fault "etcnet.unclear|lines=$unclear" "the script cannot safely edit these lines of etcnet's files: $unclear" 'Write each option as one NAME=VALUE on a line of its own, and replace variables with their values. Then run the script again.'
+            [ "$phase" = want ] || need_failed --fault "etcnet.unclear|lines=$unclear" "the script cannot safely edit these lines of etcnet's files: $unclear" 'Write each option as one NAME=VALUE on a line of its own, and replace variables with their values. Put each comment on a line that starts with #. Then run the script again.'
             return 0
             ;;
         'nothing to keep'*)
@@ -7443,6 +7463,7 @@ awk_etcnet_model='
 #   router, metric    of a route
 #   attributes        of a route: its words besides the destination, the router and the device
 #   unclear           true if the line may set an option that we rely on, in a way that we cannot read
+#   is_rejected       true if etcnet passes its comment on to ip or sysctl, so that the line has no effect
 #   is_unfinished     true if an open quote or a backslash continues the option on the next physical line
 #   mark              of a wanted line: when to write it (main.awk)
 #   is_moved          true if an edit has moved it here from another interface
@@ -7480,6 +7501,13 @@ function link_first(line,    file) {
     Lines[file] = Lines[file] == "" ? line "" : line " " Lines[file]
 }
 
+function link_before(line, successor,    file, lines) {
+    file = get_file_key(line)
+    lines = " " Lines[file] " "
+    sub(" " successor " ", " " line " " successor " ", lines)
+    Lines[file] = squeeze_spaces(lines)
+}
+
 function unlink_line(line,    file, lines) {
     file = get_file_key(line)
     lines = " " Lines[file] " "
@@ -7505,6 +7533,12 @@ function select_lines(name, file, key, found,    all, total, i, count) {
 function find_last_line(name, file, key,    lines, count) {
     count = select_lines(name, file, key, lines)
     return count ? lines[count] : 0
+}
+
+# Returns the MTU that the interface'\''s iplink sets, or "".
+function get_mtu(name,    line) {
+    line = find_last_line(name, "iplink", "mtu")
+    return line && !Line[line, "is_rejected"] ? Line[line, "value"] : ""
 }
 
 function get_file_text(name, file,    lines, count, i, text) {
@@ -7559,6 +7593,11 @@ function ignores_static_addresses(method) {
     return asks_for_lease(method) && method !~ /static/
 }
 
+# Only these methods always apply ipv6address (config-ipv6). "" stands for etcnet'\''s default, "static".
+function applies_static_ipv6(method) {
+    return method == "" || method ~ /^(dhcp[-, ])?static$/
+}
+
 # --- awk/etcnet/parse.awk
 # From text to the model. Edits never patch the meaning of a line: they give it
 # a new text and parse that, so text and meaning cannot diverge.
@@ -7587,6 +7626,7 @@ function parse_line(line, text,    file, words) {
     define_line(line, "", "")
     Line[line, "router"] = Line[line, "metric"] = Line[line, "attributes"] = ""
     Line[line, "unclear"] = Line[line, "is_unfinished"] = 0
+    Line[line, "is_rejected"] = file ~ /^(ip|sysctl)/ && has_inline_comment(text)
     if (file ~ /^options/) {
         parse_option(line, text)
         return
@@ -7612,6 +7652,11 @@ function get_code(text) {
 
 function measure_code(text) {
     return match(text, /(^|[ \t]+)#/) ? RSTART - 1 : length(text)
+}
+
+# etcnet skips only lines with "#" in the first column (DENOISE in its functions).
+function has_inline_comment(text) {
+    return text !~ /^#/ && measure_code(text) < length(text)
 }
 
 # The line holds the arguments of "ip address add dev NAME". The CIDR is "" if we cannot read it.
@@ -7643,7 +7688,7 @@ function parse_route_line(line, words,    destination, device, table) {
 }
 
 function parse_plain_line(line, words,    value) {
-    if (Line[line, "file"] == "sysctl.conf") sub(/ ?= ?/, " ", words)
+    if (Line[line, "file"] ~ /^sysctl[.]conf/) sub(/ ?= ?/, " ", words)
     value = drop_first_word(words)
     if (get_first_word(words) == "nameserver" && parse_address(value) != "") value = parse_address(value)
     define_line(line, get_first_word(words), value)
@@ -7734,7 +7779,9 @@ function edit_files(    names, count, i) {
     for (i = 1; i <= count; i++) {
         prefer_described_addresses(names[i])
         override_disabling_defaults(names[i])
+        pass_on_default_sysctls(names[i])
     }
+    for (i = 1; i <= count; i++) separate_comments(names[i])
 }
 
 function survey_interface(name,    ports, i, lines, count) {
@@ -7887,7 +7934,7 @@ function uses_own_variable(code, name, heir,    variable) {
 function delete_duplicates(name, file,    lines, count, i, meaning, seen) {
     count = select_lines(name, file, "", lines)
     for (i = 1; i <= count; i++) {
-        if (Line[lines[i], "key"] == "") continue
+        if (Line[lines[i], "key"] == "" || Line[lines[i], "is_rejected"]) continue
         meaning = get_meaning(lines[i])
         if (meaning in seen) unlink_line(lines[i])
         seen[meaning] = 1
@@ -7908,6 +7955,30 @@ function pass_on_ipv6(name, heir,    own, lines) {
     if (own && !((name, "options", "CONFIG_IPV6") in WantedLine) && !is_heir(name)) unlink_line(own)
     if (!is_yes(find_own_value(heir, "CONFIG_IPV6")) && (own || !is_yes(get_option(heir, "CONFIG_IPV6"))))
         set_line(heir, "options", "CONFIG_IPV6", "CONFIG_IPV6=yes")
+}
+
+# etcnet applies default/sysctl.conf-TYPE only to interfaces of that type (ifup-common), so an heir of another type
+# needs its own copy. The copies come last, because etcnet stops reading a file at a short name that it does not know.
+function pass_on_default_sysctls(name,    heir, file, lines, count, i, key) {
+    if (!(name in Heir)) return
+    heir = Heir[name]
+    file = "sysctl.conf-" get_type(name)
+    count = select_lines("default", file, "", lines)
+    for (i = 1; i <= count; i++) {
+        key = Line[lines[i], "key"]
+        if (key == "" || Line[lines[i], "is_rejected"] || lines[i] != find_last_line("default", file, key)) continue
+        if (needs_sysctl(heir, key, name))
+            append_line(heir, "sysctl.conf", rename_interface(Line[lines[i], "text"], name, heir))
+    }
+}
+
+# A key with a dot is a full name, which concerns the heir only if it names the interface.
+function needs_sysctl(heir, key, name,    new_key) {
+    new_key = rename_interface(key, name, heir)
+    if (key ~ /[.]/ && new_key == key) return 0
+    if (key ~ /disable_ipv6$/ && has_described_ipv6(heir)) return 0
+    if (find_last_line(heir, "sysctl.conf", new_key)) return 0
+    return !find_last_line("default", "sysctl.conf-" get_type(heir), new_key)
 }
 
 function is_heir(name,    other) {
@@ -7933,11 +8004,6 @@ function raise_mtu_of_new_port(name,    upper) {
     upper = name
     while ((upper in Upper) && get_mtu(upper) == "") upper = Upper[upper]
     if (upper != name && get_mtu(upper) + 0 > 1500) append_line(name, "iplink", "mtu " get_mtu(upper))
-}
-
-function get_mtu(name,    line) {
-    line = find_last_line(name, "iplink", "mtu")
-    return line ? Line[line, "value"] : ""
 }
 
 # --- awk/etcnet/edit_addresses.awk
@@ -8187,7 +8253,7 @@ function ensure_method(want,    name, method) {
         return 0
     }
     if (method == "keep") method = KeptMethod[name]
-    if (method == "static" && (name in UsesDhcp6)) method = "dhcp6"
+    if (method == "static" && (name in UsesDhcp6) && !has_described_ipv6(name)) method = "dhcp6"
     if (method == "static" && Method[name] == "none" && !((name, "has_address") in Described) && !is_heir(name))
         return 0
     if (method != Line[want, "value"]) {
@@ -8209,6 +8275,50 @@ function ensure_name_server(want,    have, lines, count, i) {
         return lines[i]
     }
     return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])
+}
+
+# --- awk/etcnet/edit_comments.awk
+# Comments that etcnet passes on to ip or sysctl, which then reject the line. A described line gets its
+# comment on a line of its own. Any other such line stays as it is: without effect.
+
+function separate_comments(name,    files, i, lines, count, j) {
+    for (i = split(Files, files, " "); i > 0; i--) {
+        count = select_lines(name, files[i], "", lines)
+        for (j = 1; j <= count; j++) {
+            if (!Line[lines[j], "is_rejected"]) continue
+            if (blocks_later_line(lines, j, count)) refuse_line(lines[j])
+            else if (Line[lines[j], "is_described"] && !has_working_copy(lines[j])) separate_comment(lines[j])
+        }
+    }
+}
+
+# etcnet feeds these files to xargs, which stops at the first line that ip rejects (xargise_file in its functions).
+# Returns true if LINES[AT] would disable a line that must work, or if its repair would enable an undescribed one.
+function blocks_later_line(lines, at, count,    line, later) {
+    line = lines[at]
+    if (!has_word("iplink ipneigh ipv6address", Line[line, "file"])) return 0
+    while (++at <= count) {
+        later = lines[at]
+        if (Line[later, "key"] == "") continue
+        if (!Line[later, "is_described"] != !Line[line, "is_described"]) return 1
+        if (!Line[line, "is_described"] && Line[line, "is_moved"] && !Line[later, "is_moved"]) return 1
+    }
+    return 0
+}
+
+function has_working_copy(line,    lines, i) {
+    for (i = select_lines(Line[line, "interface"], Line[line, "file"], Line[line, "key"], lines); i > 0; i--)
+        if (!Line[lines[i], "is_rejected"] && get_meaning(lines[i]) == get_meaning(line)) return 1
+    return 0
+}
+
+function separate_comment(line,    text, size, comment) {
+    text = Line[line, "text"]
+    size = measure_code(text)
+    comment = substr(text, size + 1)
+    sub(/^[ \t]+/, "", comment)
+    parse_line(line, substr(text, 1, size))
+    link_before(create_line(Line[line, "interface"], Line[line, "file"], comment), line)
 }
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -8280,12 +8390,16 @@ function print_replaced_addresses(    old) {
     for (old in Successor) print old "=" Successor[old]
 }
 
-# Prints each interface that has a described IPv4 address, which etcnet would ignore because of a lease.
-function print_leased_interfaces(    names, count, i) {
+# Prints each interface that has a described address, which etcnet would ignore because of a lease. With "dhcp-static",
+# ipv4address is only a fallback for a failed request (config-ipv4).
+function print_leased_interfaces(    names, count, i, method) {
     count = split(Ours, names, " ")
-    for (i = 1; i <= count; i++)
-        if ((names[i] in HasPrimaryAddress) && ignores_static_addresses(get_option(names[i], "BOOTPROTO")))
+    for (i = 1; i <= count; i++) {
+        method = get_option(names[i], "BOOTPROTO")
+        if (!asks_for_lease(method)) continue
+        if ((names[i] in HasPrimaryAddress) || (has_described_ipv6(names[i]) && !applies_static_ipv6(method)))
             print names[i]
+    }
 }
 
 # --- awk/etcnet/main.awk
@@ -8294,7 +8408,7 @@ function print_leased_interfaces(    names, count, i) {
 #
 #   = described   the described state lines (running/state_lines.awk)
 #   = missing     those of them that are not in effect
-#   = files       NAME/FILE:TEXT for each line of the present files, including the default options
+#   = files       NAME/FILE:TEXT for each line of the present files, including those in default/
 #   = wanted      NAME/FILE, a mark and TEXT for each described line. The mark says when to write it:
 #                   :  always
 #                   ~  in a new file, or if etcnet would otherwise use another value
@@ -8332,6 +8446,10 @@ function record_missing(item) {
     if (is_link_item(item, "master")) IsNewPort[item["interface"]] = GetsNewPort[item["value"]] = 1
 }
 
+function has_described_ipv6(name) {
+    return (name, "ipv6address", "address") in WantedLine
+}
+
 # A wanted line is parsed like any other, but belongs to no file. Wanted[1..WantedCount] lists them.
 function read_wanted_line(record,    at, path, line) {
     at = match(record, /[:~+?]/)
@@ -8361,7 +8479,7 @@ function answer_query(    names, count, i) {
         if (names[i] == "default") continue
         if (Query == "boot") print_boot_state(names[i])
         else if (Query == "gateways") print_gateways(names[i])
-        else if (Query == "mtus" && find_last_line(names[i], "iplink", "mtu")) print names[i]
+        else if (Query == "mtus" && get_mtu(names[i]) != "") print names[i]
     }
 }
 
@@ -8374,7 +8492,8 @@ function print_boot_state(name) {
 function print_addresses(name, file,    lines, count, i) {
     count = select_lines(name, file, "address", lines)
     for (i = 1; i <= count; i++)
-        if (Line[lines[i], "value"] != "") print "ip address add", Line[lines[i], "value"], "dev", name
+        if (Line[lines[i], "value"] != "" && !Line[lines[i], "is_rejected"])
+            print "ip address add", Line[lines[i], "value"], "dev", name
 }
 
 function print_ports(name,    ports, count, i) {
@@ -8387,7 +8506,8 @@ function print_ports(name,    ports, count, i) {
 function print_gateways(name,    lines, count, i) {
     count = select_lines(name, "ipv4route", "route", lines)
     for (i = 1; i <= count; i++)
-        if (Line[lines[i], "value"] == "0.0.0.0/0" && Line[lines[i], "router"] != "") print Line[lines[i], "router"]
+        if (Line[lines[i], "value"] == "0.0.0.0/0" && Line[lines[i], "router"] != "" && !Line[lines[i], "is_rejected"])
+            print Line[lines[i], "router"]
 }
 '
 
@@ -8406,11 +8526,11 @@ new_network() {
         "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_edits$awk_etcnet_main"
 }
 
-# print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for the default options.
+# print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for their defaults.
 print_described_files() {
     (
         cd /etc/net/ifaces 2>/dev/null || exit 0
-        set -- default/options* default/options*.d/*
+        set -- default/options* default/options*.d/* default/sysctl.conf-*
         for name in $network_interfaces; do
             for file in $etcnet_files; do set -- "$@" "$name/$file"; done
             set -- "$@" "$name"/options.d/*

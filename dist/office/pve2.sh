@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='073a77a69bb9e88234d2cc0b4118b0dfe9d6db994ebeb5ed5c08e8b0eed7e245'
+digest='477d6652ae0f46d055ad6661065aefe97a16ee8f46a079e117fa6e6675ee3b3b'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1203,7 +1203,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 c356f5578ce67b83069c871cfc767db92313c56c4f549e8445eba16fe9048bca
+# RUNTIME 0.5.0 ifupdown2 e015b8c8da19154bd53441b41ff3aa3ba3d02de78620e0fe664e08e3d67a9ec7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1211,7 +1211,7 @@ accepts_writes() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS d067bbcbf34ef5485923c6277ff31e1df8d3478fc550a8034c4fcbadfd34e1e6
+# HANDS 460abf00b2f0df4ed8131f7243d0f9c6baff44f5cc9eb548fdac75473be08bf9
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -2082,7 +2082,9 @@ clear_interface() {
 # run_missing FILE: runs the commands that are needed to put the state lines in the file into effect.
 run_missing() {
     # Three passes, because a route may depend on one that is listed after it.
-    for _ in 1 2 3; do
+    for missing_pass in 1 2 3; do
+        # A bridge with STP needs 30 seconds to get a carrier, and only then does the kernel test its addresses.
+        if [ "$missing_pass" = 2 ]; then within 40 are_route_sources_ready "$1"; fi
         # "add" fails if the destination already has a route. A default route replaces that; others are appended.
         print_missing_state "$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
             while read -r line; do
@@ -6138,6 +6140,15 @@ print_missing_state() {
     filter_missing settings <"$1"
 }
 
+# are_route_sources_ready FILE: returns false while a missing IPv6 route in the file has a source address that is still
+# being tested for duplicates. Until then the kernel rejects the route (ipv6_chk_addr in ip6_route_info_create).
+are_route_sources_ready() {
+    grep -q -e '^ip -6 route .* src ' "$1" || return 0
+    for route_source in $(print_missing_state "$1" | sed -n 's/^ip -6 route .* src \([^ ]*\).*/\1/p'); do
+        if ip -o -6 address show to "$route_source" tentative | grep -q -v -e dadfailed; then return 1; fi
+    done
+}
+
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
     actual=$(filter_missing <<END
@@ -6811,8 +6822,9 @@ function is_restored_by_rollback(item,    word) {
     if (!(word in IsRunning) || item["is_dynamic"]) return 0
     # A file that mentions the same address probably does so for another purpose in these cases.
     if (has_word(item["text"], "lladdr") || item["table"] != "") return 1
-    if (item["family"] == "-4" && item["metric"] != "") return 1
-    return !is_mentioned("files", word) && !is_mentioned("new", word)
+    if (item["family"] == "-4" && (item["metric"] != "" || item["is_gateway"])) return 1
+    # The present files do not count if they are the ones that the rollback replaces.
+    return !is_mentioned("new", word) && (!is_mentioned("files", word) || is_mentioned("old", word))
 }
 
 # --- awk/running/carry_routes.awk
@@ -6953,7 +6965,7 @@ print_carried_state() {
     {
         sed 's/^/described /' "$switch/state"
         grep -r -h -e '' "$switch/old" | sed 's/^/old /'
-        grep -r -h -e '' "$switch/new" | sed 's/^/new /'
+        print_new_lines | sed 's/^/new /'
         network_text | sed 's/^/files /'
         for name in $network_interfaces; do echo "/sys/class/net/$name"/upper_*; done |
             sed 's/[^ ]*upper_//g; s/^/stacked /'
@@ -6962,6 +6974,14 @@ print_carried_state() {
         if [ "$call" = rollback ]; then print_original_state | sed 's/^/original /'; fi
     } 2>/dev/null |
         awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_mentions$awk_carry_over"
+}
+
+# print_new_lines: prints the lines of the staged files. A rollback omits the addresses and routes that have no effect
+# in etcnet's files because of a trailing comment: if they were in effect originally, they were added manually.
+print_new_lines() {
+    ineffective='^$'
+    if [ "$call" = rollback ]; then ineffective='^[^:]*/ipv[46](address|route):.*[[:blank:]]#'; fi
+    grep -r -H -e '' "$switch/new" | grep -v -E -e "$ineffective" | cut -d : -f 2-
 }
 
 # print_original_state: prints the state lines from before pvegen's first network change (see save_old_network), except

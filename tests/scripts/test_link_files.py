@@ -58,6 +58,16 @@ def test_rollback_restores_the_mtu_and_a_manually_added_route() -> None:
         assert "via 10.0.0.2 dev eth0" in box.run("ip route show 10.8.0.0/16").stdout
 
 
+def test_rollback_restores_the_mtu_of_a_bridge_that_a_later_port_has_lowered() -> None:
+    with Nodes(WIKI, ["pve1"], key=False) as nodes:
+        box = nodes["pve1"]
+        run_only_bridge(nodes).expect(0)
+        box.run("ip link add vpn0 mtu 1280 type veth peer name vpn1 && ip link set vpn0 master vmbr0 up").check()
+        assert read_links(box)["vmbr0"] == (None, 1280)
+        run_only_bridge(nodes, "rollback").expect(0)
+        assert read_links(box)["vmbr0"] == (None, 1500)
+
+
 def test_the_automatic_revert_removes_the_link_file_and_its_directory() -> None:
     with Nodes(support.replace_each(WIKI, UNREACHABLE_GATEWAY), ["pve1"], key=False) as nodes:
         run_until_reverted(nodes, "10.0.0.9")

@@ -18,7 +18,7 @@ EDITS = ("edit", "edit_lines", "edit_moves", "edit_hooks", "edit_addresses", "ed
 STATE = (*COMMON, "running/state_lines")
 HEIRS, MENTIONS = "running/heirs", "running/mentions"
 ETCNET_MODEL = ("etcnet/model", "etcnet/parse")
-ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "print", "main")
+ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "edit_comments", "print", "main")
 # The files that form one program.
 PROGRAMS = {
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/filter"),

@@ -398,7 +398,7 @@ CASES = {
         {
             **BRIDGED,
             "vmbr0/options": "TYPE=bri\nHOST=eth0 # it's not eth1\n",
-            "vmbr0/ipv4route": "default via 10.0.0.1 # was in table 5\n",
+            "vmbr0/ipv4route": "# was in table 5\ndefault via 10.0.0.1\n",
             "vmbr0/brctl": "#\tnot\tyet\nstp AUTO on\n",
         },
     ),

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='708d7924954bd6f68e6a534dc24512aa692fba712c82699aeef69c549ce5b24b'
+digest='594dd27a5b00a6d47db8a7a02a930a84336851ed4d9f9fb3d4821c767553df34'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

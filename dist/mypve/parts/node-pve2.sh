@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bafe3f1e44d7f16129618f7c4ea2c2e05739250cdbc93eae2b8747fb460498e2'
+digest='e19e4d070c9a99ee6c282b2908beb38fc4f052294f386ba784ddbd8b1445897a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

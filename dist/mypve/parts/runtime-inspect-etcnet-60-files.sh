@@ -22,7 +22,7 @@ network_files() {
     case $files_text in
         unclear:*)
             unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p' | hide_secrets quote)
-            [ "$phase" = want ] || need_failed --fault "etcnet.unclear|lines=$unclear" "the script cannot safely edit these lines of etcnet's files: $unclear" 'Write each option as one NAME=VALUE on a line of its own, and replace variables with their values. Then run the script again.'
+            [ "$phase" = want ] || need_failed --fault "etcnet.unclear|lines=$unclear" "the script cannot safely edit these lines of etcnet's files: $unclear" 'Write each option as one NAME=VALUE on a line of its own, and replace variables with their values. Put each comment on a line that starts with #. Then run the script again.'
             return 0
             ;;
         'nothing to keep'*)

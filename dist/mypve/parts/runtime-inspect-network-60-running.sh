@@ -474,6 +474,15 @@ print_missing_state() {
     filter_missing settings <"$1"
 }
 
+# are_route_sources_ready FILE: returns false while a missing IPv6 route in the file has a source address that is still
+# being tested for duplicates. Until then the kernel rejects the route (ipv6_chk_addr in ip6_route_info_create).
+are_route_sources_ready() {
+    grep -q -e '^ip -6 route .* src ' "$1" || return 0
+    for route_source in $(print_missing_state "$1" | sed -n 's/^ip -6 route .* src \([^ ]*\).*/\1/p'); do
+        if ip -o -6 address show to "$route_source" tentative | grep -q -v -e dadfailed; then return 1; fi
+    done
+}
+
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
     actual=$(filter_missing <<END

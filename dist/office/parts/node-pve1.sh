@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c3164dfa3992d6c76d19055f0c94d8c82d0f6785d8c9e03a72fa003c02b4ec78'
+digest='a638ab197ebb4fd4bce82e50851880913b4419c6fc9d3ab2058af7704927634e'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='073a77a69bb9e88234d2cc0b4118b0dfe9d6db994ebeb5ed5c08e8b0eed7e245'
+digest='477d6652ae0f46d055ad6661065aefe97a16ee8f46a079e117fa6e6675ee3b3b'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='49087e3ca2a1e839fd952d6e105ddd742d0c47c0f8faffd7f543772b1272c739'
+digest='6f4f985f9e716deac92f3ebd5ae011942eb08f72f3f31e22f619b07eac08fb44'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -139,7 +139,9 @@ clear_interface() {
 # run_missing FILE: runs the commands that are needed to put the state lines in the file into effect.
 run_missing() {
     # Three passes, because a route may depend on one that is listed after it.
-    for _ in 1 2 3; do
+    for missing_pass in 1 2 3; do
+        # A bridge with STP needs 30 seconds to get a carrier, and only then does the kernel test its addresses.
+        if [ "$missing_pass" = 2 ]; then within 40 are_route_sources_ready "$1"; fi
         # "add" fails if the destination already has a route. A default route replaces that; others are appended.
         print_missing_state "$1" | sed 's/ route add default / route replace default /; s/ route add / route append /' |
             while read -r line; do

@@ -152,8 +152,9 @@ function is_restored_by_rollback(item,    word) {
     if (!(word in IsRunning) || item["is_dynamic"]) return 0
     # A file that mentions the same address probably does so for another purpose in these cases.
     if (has_word(item["text"], "lladdr") || item["table"] != "") return 1
-    if (item["family"] == "-4" && item["metric"] != "") return 1
-    return !is_mentioned("files", word) && !is_mentioned("new", word)
+    if (item["family"] == "-4" && (item["metric"] != "" || item["is_gateway"])) return 1
+    # The present files do not count if they are the ones that the rollback replaces.
+    return !is_mentioned("new", word) && (!is_mentioned("files", word) || is_mentioned("old", word))
 }
 
 # --- awk/running/carry_routes.awk
@@ -294,7 +295,7 @@ print_carried_state() {
     {
         sed 's/^/described /' "$switch/state"
         grep -r -h -e '' "$switch/old" | sed 's/^/old /'
-        grep -r -h -e '' "$switch/new" | sed 's/^/new /'
+        print_new_lines | sed 's/^/new /'
         network_text | sed 's/^/files /'
         for name in $network_interfaces; do echo "/sys/class/net/$name"/upper_*; done |
             sed 's/[^ ]*upper_//g; s/^/stacked /'
@@ -303,6 +304,14 @@ print_carried_state() {
         if [ "$call" = rollback ]; then print_original_state | sed 's/^/original /'; fi
     } 2>/dev/null |
         awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_mentions$awk_carry_over"
+}
+
+# print_new_lines: prints the lines of the staged files. A rollback omits the addresses and routes that have no effect
+# in etcnet's files because of a trailing comment: if they were in effect originally, they were added manually.
+print_new_lines() {
+    ineffective='^$'
+    if [ "$call" = rollback ]; then ineffective='^[^:]*/ipv[46](address|route):.*[[:blank:]]#'; fi
+    grep -r -H -e '' "$switch/new" | grep -v -E -e "$ineffective" | cut -d : -f 2-
 }
 
 # print_original_state: prints the state lines from before pvegen's first network change (see save_old_network), except

@@ -33,7 +33,9 @@ function edit_files(    names, count, i) {
     for (i = 1; i <= count; i++) {
         prefer_described_addresses(names[i])
         override_disabling_defaults(names[i])
+        pass_on_default_sysctls(names[i])
     }
+    for (i = 1; i <= count; i++) separate_comments(names[i])
 }
 
 function survey_interface(name,    ports, i, lines, count) {

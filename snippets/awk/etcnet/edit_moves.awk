@@ -97,7 +97,7 @@ function uses_own_variable(code, name, heir,    variable) {
 function delete_duplicates(name, file,    lines, count, i, meaning, seen) {
     count = select_lines(name, file, "", lines)
     for (i = 1; i <= count; i++) {
-        if (Line[lines[i], "key"] == "") continue
+        if (Line[lines[i], "key"] == "" || Line[lines[i], "is_rejected"]) continue
         meaning = get_meaning(lines[i])
         if (meaning in seen) unlink_line(lines[i])
         seen[meaning] = 1
@@ -118,6 +118,30 @@ function pass_on_ipv6(name, heir,    own, lines) {
     if (own && !((name, "options", "CONFIG_IPV6") in WantedLine) && !is_heir(name)) unlink_line(own)
     if (!is_yes(find_own_value(heir, "CONFIG_IPV6")) && (own || !is_yes(get_option(heir, "CONFIG_IPV6"))))
         set_line(heir, "options", "CONFIG_IPV6", "CONFIG_IPV6=yes")
+}
+
+# etcnet applies default/sysctl.conf-TYPE only to interfaces of that type (ifup-common), so an heir of another type
+# needs its own copy. The copies come last, because etcnet stops reading a file at a short name that it does not know.
+function pass_on_default_sysctls(name,    heir, file, lines, count, i, key) {
+    if (!(name in Heir)) return
+    heir = Heir[name]
+    file = "sysctl.conf-" get_type(name)
+    count = select_lines("default", file, "", lines)
+    for (i = 1; i <= count; i++) {
+        key = Line[lines[i], "key"]
+        if (key == "" || Line[lines[i], "is_rejected"] || lines[i] != find_last_line("default", file, key)) continue
+        if (needs_sysctl(heir, key, name))
+            append_line(heir, "sysctl.conf", rename_interface(Line[lines[i], "text"], name, heir))
+    }
+}
+
+# A key with a dot is a full name, which concerns the heir only if it names the interface.
+function needs_sysctl(heir, key, name,    new_key) {
+    new_key = rename_interface(key, name, heir)
+    if (key ~ /[.]/ && new_key == key) return 0
+    if (key ~ /disable_ipv6$/ && has_described_ipv6(heir)) return 0
+    if (find_last_line(heir, "sysctl.conf", new_key)) return 0
+    return !find_last_line("default", "sysctl.conf-" get_type(heir), new_key)
 }
 
 function is_heir(name,    other) {
@@ -143,9 +167,4 @@ function raise_mtu_of_new_port(name,    upper) {
     upper = name
     while ((upper in Upper) && get_mtu(upper) == "") upper = Upper[upper]
     if (upper != name && get_mtu(upper) + 0 > 1500) append_line(name, "iplink", "mtu " get_mtu(upper))
-}
-
-function get_mtu(name,    line) {
-    line = find_last_line(name, "iplink", "mtu")
-    return line ? Line[line, "value"] : ""
 }

@@ -120,7 +120,7 @@ function ensure_method(want,    name, method) {
         return 0
     }
     if (method == "keep") method = KeptMethod[name]
-    if (method == "static" && (name in UsesDhcp6)) method = "dhcp6"
+    if (method == "static" && (name in UsesDhcp6) && !has_described_ipv6(name)) method = "dhcp6"
     if (method == "static" && Method[name] == "none" && !((name, "has_address") in Described) && !is_heir(name))
         return 0
     if (method != Line[want, "value"]) {

@@ -3,7 +3,7 @@
 #
 #   = described   the described state lines (running/state_lines.awk)
 #   = missing     those of them that are not in effect
-#   = files       NAME/FILE:TEXT for each line of the present files, including the default options
+#   = files       NAME/FILE:TEXT for each line of the present files, including those in default/
 #   = wanted      NAME/FILE, a mark and TEXT for each described line. The mark says when to write it:
 #                   :  always
 #                   ~  in a new file, or if etcnet would otherwise use another value
@@ -39,6 +39,10 @@ END {
 
 function record_missing(item) {
     if (is_link_item(item, "master")) IsNewPort[item["interface"]] = GetsNewPort[item["value"]] = 1
+}
+
+function has_described_ipv6(name) {
+    return (name, "ipv6address", "address") in WantedLine
 }
 
 # A wanted line is parsed like any other, but belongs to no file. Wanted[1..WantedCount] lists them.

@@ -18,6 +18,7 @@
 #   router, metric    of a route
 #   attributes        of a route: its words besides the destination, the router and the device
 #   unclear           true if the line may set an option that we rely on, in a way that we cannot read
+#   is_rejected       true if etcnet passes its comment on to ip or sysctl, so that the line has no effect
 #   is_unfinished     true if an open quote or a backslash continues the option on the next physical line
 #   mark              of a wanted line: when to write it (main.awk)
 #   is_moved          true if an edit has moved it here from another interface
@@ -55,6 +56,13 @@ function link_first(line,    file) {
     Lines[file] = Lines[file] == "" ? line "" : line " " Lines[file]
 }
 
+function link_before(line, successor,    file, lines) {
+    file = get_file_key(line)
+    lines = " " Lines[file] " "
+    sub(" " successor " ", " " line " " successor " ", lines)
+    Lines[file] = squeeze_spaces(lines)
+}
+
 function unlink_line(line,    file, lines) {
     file = get_file_key(line)
     lines = " " Lines[file] " "
@@ -80,6 +88,12 @@ function select_lines(name, file, key, found,    all, total, i, count) {
 function find_last_line(name, file, key,    lines, count) {
     count = select_lines(name, file, key, lines)
     return count ? lines[count] : 0
+}
+
+# Returns the MTU that the interface's iplink sets, or "".
+function get_mtu(name,    line) {
+    line = find_last_line(name, "iplink", "mtu")
+    return line && !Line[line, "is_rejected"] ? Line[line, "value"] : ""
 }
 
 function get_file_text(name, file,    lines, count, i, text) {
@@ -132,4 +146,9 @@ function asks_for_lease(method) {
 # etcnet reads ipv4address only if "static" is among the methods (config-ipv4).
 function ignores_static_addresses(method) {
     return asks_for_lease(method) && method !~ /static/
+}
+
+# Only these methods always apply ipv6address (config-ipv6). "" stands for etcnet's default, "static".
+function applies_static_ipv6(method) {
+    return method == "" || method ~ /^(dhcp[-, ])?static$/
 }

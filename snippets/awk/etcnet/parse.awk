@@ -25,6 +25,7 @@ function parse_line(line, text,    file, words) {
     define_line(line, "", "")
     Line[line, "router"] = Line[line, "metric"] = Line[line, "attributes"] = ""
     Line[line, "unclear"] = Line[line, "is_unfinished"] = 0
+    Line[line, "is_rejected"] = file ~ /^(ip|sysctl)/ && has_inline_comment(text)
     if (file ~ /^options/) {
         parse_option(line, text)
         return
@@ -50,6 +51,11 @@ function get_code(text) {
 
 function measure_code(text) {
     return match(text, /(^|[ \t]+)#/) ? RSTART - 1 : length(text)
+}
+
+# etcnet skips only lines with "#" in the first column (DENOISE in its functions).
+function has_inline_comment(text) {
+    return text !~ /^#/ && measure_code(text) < length(text)
 }
 
 # The line holds the arguments of "ip address add dev NAME". The CIDR is "" if we cannot read it.
@@ -81,7 +87,7 @@ function parse_route_line(line, words,    destination, device, table) {
 }
 
 function parse_plain_line(line, words,    value) {
-    if (Line[line, "file"] == "sysctl.conf") sub(/ ?= ?/, " ", words)
+    if (Line[line, "file"] ~ /^sysctl[.]conf/) sub(/ ?= ?/, " ", words)
     value = drop_first_word(words)
     if (get_first_word(words) == "nameserver" && parse_address(value) != "") value = parse_address(value)
     define_line(line, get_first_word(words), value)

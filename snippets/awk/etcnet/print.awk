@@ -64,10 +64,14 @@ function print_replaced_addresses(    old) {
     for (old in Successor) print old "=" Successor[old]
 }
 
-# Prints each interface that has a described IPv4 address, which etcnet would ignore because of a lease.
-function print_leased_interfaces(    names, count, i) {
+# Prints each interface that has a described address, which etcnet would ignore because of a lease. With "dhcp-static",
+# ipv4address is only a fallback for a failed request (config-ipv4).
+function print_leased_interfaces(    names, count, i, method) {
     count = split(Ours, names, " ")
-    for (i = 1; i <= count; i++)
-        if ((names[i] in HasPrimaryAddress) && ignores_static_addresses(get_option(names[i], "BOOTPROTO")))
+    for (i = 1; i <= count; i++) {
+        method = get_option(names[i], "BOOTPROTO")
+        if (!asks_for_lease(method)) continue
+        if ((names[i] in HasPrimaryAddress) || (has_described_ipv6(names[i]) && !applies_static_ipv6(method)))
             print names[i]
+    }
 }

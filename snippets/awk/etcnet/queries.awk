@@ -15,7 +15,7 @@ function answer_query(    names, count, i) {
         if (names[i] == "default") continue
         if (Query == "boot") print_boot_state(names[i])
         else if (Query == "gateways") print_gateways(names[i])
-        else if (Query == "mtus" && find_last_line(names[i], "iplink", "mtu")) print names[i]
+        else if (Query == "mtus" && get_mtu(names[i]) != "") print names[i]
     }
 }
 
@@ -28,7 +28,8 @@ function print_boot_state(name) {
 function print_addresses(name, file,    lines, count, i) {
     count = select_lines(name, file, "address", lines)
     for (i = 1; i <= count; i++)
-        if (Line[lines[i], "value"] != "") print "ip address add", Line[lines[i], "value"], "dev", name
+        if (Line[lines[i], "value"] != "" && !Line[lines[i], "is_rejected"])
+            print "ip address add", Line[lines[i], "value"], "dev", name
 }
 
 function print_ports(name,    ports, count, i) {
@@ -41,5 +42,6 @@ function print_ports(name,    ports, count, i) {
 function print_gateways(name,    lines, count, i) {
     count = select_lines(name, "ipv4route", "route", lines)
     for (i = 1; i <= count; i++)
-        if (Line[lines[i], "value"] == "0.0.0.0/0" && Line[lines[i], "router"] != "") print Line[lines[i], "router"]
+        if (Line[lines[i], "value"] == "0.0.0.0/0" && Line[lines[i], "router"] != "" && !Line[lines[i], "is_rejected"])
+            print Line[lines[i], "router"]
 }

@@ -124,6 +124,7 @@ function is_restored_by_rollback(item,    word) {
     if (!(word in IsRunning) || item["is_dynamic"]) return 0
     # A file that mentions the same address probably does so for another purpose in these cases.
     if (has_word(item["text"], "lladdr") || item["table"] != "") return 1
-    if (item["family"] == "-4" && item["metric"] != "") return 1
-    return !is_mentioned("files", word) && !is_mentioned("new", word)
+    if (item["family"] == "-4" && (item["metric"] != "" || item["is_gateway"])) return 1
+    # The present files do not count if they are the ones that the rollback replaces.
+    return !is_mentioned("new", word) && (!is_mentioned("files", word) || is_mentioned("old", word))
 }

@@ -12,7 +12,7 @@ need_leases_alone() {
 
 {% if manager == "etcnet" %}
 # print_leased_interfaces: prints the interfaces that would have described addresses beside a DHCP lease. etcnet
-# gives an interface either a lease or static addresses (config-ipv4).
+# gives an interface either a lease or static addresses (config-ipv4, config-ipv6).
 print_leased_interfaces() {
     new_network leases
 }

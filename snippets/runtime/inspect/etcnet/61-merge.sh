@@ -3,7 +3,8 @@
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_etcnet_model={{ awk("etcnet/model", "etcnet/parse") }}
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_etcnet_edits={{ awk("etcnet/edit", "etcnet/edit_moves", "etcnet/edit_addresses", "etcnet/edit_options") }}
+awk_etcnet_edits={{ awk("etcnet/edit", "etcnet/edit_moves", "etcnet/edit_addresses", "etcnet/edit_options",
+    "etcnet/edit_comments") }}
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_etcnet_main={{ awk("etcnet/print", "etcnet/main") }}
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -24,11 +25,11 @@ new_network() {
         "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_edits$awk_etcnet_main"
 }
 
-# print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for the default options.
+# print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for their defaults.
 print_described_files() {
     (
         cd /etc/net/ifaces 2>/dev/null || exit 0
-        set -- default/options* default/options*.d/*
+        set -- default/options* default/options*.d/* default/sysctl.conf-*
         for name in $network_interfaces; do
             for file in $etcnet_files; do set -- "$@" "$name/$file"; done
             set -- "$@" "$name"/options.d/*
