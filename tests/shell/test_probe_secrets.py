@@ -127,3 +127,14 @@ def test_the_probe_and_the_import_agree_on_the_forms_of_values(tmp_path: Path, a
     values = [line.split()[-1] for line in run_probe(tmp_path, files, awk).splitlines()]
     assert values == [value if harmless else HIDDEN for _, _, value, harmless in FORMS]
     assert [is_harmless(*case[:3]) for case in FORMS] == [case[3] for case in FORMS]
+
+
+def test_an_acme_account_is_exported_without_its_key_and_the_built_in_plugin_is_not(tmp_path: Path) -> None:
+    account = '{"account":{"contact":["mailto:ops@example.org"]},"directory" : "https://10.0.0.9:14000/dir","key":"x"}'
+    plugins = "standalone: standalone\n\ndns: zone\n\tapi cf\n\tdata eA==\n"
+    assert run_probe(tmp_path, {"priv/acme/default": account, "priv/acme/plugins.cfg": plugins}).splitlines() == [
+        "acme account default",
+        "acme account default mailto ops@example.org",
+        "acme account default directory https://10.0.0.9:14000/dir",
+        *(f"object priv/acme/plugins.cfg {line}" for line in ("dns: zone", "api cf", "data <hidden>")),
+    ]
