@@ -21,6 +21,7 @@ sys.path.append(str(TESTS / "mocks" / "pve" / "usr" / "lib" / "standin"))
 
 FUNCTIONS = (
     "list_cron_jobs", "cluster_values", "value_of", "thing_is", "has_assigned_role", "list_assigned_roles", "is_word", "has_job_line",
+    "list_present_values", "list_default_values",
 )  # fmt: skip
 
 
@@ -58,7 +59,8 @@ def extract_functions(text: str) -> str:
     )
     found = [re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", script, re.M | re.S) for name in FUNCTIONS]
     old = "old_jobs=list_cron_jobs\n" if found[0] else ""
-    return old + "".join(one[0] for one in found if one).replace("/etc/pve", "$folder")
+    declared = "".join(re.findall(r'^harmless_options=".*?"\n', script, re.M | re.S))
+    return old + declared + "".join(one[0] for one in found if one).replace("/etc/pve", "$folder")
 
 
 def format_folder_assignment(folder: Path) -> str:

@@ -44,9 +44,8 @@ def test_omitted_and_alternative_values_are_compared_by_meaning(name: str, tmp_p
         f"thing={thing} thing_create={'x' if thing == 'options' else ''}",
     ]
     shell = pve_values.extract_functions(HEAD.format(target="pve-9") + DIR)
-    assert pve_values.run_shell(shell, [*lines, f'thing_is {wanted}; printf "%s\\n" "$thing_differs"']) == (
-        differs or [""]
-    )
+    found = pve_values.run_shell(shell, [*lines, f'thing_is {wanted}; printf "%s\\n" "$thing_differs"'])
+    assert [line for line in found if not line.startswith("old ")] == (differs or [""])
 
 
 def test_is_mountpoint_equal_to_the_path_becomes_1() -> None:
