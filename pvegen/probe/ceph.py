@@ -11,6 +11,7 @@ from pvegen.describe.model.ceph import FS_NAME, CephFs
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
+from pvegen.probe.osds import import_osds
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MANAGER_POOL, CEPH_MIN_COPIES
 
 _NEW_POOL: dict[str, Any] = {"size": CEPH_COPIES, "min_size": CEPH_MIN_COPIES, "pg_autoscale_mode": "on"}
@@ -18,13 +19,25 @@ _NEW_POOL: dict[str, Any] = {"size": CEPH_COPIES, "min_size": CEPH_MIN_COPIES, "
 _POOL_SETTINGS = re.compile(r"([0-9]{1,2}) ([0-9]{1,2}) (\S+) (\S+)")
 # The steps of a rule that puts each copy on another host, with its device class.
 _STANDARD_RULE = re.compile(r"take default(?:~(\S+))? chooseleaf_firstn 0 host emit")
+# The options that pveceph or Ceph itself sets (PVE::API2::Ceph, init; Ceph::MON, createmon; Ceph::MDS, createmds).
+_STANDARD_OPTION = re.compile(
+    r"auth_(client|cluster|service)_required|(public|cluster)_network|fsid|mon_(allow_pool_delete|host|addr)|keyring"
+    r"|ms_bind_ipv[46]|public_addr|host|mds_standby_for_name|auth_allow_insecure_global_id_reclaim"
+    rf"|osd_mclock_max_capacity_iops_(hdd|ssd)|osd_pool_default_(size={CEPH_COPIES}|min_size={CEPH_MIN_COPIES})"
+)
+# "ceph fs new" sets these for the metadata pool (FsNewHandler in FSCommands.cc).
+_METADATA_OPTIONS = {"pg_autoscale_bias", "pg_num_min", "recovery_priority"}
 
 
 def import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
     """Add the cluster's own Ceph to the description data, and return the comments for `[ceph]`."""
     own = {facts.node: _parse_ceph_facts(facts) for facts in ordered}
     if not (first := next((one for one in own.values() if "public" in one), None)):
-        return []
+        return (
+            [import_message("ceph_no_network")]
+            if any(one.keys() - {"option", "silent"} for one in own.values())
+            else []
+        )
     table: dict[str, Any] = {"network": _normalize_network(first["public"][0])}
     if "cluster" in first and (cluster := _normalize_network(first["cluster"][0])) != table["network"]:
         table["cluster_network"] = cluster
@@ -37,11 +50,16 @@ def import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
     pool_facts = next((one for one in own.values() if one.keys() & {"pool", "pool-settings"}), {})
     comments = _import_pools(pool_facts, table)
     data["ceph"] = table
-    for node in data["node"]:
-        if disks := own[node["name"]].get("disk"):
+    for facts, node in zip(ordered, data["node"], strict=True):
+        disks, osd_comments = import_osds(facts, own[facts.node])
+        comments += osd_comments
+        if disks:
             node["ceph_disks"] = disks
+    options = {name for one in own.values() for name in one.get("option", ()) if not _STANDARD_OPTION.fullmatch(name)}
+    if options:
+        comments.append(import_message("ceph_options", names=", ".join(sorted(options))))
     if all("silent" in one for one in own.values() if one):
-        return [import_message("ceph_silent")]
+        return [import_message("ceph_silent"), *comments]
     erasure_coded = dict.fromkeys(pool for one in own.values() for pool in one.get("erasure-pool", ()))
     return [import_message("ceph_erasure_pool", pool=pool) for pool in erasure_coded] + comments
 
@@ -81,6 +99,13 @@ def _import_pools(facts: dict[str, list[str]], table: dict[str, Any]) -> list[st
             table.setdefault("pool", []).append({"name": name, **described})
         elif name in guest_pools:
             table.setdefault("pools", []).append(name)
+    named = {*names, *(pool for pools in file_systems.values() for pool in pools)}
+    comments += [import_message("ceph_other_pool", pool=pool) for pool in settings if pool not in named]
+    metadata_pools = {pool for pools in file_systems.values() for pool in pools[:1]}
+    for pool, options in _index_by_first_word(facts.get("pool-options", ())).items():
+        chosen = [name for name in options if pool not in metadata_pools or name not in _METADATA_OPTIONS]
+        if chosen and pool in names and pool != CEPH_MANAGER_POOL:
+            comments.append(import_message("ceph_pool_options", pool=pool, names=", ".join(chosen)))
     if file_systems:
         table["fs"] = [{"name": name} for name in file_systems]
     return comments

@@ -7,6 +7,7 @@ from typing import Any
 
 from pvegen.describe.document.source import Path
 from pvegen.probe import import_message
+from pvegen.probe.devices import SYSTEM, find_whole_disk, list_devices
 from pvegen.probe.facts import Facts
 from pvegen.pve.disks import is_storage_on_pool
 
@@ -24,14 +25,42 @@ def import_local_disks(facts: Facts, node: Table, storages: list[Table]) -> dict
     for (size,) in _select_lines(lines, "arc", 1):
         if size.isdecimal() and len(size) < 20:
             node["zfs_arc_max"] = _format_size(int(size))
-    for kind, name, table in (*_read_zfs_pools(lines), *_read_thin_pools(lines), *_read_directories(lines)):
+    for kind, name, table in (
+        *_read_zfs_pools(facts, lines),
+        *_read_thin_pools(lines),
+        *_read_directories(facts, lines),
+    ):
         if table is None:
             notes.setdefault((kind,), []).append(import_message(f"disks_{kind}_left", name=name))
             continue
         if not any(is_storage_on_pool(storage, kind, name, facts.node) for storage in storages):
             table["add_storage"] = False
         node.setdefault(kind, []).append({"name": name, **table})
+    for key, comments in (("zfs", _list_zfs_comments(lines, node)), ("disks", _list_device_comments(facts))):
+        for comment in comments:
+            notes.setdefault((key,), []).append(comment)
     return notes
+
+
+def _list_zfs_comments(lines: list[list[str]], node: Table) -> Iterator[str]:
+    """Yields comments on the parts of ZFS pools, and on the options of the kernel module, that no key describes."""
+    extras: dict[tuple[str, str], list[str]] = {}
+    for words in lines:
+        if words[:1] == ["zfs-extra"] and len(words) > 3 and words[2] in ("vdev", "property", "dataset"):
+            extras.setdefault((words[1], words[2]), []).append(" ".join(words[3:]))
+    for (pool, kind), names in extras.items():
+        yield import_message(f"disks_zfs_{kind}", name=pool, names=", ".join(names))
+    if options := [name for (name,) in _select_lines(lines, "zfs-option", 1) if name not in node]:
+        yield import_message("disks_zfs_options", names=", ".join(options))
+
+
+def _list_device_comments(facts: Facts) -> Iterator[str]:
+    """Yields a comment on each device with data, unless it belongs to the system, or to a pool or OSD of the facts."""
+    lines = (line.split() for line in (*facts.lines["disk"], *facts.lines["ceph"]))
+    known = {word for words in lines if words[:1] != ["device"] for word in words}
+    for device in list_devices(facts):
+        if device.type != SYSTEM and known.isdisjoint(device.names):
+            yield import_message("disks_device_left", name=device.names[0], type=device.type)
 
 
 def _select_lines(lines: list[list[str]], topic: str, count: int) -> list[list[str]]:
@@ -47,13 +76,13 @@ def _format_size(size: int) -> int | str:
     return size
 
 
-def _read_zfs_pools(lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
+def _read_zfs_pools(facts: Facts, lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
     """Reads "zfs POOL COMPRESSION ASHIFT" and "vdev POOL VDEV DEVICE". A pool on a whole disk uses its partition 1."""
     for name, compression, ashift in _select_lines(lines, "zfs", 3):
         vdevs: dict[str, list[str]] = {}
         for pool, vdev, device in _select_lines(lines, "vdev", 3):
             if pool == name:
-                vdevs.setdefault(vdev, []).append(device.removesuffix("-part1"))
+                vdevs.setdefault(vdev, []).append(find_whole_disk(facts, device))
         if (level := _find_raid_level(vdevs)) is None:
             yield "zfs", name, None
             continue
@@ -83,7 +112,7 @@ def _read_thin_pools(lines: list[list[str]]) -> Iterator[tuple[str, str, Table |
             yield "lvmthin", f"{group}/{pool}", None
 
 
-def _read_directories(lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
+def _read_directories(facts: Facts, lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
     """Reads "directory NAME FILESYSTEM DEVICE"."""
     for name, filesystem, device in _select_lines(lines, "directory", 3):
-        yield "directory", name, {"device": device.removesuffix("-part1"), "filesystem": filesystem}
+        yield "directory", name, {"device": find_whole_disk(facts, device), "filesystem": filesystem}

@@ -105,6 +105,11 @@ def _drop_setting(
         shown = json.dumps(value, ensure_ascii=False)
         notes.setdefault(path, []).insert(0, import_message("no_key", key=key, value=shown, why=why))
         return True
+    if ("ceph",) in (path, (*path, key)) and "ceph" in data:
+        # Ceph cannot be described without its network or monitors, or on a target that lacks it.
+        del data["ceph"]
+        notes.setdefault(("ceph",), []).insert(0, import_message("ceph_left", why=why))
+        return True
     if len(path) < 2 or not isinstance(path[-1], int) or path[:-1] == ("node",):
         return False
     collection = load_cluster_object_kinds().get(".".join(map(str, path[:-1])))

@@ -271,16 +271,38 @@ print_ceph() {
     for path in /var/lib/ceph/mon/* /var/lib/ceph/mgr/* /var/lib/ceph/mds/*; do
         [ ! -d "$path" ] || fact ceph "$(basename "${path%/*}")" "${path##*/}"
     done
-    seen=' '
-    for path in /dev/disk/by-id/*; do
-        disk=$(readlink -f "$path")
-        case $path$seen in */dm-* | */lvm-* | */wwn-* | *-part[0-9]* | *" $disk "*) continue ;; *) ;; esac
-        lsblk -n -l -o NAME,PARTLABEL "$disk" 2>/dev/null | grep -q -e 'osd--block' -e 'ceph data' || continue
-        fact ceph disk "$path"
-        seen="$seen$disk "
-    done
+    print_ceph_disks
+    # Only names are printed: a value may be a secret.
+    awk -F ' *= *' '/^[ \t]*[a-z][a-z0-9_ -]*=/ {
+        sub(/^[ \t]*/, "")
+        gsub(/[ -]/, "_", $1)
+        print "ceph option", $1 ($1 ~ /^osd_pool_default_(min_)?size$/ ? "=" $2 + 0 : "")
+    }' /etc/pve/ceph.conf | sort -u
     # Do not wait long for monitors that do not answer.
     if pools=$(ask_ceph osd pool ls detail); then print_ceph_pools "$pools"; else fact ceph silent yes; fi
+}
+
+# print_ceph_disks: prints "ceph volume ROLE ID DEVICE GROUP ENCRYPTED CLASS" for each device of each logical volume of
+# this Ceph, and the disks of the older ceph-disk. The tags are those of ceph_volume/devices/lvm/prepare.py.
+print_ceph_disks() {
+    fsid=$(sed -n 's/^[[:blank:]]*fsid[[:blank:]]*=[[:blank:]]*//p' /etc/pve/ceph.conf)
+    lvs --noheadings --separator ';' -o devices,vg_name,lv_tags 2>/dev/null | awk -F ';' -v fsid="$fsid" '
+        function get_tag(name) {
+            if (!match($3, "ceph[.]" name "=[A-Za-z0-9_-]+")) return "-"
+            return substr($3, RSTART + length(name) + 6, RLENGTH - length(name) - 6)
+        }
+        get_tag("cluster_fsid") == fsid {
+            gsub(/ |[(][0-9]+[)]/, "", $1)
+            for (count = split($1, devices, ","); count; count--)
+                print devices[count], get_tag("type"), get_tag("osd_id"), $2, get_tag("encrypted"), get_tag("crush_device_class")
+        }' | sort -u | while read -r device role id rest; do
+        fact ceph volume "$role" "$id" "$(get_stable_name "$device")" "$rest"
+    done
+    for path in /dev/disk/by-id/*-part[0-9]*; do
+        if lsblk -n -d -l -o PARTLABEL "$path" 2>/dev/null | grep -q -e 'ceph data'; then
+            fact ceph partition "$(get_stable_name "$(readlink -f "$path")")"
+        fi
+    done | sort -u
 }
 
 # ask_ceph WORD...: prints Ceph's answer.
@@ -289,7 +311,7 @@ ask_ceph() {
 }
 
 # print_ceph_pools LIST: prints the pools that guests use, the settings of all replicated pools, the steps of the CRUSH
-# rules, and each file system with its pools.
+# rules, each file system with its pools, and the names of the pools' other options and of Ceph's central ones.
 print_ceph_pools() {
     printf '%s\n' "$1" | tr -d "'" | awk '
         $1 != "pool" { next }
@@ -300,11 +322,17 @@ print_ceph_pools() {
             for (i = 5; i < NF; i++) value[$i] = $(i + 1)
             if (value["application"] ~ /rbd/) print "ceph pool", $3
             print "ceph pool-settings", $3, value["size"], value["min_size"], value["autoscale_mode"], value["crush_rule"]
+            # The options are pairs of words after stripe_width (pg_pool_t in osd_types.cc).
+            options = value["autoscale_mode"] == "on" ? "" : " pg_num"
+            for (i = 5; i < NF && $i != "stripe_width"; i++) if ($i ~ /^(max_bytes|max_objects|tier_of)$/) options = options " " $i
+            for (i += 2; i < NF; i += 2) if ($i !~ /^(application|read_balance_score)$/) options = options " " $i
+            if (options != "") print "ceph pool-options", $3 options
         }'
     ask_ceph osd crush rule dump | tr -d '",' | awk '
         $1 == "rule_id:" { printf "%sceph rule %s", (count++ ? "\n" : ""), $2 }
         $1 ~ /^(rule_name|op|item_name|num):$/ || $1 == "type:" && $2 !~ /^[0-9]+$/ { printf " %s", $2 }
         END { print "" }'
+    ask_ceph config dump --format json-pretty | sed -n 's/^ *"name": "\([A-Za-z0-9_/]*\)".*/ceph option \1/p' | sort -u
     ask_ceph fs ls | tr -d '[],' | awk '$1 == "name:" { $1 = "ceph fs"; $3 = $4 = $6 = $7 = ""; print }' | tr -s ' '
 }
 
@@ -328,9 +356,10 @@ print_custom_certificate() {
 
 # print_local_disks: prints the pools on this node's own disks, except those of the system, and the ZFS ARC limit.
 print_local_disks() {
+    print_used_devices
     [ ! -c /dev/zfs ] || print_zfs_pools
     lvs --noheadings -o vg_name,lv_name,segtype 2>/dev/null | while read -r group pool type; do
-        if [ "$type" != thin-pool ] || [ "$group" = pve ]; then continue; fi
+        if [ "$type" != thin-pool ] || [ "$group/$pool" = pve/data ]; then continue; fi
         for device in $(vgs --noheadings -o pv_name "$group" 2>/dev/null); do
             fact disk lvmthin "$group" "$pool" "$(get_stable_name "$device")"
         done
@@ -346,6 +375,25 @@ print_local_disks() {
     if [ -n "$limit" ] && grep -q -s -E -e "^options +zfs +(.* )?zfs_arc_max=$limit( |\$)" /etc/modprobe.d/zfs.conf; then
         fact disk arc "$limit"
     fi
+    grep -h -s -E -e '^options +zfs ' /etc/modprobe.d/*.conf | grep -o -e '[a-z0-9_]*=' | sed 's/^/disk zfs-option /; s/=$//' | sort -u
+}
+
+# print_used_devices: prints "disk device DISK TYPE NAME..." for each disk or partition that has a signature. TYPE is
+# "system" if the node boots or runs from it. The first NAME is the preferred one. Guests' volumes are left out.
+print_used_devices() {
+    lsblk -n -d -r -p -o KNAME,TYPE 2>/dev/null | while read -r disk type; do
+        case $type:${disk#/dev/} in disk:zd* | disk:rbd* | disk:nbd* | disk:drbd* | disk:zram*) continue ;; disk:*) ;; *) continue ;; esac
+        lsblk -n -r -p -o KNAME,TYPE,FSTYPE,PARTTYPE "$disk" 2>/dev/null | awk -F '[ ]' '
+            ($2 == "disk" || $2 == "part") && $3 != "" { print $1, $3, $4 }' | while read -r device type partition_type; do
+            # This is the type of an EFI system partition.
+            if [ "$partition_type" = c12a7328-f81f-11d2-ba4b-00a0c93ec93b ] ||
+                lsblk -n -r -o MOUNTPOINT "$device" 2>/dev/null | grep -q -x -F -e / -e /boot -e '[SWAP]'; then
+                type=system
+            fi
+            links=$(find /dev/disk/by-id -lname "*/${device##*/}" 2>/dev/null | sort | tr '\n' ' ')
+            fact disk device "$disk" "$type" "$(get_stable_name "$device")" "$links$device"
+        done
+    done
 }
 
 # print_zfs_pools: prints each imported pool that does not hold the root file system, and its data devices.
@@ -356,7 +404,17 @@ print_zfs_pools() {
         ashift=$(zdb -l "${vdevs##* }" 2>/dev/null | awk '$1 == "ashift:" { print $2; exit }')
         fact disk zfs "$pool" "$(zfs get -H -o value compression "$pool")" "${ashift:--}"
         printf '%s\n' "$vdevs" | while read -r vdev device; do fact disk vdev "$pool" "$vdev" "$(get_stable_name "$device")"; done
+        print_zfs_extras "$pool" | sed "s/^/disk zfs-extra $pool /"
     done
+}
+
+# print_zfs_extras POOL: prints "KIND NAME" for its auxiliary vdevs, its properties that have been set, and its datasets
+# other than guests' volumes. The values of properties are not printed: they may be secrets.
+print_zfs_extras() {
+    zpool status -P "$1" | awk '/^\t(logs|cache|spares|special|dedup)[ \t]*$/ { print "vdev", $1 }'
+    zfs get -H -s local -o property all "$1" | sed -e '/^compression$/d' -e 's/^/property /'
+    case $(zfs get -H -o value encryption "$1" 2>/dev/null) in aes*) echo property encryption ;; *) ;; esac
+    zfs list -H -o name -d 1 "$1" | grep -v -E -e '/(vm|base|subvol|basevol)-[0-9]+-' | sed -n '/\//s/^/dataset /p' | head -n 100
 }
 
 # get_stable_name DEVICE: prints a name of it in /dev/disk/by-id, if possible one with the model; otherwise DEVICE.

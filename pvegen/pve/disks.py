@@ -24,6 +24,37 @@ RESERVED_NAMES = {
     ),
 }
 
+# Names in /dev/disk/by-id that contain a worldwide ID, or a model and a serial number (60-persistent-storage.rules of
+# udev, and the rules of sg3-utils and multipath-tools). The 2, 3 or 8 of a SCSI ID is the type of its designator.
+_WORLDWIDE_NAME = re.compile(r"(?:wwn-(?:0x|eui\.)|nvme-eui\.|(?:scsi|dm-uuid-mpath|dm-name)-[23])([0-9a-f]{16,})")
+_SERIAL_NAME = re.compile(r"wwn-.+|nvme-uuid\..+|scsi-8.+|(?:ata-|nvme-|scsi-[1S]).+_.+")
+# Hypervisors number the disks of each VM in the same way.
+_VIRTUAL_MODEL = re.compile(r"QEMU|VMware|Virtual", re.IGNORECASE)
+
+
+class DiskIdentity(NamedTuple):
+    """The disk that a name leads to, and its partition or "". `is_unique` says that no other disk has this identity."""
+
+    disk: str
+    partition: str
+    is_unique: bool
+
+    def overlaps(self, other: DiskIdentity) -> bool:
+        """Returns whether the two have blocks in common."""
+        return self.disk == other.disk and len({self.partition, other.partition} - {""}) < 2
+
+
+def identify_disk(path: str) -> DiskIdentity:
+    """Returns the identity of a device in /dev/disk. Names that contain the same worldwide ID get the same one."""
+    found = re.fullmatch(r"(.*?)(?:-part([0-9]+))?", path.removeprefix("/dev/disk/by-id/"), re.DOTALL)
+    assert found
+    name, partition = found[1], found[2] or ""
+    if worldwide := _WORLDWIDE_NAME.fullmatch(name):
+        return DiskIdentity(worldwide[1], partition, True)
+    is_unique = bool(_SERIAL_NAME.fullmatch(name)) and not _VIRTUAL_MODEL.search(name)
+    # The first namespace of an NVMe disk has a second name that ends with its number.
+    return DiskIdentity(name.removesuffix("_1") if name.startswith("nvme-") else name, partition, is_unique)
+
 
 class PoolStorage(NamedTuple):
     """The storage that belongs to a pool. `location` has the options that say where its data is."""

@@ -1,7 +1,8 @@
 # list_guest_disks: prints the records of parse_guest_disks for the VMs and containers of all nodes. It fails if their
 # configurations cannot be read, as when pve-cluster is stopped.
 list_guest_disks() {
-    [ -d /etc/pve/nodes ] || return 1
+    # pmxcfs always provides the link. A new node gets the folder only from "pvecm updatecerts".
+    [ -L /etc/pve/local ] || [ -d /etc/pve/nodes ] || return 1
     set -- /dev/null
     for guest_file in /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf; do
         if [ -e "$guest_file" ]; then set -- "$@" "$guest_file"; fi

@@ -36,7 +36,7 @@ def views(release: Path) -> list[View]:
     rich = release / "tests/golden/rich.toml"
     rich.write_text(rich.read_text("utf-8").replace('"alt-p11"', '"pve-9"'), "utf-8")
     ceph = workstation.describe_small_cluster(target="pve-9").replace(
-        '/24"\n', '/24"\nceph_disks = ["/dev/disk/by-id/ata-DISK_1"]\n'
+        '/24"\n', '/24"\nceph_disks = ["/dev/disk/by-id/ata-DISK"]\n'
     )
     ceph += '[ceph]\nmonitors = ["pve1", "pve2", "pve3"]\nnetwork = "10.0.0.0/24"\n'
     qdevice = (

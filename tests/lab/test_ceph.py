@@ -128,6 +128,7 @@ def test_osd_creation_is_finished_or_repaired_after_a_power_cut(nodes: CephLab, 
     node = nodes["pve3"]
     nodes.remove_osd("pve3")
     node.run(["ceph-volume", "lvm", "zap", "--destroy", DISK], timeout=300).check()
+    node.run(f"dd if=/dev/zero of={DISK} bs=1M count=1 conv=fsync").check()
     # ceph-volume also reads the disk's label before it begins.
     passes = '[ "$1" != show-label ] || exec /usr/bin/ceph-bluestore-tool "$@"\n'
     node.put(f"/run/hang/{program}", HANG.replace("\n", f"\n{passes}", 1), 0o755)

@@ -12,10 +12,12 @@ from typing import Any
 from sandbox.machine import Machine, Result
 from sandbox.systems import MOCKS
 
+from .disks_support import install_block_programs
+
 CEPH_MOCK = MOCKS / "pve/usr/lib/standin/pve/cephmon.py"
 INTERRUPT = "/var/lib/standin/interrupt-osd-create"
 _PROGRAM = "#!/usr/bin/python3 -ISB\nimport sys\nsys.path.insert(0, '/usr/lib/standin')\nfrom pve import {imports}\nsys.exit({call})\n"
-_DISK_PROGRAMS = ("sbin/ceph-volume", "sbin/lvs", "sbin/pvs", "bin/ceph-bluestore-tool")
+_DISK_PROGRAMS = ("sbin/ceph-volume", "bin/ceph-bluestore-tool")
 
 
 def install_ceph(box: Machine, *disks: str) -> None:
@@ -27,9 +29,7 @@ def install_ceph(box: Machine, *disks: str) -> None:
         name = Path(path).name
         call = f"command.run({name!r}, cephdisks.{name.replace('-', '_')})"
         box.put(f"/usr/{path}", _PROGRAM.format(imports="cephdisks, command", call=call), 0o755)
-    for path in ("sbin/wipefs", "bin/lsblk"):
-        call = f"command.run({Path(path).name!r}, blockdevices.{Path(path).name})"
-        box.put(f"/usr/{path}", _PROGRAM.format(imports="blockdevices, command", call=call), 0o755)
+    install_block_programs(box)
     for disk in disks:
         box.run(f"mkdir -p /dev/disk/by-id; mknod {disk} b 60 0").check()
         write_disk(box, disk, {})

@@ -23,10 +23,24 @@ sys.path.insert(0, '/usr/lib/standin')
 from pve import {module}, command
 sys.exit(command.run({name!r}, {module}.{name}))
 """
-_MOCKS = {
-    "blockdevices": ("sbin/wipefs", "bin/lsblk"),
-    "localdisks": ("sbin/zpool", "sbin/zfs", "sbin/zdb", "sbin/lvs", "sbin/vgs", "sbin/vgremove"),
+_BLOCK_MOCKS = {
+    "blockdevices": ("sbin/wipefs", "bin/lsblk", "lib/standin/dd"),
+    "lvm": ("sbin/lvs", "sbin/vgs", "sbin/pvs", "sbin/vgremove"),
 }
+# A sandbox cannot open device files. /usr/sbin comes first in the PATH.
+_DD = '#!/bin/sh\ncase $* in *=/dev/disk/*) exec /usr/lib/standin/dd "$@" ;; *) exec /bin/dd "$@" ;; esac\n'
+
+
+def _install_programs(box: Machine, module: str, paths: Sequence[str]) -> None:
+    for path in paths:
+        box.put(f"/usr/{path}", _PROGRAM.format(module=module, name=path.rpartition("/")[2]), 0o755)
+
+
+def install_block_programs(box: Machine) -> None:
+    """Installs the mocks of LVM and of the programs that read disks."""
+    for module, paths in _BLOCK_MOCKS.items():
+        _install_programs(box, module, paths)
+    box.put("/usr/sbin/dd", _DD, 0o755)
 
 
 def get_disk_path(serial: str) -> str:
@@ -43,9 +57,8 @@ def format_pool_table(kind: str, name: str, serials: Sequence[str], **keys: obje
 
 def install_mock_disks(box: Machine, serials: str) -> None:
     """Installs the mocks of ZFS, LVM and util-linux, and an empty disk sdX for each letter X of SERIALS."""
-    for module, paths in _MOCKS.items():
-        for path in paths:
-            box.put(f"/usr/{path}", _PROGRAM.format(module=module, name=path.partition("/")[2]), 0o755)
+    install_block_programs(box)
+    _install_programs(box, "localdisks", ("sbin/zpool", "sbin/zfs", "sbin/zdb"))
     for path in ("bin/udevadm", "sbin/lvcreate", "sbin/mkfs.ext4", "sbin/mkfs.xfs"):
         box.put(f"/usr/{path}", "#!/bin/sh\n", 0o755)
     # Linux reserves the major number 60 for local use.

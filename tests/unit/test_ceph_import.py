@@ -17,12 +17,9 @@ from pvegen.shell.call_graph import split_functions
 def import_ceph(ceph: MockCeph) -> str:
     ceph.conf.write_text("[global]\n\tpublic_network = 10.0.0.0/24\n")
     probe = dict(split_functions(build_probe_script()))
-    script = f"{probe['fact']}{probe['ask_ceph']}{probe['print_ceph_pools']}{probe['print_ceph']}print_ceph".replace(
-        "/etc/pve/ceph.conf", str(ceph.conf)
-    )
-    script = script.replace("/dev/disk/by-id", str(ceph.conf.parent / "no-disks")).replace(
-        "/var/lib/ceph", str(ceph.conf.parent)
-    )
+    functions = "".join(probe[name] for name in ("fact", "ask_ceph", "print_ceph_pools", "print_ceph"))
+    script = f"{functions}print_ceph_disks() {{ :; }}\nprint_ceph".replace("/etc/pve/ceph.conf", str(ceph.conf))
+    script = script.replace("/var/lib/ceph", str(ceph.conf.parent))
     done = subprocess.run(
         ["sh", "-c", script],
         capture_output=True,

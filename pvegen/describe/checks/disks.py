@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.installation import derive_installation, locate_install_key
 from pvegen.describe.derivation.local_pools import LocalPool, list_local_pools
@@ -13,9 +15,18 @@ from pvegen.pve import disks
 from pvegen.pve.storage import OWN
 
 
+class _DiskUse(NamedTuple):
+    """A disk of a pool or an OSD, with its node and its position in the description."""
+
+    identity: disks.DiskIdentity
+    node: str
+    path: Path
+
+
 def check_local_disks(context: CheckContext) -> None:
     """Checks each node's pools, and that their storages agree across the cluster."""
     storages: dict[str, LocalPool] = {}
+    uses: list[_DiskUse] = []
     for node in context.view.nodes:
         pools = list_local_pools(context.view, node)
         if context.target_lacks_feature(disks.SINCE):
@@ -28,7 +39,8 @@ def check_local_disks(context: CheckContext) -> None:
                 _check_storage_id(context, pool, storages)
             if isinstance(pool.table, Zfs):
                 _check_zfs_options(context, pool.path, pool.table)
-        _check_disk_uses(context, node, pools)
+        _check_disk_uses(context, node, pools, uses)
+        _check_installer_disks(context, node, pools)
 
 
 def _check_name(context: CheckContext, pool: LocalPool, names: dict[str, Path]) -> bool:
@@ -71,20 +83,39 @@ def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
         context.report("PVE867", (*path, "devices"), raidlevel=zfs.raidlevel, count=count)
 
 
-def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPool]) -> None:
-    """Reports a disk that is also in another pool, in `ceph_disks` or among the installer's disks."""
-    if not pools:
-        return
-    uses: dict[str, Path] = {disk: (*node.path, "ceph_disks") for disk in node.node.ceph_disks}
-    system_disks = derive_installation(context.view, node).disks
-    for pool in pools:
-        for path, disk in pool.disks.items():
-            if not context.is_valid(path[: len(pool.path) + 1]):
-                continue
-            context.check_unique(uses, disk, path, "PVE868")
-            if any(_is_installer_disk(disk, selector) for selector in system_disks):
-                first = LineReference(locate_install_key(context.view, node, "disks"))
-                context.report("PVE869", path, value=disk, first=first)
+def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPool], uses: list[_DiskUse]) -> None:
+    """Reports each disk of the node that is among the earlier USES of any node, and adds the others to them."""
+    named: dict[Path, str] = {}
+    if context.is_valid((*node.path, "ceph_disks")):
+        named = {(*node.path, "ceph_disks", number): disk for number, disk in enumerate(node.node.ceph_disks)}
+    for path, disk in (named | _list_valid_disks(context, pools)).items():
+        identity = disks.identify_disk(disk)
+        visible = (use for use in uses if use.node == node.name or identity.is_unique)
+        if not (first := next((use for use in visible if use.identity.overlaps(identity)), None)):
+            uses.append(_DiskUse(identity, node.name, path))
+        elif first.node == node.name:
+            context.report("PVE868", path, value=disk, first=LineReference(first.path))
+        else:
+            context.report("PVE859", path, value=disk, node=first.node, first=LineReference(first.path))
+
+
+def _list_valid_disks(context: CheckContext, pools: list[LocalPool]) -> dict[Path, str]:
+    """Returns the disks of the pools by their positions, except those of a key that has an error."""
+    return {
+        path: disk
+        for pool in pools
+        for path, disk in pool.disks.items()
+        if context.is_valid(path[: len(pool.path) + 1])
+    }
+
+
+def _check_installer_disks(context: CheckContext, node: NodeView, pools: list[LocalPool]) -> None:
+    """Reports a disk of a pool that is among the installer's disks."""
+    system_disks = derive_installation(context.view, node).disks if pools else ()
+    for path, disk in _list_valid_disks(context, pools).items():
+        if any(_is_installer_disk(disk, selector) for selector in system_disks):
+            first = LineReference(locate_install_key(context.view, node, "disks"))
+            context.report("PVE869", path, value=disk, first=first)
 
 
 def _is_installer_disk(disk: str, selector: str) -> bool:

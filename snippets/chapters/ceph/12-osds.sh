@@ -9,6 +9,7 @@ want_ceph_disk() {
         return 0
     fi
     can_use_ceph || return 0
+    if [ "$call" = apply ] && ! has_ceph_data; then stop_unless_disk_is_empty "$1" Ceph; fi
     irreversible with_planned_disk "$1" make_so has_ceph_data pveceph osd create "$1"
     # An interrupted run may leave an OSD that is formatted but not started.
     if [ -z "$(list_osd_volumes)" ]; then conditionally differs "$thing" {{ m("ceph.osd_start") }} '' start_osd; fi
@@ -20,7 +21,7 @@ want_ceph_disk() {
 
 # need_usable_disk: requires that $ceph_disk is empty, or holds only OSDs of this Ceph that can start.
 need_usable_disk() {
-    osd_volumes=$(list_osd_volumes)
+    osd_volumes=$(list_osd_volumes) osd_erase=$(format_erase_command "$ceph_disk")
     if [ -n "$osd_volumes" ]; then
         # Without an answer the volumes' tags decide. The disk is then not touched.
         read_osd_map
@@ -29,18 +30,27 @@ need_usable_disk() {
             need_usable_volume || break
         done
     elif has_unused_ceph_group; then
+        osd_uuid='' osd_path=''
         refuse_unfinished_osd ''
     elif ! has_ceph_partition; then
         need {{ check("ceph.disk", disk=v("$ceph_disk")) }} {{ m("ceph.disk_do") }} test -b "$ceph_disk"
+        if [ ! -b "$ceph_disk" ]; then return 0; fi
         disk_content=$(list_disk_contents "$ceph_disk")
-        need {{ check("ceph.empty", disk=v("$ceph_disk"), found=v("${disk_content:--}")) }} {{ m("ceph.empty_do", disk=v("$ceph_disk")) }} test -z "$disk_content"
+        osd_help=''
+        if [ -n "$disk_content" ]; then
+            osd_help={{ m("ceph.empty_do", disk=v("$ceph_disk"), repair=v("$osd_erase")) }}
+            osd_help=$(advise_on_disk "$ceph_disk" "$osd_help")
+        fi
+        need {{ check("ceph.empty", disk=v("$ceph_disk"), found=v("${disk_content:--}")) }} "$osd_help" test -z "$disk_content"
     fi
 }
 
 # need_usable_volume: requires that the parsed volume belongs to an OSD of this Ceph that can start; fails otherwise.
 need_usable_volume() {
     osd_state=$(get_osd_state)
-    if [ -z "$osd_cluster" ]; then
+    if is_osd_of_other_node; then
+        need_failed {{ fault("ceph.other_node", disk=v("$ceph_disk"), node=v("$osd_owner")) }} {{ m("ceph.other_node_do", node=v("$osd_owner")) }}
+    elif [ -z "$osd_cluster" ]; then
         # Without tags, only Ceph knows whether the volume is in use.
         if [ -z "$osd_map" ] && has_ceph_monitor; then return 0; fi
         if [ -n "$osd_state" ] && ! is_word new "$osd_state"; then return 0; fi
@@ -48,9 +58,9 @@ need_usable_volume() {
     elif is_word new "$osd_state" && ! is_osd_formatted; then
         refuse_unfinished_osd "${osd_state%% *}"
     elif [ "$osd_cluster" != "$(get_ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$osd_state" ]; }; then
-        osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk")) }}
-        if [ "$node" != "${ceph_maker:-}" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk")) }}; fi
-        need_failed {{ fault("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$osd_help"
+        osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk"), repair=v("$osd_erase")) }}
+        if [ "$node" != "${ceph_maker:-}" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk"), repair=v("$osd_erase")) }}; fi
+        need_failed {{ fault("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$(advise_on_osd "$osd_help")"
     else
         return 0
     fi
@@ -61,8 +71,31 @@ need_usable_volume() {
 # it.
 refuse_unfinished_osd() {
     # Of an empty volume group, zap leaves the physical volume (ceph_volume/devices/lvm/zap.py, zap_lvm_member).
-    osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk; wipefs -a $ceph_disk"
-    need_failed {{ fault("ceph.unfinished", disk=v("$ceph_disk")) }} {{ m("ceph.unfinished_do", repair=v("$osd_repair")) }}
+    osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk; $osd_erase"
+    osd_help={{ m("ceph.unfinished_do", repair=v("$osd_repair")) }}
+    need_failed {{ fault("ceph.unfinished", disk=v("$ceph_disk")) }} "$(advise_on_osd "$osd_help")"
+}
+
+# advise_on_osd ADVICE: prints the advice to erase $ceph_disk, unless the parsed volume is open or is not its only user.
+advise_on_osd() {
+    if is_disk_claimed "$osd_path"; then
+        printf '%s\n' {{ m("disks.in_use_do", disk=v("$ceph_disk"), users=v("$osd_path")) }}
+    else
+        advise_on_disk "$ceph_disk" "$1" "${osd_path##*/}"
+    fi
+}
+
+# is_osd_of_other_node: returns whether another node has last run the parsed volume's OSD, and sets $osd_owner. For an
+# OSD that Ceph has no record of, the node that created the volume counts (OSD::_collect_metadata; lv_host in lvs(8)).
+is_osd_of_other_node() {
+    osd_owner=''
+    if [ -n "$osd_id" ] && [ -n "$(get_osd_state)" ]; then
+        osd_owner=$(ask_ceph osd metadata "$osd_id" | sed -n 's/^ *"hostname": "\(.*\)".*/\1/p')
+    elif [ -n "$osd_id" ] && works systemctl is-active "ceph-osd@$osd_id"; then
+        return 1
+    fi
+    osd_owner=$(printf '%s\n' "${osd_owner:-$(lvs --noheadings -o lv_host "$osd_path" 2>/dev/null)}" | find_other_node)
+    [ -n "$osd_owner" ]
 }
 
 # list_osd_volumes: prints ROLE:ID:UUID:CLUSTER:PATH for each logical volume of ceph-volume on $ceph_disk. A volume that
@@ -128,6 +161,10 @@ want_osd_running() {
     osd_name={{ m("ceph.osd_on", id=v("$osd_id"), disk=v("$ceph_disk")) }} osd_boot_unit=ceph-volume@lvm-$osd_id-$osd_uuid
     if [ "$call" != check ] || [ -n "$is_planning" ]; then wait_for "$osd_name" "$limit_unit" has_osd_activation_ended; fi
     if ! works systemctl is-active "ceph-osd@$osd_id"; then
+        # Ceph may not have answered yet when the requirements were tested.
+        if [ "$call" = apply ] && is_osd_of_other_node; then
+            stop {{ m("ceph.other_node", disk=v("$ceph_disk"), node=v("$osd_owner")) }} {{ m("ceph.other_node_do", node=v("$osd_owner")) }}
+        fi
         differs {{ fault("ceph.osd_stopped", id=v("$osd_id"), disk=v("$ceph_disk")) }} \
             "$osd_name" {{ m("ceph.osd_start") }} '' start_osd
         if [ "$call" != apply ]; then return 0; fi

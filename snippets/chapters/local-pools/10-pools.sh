@@ -48,21 +48,19 @@ need_empty_disks() {
 
 # refuse_used_disk DISK CONTENTS CLEANUP: reports a disk that is not empty, with the repair that suits its contents.
 refuse_used_disk() {
-    # The partitions come first: their signatures would reappear when the same partitions are created again.
-    disk_repair='wipefs -a'
-    for partition in "$1"-part[0-9]*; do
-        if [ -b "$partition" ]; then disk_repair="$disk_repair $partition"; fi
-    done
-    disk_repair="$disk_repair $1"
+    disk_repair=$(format_erase_command "$1")
     if [ "$pool_kind" = zfs ] && lsblk -n -r -o FSTYPE,LABEL "$1" | grep -q -F -x -e "zfs_member $pool_name"; then
-        need_failed {{ fault("disks.not_imported", disk=v("$1"), pool=v("$pool_id")) }} \
-            {{ m("disks.not_imported_do", name=v("$pool_name"), repair=v("$disk_repair")) }}
+        disk_advice={{ m("disks.not_imported_do", name=v("$pool_name"), repair=v("$disk_repair")) }}
+        need_failed {{ fault("disks.not_imported", disk=v("$1"), pool=v("$pool_id")) }} "$(advise_on_disk "$1" "$disk_advice")"
     elif was_creation_interrupted; then
+        disk_advice={{ m("disks.interrupted_do", repair=v("$3$disk_repair")) }}
+        # The parts of an unfinished thin pool are named lvolN or after the pool.
         need_failed {{ fault("disks.interrupted", disk=v("$1"), pool=v("$pool_id"), found=v("$2"), not_in_id="found") }} \
-            {{ m("disks.interrupted_do", repair=v("$3$disk_repair")) }}
+            "$(advise_on_disk "$1" "$disk_advice" "${3:+ ${pool_name}[-/](lvol|$pool_name)}")"
     else
+        disk_advice={{ m("disks.used_do", disk=v("$1"), repair=v("$disk_repair")) }}
         need_failed {{ fault("disks.used", disk=v("$1"), pool=v("$pool_id"), found=v("$2"), not_in_id="found") }} \
-            {{ m("disks.used_do", disk=v("$1"), repair=v("$disk_repair")) }}
+            "$(advise_on_disk "$1" "$disk_advice")"
     fi
 }
 

@@ -5,10 +5,7 @@
 create_local_pool() {
     created_pool=$1 created_record=$2 created_disks=$3 created_test=$4
     shift 4
-    # The earlier steps may have taken minutes since the requirements were tested.
-    if used_disk=$(find_used_disk "$created_disks"); then
-        stop {{ m("disks.used_since", disk=v("$used_disk"), pool=v("$created_pool")) }} {{ m("disks.used_since_do") }} "$(list_disk_contents "$used_disk")"
-    fi
+    for disk in $created_disks; do stop_unless_disk_is_empty "$disk" "$created_pool"; done
     save "$created_record" "$created_disks"
     run "$created_pool" "$@"
     created_status=$?
@@ -17,19 +14,15 @@ create_local_pool() {
         remove_pool_record "$created_record"
         return
     fi
-    if ! works find_used_disk "$created_disks"; then rm -f "$created_record"; fi
+    if are_disks_empty "$created_disks"; then rm -f "$created_record"; fi
     return 1
 }
 
-# find_used_disk DISKS: prints the first of these disks that is not empty; fails if all are empty.
-find_used_disk() {
+# are_disks_empty DISKS: returns whether all of these disks are empty.
+are_disks_empty() {
     for disk in $1; do
-        if [ -n "$(list_disk_contents "$disk")" ]; then
-            printf '%s\n' "$disk"
-            return 0
-        fi
+        [ -z "$(list_disk_contents "$disk")" ] || return 1
     done
-    return 1
 }
 
 # remove_pool_record RECORD: removes it, after the pool's units and ZFS's cache file have reached the disk.

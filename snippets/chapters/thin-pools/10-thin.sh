@@ -7,7 +7,7 @@
 want_thin_pool() {
     select_local_pool lvmthin "$1" "$2"
     if [ "$phase" = need ]; then
-        if ! has_described_thin_pool; then need_room_for_thin_pool; fi
+        if has_described_thin_pool; then need_own_thin_pool; else need_room_for_thin_pool; fi
         return 0
     fi
     want_pool_created has_described_thin_pool --device "$2" || return 0
@@ -25,6 +25,15 @@ has_described_thin_pool() {
     has_thin_pool "$pool_name" "$pool_name"
 }
 
+# need_own_thin_pool: requires that no other node has created the pool. Two nodes that activate one thin pool on a
+# shared disk destroy it. LVM records the host name in each new volume (lv_set_creation in lv_manip.c).
+need_own_thin_pool() {
+    thin_owner=$(lvs --noheadings -o lv_host "$pool_name/$pool_name" 2>/dev/null | find_other_node)
+    if [ -n "$thin_owner" ]; then
+        need_failed {{ fault("disks.other_node", pool=v("$pool_id"), node=v("$thin_owner")) }} {{ m("disks.other_node_do", node=v("$thin_owner")) }}
+    fi
+}
+
 # list_group_disks: prints the kernel's names of the disks in the pool's volume group, on one line.
 list_group_disks() {
     for disk in $(vgs --noheadings -o pv_name "$pool_name" 2>/dev/null); do get_disk_name "$disk"; done | paste -s -d ' ' -
@@ -37,7 +46,7 @@ need_room_for_thin_pool() {
         return 0
     fi
     thin_disks=$(list_group_disks) thin_cleanup=''
-    if [ "$thin_disks" = "$(get_disk_name "$pool_disks")" ]; then thin_cleanup="vgremove $pool_name; "; fi
+    if [ "$thin_disks" = "$(get_disk_name "$pool_disks")" ]; then thin_cleanup="vgremove $pool_name && "; fi
     need_empty_disks "$thin_cleanup" || return 0
     # vgcreate would refuse either only after the disk has become a physical volume.
     if [ -n "$thin_disks" ] || is_there "/dev/$pool_name"; then

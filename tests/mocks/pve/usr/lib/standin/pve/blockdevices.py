@@ -1,10 +1,13 @@
-"""Mock disks, and what wipefs and lsblk show of them. tests/contracts/in_sandbox/test_disks.py compares them with the real programs.
+"""Mock disks, and what wipefs, lsblk and dd show of them. tests/contracts/in_sandbox/test_disks.py compares them with the real programs.
 
 A disk is a device node, and a JSON file of the same name in /var/lib/standin/disks. Its keys:
 
     other        the type of a signature on the disk itself
     partitions   {number: {"fstype": ..., "label": ...}}; the disk then has a GPT
     group        its LVM volume group; "thinpool" and "health" describe a thin pool in it
+    host         the node that created its logical volume; in a partition, the node that has imported its ZFS pool
+    data         whether its first MiB has data without a signature
+    unreadable   whether reading it fails
     partlabel    the label of a partition of ceph-disk
     volume, tags, formatted   the stages of an OSD; see cephdisks
 """
@@ -12,6 +15,7 @@ A disk is a device node, and a JSON file of the same name in /var/lib/standin/di
 import json
 import os
 import stat
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -62,7 +66,7 @@ def wipefs(words: list[str]) -> None:
     if words[0] == "-a":
         for path in words[1:]:
             if not split_device(path)[1]:
-                write_disk(path, {})
+                write_disk(path, {"data": True})
         return
     assert words[:2] == ["-n", "-p"], words
     if not Path(words[2]).exists():
@@ -70,17 +74,36 @@ def wipefs(words: list[str]) -> None:
     disk = read_disk(words[2])
     if "partitions" in disk:
         print("0x200,,,gpt\n0xfffffe00,,,gpt\n0x1fe,,,PMBR")
-    elif disk:
+    elif disk.keys() - {"data", "unreadable"}:
         print(f"0x218,fsckvb-VIyd,,{disk.get('other', 'LVM2_member')}")
+
+
+def dd(words: list[str]) -> None:
+    """Reads a MiB of a disk, or overwrites the first one with zeros."""
+    operands = dict(word.split("=", 1) for word in words)
+    if "of" in operands:
+        write_disk(operands["of"], {})
+    elif (disk := read_disk(operands["if"])).get("unreadable"):
+        die(f"dd: error reading '{operands['if']}': Input/output error\n", 1)
+    else:
+        sys.stdout.write(("x" if disk else "\0") * (1 << 20))
 
 
 def lsblk(words: list[str]) -> None:
     """Prints the raw format, in which a blank separates the columns even if they are empty."""
-    if not Path(words[-1]).is_block_device():
-        die(f"lsblk: {words[-1]}: not a block device\n", 32)
-    rows = _list_rows(words[-1])
-    for row in rows[:1] if "-d" in words else rows:
-        print(*(row.get(column, "") for column in words[words.index("-o") + 1].split(",")))
+    columns, *paths = words[words.index("-o") + 1 :]
+    for path in paths or [device for device, _ in list_disks()]:
+        if not Path(path).is_block_device():
+            die(f"lsblk: {path}: not a block device\n", 32)
+        rows = _list_rows(path)
+        for row in rows[:1] if "-d" in words else rows:
+            if "-p" in words:
+                row |= {column: _get_path(row[column]) for column in ("NAME", "KNAME", "PKNAME") if column in row}
+            print(*(row.get(column, "") for column in columns.split(",")))
+
+
+def _get_path(name: str) -> str:
+    return str(BY_ID / name) if (BY_ID / name).is_block_device() else f"/dev/{name}"
 
 
 def _list_rows(path: str) -> list[dict[str, str]]:
@@ -88,7 +111,7 @@ def _list_rows(path: str) -> list[dict[str, str]]:
     (name, wanted), disk = split_device(path), read_disk(path)
     mounts = dict(line.split()[:2] for line in Path("/proc/self/mounts").read_text().splitlines())
     rows = [{"NAME": name, "TYPE": "disk", "FSTYPE": disk.get("other", ""), "PARTLABEL": disk.get("partlabel", "")}]
-    rows[0] |= {"MODEL": r"QEMU\x20HARDDISK", "SERIAL": name, "SIZE": str(1 << 30)}
+    rows[0] |= {"MODEL": r"QEMU\x20HARDDISK", "SERIAL": name}
     for number, partition in disk.get("partitions", {}).items():
         columns = {"FSTYPE": partition.get("fstype", ""), "LABEL": partition.get("label", "")}
         rows.append({"NAME": name + number, "TYPE": "part", "PKNAME": name, **columns})
@@ -97,5 +120,7 @@ def _list_rows(path: str) -> list[dict[str, str]]:
         rows += [{"NAME": volume + suffix, "TYPE": "lvm"} for suffix in ("_tmeta", "", "_tdata", "")]
     rows = [row for row in rows if not wanted or row["NAME"] == name + wanted]
     return [
-        row | {"KNAME": row["NAME"], "RO": "0", "MOUNTPOINT": mounts.get(f"/dev/{row['NAME']}", "")} for row in rows
+        row
+        | {"KNAME": row["NAME"], "RO": "0", "SIZE": str(1 << 30), "MOUNTPOINT": mounts.get(f"/dev/{row['NAME']}", "")}
+        for row in rows
     ]

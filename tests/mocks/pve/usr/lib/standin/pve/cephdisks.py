@@ -1,4 +1,4 @@
-"""ceph-volume, and what LVM and ceph-bluestore-tool show of its disks, which are those of `blockdevices`.
+"""ceph-volume, and what ceph-bluestore-tool shows of its disks, which are those of `blockdevices`.
 
 tests/lab/test_ceph.py interrupts the real programs at the same stages.
 """
@@ -42,7 +42,7 @@ def create_osd(path: str, fsid: str) -> None:
     }
     for stage, value in stages.items():
         if value:
-            write_disk(path, read_disk(path) | {stage: value})
+            write_disk(path, read_disk(path) | {stage: value, "host": nodename()})
         if INTERRUPT.exists() and INTERRUPT.read_text() == stage:
             die("interrupted\n")
     activate_osd(str(number), osd_uuid)
@@ -62,23 +62,9 @@ def ceph_volume(words: list[str]) -> None:
     if words[:2] == ["lvm", "activate"]:
         activate_osd(*words[2:])
     elif words[:3] == ["lvm", "zap", "--destroy"]:
-        write_disk(words[3], {} if "volume" in read_disk(words[3]) else {"other": "LVM2_member"})
+        write_disk(words[3], {"data": True} if "volume" in read_disk(words[3]) else {"other": "LVM2_member"})
     else:
         die("ceph-volume: invalid arguments\n", 2)
-
-
-def lvs(words: list[str]) -> None:
-    assert words == ["--noheadings", "--separator", ";", "-o", "devices,lv_name,lv_path,lv_tags"], words
-    for path, disk in list_disks():
-        if "volume" in disk:
-            print(f"  {path}(0);{disk['volume']};/dev/{disk['group']}/{disk['volume']};{disk.get('tags', '')}")
-
-
-def pvs(words: list[str]) -> None:
-    assert words[:3] == ["--noheadings", "-o", "vg_name,lv_count"], words
-    if "group" not in (disk := read_disk(words[3])):
-        die(f'  Failed to find physical volume "{words[3]}".\n', 5)
-    print(f"  {disk['group']}   {int('volume' in disk)}")
 
 
 def ceph_bluestore_tool(words: list[str]) -> None:

@@ -261,6 +261,12 @@ class Ceph:
         numbers = [osd["id"] for osd in self.osds if osd["host"] == host]
         return "\n".join(map(str, numbers)), numbers
 
+    def show_osd_metadata(self, word: str) -> tuple[str, Any]:
+        """An OSD sends its metadata when it starts (OSDMonitor::load_metadata)."""
+        osd = self.find_osd(word)
+        metadata = {"id": osd["id"], **({"hostname": osd["host"]} if osd["host"] else {})}
+        return json.dumps(metadata, indent=4), metadata
+
     def show_rules(self) -> tuple[str, Any]:
         def make_rule(number: int, rule: Item) -> Item:
             steps = [
@@ -370,6 +376,7 @@ class Ceph:
             "status|-s": self.show_status,
             "health detail": self.show_health,
             "osd dump": self.show_osd_map,
+            r"osd metadata (\S+)": self.show_osd_metadata,
             "osd tree": self.show_osd_tree,
             r"osd ls-tree (\S+)": self.show_osds_of,
             "osd pool ls detail": self.show_pools,

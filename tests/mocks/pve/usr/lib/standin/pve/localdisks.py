@@ -1,4 +1,4 @@
-"""Proxmox VE's disk API (PVE::API2::Disks::{ZFS,LVMThin,Directory}), and what ZFS and LVM show of its pools.
+"""Proxmox VE's disk API (PVE::API2::Disks::{ZFS,LVMThin,Directory}), and what ZFS shows of its pools.
 
 The disks are those of `blockdevices`. tests/contracts/in_sandbox/test_disks.py compares these mocks with the real programs, and
 tests/lab/test_local_disks.py cuts the power of a real node at the stages that INTERRUPT can name.
@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from . import command
-from .blockdevices import list_disks, read_disk, write_disk
+from .blockdevices import list_disks, read_disk, split_device, write_disk
 from .settings import Failure, complain, die, nodename
 
 POOLS = Path("/var/lib/standin/zpools")
@@ -68,7 +68,10 @@ def _update_pool(name: str, **values: Any) -> None:
 
 def _create_zfs_pool(options: dict[str, str], disks: list[str]) -> None:
     name, level = options["name"], options["raidlevel"]
-    for stage, first in (("partitioned", {}), ("labelled", {"fstype": "zfs_member", "label": name})):
+    for stage, first in (
+        ("partitioned", {}),
+        ("labelled", {"fstype": "zfs_member", "label": name, "host": nodename()}),
+    ):
         for disk in disks:
             write_disk(disk, {"partitions": {"1": first, "9": {}}})
         _finish_stage(stage)
@@ -84,7 +87,7 @@ def _create_zfs_pool(options: dict[str, str], disks: list[str]) -> None:
 def _create_thin_pool(options: dict[str, str], disks: list[str]) -> None:
     write_disk(disks[0], {"group": options["name"]})
     _finish_stage("group")
-    write_disk(disks[0], {"group": options["name"], "thinpool": options["name"]})
+    write_disk(disks[0], {"group": options["name"], "thinpool": options["name"], "host": nodename()})
 
 
 def _create_directory(options: dict[str, str], disks: list[str]) -> None:
@@ -134,7 +137,13 @@ def _print_status(name: str, pool: dict[str, Any]) -> None:
 
 def zfs(words: list[str]) -> None:
     pool = _get_pool(words[-1])
-    if words[0] == "set":
+    if words[0] == "list":
+        print(words[-1])
+    elif words[:4] == ["get", "-H", "-s", "local"]:
+        print("compression")
+    elif words[:-1] == ["get", "-H", "-o", "value", "encryption"]:
+        print("off")
+    elif words[0] == "set":
         _update_pool(words[2], compression=words[1].removeprefix("compression="))
     else:
         assert words[:-1] == ["get", "-H", "-o", "value", "compression"], words
@@ -143,32 +152,8 @@ def zfs(words: list[str]) -> None:
 
 def zdb(words: list[str]) -> None:
     assert words[0] == "-l", words
-    print(f"    vdev_tree:\n        ashift: {_get_pool(read_disk(words[1])['partitions']['1']['label'])['ashift']}")
-
-
-def _find_group(name: str) -> tuple[str, dict[str, Any]]:
-    for device, disk in list_disks():
-        if disk.get("group") == name:
-            return device, disk
-    die(f'  Volume group "{name}" not found\n', 5)
-
-
-def lvs(words: list[str]) -> None:
-    assert words[:2] == ["--noheadings", "-o"], words
-    disks = [_find_group(words[3].partition("/")[0])[1]] if words[3:] else [disk for _, disk in list_disks()]
-    for disk in disks:
-        if "thinpool" in disk:
-            columns = {"vg_name": disk["group"], "lv_name": disk["thinpool"], "segtype": "thin-pool"}
-            columns["lv_health_status"] = disk.get("health", "")
-            print(" ", *(columns[column] for column in words[2].split(",")))
-        elif words[3:]:
-            die(f'  Failed to find logical volume "{words[3]}"\n', 5)
-
-
-def vgs(words: list[str]) -> None:
-    assert words[:3] == ["--noheadings", "-o", "pv_name"], words
-    print(f"  {_find_group(words[3])[0]}  ")
-
-
-def vgremove(words: list[str]) -> None:
-    write_disk(_find_group(words[0])[0], {"other": "LVM2_member"})
+    partition = read_disk(words[1]).get("partitions", {}).get(split_device(words[1])[1], {})
+    if partition.get("fstype") != "zfs_member":
+        die("failed to unpack label 0\n", 2)
+    print(f"    state: {0 if 'host' in partition else 1}\n    hostname: '{partition.get('host', nodename())}'")
+    print(f"    vdev_tree:\n        ashift: {_read_pools().get(partition['label'], {}).get('ashift', 12)}")

@@ -1,0 +1,32 @@
+"""A node's disks and partitions that have a signature, from the "disk device" lines of its facts."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from pvegen.probe.facts import Facts
+
+SYSTEM = "system"
+"""The type of a device that the node boots or runs from."""
+
+
+class Device(NamedTuple):
+    """A disk or a partition. `disk` is the kernel's name of the whole disk. The first of its `names` is preferred."""
+
+    disk: str
+    type: str
+    names: list[str]
+
+
+def list_devices(facts: Facts) -> list[Device]:
+    """Returns the node's devices. The facts of older probes have none."""
+    lines = (line.split() for line in facts.lines["disk"])
+    return [Device(words[1], words[2], words[3:]) for words in lines if words[:1] == ["device"] and len(words) > 3]
+
+
+def find_whole_disk(facts: Facts, name: str) -> str:
+    """Returns the disk of a first partition if nothing else is on that disk. Returns any other name unchanged."""
+    devices = list_devices(facts)
+    disks = {device.disk for device in devices if name in device.names}
+    is_shared = any(device.disk in disks and name not in device.names for device in devices)
+    return name if is_shared else name.removesuffix("-part1")

@@ -1,0 +1,58 @@
+"""Imports a node's OSDs into `ceph_disks`, and names in comments how a new OSD on the same disk would differ."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pvegen.describe.model.kinds import is_valid_for_value_type
+from pvegen.describe.model.kinds_cluster import CEPH_DISK
+from pvegen.probe import import_message
+from pvegen.probe.devices import find_whole_disk
+from pvegen.probe.facts import Facts
+
+
+class _Volume(NamedTuple):
+    """The words of a "ceph volume" fact: one device of a logical volume. A missing value is "-"."""
+
+    role: str
+    osd: str
+    device: str
+    group: str
+    encrypted: str
+    device_class: str
+
+
+def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[list[str], list[str]]:
+    """Returns the node's `ceph_disks` and the comments on them. CEPH has the node's Ceph facts by their first word."""
+    volumes = [_Volume(*words) for line in ceph.get("volume", ()) if len(words := line.split()) == len(_Volume._fields)]
+    # Older probes printed only "disk".
+    disks = list(ceph.get("disk", ()))
+    comments = []
+    for partition in ceph.get("partition", ()):
+        disks.append(find_whole_disk(facts, partition))
+        comments.append(import_message("osd_of_ceph_disk", node=facts.node, device=partition))
+    for volume in volumes:
+        differences = list(_list_differences(volume, volumes))
+        comments += [import_message(key, node=facts.node, **volume._asdict()) for key in differences]
+        if {"osd_auxiliary", "osd_in_group"}.isdisjoint(differences):
+            disks.append(volume.device)
+    usable = {disk: is_valid_for_value_type(CEPH_DISK, disk) for disk in disks}
+    comments += [import_message("osd_unstable", node=facts.node, device=disk) for disk in usable if not usable[disk]]
+    return [disk for disk in usable if usable[disk]], comments
+
+
+def _list_differences(volume: _Volume, volumes: list[_Volume]) -> Iterator[str]:
+    """Yields the message key of each way in which the volume differs from one of `pveceph osd create DEVICE`."""
+    if volume.role != "block":
+        yield "osd_auxiliary"
+        return
+    # ceph-volume names its own volume groups ceph-UUID (create_vg in ceph_volume/api/lvm.py).
+    if not volume.group.startswith("ceph-") or len({one.device for one in volumes if one.group == volume.group}) > 1:
+        yield "osd_in_group"
+    elif any(one.device == volume.device and one.osd != volume.osd for one in volumes):
+        yield "osd_shares_disk"
+    if volume.encrypted == "1":
+        yield "osd_encrypted"
+    if volume.device_class not in ("-", "None"):
+        yield "osd_class"

@@ -1,0 +1,62 @@
+# --- The users of a disk that is not empty, and the advice for it
+
+# advise_on_disk DISK ADVICE [REMAINS]: prints ADVICE, which says how to erase the disk, only if nothing uses the disk.
+# Otherwise it prints what does. Every advice that erases a disk must pass through here.
+advise_on_disk() {
+    disk_users=$(list_disk_users "$1" "${3:-}" | join_disk_findings)
+    if [ -n "$disk_users" ]; then
+        printf '%s\n' {{ m("disks.in_use_do", disk=v("$1"), users=v("$disk_users")) }}
+    elif ! is_disk_readable "$1"; then
+        printf '%s\n' {{ m("disks.unreadable_do", disk=v("$1")) }}
+    elif ! are_guests_known; then
+        printf '%s\n' {{ m("disks.guests_unknown_do") }}
+    else
+        printf '%s\n' "$2"
+    fi
+}
+
+# format_erase_command DISK: prints the commands that make it empty. wipefs fails on a busy device, but dd would not.
+format_erase_command() {
+    printf 'wipefs -a'
+    # The partitions come first: their signatures would reappear when the same partitions are created again.
+    for partition in "$1"-part[0-9]*; do
+        if [ -b "$partition" ]; then printf ' %s' "$partition"; fi
+    done
+    printf ' %s && dd if=/dev/zero of=%s bs=1M count=1 conv=fsync\n' "$1" "$1"
+}
+
+# list_disk_users DISK [REMAINS]: prints everything that uses the disk or one of its partitions. REMAINS is a regular
+# expression for the names of logical volumes that the caller knows to be abandoned.
+list_disk_users() {
+    disk_devices=$(list_disk_devices "$1")
+    {
+        printf '%s\n' "$disk_devices"
+        for disk_part in $(lsblk -n -r -p -o KNAME "$1" 2>/dev/null); do
+            # The volumes of stopped guests and of other nodes are inactive, so they are no holders.
+            pvs --noheadings -o vg_name,lv_name "$disk_part" 2>/dev/null | awk 'NF == 2 { print "logical volume " $1 "/" $2 }'
+            zdb -l "$disk_part" 2>/dev/null | list_zfs_importers | find_other_node | sed 's/^/ZFS pool of node /'
+        done
+    } | awk -v remains="${2:-}" '
+        # Device-mapper doubles the hyphens in a name.
+        { name = $0; gsub(/--/, "-", name) }
+        NF && $1 != "partition" && !(remains != "" && /^(holder|logical) / && name ~ remains)'
+    list_disk_guests "$1"
+    case $disk_devices in
+        *'holder '* | *'mount '*) ;;
+        *) if is_disk_claimed "$1"; then echo 'the kernel or a program'; fi ;;
+    esac
+}
+
+# list_zfs_importers <LABELS: prints the host that has imported the pool, from the output of "zdb -l". The state of a
+# pool that has not been exported is 0 (POOL_STATE_ACTIVE in zfs.h).
+list_zfs_importers() {
+    tr -d "'" | awk '$1 == "state:" { state = $2 } $1 == "hostname:" && state == 0 { print $2 }'
+}
+
+# find_other_node <HOSTS: prints the first of these host names that is another member, or another described node.
+find_other_node() {
+    look_member
+    awk -v own="$node" -v nodes=" $member_nodes $other_nodes " '
+        { sub(/[.].*/, "", $1) }
+        !found && NF && $1 != own && (index(nodes, " " $1 " ") || index(nodes, " " $1 "=")) { print $1; found = 1 }'
+}

@@ -1,0 +1,51 @@
+"""The reports of LVM, for the disks of `blockdevices`. A disk has at most one logical volume."""
+
+from pathlib import Path
+
+from .blockdevices import list_disks, write_disk
+from .settings import die
+
+
+def _list_rows() -> list[dict[str, str]]:
+    """Returns the columns of each disk that is in a volume group."""
+    rows = []
+    for device, disk in list_disks():
+        if group := disk.get("group"):
+            volume = disk.get("thinpool") or disk.get("volume", "")
+            rows.append({
+                "pv_name": device, "devices": f"{device}(0)", "vg_name": group, "lv_count": str(int(bool(volume))),
+                "lv_name": volume, "lv_path": f"/dev/{group}/{volume}", "lv_tags": disk.get("tags", ""),
+                "segtype": "thin-pool" if "thinpool" in disk else "linear", "lv_host": disk.get("host", ""),
+                "lv_health_status": disk.get("health", ""),
+            })  # fmt: skip
+    return rows
+
+
+def _report(words: list[str], rows: list[dict[str, str]], column: str, prefix: str = "") -> None:
+    """Prints the rows. A name after the options selects those that have it in COLUMN."""
+    assert words[0] == "--noheadings", words
+    separator = words[2] if words[1] == "--separator" else " "
+    columns, *names = words[words.index("-o") + 1 :]
+    for name in names:
+        if not (rows := [row for row in rows if row[column] in (name, prefix + name)]):
+            die(f'  Failed to find "{name}"\n', 5)
+    for row in rows:
+        print(" ", separator.join(row[name] for name in columns.split(",")))
+
+
+def lvs(words: list[str]) -> None:
+    _report(words, [row for row in _list_rows() if row["lv_name"]], "lv_path", "/dev/")
+
+
+def vgs(words: list[str]) -> None:
+    _report(words, _list_rows(), "vg_name")
+
+
+def pvs(words: list[str]) -> None:
+    _report([*words[:-1], str(Path(words[-1]).resolve())], _list_rows(), "pv_name")
+
+
+def vgremove(words: list[str]) -> None:
+    for device, disk in list_disks():
+        if disk.get("group") == words[0]:
+            write_disk(device, {"other": "LVM2_member"})

@@ -1,0 +1,90 @@
+"""`pvegen import` names what it cannot describe about disks, ZFS and Ceph, and its description always builds."""
+
+from __future__ import annotations
+
+import random
+import tomllib
+
+import pytest
+from import_facts_support import extend_facts, import_as_toml
+
+from pvegen.describe.load import load_description_text
+
+A, B = "/dev/disk/by-id/ata-A", "/dev/disk/by-id/ata-B"
+CEPH = ["ceph public 10.0.0.0/24", "ceph mon pve1"]
+TANK = ["disk zfs tank on 12", f"disk vdev tank single-0 {A}-part1", f"disk device /dev/sda zfs_member {A}-part1"]
+OSD = f"ceph volume block 0 {B} ceph-1 0 -"
+POOL = [
+    "ceph pool guests",
+    "ceph pool-settings guests 3 2 on 0",
+    "ceph rule 0 r take default chooseleaf_firstn 0 host emit",
+]
+# Each name maps to the facts, and to the words that a comment must contain.
+UNDESCRIBABLE = {
+    "other data": ([f"disk device /dev/sdb crypto_LUKS {B} /dev/sdb"], [B, "crypto_LUKS"]),
+    "pool beside the system": ([*TANK, f"disk device /dev/sda system {A}-part2"], ["tank", f"{A}-part1"]),
+    "log device": ([*TANK, "disk zfs-extra tank vdev logs"], ["tank", "logs"]),
+    "zfs property": ([*TANK, "disk zfs-extra tank property encryption"], ["tank", "encryption"]),
+    "dataset": ([*TANK, "disk zfs-extra tank dataset tank/old files"], ["tank/old files"]),
+    "module option": (["disk zfs-option zfs_arc_max"], ["zfs_arc_max"]),
+    "db device": ([*CEPH, OSD, f"ceph volume db 0 {A} ceph-2 0 -"], ["osd.0", "db", A]),
+    "two osds": ([*CEPH, OSD, f"ceph volume block 1 {B} ceph-1 0 -"], ["osd.1", B]),
+    "system group": ([*CEPH, f"ceph volume block 0 {B}-part3 pve 0 -"], ["osd.0", "pve"]),
+    "encrypted": ([*CEPH, f"ceph volume block 0 {B} ceph-1 1 -"], ["osd.0", "encrypted"]),
+    "device class": ([*CEPH, f"ceph volume block 0 {B} ceph-1 0 fast"], ["osd.0", "fast"]),
+    "unstable name": ([*CEPH, OSD, "ceph volume block 1 /dev/vdb ceph-2 0 -"], ["/dev/vdb"]),
+    "ceph-disk": ([*CEPH, f"ceph partition {B}-part1"], [B, "ceph-disk"]),
+    "ceph option": ([*CEPH, "ceph option osd_memory_target"], ["osd_memory_target"]),
+    "other pool": ([*CEPH, "ceph pool-settings default.rgw.log 3 2 on 0"], ["default.rgw.log"]),
+    "pool option": ([*CEPH, *POOL, "ceph pool-options guests max_bytes"], ["guests", "max_bytes"]),
+    "two networks": (["ceph public 10.0.0.0/24, 10.1.0.0/24", "ceph mon pve1", OSD], ["Ceph", "10.1.0.0/24"]),
+    "no network": (["ceph mon pve1", OSD], ["public_network"]),
+    "no monitor": (["ceph public 10.0.0.0/24", OSD], ["monitors"]),
+}  # fmt: skip
+
+
+def import_and_validate(*facts: str) -> str:
+    text = import_as_toml(*facts)
+    assert [one.code for one in load_description_text("cluster.toml", text).mistakes if not one.is_warning] == [], text
+    return text
+
+
+def list_comments(lines: list[str]) -> set[str]:
+    return {line for line in import_and_validate(extend_facts(*lines)).splitlines() if line.startswith("#")}
+
+
+@pytest.mark.parametrize("name", UNDESCRIBABLE)
+def test_a_comment_names_what_no_key_describes(name: str) -> None:
+    lines, words = UNDESCRIBABLE[name]
+    comments = list_comments(lines) - list_comments([])
+    assert any(all(word in comment for word in words) for comment in comments), comments
+
+
+def test_described_disks_and_the_system_get_no_comment() -> None:
+    devices = [f"disk device /dev/sdb LVM2_member {B}", "disk device /dev/sdc system /dev/sdc3"]
+    options = ["ceph option fsid", "ceph option osd_pool_default_size=3"]
+    assert list_comments([*TANK, *CEPH, *POOL, OSD, *devices, *options]) == list_comments([])
+
+
+@pytest.mark.parametrize(
+    ("name", "disks"), [("db device", [B]), ("two osds", [B]), ("unstable name", [B]), ("system group", None)]
+)
+def test_only_the_data_disks_of_osds_are_described(name: str, disks: list[str] | None) -> None:
+    node = tomllib.loads(import_as_toml(extend_facts(*UNDESCRIBABLE[name][0])))["node"][0]
+    assert node.get("ceph_disks") == disks
+
+
+@pytest.mark.parametrize("seed", range(15))
+def test_any_mixture_of_these_facts_builds(seed: int) -> None:
+    chance = random.Random(seed)
+    lines = {line for facts, _ in UNDESCRIBABLE.values() for line in facts}
+    lines |= {f"disk lvmthin thin thin {B}", f"disk directory local btrfs {A}-part1", "ceph fs f f_metadata f_data"}
+    lines |= {"ceph mds a", "ceph cluster none", "ceph pool a/b", "ceph pool-settings guests 1 2 x 9", "disk arc 1"}
+    facts = extend_facts(*chance.sample(sorted(lines), chance.randrange(len(lines))))
+    import_and_validate(facts)
+
+
+def test_ceph_and_pools_on_a_target_that_lacks_them_become_comments() -> None:
+    facts = extend_facts(*TANK, *CEPH, *POOL, OSD).replace("pve 9.0.10", "pve 5.4")
+    text = import_and_validate(facts.replace("debian_version 13.1", "altlinux-release ALT Server 8.2"))
+    assert "ceph" not in tomllib.loads(text) and B in text and "tank" in text
