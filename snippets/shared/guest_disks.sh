@@ -13,14 +13,15 @@ list_guest_disks() {
 }
 
 # parse_guest_disks <LINES: prints "NODE TYPE VMID SECTION KEY SOURCE" for each disk, mount point, unused volume and
-# passed-through device. LINES are PATH:TEXT, as from grep -H. TYPE is qemu-server or lxc. SECTION is "-" for the current
-# configuration, else the name in brackets: a snapshot, PENDING and so on. SOURCE may contain spaces. It is
+# passed-through device. LINES are PATH:TEXT, as from grep -H. TYPE is qemu-server or lxc. SECTION is "-" for the
+# current configuration, else the name in brackets: a snapshot, PENDING and so on. SOURCE may contain spaces. It is
 # STORAGE:VOLUME or a path, except for these keys: hostpciN and usbN have an address or mapping=NAME, and
 # lxc.cgroup*.devices.allow has MAJOR:MINOR (parse_vm_config in PVE::QemuServer, parse_pct_config in PVE::LXC::Config).
 parse_guest_disks() {
     awk '
         function print_record(source) {
-            if (source !~ /^(none|cdrom|spice)?$/) print part[depth - 2], part[depth - 1], part[depth] + 0, section, key, source
+            if (source !~ /^(none|cdrom|spice)?$/)
+                print part[depth - 2], part[depth - 1], part[depth] + 0, section, key, source
         }
         function print_each(list, separator,    count, items, item) {
             count = split(list, items, separator)
