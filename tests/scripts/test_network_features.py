@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from nodes.node import read_unpacked_programs
 from sandbox import Sandbox, Switch
 
 from .network_support import describe_single_node, read_addresses, read_default_routes, read_links, run_only_bridge
@@ -68,12 +69,11 @@ def assert_rented_server_network(box: Sandbox) -> None:
     assert can_guest_reach(box, "vmbr0", "10.0.0.1") and can_guest_reach(box, "vmbr1", "10.0.0.1")
 
 
-@pytest.mark.needs("iptables")
 @pytest.mark.parametrize("target", MANAGERS)
 def test_address_stays_on_the_nic_and_guests_are_masqueraded_or_routed(target: str) -> None:
     text = describe_single_node(target, RENTED_SERVER, network='address_on = "nic"')
     switch = Switch("10.0.0.1/24", "fe80::1/64")
-    with Nodes(text, ["pve1"], key=False, switch=switch) as nodes:
+    with Nodes(text, ["pve1"], key=False, switch=switch, files=read_unpacked_programs("firewall")) as nodes:
         box = nodes["pve1"]
         run_only_bridge(nodes).expect(0)
         assert run_only_bridge(nodes).expect(0).changes == 0
