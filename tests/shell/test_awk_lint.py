@@ -27,6 +27,7 @@ PROGRAMS = {
     "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),
     "probe-interfaces": (*COMMON, *MODEL, "probe/routes", "probe/guest_routing", "probe/interfaces"),
     "probe-etcnet": (*COMMON, *ETCNET_MODEL, "probe/routes", "probe/guest_routing", "probe/etcnet"),
+    "present-values": ("common/harmless", "secrets/present_values"),
     "probe-options": ("common/harmless", "probe/options"),
     "read-ip-output": ("running/read_ip_output",),
     "read-settings": ("running/read_settings",),

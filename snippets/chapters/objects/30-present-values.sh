@@ -3,6 +3,9 @@
 # Each line is "FILE OPTION,OPTION... [FORM]". Any other option, or a value of another form, may hold a credential.
 harmless_options={{ harmless_options | lines }}
 
+# shellcheck disable=SC2016 # awk text
+awk_present_values={{ awk("common/harmless", "secrets/present_values") }}
+
 # list_present_values OBJECT: prints "shown|hidden KEY VALUE" for each option of the object. Only a value that is marked
 # as shown may appear in output, a log or a plan.
 list_present_values() {
@@ -14,20 +17,7 @@ list_present_values() {
         *.cfg/*) set -- "$1" "${1%%.cfg/*}.cfg" ;;
         *) set -- "$1" user.cfg ;;
     esac
-    cluster_values "$1" | declared=$harmless_options awk -v file="$2" '
-        BEGIN {
-            forms["type"] = ""
-            for (i = split(ENVIRON["declared"], lines, "\n"); i > 0; i--) {
-                split(lines[i], word, " ")
-                if (word[1] != file) continue
-                form = substr(lines[i], length(word[1] word[2]) + 3)
-                for (j = split(word[2], keys, ","); j > 0; j--) forms[keys[j]] = form
-            }
-        }
-        {
-            value = substr($0, length($1 $2) + 3)
-            print ($2 in forms && (forms[$2] == "" || value ~ forms[$2]) ? "shown" : "hidden"), $2, value
-        }'
+    cluster_values "$1" | declared=$harmless_options awk -v File="$2" "$awk_present_values"
 }
 
 # list_default_values OBJECT: prints "default KEY VALUE" for each option that a built-in object has while it is missing
