@@ -4,14 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 
 import pytest
 from faults.trials import LIMITS
+from helpers import workstation
 from history import RELEASES, build_with_release
 from sandbox import Sandbox
 
 from . import support
 from .nodes import list_leftover_files
+from .plan_support import apply_plan, make_plan, parse_changes
 from .rollback_support import (
     FIRST_START,
     assert_same_files,
@@ -94,3 +97,15 @@ def test_rollback_completes_the_failed_rollback_of_a_released_script(next_step: 
             support.apply(box).expect(0)
             support.verify(box).expect(0)
         run_rollback(box).expect(0)
+
+
+def test_a_plan_of_a_release_opens_and_is_refused_by_a_newer_script(tmp_path: Path) -> None:
+    with make_fresh_sandbox("pve-9") as box:
+        box.put(support.PLACE, support.build(describe("pve-9"))["pve1"])
+        box.put("/run/released.sh", build_with_release("b67237e8", describe("pve-9"))["pve1"])
+        plan = make_plan(box, path="/run/released.sh")
+        assert "# id: plan.other_script" in apply_plan(box).expect(78).stdout
+    (tmp_path / "pve1.plan").write_text(plan, "utf-8")
+    summary = workstation.run_pvegen("plan", tmp_path / "pve1.plan")
+    assert summary.stderr == "" and parse_changes(plan)
+    assert [change.title for change in parse_changes(plan) if change.title not in summary.stdout] == []
