@@ -1,36 +1,18 @@
-"""The `lab` fixture, the record of a test run, and the node logs of failed scenarios."""
+"""The lab's fixtures, the record of a test run, and the node logs of failed scenarios."""
 
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from pathlib import Path
 from typing import Any
 
 import pytest
-from faults import sample
 
-from . import leftovers, real, record, states
+from . import leftovers, record, rootfs, states
 from .cluster import Lab
-from .descriptions import TARGETS
+from .command_support import run_lab_command
 from .requirements import find_missing_programs, require_lab
 
 MakeLab = Callable[..., Lab]
-
-
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Runs each fault scenario on one target, chosen by the seed, unless all cases or specific tests are requested."""
-    if sample.EVERY or real.is_real() or config.option.keyword or any("::" in word for word in config.args):
-        return
-    left = [item for item in items if _is_deselected(item)]
-    if left:
-        items[:] = [item for item in items if item not in left]
-        config.hook.pytest_deselected(items=left)
-
-
-def _is_deselected(item: pytest.Item) -> bool:
-    """Returns whether the scenario runs only on another target."""
-    target = getattr(item, "callspec", None) and item.callspec.params.get("target")  # type: ignore[attr-defined]
-    if target is None or not item.path.name.startswith("test_wrong_") or item.get_closest_marker("both_targets"):
-        return False
-    return bool(target != sample.make_rng("target", item.originalname).choice(TARGETS))  # type: ignore[attr-defined]
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -62,6 +44,14 @@ def lab(request: pytest.FixtureRequest) -> Iterator[MakeLab]:
             return stack.enter_context(Lab(text, only or names, state=kept, **options))
 
         yield make
+
+
+@pytest.fixture
+def lab_folder(tmp_path: Path) -> Iterator[Path]:
+    """A separate lab folder that reuses the existing root file system."""
+    (tmp_path / rootfs.root().name).symlink_to(rootfs.root())
+    yield tmp_path
+    run_lab_command("down", lab=tmp_path)
 
 
 @pytest.hookimpl(hookwrapper=True)

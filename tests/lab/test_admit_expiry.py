@@ -40,7 +40,6 @@ def can_log_in_by_password(node: Node) -> bool:
     return node.run(words, answers={"assword": "secret"}, timeout=30).status == 0
 
 
-@pytest.mark.both_targets
 @target
 def test_admit_closes_the_password_login_after_its_timeout(lab: MakeLab, target: str) -> None:
     """The root login that `admit` opened closes after its timeout, long after the opening session has ended."""

@@ -30,7 +30,6 @@ def select_cases() -> list[object]:
     ]
 
 
-@pytest.mark.both_targets
 @pytest.mark.parametrize(("target", "power_of", "cut_at"), select_cases())
 def test_join_is_completed_after_a_power_cut(lab: MakeLab, target: str, power_of: str, cut_at: str) -> None:
     """After a power cut during a join, the next run of the script completes it or says how to repair it."""

@@ -32,7 +32,6 @@ pytestmark = pytest.mark.lab
 target = pytest.mark.parametrize("target", TARGETS)
 
 
-@pytest.mark.both_targets
 @target
 def test_unreachable_gateway_restores_the_old_network(lab: MakeLab, target: str) -> None:
     """With an unreachable gateway, the old network is restored in time and an open ssh session survives."""
