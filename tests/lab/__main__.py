@@ -12,7 +12,7 @@ from sandbox import workdir
 
 from pvegen.describe.load import load_description
 
-from . import leftovers, real, requirements, rootfs, service
+from . import leftovers, real, requirements, rootfs, service, workstation
 from .adapt import adapt_description
 
 EXAMPLE = workdir.PROJECT / "examples" / "depot.toml"
@@ -58,6 +58,7 @@ def up(file: Path, formed: bool) -> None:
     name = service.send_request("list")["nodes"][0]["name"]
     make = "make" if Path.cwd() == workdir.PROJECT else f"make -sC {shlex.quote(str(workdir.PROJECT))}"
     click.echo(f"""
+Use pvegen run, ssh: {make} lab-shell
 Enter a node:        {make} lab-enter NODE={name}
                      (or: ssh from one to the other; root's password is "secret")
 Run its script:      sh /root/{name}.sh, then the same with apply
@@ -67,9 +68,12 @@ In the same way:     lab-get, lab-stop, lab-start, lab-reboot, lab-cut, lab-unpl
 
 
 def read_description(file: Path) -> str:
-    """Returns the text of a valid description."""
-    if load_description(str(file)).view is None:
+    """Returns the text of a valid description that has the address of each node."""
+    view = load_description(str(file)).view
+    if view is None:
         raise service.NoLab(f"{file} is not a valid description. `pvegen check {file}` lists its errors.")
+    if names := [node.name for node in view.nodes if node.main.keep]:
+        raise service.NoLab(f'The lab cannot install {", ".join(names)} with address = "keep". Set an address.')
     return file.read_text("utf-8")
 
 
@@ -112,6 +116,21 @@ def enter(node: str, command: tuple[str, ...]) -> None:
     sys.stdout.flush()
     # Exit with 0, so that make reports no error if the user's last command in the shell returned non-zero.
     os.execvp(words[0], [*words, *(command or ("sh", "-c", "cd && bash -l; exit 0"))])
+
+
+@main.command(context_settings={"ignore_unknown_options": True, "allow_interspersed_args": False})
+@click.argument("command", nargs=-1, type=click.UNPROCESSED)
+def shell(command: tuple[str, ...]) -> None:
+    """Run a shell, or COMMAND, on a workstation that reaches the nodes and nothing else."""
+    reply = service.send_request("shell")
+    home = Path(reply["home"])
+    workstation.create_home(home)
+    if not command:
+        click.echo('This shell reaches only the lab, and has its own ~/.ssh. The nodes\' root password is "secret".')
+        sys.stdout.flush()
+    # As in `enter`, leaving the shell is not an error of make.
+    words = workstation.build_command(reply["words"], command or ("sh", "-c", "bash; exit 0"))
+    os.execvpe(words[0], words, workstation.build_environment(os.environ, home))
 
 
 @main.command()

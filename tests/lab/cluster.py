@@ -16,7 +16,7 @@ from sandbox.systems import System, load_system
 from scripts import support
 from scripts.nodes import PASSWORD, Nodes, get_root_key, is_quorate, read_members
 
-from . import container, real, rootfs, system
+from . import addressing, container, real, rootfs, system
 from .node import Node
 
 # As the Proxmox VE installer writes it. pmxcfs does not start unless the host name resolves to an address of the node.
@@ -124,34 +124,24 @@ class Lab(Nodes):
     def _get_switch(self, number: int) -> Switch:
         """Returns the switch with that number. The first switch has the gateways."""
         if number not in self._networks:
-            gateways = self._list_gateways() if number == 0 else []
+            gateways = addressing.list_gateways(self._view) if number == 0 else []
             self._networks[number] = self._stack.enter_context(Switch(*gateways))
         return self._networks[number]
 
-    def _list_gateways(self) -> list[str]:
-        found = {}
-        for node in self._view.nodes:
-            for one in node.interfaces:
-                for gateway, address in ((one.gateway, one.address), (one.gateway6, one.address6)):
-                    if gateway and address:
-                        found[f"{gateway}/{address.network.prefixlen}"] = None
-        return list(found)
+    def connect_workstation(self) -> list[str]:
+        """Gives the main switch an address in each network of the nodes, and returns the prefix that enters it."""
+        addresses = addressing.list_workstation_addresses(self._view)
+        self.switch.ip(*(f"address replace {one} dev sw0{' nodad' if ':' in one else ''}" for one in addresses))
+        return self.switch.enter()
 
     def install(self, name: str, **more: Any) -> Node:
         """Creates a node, powered off. MORE is for tests of the lab: further lower layers or another group of NICs."""
         view = self.view_of(name)
         here = load_system(self._systems.get(name, self.system))
-        nics: dict[str, list[str]] = {}
-        switches: dict[str, Switch] = {}
-        main = next(one for one in view.interfaces if one.main)
-        lower = [one for one in view.interfaces if one.kind == "nic"]
-        for one in sorted(lower, key=lambda one: one.name not in main.lowers):
-            first = one.name in main.lowers
-            number = 0 if first else 1 + sum(1 for nic in switches if switches[nic] is not self.switch)
-            switches[one.name] = self._get_switch(number)
-            carrier = main if first else one
-            nics[one.name] = [str(a) for a in (carrier.address, carrier.address6) if a] if first else []
-        gateway = str(main.gateway) if main.gateway else None
+        installed = addressing.derive_nics(view)
+        nics = {nic: one.addresses for nic, one in installed.items()}
+        switches = {nic: self._get_switch(one.switch) for nic, one in installed.items()}
+        gateway = addressing.derive_gateway(self._view, view)
         folder = self.folder / name
         own = folder / "own"
         base = make_base_layers(here.name)
@@ -160,7 +150,7 @@ class Lab(Nodes):
         if name not in self._state:
             files = FreshInstallation(name, here, nics, gateway).files() | self._render_root_account(name, base[-1])
             if here.name.startswith("pve-"):
-                servers = self._view.description.network.nameservers or [main.gateway or main.gateway6 or "127.0.0.1"]
+                servers = self._view.description.network.nameservers or [gateway or view.base.gateway6 or "127.0.0.1"]
                 files |= _render_name_files(view, servers)
             system.write_files(own, files)
         self.node[name] = node

@@ -82,6 +82,9 @@ def _execute_request(lab: Lab, file: Path, what: str, node: str = "", nic: str =
         return {"nodes": [_describe_node(one) for one in lab.node.values()]}
     if what == "down":
         return {}
+    if what == "shell":
+        # No host name has an underscore, so this is not the folder of a node.
+        return {"words": lab.connect_workstation(), "home": str(lab.folder / "workstation_home")}
     if what == "install":
         lab.reinstall(node, adapt_description(file.read_text("utf-8"))[0])
         return {}

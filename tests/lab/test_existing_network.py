@@ -6,8 +6,7 @@ import pytest
 from scripts.workstation import SSHWorkstation
 
 from .conftest import MakeLab
-from .descriptions import PVE, description
-from .states import fresh
+from .descriptions import PVE
 
 pytestmark = pytest.mark.lab
 
@@ -33,9 +32,7 @@ READ_NETWORK = "cat /etc/network/interfaces; ip -4 -brief address; ip -4 route"
 @pytest.mark.target(PVE)
 def test_two_installed_nodes_become_a_cluster(lab: MakeLab, tmp_path: Path) -> None:
     """`pvegen run` forms a complete cluster, and neither it nor a rollback touches the network."""
-    # The lab installs the nodes from a description with `nic`, as the installer would.
-    nodes = lab(description(PVE, 2), fresh)
-    nodes.rebuild(WITHOUT_NIC)
+    nodes = lab(WITHOUT_NIC)
     before = {name: node.run(READ_NETWORK).check().stdout for name, node in nodes.node.items()}
     workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
     applied = workstation.pvegen("run", "apply")
