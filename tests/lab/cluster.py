@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 import shutil
 import tempfile
 from collections.abc import Mapping, Sequence
@@ -58,6 +59,13 @@ def _render_name_files(node: Any, nameservers: Sequence[object]) -> dict[str, tu
     }
 
 
+def allow_root_password(layers: Sequence[Path]) -> dict[str, tuple[bytes, int]]:
+    """Returns the sshd_config of the uppermost layer that has one, changed to accept root's password."""
+    path = "etc/ssh/sshd_config"
+    text = next(layer / path for layer in layers if (layer / path).is_file()).read_text()
+    return {f"/{path}": (re.sub(r"(?m)^#?PermitRootLogin .*", "PermitRootLogin yes", text).encode(), 0o644)}
+
+
 def make_base_layers(name: str) -> list[Path]:
     """Returns the two layers that all nodes of a system share: the lab's own, and the root file system below it."""
     root = real.find_root()
@@ -83,7 +91,8 @@ class Lab(Nodes):
 
     text: the description. names: the nodes to create, all by default. state: {node: its saved layer}, see `states`.
     systems: {node: system} for nodes that run a system other than the target's. Root's password is PASSWORD on all
-    nodes. active: the labs that currently exist, for saving their logs.
+    nodes. password_login: whether sshd on Proxmox VE accepts it, as after an installation from the ISO; otherwise it
+    has Debian's default, and accepts only keys. active: the labs that currently exist, for saving their logs.
     """
 
     active: ClassVar[list["Lab"]] = []
@@ -96,10 +105,12 @@ class Lab(Nodes):
         state: Mapping[str, Path] | None = None,
         systems: Mapping[str, str] | None = None,
         key: bool = True,
+        password_login: bool = False,
     ) -> None:
         super().__init__(text, names, key=key)
         self._state = state or {}
         self._systems = systems or {}
+        self._password_login = password_login
         self._view = support.load_view(text)
         self._networks: dict[int, Switch] = {}
         self.node: dict[str, Node] = {}
@@ -152,6 +163,7 @@ class Lab(Nodes):
             if here.name.startswith("pve-"):
                 servers = self._view.description.network.nameservers or [gateway or view.base.gateway6 or "127.0.0.1"]
                 files |= _render_name_files(view, servers)
+                files |= allow_root_password(base) if self._password_login else {}
             system.write_files(own, files)
         self.node[name] = node
         self._stack.callback(node.discard)

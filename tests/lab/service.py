@@ -46,7 +46,7 @@ def serve(file: Path, *, formed: bool) -> None:
         signal.signal(number, lambda *_: sys.exit(0))
     path = _get_socket_path()
     path.unlink(missing_ok=True)
-    with Lab(text, state=states.state(text) if formed else None) as lab:
+    with Lab(text, state=states.state(text) if formed else None, password_login=True) as lab:
         if formed:
             lab.until_whole()
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as listener:

@@ -8,6 +8,7 @@ import pytest
 from lab import addressing, service, workstation
 from lab.__main__ import read_description
 from lab.addressing import Nic
+from lab.cluster import allow_root_password
 from scripts.support import ROOT, load_view
 
 CLUSTER = 'format = 1\n[cluster]\nname = "office"\ntarget = "pve-9"\ndomain = "example.org"\n'
@@ -61,9 +62,14 @@ def test_workstation_has_an_address_if_the_nodes_have_no_gateway() -> None:
 
 
 def test_node_without_a_described_address_is_refused(tmp_path: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(describe('address = "keep"\nnic = "eth0"'))
+    (tmp_path / "cluster.toml").write_text(describe('address = "keep"\nhosts_address = "10.0.0.5"\nnic = "eth0"'))
     with pytest.raises(service.NoLab, match='pve1 with address = "keep"'):
         read_description(tmp_path / "cluster.toml")
+
+
+def test_sshd_of_an_installed_node_accepts_the_root_password(tmp_path: Path) -> None:
+    files = allow_root_password([tmp_path, ROOT / "tests/sandbox/systems/pve-9/root"])
+    assert b"\nPermitRootLogin yes\n" in files["/etc/ssh/sshd_config"][0]
 
 
 def test_every_account_of_root_gets_the_home_folder_of_the_workstation() -> None:
