@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import os
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import python_only
 import tiers
 import worker_groups
 from faults import sample, table
@@ -71,6 +73,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 def pytest_configure(config: pytest.Config) -> None:
     """Registers the reports that the controller assembles from the results of all workers."""
     restore_signals_for_children()
+    sys.addaudithook(python_only.refuse_other_programs)
     # In a hook or a rebase, git passes its repository to child processes. Tests create their own repositories.
     for name in GIT_REPOSITORY_VARIABLES:
         os.environ.pop(name, None)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import os
 import subprocess
 import sys
 import tempfile
@@ -37,7 +38,12 @@ def build_with_release(commit: str, description: str) -> dict[str, str]:
         # "-m" imports from the working directory first. The cache must not outlive the sources that it describes.
         build = [sys.executable, "-m", "pvegen", "build", "--no-lint", "cluster.toml", "-o", "dist"]
         done = subprocess.run(
-            ["env", f"XDG_CACHE_HOME={folder}/cache", *build], cwd=folder, capture_output=True, text=True, check=False
+            build,
+            env={**os.environ, "XDG_CACHE_HOME": f"{folder}/cache"},
+            cwd=folder,
+            capture_output=True,
+            text=True,
+            check=False,
         )
         assert done.returncode == 0, done.stderr
         return {path.stem: path.read_text("utf-8") for path in Path(folder).glob("dist/*/*.sh")}

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import random
 import re
-import subprocess
 import tomllib
 from pathlib import Path
 from typing import Any
@@ -13,18 +11,15 @@ import pytest
 from helpers import workstation
 from helpers.diff_support import compare_views, format_comparison
 from helpers.runbook_support import build_runbook, extract_section, get_markdown
-from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, DIRECTORY, EXAMPLE_CA, PLUGIN, format_ca, make_certificate
+from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, EXAMPLE_CA, PLUGIN
 from scripts.support import build
 
 from pvegen.describe.load import load_description_text
-from pvegen.describe.model.acme import CERTIFICATE
-from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.describe.model.node import Node
 from pvegen.describe.writing.expanded import expand_description
-from pvegen.probe.acme import import_acme, parse_node_settings
+from pvegen.probe.acme import import_acme
 from pvegen.probe.facts import Facts
 from pvegen.runbook.change import render_change_runbook
-from pvegen.shell.call_graph import split_functions
 from pvegen.targets import load_builtin_target
 
 FINGERPRINT = f"fingerprint = {Node.KEYS['fingerprint'].example}\n"
@@ -73,21 +68,6 @@ def format_entries(count: int) -> str:
 )
 def test_invalid_acme_settings_are_reported_at_build_time(text: str, codes: list[str]) -> None:
     assert [one.code for one in load_description_text("cluster.toml", text).mistakes if one.code != "PVE901"] == codes
-
-
-def test_a_ca_may_be_indented_but_not_incomplete(tmp_path: Path) -> None:
-    pem, _ = make_certificate(tmp_path)
-    lines = pem.splitlines()
-    assert CERTIFICATE.parse("".join(f"  {line}\r\n" for line in lines)) == pem
-    for number in range(len(lines)):
-        assert not is_valid_for_value_type(CERTIFICATE, "\n".join(lines[:number] + lines[number + 1 :])), number
-    assert not is_valid_for_value_type(CERTIFICATE, pem + pem)
-    chance = random.Random(1)
-    for _ in range(500):
-        at = chance.randrange(len(pem))
-        damaged = pem[:at] + "".join(chance.choices("A/+=\n\x00я'$", k=chance.randrange(5))) + pem[at + 4 :]
-        if is_valid_for_value_type(CERTIFICATE, damaged):
-            assert re.fullmatch(r"[A-Za-z0-9+/=\n -]+", CERTIFICATE.parse(damaged))
 
 
 @pytest.mark.parametrize(
@@ -211,39 +191,3 @@ def test_import_orders_only_for_a_node_that_has_its_certificate(name: str, is_or
 def test_import_skips_and_reports_settings_that_it_cannot_describe_completely(line: str) -> None:
     data, notes = run_import(f"config {line}")
     assert data == {"node": [{}]} and line in notes
-
-
-def test_import_reads_an_account(tmp_path: Path) -> None:
-    pem, _ = make_certificate(tmp_path)
-    account = ["account default", "account default mailto ops@example.org", f"account default directory {DIRECTORY}"]
-    assert "must trust" in run_import(*account)[1]
-    data, _ = run_import(*account, *(f"ca default {line}" for line in pem.splitlines()))
-    assert data["acme"] == tomllib.loads(ACCOUNT + format_ca(pem.strip()))["acme"]
-
-
-def generate_node_config(chance: random.Random) -> list[str]:
-    """Returns ACME options in any of the spellings that Proxmox VE reads."""
-    names = [chance.choice([str.lower, str.upper])(f"n{number}.example.org") for number in range(9)]
-    main = [
-        chance.choice(["", "account=default", "account=other"]),
-        f"domains={';'.join(names[6 : chance.randint(7, 9)])}",
-    ]
-    options = {"acme": main} if chance.random() < 0.7 else {}
-    for number in chance.sample(range(6), chance.randint(1, 6)):
-        plugin = chance.choice(["", "plugin=standalone", "plugin=zone"])
-        alias = chance.choice(["", "alias=_A.example.net"])
-        options[f"acmedomain{number}"] = [chance.choice(["", "domain="]) + names[number], plugin, alias]
-    return [f"{key}: {','.join(filter(None, chance.sample(parts, len(parts))))}" for key, parts in options.items()]
-
-
-def test_the_script_and_the_import_read_a_node_config_alike() -> None:
-    function = dict(split_functions(build(describe(BY_HTTP))["pve2"]))["normalize_acme_settings"]
-    for seed in range(40):
-        lines = generate_node_config(random.Random(seed))
-        tables = parse_node_settings(lines) or {}
-        main = tables.get("acme", {})
-        entries = [*({"domain": domain} for domain in main.get("domains", ())), *tables["acmedomain"]]
-        wanted = [",".join(f"{key}={value}" for key, value in entry.items()) for entry in entries]
-        words = ["sh", "-c", f"{function}\nnormalize_acme_settings"]
-        found = subprocess.run(words, input="\n".join(lines), capture_output=True, text=True, check=True).stdout
-        assert sorted(found.split()) == sorted([f"account={main.get('account', 'default')}", *wanted]), seed

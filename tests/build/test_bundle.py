@@ -7,7 +7,6 @@ import io
 import random
 import re
 import shutil
-import subprocess
 import sys
 import tarfile
 import tomllib
@@ -145,14 +144,6 @@ def test_a_bundle_does_not_depend_on_the_current_time(
     monkeypatch.setattr(time, "time", lambda: 4_000_000_000.0)
     assert archive.pack_tar(create_bundle_from_folder(build_folder)) == tar
     assert iso.pack_iso(create_bundle_from_folder(build_folder)) == image
-
-
-def test_tar_and_sha256sum_unpack_and_verify_a_bundle(tar: bytes, tmp_path: Path) -> None:
-    (tmp_path / "small.tar").write_bytes(tar)
-    line = "tar -xf small.tar && cd small && sha256sum -c SHA256SUMS && sh pve1.sh steps"
-    done = subprocess.run(["sh", "-c", line], cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert done.returncode == 0 and done.stderr == "", done.stderr
-    assert done.stdout.count(": OK") == 9
 
 
 def test_the_start_page_mentions_both_runbooks(tar: bytes) -> None:

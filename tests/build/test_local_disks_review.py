@@ -9,7 +9,6 @@ from typing import Any
 
 import pytest
 from helpers import workstation
-from helpers.awk_support import AWKS, run_awk
 from helpers.diff_support import compare_views
 from helpers.runbook_support import build_runbook, extract_section, get_markdown
 from scripts.disks_support import format_pool_table, get_disk_path
@@ -167,19 +166,6 @@ def test_the_runbook_lists_each_disk_as_irreversible(tmp_path: Path) -> None:
         assert node in row and f"`{get_disk_path(serial)}`" in row
     assert f"irreversibly formats `{get_disk_path('c')}` for `thin`." in text
     assert "Local disks" not in get_markdown(build_runbook(workstation.load_view_from_text(describe(ARC), tmp_path)))
-
-
-@pytest.mark.parametrize("awk", AWKS)
-def test_only_data_devices_are_read_from_zpool_status(awk: str) -> None:
-    rows = (
-        "NAME STATE", "logs DEGRADED", "  /dev/sda1 ONLINE", "  mirror-1 DEGRADED", "    spare-0 DEGRADED",
-        "      1234 UNAVAIL 0 0 0 was /dev/sdb1", "      /dev/sdc1 ONLINE", "    /dev/sdd1 ONLINE", "  /dev/x-1 ONLINE",
-        "logs", "  /dev/sde1 ONLINE", "spares", "  /dev/sdc1 INUSE",
-    )  # fmt: skip
-    status = "  pool: logs\nstatus: A\n\tlong text.\nconfig:\n\n" + "".join(f"\t{row}\n" for row in rows)
-    assert run_awk(["disks/vdevs"], stdin=status + "\nerrors: 1 data error\n\t  /tank/file\n", awk=awk).splitlines() == [
-        "single-0 /dev/sda1", "mirror-1 /dev/sdb1", "mirror-1 /dev/sdc1", "mirror-1 /dev/sdd1", "single-1 /dev/x-1",
-    ]  # fmt: skip
 
 
 def import_lines(*lines: str) -> tuple[dict[str, Any], list[str]]:

@@ -11,7 +11,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -239,38 +239,6 @@ def test_an_interrupted_build_leaves_the_old_build_intact(dist: Path, monkeypatc
 
 def _is_new(place: Path) -> bool:
     return (place / "a.sh").read_bytes() == b"new a.sh\n"
-
-
-@pytest.fixture
-def small_disk(tmp_path: Path) -> Iterator[Path]:
-    """Mounts a 128 KiB file system, which is too small for two builds."""
-    place = tmp_path / "disk"
-    place.mkdir()
-    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=128k", "small", str(place)], check=True)
-    yield place
-    subprocess.run(["umount", str(place)], check=True)
-
-
-@pytest.mark.core
-@pytest.mark.needs("root")
-def test_a_full_disk_leaves_the_old_build_intact(small_disk: Path) -> None:
-    fits = [Folder("one", {"a.sh": b"x" * 70_000, MANIFEST: b"", SUMS: b""})]
-    output.write_folders(small_disk, fits)
-    with pytest.raises(UserError, match="No space left"):
-        output.write_folders(small_disk, [fits[0]._replace(files=fits[0].files | {"a.sh": b"y" * 70_000})])
-    assert _contains_exactly(small_disk, fits)
-
-
-@pytest.mark.core
-@pytest.mark.needs("root")
-def test_an_unchanged_build_succeeds_on_a_read_only_disk(small_disk: Path) -> None:
-    folders = [Folder("one", {"a.sh": b"x", MANIFEST: b"", SUMS: b""})]
-    output.write_folders(small_disk, folders)
-    subprocess.run(["mount", "-o", "remount,ro", str(small_disk)], check=True)
-    output.write_folders(small_disk, folders)
-    assert list(output.find_stale_files(small_disk, folders)) == []
-    with pytest.raises(UserError, match="Read-only"):
-        output.write_folders(small_disk, NEW)
 
 
 # Killed builds and concurrent builds.

@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 import re
 import shlex
-import subprocess
 from functools import cache
 from html.parser import HTMLParser
 from itertools import pairwise
@@ -204,18 +203,6 @@ def test_the_member_is_opened_for_each_join_by_password_and_closed_after_it() ->
         "sh pve3.sh", "sh pve2.sh admit", "sh pve3.sh apply", "sh pve2.sh close", "sh pve3.sh verify",
         "sh pve1.sh verify", "sh pve2.sh verify", "sh pve3.sh verify",
     ]  # fmt: skip
-
-
-def test_the_fingerprint_command_lists_every_host_key_type(tmp_path: Path) -> None:
-    """The key type that ssh prompts for depends on its version."""
-    command = re.search(r"`(for key in [^`]*)`", load_runbook(workstation.EXAMPLES[0]).pages["RUNBOOK.md"])
-    assert command
-    for kind in ("ed25519", "rsa", "ecdsa"):
-        subprocess.run(["ssh-keygen", "-q", "-t", kind, "-N", "", "-f", tmp_path / f"ssh_host_{kind}_key"], check=True)
-    shown = subprocess.run(
-        re.sub(r"/etc/\w+", str(tmp_path), command[1]), shell=True, capture_output=True, text=True, check=True
-    )
-    assert {line.split()[-1] for line in shown.stdout.splitlines()} == {"(ED25519)", "(RSA)", "(ECDSA)"}
 
 
 def test_a_join_through_the_api_asks_for_the_password_and_needs_the_fingerprint(tmp_path: Path) -> None:

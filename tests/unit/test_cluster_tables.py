@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
-from storages_support import HEAD
+from helpers.storages_support import HEAD
 
 from pvegen import targets
 from pvegen.describe.load import load_description

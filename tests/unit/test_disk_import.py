@@ -6,7 +6,7 @@ import random
 import tomllib
 
 import pytest
-from import_facts_support import extend_facts, import_as_toml
+from helpers.import_facts_support import extend_facts, import_as_toml
 
 from pvegen.describe.load import load_description_text
 

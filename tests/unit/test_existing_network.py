@@ -7,7 +7,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
-from import_facts_support import FACTS, extend_facts, import_as_toml
+from helpers.import_facts_support import FACTS, extend_facts, import_as_toml
 
 from pvegen import errors
 from pvegen.describe.load import LoadResult, load_description_text

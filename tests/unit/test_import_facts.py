@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import codecs
 import contextlib
-import os
 import tomllib
 from pathlib import Path
 from typing import Any
 
 import pytest
+from helpers.import_facts_support import FACTS, extend_facts, import_as_toml
 from helpers.properties import limit_examples
 from hypothesis import given
 from hypothesis import strategies as st
-from import_facts_support import FACTS, extend_facts, import_as_toml
 
 from pvegen.commands.import_ import import_description
 from pvegen.commands.probe import write_probe_script
@@ -276,22 +275,6 @@ def test_import_refuses_files_that_do_not_form_one_cluster(tmp_path: Path, capsy
     assert "not run as root" in capsys.readouterr().err
     with pytest.raises(UserError, match="already exists"):
         import_description([paths["one"]], [], paths["two"], targets=None)
-
-
-def test_import_probes_nodes_over_ssh(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    (tmp_path / "facts").write_text(FACTS)
-    text = f'#!/bin/sh\ncase $* in *root@10.0.0.11*"interfaces()"*) cat {tmp_path}/facts ;; *) echo shut >&2; exit 255 ;; esac\n'
-    (tmp_path / "ssh").write_text(text)
-    (tmp_path / "ssh").chmod(0o755)
-    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-    assert import_description([], ["10.0.0.11"], None, targets=None) == 0
-    assert 'name = "pve1"' in capsys.readouterr().out
-    with pytest.raises(UserError, match=r"cannot connect to root@10\.0\.0\.12: shut"):
-        import_description([], ["10.0.0.12"], None, targets=None)
-    with pytest.raises(UserError, match="not a valid SSH destination"):
-        import_description([], ["-oProxyCommand=x"], None, targets=None)
 
 
 def test_probe_script_has_unix_line_endings(tmp_path: Path, capfdbinary: pytest.CaptureFixture[bytes]) -> None:

@@ -5,9 +5,9 @@ from __future__ import annotations
 import shlex
 from pathlib import Path
 
-import pve_values
 import pytest
-from storages_support import HEAD
+from helpers import pve_values
+from helpers.storages_support import HEAD
 
 DIR = '[[storage]]\nid = "data"\ntype = "dir"\npath = "/srv/data"\nis_mountpoint = "/srv/data"\n'
 CASES = {

@@ -6,9 +6,9 @@ import random
 import shlex
 from pathlib import Path
 
-import pve_values
+from helpers import pve_values
+from helpers.storages_support import HEAD
 from pve import datacenter, sections
-from storages_support import HEAD
 
 OPTIONS = {
     "language": '"ru"', "console": '"html5"', "max_workers": "4", "migration_network": '"10.0.0.0/24"',

@@ -7,7 +7,7 @@ import subprocess
 import tomllib
 from pathlib import Path
 
-from import_facts_support import extend_facts, import_as_toml
+from helpers.import_facts_support import extend_facts, import_as_toml
 from scripts.ceph_support import MockCeph
 
 from pvegen.probe.script import build_probe_script

@@ -1,6 +1,6 @@
 """The pull requests whose sizes docs/review.md lists, and `pvegen diff --since` after a pvegen upgrade.
 
-`pytest -s tests/build/test_pull_requests.py -k size` prints the table for that page.
+`pytest -s tests/shell/test_pull_requests.py -k size` prints the table for that page.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import pve_values
+from helpers import pve_values
 
 HEAD = """format = 1
 [cluster]

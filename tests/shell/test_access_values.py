@@ -6,11 +6,11 @@ import random
 from pathlib import Path
 from typing import Any
 
-import pve_values
+from helpers import pve_values
 from helpers.properties import PROPERTIES_MODE
+from helpers.storages_support import HEAD
 from pve import sections
 from pve.usercfg import Users
-from storages_support import HEAD
 
 TEXTS = [
     "Администраторы",

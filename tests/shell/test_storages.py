@@ -5,10 +5,10 @@ from __future__ import annotations
 import random
 from pathlib import Path
 
-import pve_values
 import pytest
+from helpers import pve_values
+from helpers.storages_support import HEAD
 from pve import sections
-from storages_support import HEAD
 
 from pvegen import targets
 from pvegen.describe.load import load_description

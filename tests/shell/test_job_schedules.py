@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import pve_values
 import pytest
-from storages_support import HEAD
+from helpers import pve_values
+from helpers.storages_support import HEAD
 
 JOB = '[[backup]]\nid = "job"\nstorage = "local"\nkeep_last = 0\n'
 

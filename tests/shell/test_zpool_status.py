@@ -1,0 +1,19 @@
+"""The reader of `zpool status`, in each awk."""
+
+from __future__ import annotations
+
+import pytest
+from helpers.awk_support import AWKS, run_awk
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_only_data_devices_are_read_from_zpool_status(awk: str) -> None:
+    rows = (
+        "NAME STATE", "logs DEGRADED", "  /dev/sda1 ONLINE", "  mirror-1 DEGRADED", "    spare-0 DEGRADED",
+        "      1234 UNAVAIL 0 0 0 was /dev/sdb1", "      /dev/sdc1 ONLINE", "    /dev/sdd1 ONLINE", "  /dev/x-1 ONLINE",
+        "logs", "  /dev/sde1 ONLINE", "spares", "  /dev/sdc1 INUSE",
+    )  # fmt: skip
+    status = "  pool: logs\nstatus: A\n\tlong text.\nconfig:\n\n" + "".join(f"\t{row}\n" for row in rows)
+    assert run_awk(["disks/vdevs"], stdin=status + "\nerrors: 1 data error\n\t  /tank/file\n", awk=awk).splitlines() == [
+        "single-0 /dev/sda1", "mirror-1 /dev/sdb1", "mirror-1 /dev/sdc1", "mirror-1 /dev/sdd1", "single-1 /dev/x-1",
+    ]  # fmt: skip
