@@ -59,7 +59,9 @@ def extract_functions(text: str) -> str:
     )
     found = [re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", script, re.M | re.S) for name in FUNCTIONS]
     old = "old_jobs=list_cron_jobs\n" if found[0] else ""
-    declared = "".join(re.findall(r'^harmless_options=".*?"\n', script, re.M | re.S))
+    declared = "".join(
+        re.findall(r"""^(?:harmless_options=".*?"|awk_present_values='.*?^[^\n]*')\n""", script, re.M | re.S)
+    )
     return old + declared + "".join(one[0] for one in found if one).replace("/etc/pve", "$folder")
 
 

@@ -10,10 +10,9 @@ from typing import NamedTuple
 
 import pytest
 from helpers import workstation
+from lab.disks import make_disk
 
-from .disks import make_disk
-
-pytestmark = pytest.mark.lab
+pytestmark = pytest.mark.needs("root", "losetup", "wipefs")
 
 
 class LoopDisk(NamedTuple):
