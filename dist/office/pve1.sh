@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a638ab197ebb4fd4bce82e50851880913b4419c6fc9d3ab2058af7704927634e'
+digest='8b669443167b3c1a1ac077f0b5365ff728f32ab6a9cf6129c0d04cb3f9ced125'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -902,7 +902,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 e015b8c8da19154bd53441b41ff3aa3ba3d02de78620e0fe664e08e3d67a9ec7
+# RUNTIME 0.5.0 ifupdown2 d6292b93d15f0bce77bd706224eb4822331de0e70e6c6e175d8bc29b677b31c0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7023,6 +7023,11 @@ what_boots() {
 # print_configured_gateways DIR: prints the routers of the default routes in that copy.
 print_configured_gateways() {
     query_interfaces gateways "$1/etc/network/interfaces" | cut -d ' ' -f 2
+}
+
+# print_configured_mtus DIR: prints the interfaces whose MTU is set in that copy.
+print_configured_mtus() {
+    query_interfaces mtus "$1/etc/network/interfaces" | cut -d ' ' -f 1
 }
 
 # print_rule_removals DIR: prints a command that deletes each routing rule that a hook in that copy adds.

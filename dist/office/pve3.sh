@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6f4f985f9e716deac92f3ebd5ae011942eb08f72f3f31e22f619b07eac08fb44'
+digest='821b4df79b0c3e259ca0294ebe7757a9cc26869cf8bbcd16142aefd90e275acd'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1203,7 +1203,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 e015b8c8da19154bd53441b41ff3aa3ba3d02de78620e0fe664e08e3d67a9ec7
+# RUNTIME 0.5.0 ifupdown2 d6292b93d15f0bce77bd706224eb4822331de0e70e6c6e175d8bc29b677b31c0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7324,6 +7324,11 @@ what_boots() {
 # print_configured_gateways DIR: prints the routers of the default routes in that copy.
 print_configured_gateways() {
     query_interfaces gateways "$1/etc/network/interfaces" | cut -d ' ' -f 2
+}
+
+# print_configured_mtus DIR: prints the interfaces whose MTU is set in that copy.
+print_configured_mtus() {
+    query_interfaces mtus "$1/etc/network/interfaces" | cut -d ' ' -f 1
 }
 
 # print_rule_removals DIR: prints a command that deletes each routing rule that a hook in that copy adds.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a638ab197ebb4fd4bce82e50851880913b4419c6fc9d3ab2058af7704927634e'
+digest='8b669443167b3c1a1ac077f0b5365ff728f32ab6a9cf6129c0d04cb3f9ced125'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='477d6652ae0f46d055ad6661065aefe97a16ee8f46a079e117fa6e6675ee3b3b'
+digest='aefe69bc3ec930788fb5717a3c5e57d2ad58207e10499afb5f563ab7d6573f66'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

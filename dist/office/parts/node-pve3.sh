@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6f4f985f9e716deac92f3ebd5ae011942eb08f72f3f31e22f619b07eac08fb44'
+digest='821b4df79b0c3e259ca0294ebe7757a9cc26869cf8bbcd16142aefd90e275acd'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -73,6 +73,11 @@ print_configured_gateways() {
     query_interfaces gateways "$1/etc/network/interfaces" | cut -d ' ' -f 2
 }
 
+# print_configured_mtus DIR: prints the interfaces whose MTU is set in that copy.
+print_configured_mtus() {
+    query_interfaces mtus "$1/etc/network/interfaces" | cut -d ' ' -f 1
+}
+
 # print_rule_removals DIR: prints a command that deletes each routing rule that a hook in that copy adds.
 print_rule_removals() {
     query_interfaces rule-removals "$1/etc/network/interfaces"
