@@ -88,6 +88,8 @@ def test_edits_of_a_built_in_realm_and_of_hidden_text_are_refused(box: Sandbox) 
 
 def test_an_option_that_is_not_harmless_is_kept_but_never_shown(box: Sandbox) -> None:
     box.put("/etc/pve/status.cfg", "influxdb: influx\n\tserver a:hunter2@b\n\tport 8089\n\tbucket b&p=hunter2\n")
+    (advice,) = support.run(box, "verify", "--only", "metrics").expect(1).failures
+    assert advice.endswith("apply --only metrics")
     plan = make_plan(box, "--only", "metrics")
     box.run("sed -i s/hunter2@/hunter3@/ /etc/pve/status.cfg").check()
     refused = apply_plan(box, "--only", "metrics").expect(78)

@@ -121,10 +121,11 @@ def test_another_machine_with_the_same_hostname_is_refused(make: Make) -> None:
     set_machine_identity(box, "52:54:00:aa:bb:cc", f"{ID[::-1]}\n")
     box.run(["ip", "link", "set", "eth1", "address", MAC]).check()
     run = assert_refused(
-        box, f"is 52:54:00:aa:bb:cc, but the description says {MAC}", f"the machine ID is {ID[::-1]}, but the description says {ID}"
+        box, f"is 52:54:00:aa:bb:cc, but the description says {MAC}", f"the machine ID is {ID[::-1][:8]}..., but the description says {ID}"
     )  # fmt: skip
     assert f"ip link | grep -B 1 {MAC}" in get_help(run, "MAC address")
     assert "and not a clone?" in get_help(run, "machine ID")
+    assert ID[::-1] not in run.stdout
 
 
 @pytest.mark.trap("B1")

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import random
+import re
 import shlex
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -82,10 +84,10 @@ def generate_texts(seed: int, count: int, pieces: list[str] = PIECES) -> list[st
 
 
 def run_each(commands: list[str]) -> list[list[str]]:
-    """Run the commands in one shell, and return the output lines of each."""
+    """Run the commands in one shell, and return the output lines of each, without the checksums of hidden parts."""
     outputs = run("".join(f"{command}\nprintf '\\0'\n" for command in commands)).split("\0")[:-1]
     assert len(outputs) == len(commands)
-    return [output.split("\n")[:-1] for output in outputs]
+    return [re.sub(r"(?m)^before value [0-9a-f]{32}\n", "", output).split("\n")[:-1] for output in outputs]
 
 
 @pytest.mark.parametrize("awk", AWKS)
@@ -105,6 +107,34 @@ def test_a_line_stays_hidden_when_it_is_moved_or_disabled() -> None:
         + pipe(f"+login {SECRET}", "hide_in_change /etc/site.conf 600")
     )
     assert SECRET not in output and "\n+\tpost-up described\n" in output and "\n+ours\n" in output
+
+
+def test_a_comment_stays_hidden_when_its_line_in_the_hosts_file_is_rewritten() -> None:
+    diff = f"-10.0.0.9 old pve1 # {SECRET}\n+10.0.0.9 old # {SECRET}\n+# BEGIN pvegen office\n+10.0.0.1 pve1"
+    output = run(pipe(diff, "hide_in_change /etc/hosts '' edited"))
+    assert output == diff.replace(f"# {SECRET}", "(hidden)") + "\n"
+
+
+@pytest.mark.parametrize(
+    ("text", "shown"),
+    [
+        ("--url https://a.example.org/x?to=ops@b.example.org --mode all", "--url https://(hidden) --mode all"),
+        ("https://me:a/b@host/path", "https://(hidden)@host/path"),
+        (
+            "+-----BEGIN RSA PRIVATE KEY-----\n+Proc-Type: 4,ENCRYPTED\n+DEK-Info: AES-128-CBC,0A\n+\n+AAAA",
+            "+-----BEGIN RSA PRIVATE KEY-----\n+Proc-Type: 4,ENCRYPTED\n+DEK-Info: AES-128-CBC,0A\n+\n+(hidden)",
+        ),
+    ],
+    ids=["no false host", "slash in a password", "encrypted key"],
+)
+def test_free_text_is_hidden_without_misleading(text: str, shown: str) -> None:
+    assert run(pipe(text, "hide_secrets text")) == f"{shown}\n"
+
+
+def test_the_filter_changes_no_message_of_the_catalogue() -> None:
+    paths = sorted((workstation.ROOT / "snippets/messages/en").glob("*.toml"))
+    messages = "\n".join(text for path in paths for text in tomllib.loads(path.read_text("utf-8")).values())
+    assert run(pipe(messages, "hide_secrets text")).splitlines() == messages.splitlines()
 
 
 def test_a_refusal_quotes_only_the_keyword_and_addresses_of_an_unknown_line() -> None:

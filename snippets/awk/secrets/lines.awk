@@ -4,7 +4,7 @@
 # IPv4 addresses are then shown too.
 
 function hide_in_line(path, text,    lead) {
-    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+: [a-z ]+|#!\/bin\/(ba)?sh)$/) return text
+    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+(: [a-z ]+)?|#!\/bin\/(ba)?sh)$/) return text
     match(text, /^[ \t]*(#+[ \t]*)?/)
     lead = substr(text, 1, RLENGTH)
     text = substr(text, RLENGTH + 1)

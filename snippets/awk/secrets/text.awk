@@ -9,6 +9,8 @@ BEGIN {
 }
 
 function hide_in_text(text,    at) {
+    # An encrypted key has headers and an empty line before its content (RFC 1421).
+    if (IsInPrivateKey && text ~ /^[-+ #]*((Proc-Type|DEK-Info): [-A-Z0-9,]+)?$/) return text
     if (IsInPrivateKey && text ~ /^[-+ #]*[A-Za-z0-9+\/=]+$/ && match(text, /^( *#)?[-+ ] */))
         return substr(text, 1, RLENGTH) "(hidden)"
     IsInPrivateKey = text ~ /^[-+ #]*-----BEGIN [A-Z ]*PRIVATE KEY-----$/
@@ -51,6 +53,7 @@ function get_first_word(text) {
 
 function is_secret_argument(option, word) {
     if (word ~ /^(--[a-z][a-z0-9_-]*$|[(]hidden)/) return 0
+    if (option == "--encryption-key" && word ~ /^\/root\/[^\/]+[.]enc$/) return 0    # a file that our advice names
     if (option == "-u" || option == "--user") return word ~ /:./
     return option == "Bearer" || option ~ /^-[-A-Za-z0-9_]*$/ && tolower(option) ~ (SecretName "$")
 }
@@ -60,7 +63,8 @@ function hide_in_word(word,    at) {
         at = match(word, /'[^']*$/)
         return "'" hide_in_words(substr(word, 2, at - 2)) "'" hide_in_word(substr(word, at + 1))
     }
-    # A password may contain "/" and "@".
+    # A password may contain "/" and "@". If the "@" could also be in a path, the text after it is not the host.
+    sub(/:\/\/[^\/:@]*(:[0-9]*)?\/.*@.*/, "://(hidden)", word)
     sub(/:\/\/.*@/, "://(hidden)@", word)
     sub(/^--user=.*:.+/, "--user=(hidden)", word)
     if (!match(" " tolower(word), SecretName "=")) return word

@@ -50,7 +50,10 @@ change_thing() {
     is_made_here || return 1
     thing_ran=$(decode_escapes "$(as_typed "$@")") thing_lacks=$(decode_escapes "$thing_lacks") thing_had=$thing_lacks
     if has_watched_secrets "$thing_lacks"; then thing_lacks=$(add_checksum "$thing_lacks" "${thing_differs:-}"); fi
-    differs {{ fault("thing.differs", thing=v("$thing"), command=v("$thing_ran"), not_in_id="thing") }} \
+    # A command with hidden values must not be offered for pasting.
+    thing_fix=$thing_ran
+    if [ -n "${hidden_options:-}" ]; then thing_fix="sh $again apply --only $step"; fi
+    differs {{ fault("thing.differs", thing=v("$thing"), command=v("$thing_fix"), not_in_id="thing") }} \
         "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }} "$thing_lacks" run_in_cluster "$@"
     [ "$call" = apply ]
 }

@@ -20,8 +20,11 @@ need_mac() {
     need {{ check("need.mac", nics=v("$*"), mac=v("$mac"), found=v("${macs:--}")) }} {{ m("need.mac_do", mac=v("$mac"), node=v("$node")) }} is_word "$mac" "$macs"
 }
 
-# need_machine_id ID: requires that the machine has this ID.
+# need_machine_id ID: requires that the machine has this ID. Another ID is shown only in part, because it salts the
+# checksums of plans.
 need_machine_id() {
     machine_id=$(cat /etc/machine-id 2>/dev/null)
-    need {{ check("need.machine_id", id=v("$1"), found=v("${machine_id:--}")) }} {{ m("need.machine_id_do", node=v("$node")) }} test "$machine_id" = "$1"
+    shown_id=$machine_id
+    if [ "$machine_id" != "$1" ] && has_machine_id; then shown_id=$(printf '%.8s...' "$machine_id"); fi
+    need {{ check("need.machine_id", id=v("$1"), found=v("${shown_id:--}")) }} {{ m("need.machine_id_do", node=v("$node")) }} test "$machine_id" = "$1"
 }

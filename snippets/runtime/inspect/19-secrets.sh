@@ -43,7 +43,10 @@ hide_in_change() {
 # is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
 # when a hook moves to the bridge.
 is_merged_file() {
-    case $1:${2:-}:${3:-} in /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;; *) return 1 ;; esac
+    case $1:${2:-}:${3:-} in
+        /etc/hosts:*:edited | /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;;
+        *) return 1 ;;
+    esac
 }
 
 # is_private_file PATH [MODE]: returns whether the file is not world-readable, now or with this mode.
