@@ -29,9 +29,9 @@ def render_sample_report(
 @pytest.mark.parametrize(
     ("line", "start", "end", "shown", "caret"),
     [
-        ("key = 1", 6, 7, "key = 1", "      ^"),
+        ("mtu = 1", 6, 7, "mtu = 1", "      ^"),
         ("ключ = 1", 7, 8, "ключ = 1", "       ^"),
-        ("\tkey = 1", 7, 8, "    key = 1", "          ^"),
+        ("\tmtu = 1", 7, 8, "    mtu = 1", "          ^"),
         ("ab\tkey", 3, 6, "ab  key", "    ^^^"),
         ("日本 = 1", 5, 6, "日本 = 1", "       ^"),
         ("e\u0301 = 1", 5, 6, "e\u0301 = 1", "    ^"),
