@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='594dd27a5b00a6d47db8a7a02a930a84336851ed4d9f9fb3d4821c767553df34'
+digest='5c9124b046f2a823d12eb44a762b215c9a34da75fc21ff31add9bccd581f9cf0'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1003,7 +1003,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet c8a63af23a62d1411eab91740a12ebb34b729d05fc5993d47279097bea79e413
+# RUNTIME 0.5.0 etcnet 6f0284d45468a4e6628aec5d877c07a8b5132d26c9b51f90a593d9565d3c1275
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2687,6 +2687,8 @@ BEGIN {
 }
 
 function hide_in_text(text,    at) {
+    # An encrypted key has headers and an empty line before its content (RFC 1421).
+    if (IsInPrivateKey && text ~ /^[-+ #]*((Proc-Type|DEK-Info): [-A-Z0-9,]+)?$/) return text
     if (IsInPrivateKey && text ~ /^[-+ #]*[A-Za-z0-9+\/=]+$/ && match(text, /^( *#)?[-+ ] */))
         return substr(text, 1, RLENGTH) "(hidden)"
     IsInPrivateKey = text ~ /^[-+ #]*-----BEGIN [A-Z ]*PRIVATE KEY-----$/
@@ -2729,6 +2731,7 @@ function get_first_word(text) {
 
 function is_secret_argument(option, word) {
     if (word ~ /^(--[a-z][a-z0-9_-]*$|[(]hidden)/) return 0
+    if (option == "--encryption-key" && word ~ /^\/root\/[^\/]+[.]enc$/) return 0    # a file that our advice names
     if (option == "-u" || option == "--user") return word ~ /:./
     return option == "Bearer" || option ~ /^-[-A-Za-z0-9_]*$/ && tolower(option) ~ (SecretName "$")
 }
@@ -2738,7 +2741,8 @@ function hide_in_word(word,    at) {
         at = match(word, /'\''[^'\'']*$/)
         return "'\''" hide_in_words(substr(word, 2, at - 2)) "'\''" hide_in_word(substr(word, at + 1))
     }
-    # A password may contain "/" and "@".
+    # A password may contain "/" and "@". If the "@" could also be in a path, the text after it is not the host.
+    sub(/:\/\/[^\/:@]*(:[0-9]*)?\/.*@.*/, "://(hidden)", word)
     sub(/:\/\/.*@/, "://(hidden)@", word)
     sub(/^--user=.*:.+/, "--user=(hidden)", word)
     if (!match(" " tolower(word), SecretName "=")) return word
@@ -2812,7 +2816,7 @@ function is_harmless_url_directory(name) {
 # IPv4 addresses are then shown too.
 
 function hide_in_line(path, text,    lead) {
-    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+: [a-z ]+|#!\/bin\/(ba)?sh)$/) return text
+    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+(: [a-z ]+)?|#!\/bin\/(ba)?sh)$/) return text
     match(text, /^[ \t]*(#+[ \t]*)?/)
     lead = substr(text, 1, RLENGTH)
     text = substr(text, RLENGTH + 1)
@@ -2991,7 +2995,10 @@ hide_in_change() {
 # is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
 # when a hook moves to the bridge.
 is_merged_file() {
-    case $1:${2:-}:${3:-} in /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;; *) return 1 ;; esac
+    case $1:${2:-}:${3:-} in
+        /etc/hosts:*:edited | /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;;
+        *) return 1 ;;
+    esac
 }
 
 # is_private_file PATH [MODE]: returns whether the file is not world-readable, now or with this mode.
@@ -3152,7 +3159,7 @@ describe_content() {
     if [ "$2" != - ]; then new_content=$2; fi
     if is_private_file "$1" "${3:-}"; then context_lines=0; fi
     # A plain checksum would let a reader of the plan test guesses for a secret.
-    salt=$(cat /etc/machine-id 2>/dev/null)
+    salt=$(print_salt)
     old_sum=none new_sum=none
     if is_there "$1" || is_planned_file "$1"; then
         old_sum=$({ printf '%s' "$salt" && read_planned_file "$1"; } | sha256sum)
@@ -3389,13 +3396,15 @@ has_machine_id() {
     grep -q -s -x -E -e '[0-9a-f]{32}' /etc/machine-id
 }
 
-# print_salted_checksum TEXT: prints a checksum that only this machine can compute, so that a reader of the plan cannot
-# test guesses for TEXT. The firmware's UUID differs between clones with one machine ID. Its case depends on the kernel.
+# print_salt: prints a text that only this machine knows. The firmware's UUID differs between clones with one machine
+# ID. Its case depends on the kernel.
+print_salt() {
+    cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
+}
+
+# print_salted_checksum TEXT: prints a checksum for which a reader of the plan cannot test guesses.
 print_salted_checksum() {
-    {
-        cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
-        printf 'pvegen plan\n%s' "$1"
-    } | sha256sum | cut -c -32
+    { print_salt && printf 'pvegen plan\n%s' "$1"; } | sha256sum | cut -c -32
 }
 
 # print_value_checksums <LINES: prints a detail of a change for each line. The plan is stale if a line differs later.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='594dd27a5b00a6d47db8a7a02a930a84336851ed4d9f9fb3d4821c767553df34'
+digest='5c9124b046f2a823d12eb44a762b215c9a34da75fc21ff31add9bccd581f9cf0'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

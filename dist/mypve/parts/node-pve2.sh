@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e19e4d070c9a99ee6c282b2908beb38fc4f052294f386ba784ddbd8b1445897a'
+digest='04977d6886b5529c0efcf5ac33a2e15d4df54a0a36abce20c1df6cccb7b77636'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -15,6 +15,8 @@ BEGIN {
 }
 
 function hide_in_text(text,    at) {
+    # An encrypted key has headers and an empty line before its content (RFC 1421).
+    if (IsInPrivateKey && text ~ /^[-+ #]*((Proc-Type|DEK-Info): [-A-Z0-9,]+)?$/) return text
     if (IsInPrivateKey && text ~ /^[-+ #]*[A-Za-z0-9+\/=]+$/ && match(text, /^( *#)?[-+ ] */))
         return substr(text, 1, RLENGTH) "(hidden)"
     IsInPrivateKey = text ~ /^[-+ #]*-----BEGIN [A-Z ]*PRIVATE KEY-----$/
@@ -57,6 +59,7 @@ function get_first_word(text) {
 
 function is_secret_argument(option, word) {
     if (word ~ /^(--[a-z][a-z0-9_-]*$|[(]hidden)/) return 0
+    if (option == "--encryption-key" && word ~ /^\/root\/[^\/]+[.]enc$/) return 0    # a file that our advice names
     if (option == "-u" || option == "--user") return word ~ /:./
     return option == "Bearer" || option ~ /^-[-A-Za-z0-9_]*$/ && tolower(option) ~ (SecretName "$")
 }
@@ -66,7 +69,8 @@ function hide_in_word(word,    at) {
         at = match(word, /'\''[^'\'']*$/)
         return "'\''" hide_in_words(substr(word, 2, at - 2)) "'\''" hide_in_word(substr(word, at + 1))
     }
-    # A password may contain "/" and "@".
+    # A password may contain "/" and "@". If the "@" could also be in a path, the text after it is not the host.
+    sub(/:\/\/[^\/:@]*(:[0-9]*)?\/.*@.*/, "://(hidden)", word)
     sub(/:\/\/.*@/, "://(hidden)@", word)
     sub(/^--user=.*:.+/, "--user=(hidden)", word)
     if (!match(" " tolower(word), SecretName "=")) return word
@@ -140,7 +144,7 @@ function is_harmless_url_directory(name) {
 # IPv4 addresses are then shown too.
 
 function hide_in_line(path, text,    lead) {
-    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+: [a-z ]+|#!\/bin\/(ba)?sh)$/) return text
+    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+(: [a-z ]+)?|#!\/bin\/(ba)?sh)$/) return text
     match(text, /^[ \t]*(#+[ \t]*)?/)
     lead = substr(text, 1, RLENGTH)
     text = substr(text, RLENGTH + 1)
@@ -319,7 +323,10 @@ hide_in_change() {
 # is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
 # when a hook moves to the bridge.
 is_merged_file() {
-    case $1:${2:-}:${3:-} in /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;; *) return 1 ;; esac
+    case $1:${2:-}:${3:-} in
+        /etc/hosts:*:edited | /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;;
+        *) return 1 ;;
+    esac
 }
 
 # is_private_file PATH [MODE]: returns whether the file is not world-readable, now or with this mode.

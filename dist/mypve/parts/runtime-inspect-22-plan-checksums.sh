@@ -5,13 +5,15 @@ has_machine_id() {
     grep -q -s -x -E -e '[0-9a-f]{32}' /etc/machine-id
 }
 
-# print_salted_checksum TEXT: prints a checksum that only this machine can compute, so that a reader of the plan cannot
-# test guesses for TEXT. The firmware's UUID differs between clones with one machine ID. Its case depends on the kernel.
+# print_salt: prints a text that only this machine knows. The firmware's UUID differs between clones with one machine
+# ID. Its case depends on the kernel.
+print_salt() {
+    cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
+}
+
+# print_salted_checksum TEXT: prints a checksum for which a reader of the plan cannot test guesses.
 print_salted_checksum() {
-    {
-        cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
-        printf 'pvegen plan\n%s' "$1"
-    } | sha256sum | cut -c -32
+    { print_salt && printf 'pvegen plan\n%s' "$1"; } | sha256sum | cut -c -32
 }
 
 # print_value_checksums <LINES: prints a detail of a change for each line. The plan is stale if a line differs later.

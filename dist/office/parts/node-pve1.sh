@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8b669443167b3c1a1ac077f0b5365ff728f32ab6a9cf6129c0d04cb3f9ced125'
+digest='c303536f07c356c7a3bb6b385c82a50a9793f0870e8c6aca9c8298c38395dea7'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

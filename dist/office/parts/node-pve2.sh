@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='aefe69bc3ec930788fb5717a3c5e57d2ad58207e10499afb5f563ab7d6573f66'
+digest='718e39ff841514ec0be7f7e45c669cd3b3784910c28c079ffc55f3ba03e70ece'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

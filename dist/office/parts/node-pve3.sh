@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='821b4df79b0c3e259ca0294ebe7757a9cc26869cf8bbcd16142aefd90e275acd'
+digest='809e98edea919d4b055b797f31d5e91ebe79b3d88b3bd116b61df23885e00a4a'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

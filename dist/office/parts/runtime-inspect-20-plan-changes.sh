@@ -133,7 +133,7 @@ describe_content() {
     if [ "$2" != - ]; then new_content=$2; fi
     if is_private_file "$1" "${3:-}"; then context_lines=0; fi
     # A plain checksum would let a reader of the plan test guesses for a secret.
-    salt=$(cat /etc/machine-id 2>/dev/null)
+    salt=$(print_salt)
     old_sum=none new_sum=none
     if is_there "$1" || is_planned_file "$1"; then
         old_sum=$({ printf '%s' "$salt" && read_planned_file "$1"; } | sha256sum)
