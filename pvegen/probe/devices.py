@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from pvegen.probe.corosync import parse_corosync_conf
 from pvegen.probe.facts import Facts
 
 SYSTEM = "system"
@@ -30,3 +31,10 @@ def find_whole_disk(facts: Facts, name: str) -> str:
     disks = {device.disk for device in devices if name in device.names}
     is_shared = any(device.disk in disks and name not in device.names for device in devices)
     return name if is_shared else name.removesuffix("-part1")
+
+
+def find_other_member(facts: Facts, host: str) -> str | None:
+    """Returns the cluster member that has this host name, unless it is the node itself."""
+    name = host.partition(".")[0]
+    members = {member.name for member in parse_corosync_conf(facts.lines["corosync"]).members}
+    return name if name != facts.node and name in members else None

@@ -7,7 +7,7 @@ from typing import Any
 
 from pvegen.describe.document.source import Path
 from pvegen.probe import import_message
-from pvegen.probe.devices import SYSTEM, find_whole_disk, list_devices
+from pvegen.probe.devices import SYSTEM, find_other_member, find_whole_disk, list_devices
 from pvegen.probe.facts import Facts
 from pvegen.pve.disks import is_storage_on_pool
 
@@ -25,6 +25,11 @@ def import_local_disks(facts: Facts, node: Table, storages: list[Table]) -> dict
     for (size,) in _select_lines(lines, "arc", 1):
         if size.isdecimal() and len(size) < 20:
             node["zfs_arc_max"] = _format_size(int(size))
+    for group, pool, host in _select_lines(lines, "lvmthin-host", 3):
+        if owner := find_other_member(facts, host):
+            lines = [words for words in lines if words[:3] != ["lvmthin", group, pool]]
+            comment = import_message("disks_lvmthin_of_other_node", name=f"{group}/{pool}", owner=owner)
+            notes.setdefault(("lvmthin",), []).append(comment)
     for kind, name, table in (
         *_read_zfs_pools(facts, lines),
         *_read_thin_pools(lines),

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.describe.model.kinds_cluster import CEPH_DISK
 from pvegen.probe import import_message
-from pvegen.probe.devices import find_whole_disk
+from pvegen.probe.devices import find_other_member, find_whole_disk
 from pvegen.probe.facts import Facts
 
 
@@ -32,7 +32,11 @@ def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[list[str], li
     for partition in ceph.get("partition", ()):
         disks.append(find_whole_disk(facts, partition))
         comments.append(import_message("osd_of_ceph_disk", node=facts.node, device=partition))
+    hosts = {words[0]: words[1] for line in ceph.get("osd-host", ()) if len(words := line.split()) == 2}
     for volume in volumes:
+        if owner := find_other_member(facts, hosts.get(volume.osd, "")):
+            comments.append(import_message("osd_of_other_node", node=facts.node, owner=owner, **volume._asdict()))
+            continue
         differences = list(_list_differences(volume, volumes))
         comments += [import_message(key, node=facts.node, **volume._asdict()) for key in differences]
         if {"osd_auxiliary", "osd_in_group"}.isdisjoint(differences):

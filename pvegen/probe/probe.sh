@@ -271,7 +271,8 @@ print_ceph() {
     for path in /var/lib/ceph/mon/* /var/lib/ceph/mgr/* /var/lib/ceph/mds/*; do
         [ ! -d "$path" ] || fact ceph "$(basename "${path%/*}")" "${path##*/}"
     done
-    print_ceph_disks
+    volumes=$(print_ceph_disks)
+    printf '%s\n' "$volumes"
     # Only names are printed: a value may be a secret.
     awk -F ' *= *' '/^[ \t]*[a-z][a-z0-9_ -]*=/ {
         sub(/^[ \t]*/, "")
@@ -279,7 +280,15 @@ print_ceph() {
         print "ceph option", $1 ($1 ~ /^osd_pool_default_(min_)?size$/ ? "=" $2 + 0 : "")
     }' /etc/pve/ceph.conf | sort -u
     # Do not wait long for monitors that do not answer.
-    if pools=$(ask_ceph osd pool ls detail); then print_ceph_pools "$pools"; else fact ceph silent yes; fi
+    if pools=$(ask_ceph osd pool ls detail); then
+        print_ceph_pools "$pools"
+        # Several nodes may see an OSD's disk. The metadata names the last one that ran it (OSD::_collect_metadata).
+        for id in $(printf '%s\n' "$volumes" | awk '$3 == "block" && $4 ~ /^[0-9]+$/ && !seen[$4]++ { print $4 }'); do
+            fact ceph osd-host "$id" "$(ask_ceph osd metadata "$id" | sed -n 's/^ *"hostname": "\(.*\)".*/\1/p')"
+        done
+    else
+        fact ceph silent yes
+    fi
 }
 
 # print_ceph_disks: prints "ceph volume ROLE ID DEVICE GROUP ENCRYPTED CLASS" for each device of each logical volume of
@@ -358,8 +367,9 @@ print_custom_certificate() {
 print_local_disks() {
     print_used_devices
     [ ! -c /dev/zfs ] || print_zfs_pools
-    lvs --noheadings -o vg_name,lv_name,segtype 2>/dev/null | while read -r group pool type; do
+    lvs --noheadings -o vg_name,lv_name,segtype,lv_host 2>/dev/null | while read -r group pool type host; do
         if [ "$type" != thin-pool ] || [ "$group/$pool" = pve/data ]; then continue; fi
+        fact disk lvmthin-host "$group" "$pool" "$host"
         for device in $(vgs --noheadings -o pv_name "$group" 2>/dev/null); do
             fact disk lvmthin "$group" "$pool" "$(get_stable_name "$device")"
         done

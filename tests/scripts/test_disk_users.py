@@ -9,6 +9,8 @@ from typing import Any
 import pytest
 from sandbox import Sandbox
 
+from pvegen.probe.script import build_probe_script
+
 from . import support
 from .ceph_support import install_ceph, write_disk
 from .disks_support import format_pool_table, get_disk_path, import_description, install_mock_disks, write_mock_disk
@@ -79,6 +81,8 @@ def test_an_osd_on_a_partition_is_imported_and_its_disk_is_never_erased(box: San
     write_disk(box, SYSTEM_DISK, {"partitions": {"2": {"fstype": "ext4"}}})
     box.run("mkdir /mnt/system && mount -t tmpfs /dev/nvme-A2 /mnt/system").check()
     write_mock_disk(box, "g", {"other": "crypto_LUKS"})
+    write_mock_disk(box, "c", {"group": "thin-c", "thinpool": "thin-c", "host": "pve2.example.org"})
+    assert "\ndisk lvmthin-host thin-c thin-c pve2.example.org\n" in box.run(build_probe_script()).stdout
     imported = import_description(box.run)
     assert tomllib.loads(imported)["node"][0]["ceph_disks"] == [PARTITION]
     assert f"# {get_disk_path('g')} contains crypto_LUKS" in imported

@@ -14,11 +14,12 @@ from pvegen.probe.script import build_probe_script
 from pvegen.shell.call_graph import split_functions
 
 
-def import_ceph(ceph: MockCeph) -> str:
+def probe_ceph(ceph: MockCeph, volume: str = "") -> list[str]:
     ceph.conf.write_text("[global]\n\tpublic_network = 10.0.0.0/24\n")
     probe = dict(split_functions(build_probe_script()))
     functions = "".join(probe[name] for name in ("fact", "ask_ceph", "print_ceph_pools", "print_ceph"))
-    script = f"{functions}print_ceph_disks() {{ :; }}\nprint_ceph".replace("/etc/pve/ceph.conf", str(ceph.conf))
+    script = f"{functions}print_ceph_disks() {{ echo {volume}; }}\nprint_ceph"
+    script = script.replace("/etc/pve/ceph.conf", str(ceph.conf))
     script = script.replace("/var/lib/ceph", str(ceph.conf.parent))
     done = subprocess.run(
         ["sh", "-c", script],
@@ -27,7 +28,17 @@ def import_ceph(ceph: MockCeph) -> str:
         check=True,
         env={"PATH": f"{ceph.conf.parent}:{os.defpath}"},
     )
-    return import_as_toml(extend_facts(*done.stdout.splitlines(), "ceph mon pve1"))
+    return done.stdout.splitlines()
+
+
+def import_ceph(ceph: MockCeph) -> str:
+    return import_as_toml(extend_facts(*probe_ceph(ceph), "ceph mon pve1"))
+
+
+def test_the_probe_names_the_node_that_runs_an_osd(tmp_path: Path) -> None:
+    ceph = MockCeph(tmp_path / "ceph")
+    volume = "ceph volume block 1 /dev/sdb ceph-1 0 -"
+    assert {volume, "ceph osd-host 1 pve2"} <= set(probe_ceph(ceph, volume))
 
 
 def test_an_erasure_coded_pool_is_named_in_a_comment_only(tmp_path: Path) -> None:

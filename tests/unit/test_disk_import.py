@@ -88,3 +88,22 @@ def test_ceph_and_pools_on_a_target_that_lacks_them_become_comments() -> None:
     facts = extend_facts(*TANK, *CEPH, *POOL, OSD).replace("pve 9.0.10", "pve 5.4")
     text = import_and_validate(facts.replace("debian_version 13.1", "altlinux-release ALT Server 8.2"))
     assert "ceph" not in tomllib.loads(text) and B in text and "tank" in text
+
+
+@pytest.mark.parametrize("host", ["pve2", "pve2.example.org", "former-name", ""])
+def test_a_thin_pool_or_osd_of_another_member_is_not_described(host: str) -> None:
+    """Older probes name no host."""
+    lines = [*CEPH, OSD, f"disk lvmthin thin thin {A}", "corosync nodelist {"]
+    for number in (1, 2):
+        member = ("node {", f"name: pve{number}", f"nodeid: {number}", f"ring0_addr: 10.0.0.1{number}", "}")
+        lines += [f"corosync {line}" for line in member]
+    lines += [f"corosync {line}" for line in ("}", "totem {", "cluster_name: lab", "}")]
+    lines += [f"ceph osd-host 0 {host}", f"disk lvmthin-host thin thin {host}"] if host else []
+    first = extend_facts(*lines)
+    second = first.replace("node pve1", "node pve2").replace("mon pve1", "mon pve2").replace(":01\n", ":02\n")
+    second = second.replace("10.0.0.11/", "10.0.0.12/").replace("::5/", "::6/")
+    text = import_and_validate(first, second.replace("11 pve1.example.org pve1", "12 pve2.example.org pve2"))
+    is_owned = host.startswith("pve2")
+    described = [("lvmthin" in node, "ceph_disks" in node) for node in tomllib.loads(text)["node"]]
+    assert described == [(not is_owned, not is_owned), (True, True)]
+    assert ("thin/thin" in text, "osd.0" in text) == (is_owned, is_owned)
