@@ -13,7 +13,7 @@ SAFE_KEYS = (
     *known.KEEP, "sparse", "blocksize", "nocow", "saferemove", "data_pool", "shared", "krbd", "fuse", "options",
     "smbversion", "port", "fingerprint", "keyring",
 )  # fmt: skip
-_GUEST_CONTENT = {"images", "rootdir", "iso"}
+_GUEST_CONTENT = {"images", "rootdir", "iso", "snippets"}
 
 
 def may_cut_off_volumes(description: Description, path: Path, old: Any, new: Any) -> bool:

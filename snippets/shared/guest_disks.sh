@@ -12,8 +12,8 @@ list_guest_disks() {
     printf '%s\n' "$guest_lines" | parse_guest_disks
 }
 
-# parse_guest_disks <LINES: prints "NODE TYPE VMID SECTION KEY SOURCE" for each disk, mount point, unused volume and
-# passed-through device. LINES are PATH:TEXT, as from grep -H. TYPE is qemu-server or lxc. SECTION is "-" for the
+# parse_guest_disks <LINES: prints "NODE TYPE VMID SECTION KEY SOURCE" for each disk, mount point, unused volume, snippet
+# and passed-through device. LINES are PATH:TEXT, as from grep -H. TYPE is qemu-server or lxc. SECTION is "-" for the
 # current configuration, else the name in brackets: a snapshot, PENDING and so on. SOURCE may contain spaces. It is
 # STORAGE:VOLUME or a path, except for these keys: hostpciN and usbN have an address or mapping=NAME, and
 # lxc.cgroup*.devices.allow has MAJOR:MINOR (parse_vm_config in PVE::QemuServer, parse_pct_config in PVE::LXC::Config).
@@ -50,6 +50,8 @@ parse_guest_disks() {
         }
         key ~ /^((ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp|dev|usb)[0-9]+|rootfs|vmstate)$/ { print_record(find_source()) }
         key ~ /^hostpci[0-9]+$/ { print_each(find_source(), ";") }
+        key == "hookscript" { print_record($0) }
+        key == "cicustom" { gsub(/(^|,)[a-z]+=/, ","); print_each($0, ",") }
         key == "fleecing-images" { print_each($0, ",") }
         key == "lxc.mount.entry" && /^\// { print_record($1) }
         key ~ /^lxc[.]cgroup2?[.]devices[.]allow$/ && $1 == "b" { print_record($2) }

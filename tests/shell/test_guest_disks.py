@@ -29,6 +29,8 @@ def list_guest_disks(root: Path, files: dict[str, str]) -> subprocess.CompletedP
         ("ide2: none,media=cdrom", []),
         ("unused0: tank:vm-100-disk-1", ["tank:vm-100-disk-1"]),
         ("vmstate: tank:vm-100-state-a", ["tank:vm-100-state-a"]),
+        ("hookscript: nas:snippets/h.pl", ["nas:snippets/h.pl"]),
+        ("cicustom: user=nas:snippets/u.yml,meta=b:snippets/m=1.yml", ["nas:snippets/u.yml", "b:snippets/m=1.yml"]),
         ("fleecing-images: a:one,b:two", ["a:one", "b:two"]),
         ("args: -drive file=/dev/sdb,if=none -hdb '/dev/sdc'", ["/dev/sdb", "/dev/sdc"]),
         ("hostpci0: 0000:01:00.0;02:00,pcie=1", ["0000:01:00.0", "02:00"]),

@@ -32,11 +32,13 @@ lvm: luns
 dir: files
 \tpath /
 \tcontent iso,backup,vztmpl
+nfs: nas
+\tcontent snippets,images,rootdir
 """
 GUESTS = {
     "pve1/qemu-server/100.conf": "scsi0: ceph:vm-100-disk-0,size=4G\nide2: files:iso/a.iso,media=cdrom\n[old]\nide2: idle:iso/a.iso\n",
-    "pve2/qemu-server/101.conf": "unused0: plain:vm-101-disk-0\n[old]\nscsi1: luns:vm-101-disk-1\n",
-    "pve2/lxc/200.conf": "rootfs: ceph:vm-200-disk-0\nmp0: local:200/vm-200-disk-1.raw,mp=/srv\n",
+    "pve2/qemu-server/101.conf": "unused0: plain:vm-101-disk-0\ncicustom: user=nas:snippets/u.yml\n[old]\nhookscript: idle:snippets/h.pl\nscsi1: luns:vm-101-disk-1\n",
+    "pve2/lxc/200.conf": "rootfs: ceph:vm-200-disk-0\nmp0: local:200/vm-200-disk-1.raw,mp=/srv\nhookscript: nas:snippets/h.pl\n",
 }
 
 
@@ -80,6 +82,8 @@ def list_refusals(pve: Path, storage: str, words: str, setup: str = "") -> list[
         ("files", "content=backup", "100"),
         ("files", "is_mountpoint=/mnt/absent", "100"),
         ("local", "content=iso", "200"),
+        ("nas", "disable=1", "101 200"),
+        ("nas", "content=images,rootdir", "101 200"),
     ],
 )
 def test_change_that_may_cut_off_volumes_is_refused(pve: Path, storage: str, word: str, guests: str) -> None:
@@ -96,6 +100,7 @@ def test_change_that_may_cut_off_volumes_is_refused(pve: Path, storage: str, wor
         ("idle", "pool=other disable=1"),
         ("san", "content=none"),
         ("files", "content=iso is_mountpoint=1"),
+        ("nas", "content=snippets"),
         ("new", "pool=other"),
     ],
 )
@@ -145,3 +150,12 @@ def test_diff_states_the_risk_for_volumes(old: str, new: str, risk: str, tmp_pat
         for keys in (old, new)
     ]
     assert [change.risk for change in compare_views(*views).changes] == [risk]
+
+
+def test_diff_states_the_risk_for_snippets(tmp_path: Path) -> None:
+    table = '[[storage]]\nid = "files"\ntype = "dir"\npath = "/srv"\n'
+    views = [
+        workstation.load_view_from_text(describe_cluster(1, 2, more=f"{table}content = {content}\n"), tmp_path)
+        for content in (["backup", "snippets"], ["backup"])
+    ]
+    assert [change.risk for change in compare_views(*views).changes] == ["volumes"]

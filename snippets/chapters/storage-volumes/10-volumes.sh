@@ -38,13 +38,13 @@ refuse_storage_change() {
 }
 
 # list_storage_volumes: prints the records of list_guest_disks for the storage $storage_id, and for the LVM storages
-# that have their base on it. It omits the ISO images of snapshots, without which a guest still starts.
+# that have their base on it. It omits the ISO images and snippets of snapshots, without which a guest still starts.
 list_storage_volumes() {
     storage_volumes=$(list_guest_disks) || return 1
     if [ -z "$storage_volumes" ]; then return 0; fi
     { cluster_values storage; printf '%s\n' "$storage_volumes"; } | awk -v id="$storage_id" '
         $1 ~ /^storage\// { if ($2 == "base" && index($3, id ":") == 1) is_built_on_it[substr($1, 9)]; next }
-        split($6, part, ":") < 2 || $4 != "-" && part[2] ~ /^iso\// { next }
+        split($6, part, ":") < 2 || $4 != "-" && part[2] ~ /^(iso|snippets)\// { next }
         part[1] == id || part[1] in is_built_on_it'
 }
 
@@ -58,6 +58,7 @@ select_cut_volumes() {
         function loses(word) { return has(old, word) && !has(new, word) }
         key == "nodes" && !loses($1) { next }
         { content = $6 ~ /:iso\// ? "iso" : $2 == "lxc" ? "rootdir" : "images" }
+        $5 == "hookscript" || $5 == "cicustom" { content = "snippets" }
         key == "content" && !(index($6, id ":") == 1 && loses(content)) { next }
         # The mounts of other nodes are unknown.
         is_mounted && $1 == node { next }
