@@ -230,10 +230,10 @@ def interrupt_creation(box: Sandbox, table: str, stage: str) -> None:
     [
         (format_pool_table("zfs", "cut-k", "k", raidlevel="single"), "partitioned", "was interrupted"),
         (format_pool_table("zfs", "cut-l", "l", raidlevel="single"), "labelled", "is not imported"),
-        (format_pool_table("lvmthin", "cut-m", "m"), "group", "was interrupted"),
+        (format_pool_table("lvmthin", "cut-m", "m"), "spare", "was interrupted"),
         (format_pool_table("directory", "cut-n", "n"), "formatted", "was interrupted"),
     ],
-    ids=["partitioned", "labelled", "group", "formatted"],
+    ids=["partitioned", "labelled", "spare", "formatted"],
 )
 def test_an_early_interruption_is_reported_with_a_working_repair(
     box: Sandbox, table: str, stage: str, fault: str

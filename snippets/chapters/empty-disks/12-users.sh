@@ -33,7 +33,9 @@ list_disk_users() {
         printf '%s\n' "$disk_devices"
         for disk_part in $(lsblk -n -r -p -o KNAME "$1" 2>/dev/null); do
             # The volumes of stopped guests and of other nodes are inactive, so they are no holders.
-            pvs --noheadings -o vg_name,lv_name "$disk_part" 2>/dev/null | awk 'NF == 2 { print "logical volume " $1 "/" $2 }'
+            # The names of hidden volumes are in brackets (_lvname_disp in LVM's report.c).
+            pvs --noheadings -o vg_name,lv_name "$disk_part" 2>/dev/null |
+                awk 'NF == 2 { gsub(/\[|\]/, ""); print "logical volume " $1 "/" $2 }'
             zdb -l "$disk_part" 2>/dev/null | list_zfs_importers | find_other_node | sed 's/^/ZFS pool of node /'
         done
     } | awk -v remains="${2:-}" '

@@ -12,6 +12,8 @@ list_disk_guests() {
     disk_names=" $(list_disk_names "$1" | tr '\n' ' ')"
     printf '%s\n' "$guest_disks" | while read -r guest_node guest_type guest_id _ guest_key guest_source; do
         case $guest_source in
+            # These contain the address of an iSCSI or Fibre Channel target (udev-builtin-path_id.c).
+            /dev/disk/by-path/ip-* | /dev/disk/by-path/*fc-0x*) ;;
             # An iSCSI volume is CHANNEL.ID.LUN.NAME (PVE::Storage::ISCSIPlugin, filesystem_path).
             *:[0-9]*.[0-9]*.[0-9]*.scsi-*) guest_source=/dev/disk/by-id/scsi-${guest_source#*.scsi-} ;;
             /dev/disk/by-id/* | /dev/disk/by-*uuid/*) ;;

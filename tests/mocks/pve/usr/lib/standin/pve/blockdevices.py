@@ -5,6 +5,7 @@ A disk is a device node, and a JSON file of the same name in /var/lib/standin/di
     other        the type of a signature on the disk itself
     partitions   {number: {"fstype": ..., "label": ...}}; the disk then has a GPT
     group        its LVM volume group; "thinpool" and "health" describe a thin pool in it
+    spare        whether the group has only the hidden spare volume of an unfinished thin pool
     host         the node that created its logical volume; in a partition, the node that has imported its ZFS pool
     data         whether its first MiB has data without a signature
     unreadable   whether reading it fails

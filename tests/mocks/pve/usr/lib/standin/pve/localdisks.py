@@ -87,6 +87,8 @@ def _create_zfs_pool(options: dict[str, str], disks: list[str]) -> None:
 def _create_thin_pool(options: dict[str, str], disks: list[str]) -> None:
     write_disk(disks[0], {"group": options["name"]})
     _finish_stage("group")
+    write_disk(disks[0], {"group": options["name"], "spare": True})
+    _finish_stage("spare")
     write_disk(disks[0], {"group": options["name"], "thinpool": options["name"], "host": nodename()})
 
 

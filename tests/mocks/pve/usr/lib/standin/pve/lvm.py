@@ -42,7 +42,14 @@ def vgs(words: list[str]) -> None:
 
 
 def pvs(words: list[str]) -> None:
-    _report([*words[:-1], str(Path(words[-1]).resolve())], _list_rows(), "pv_name")
+    """A thin pool's extents belong to hidden volumes, whose names are in brackets (_lvname_disp in report.c)."""
+    rows, disks = [], dict(list_disks())
+    for row in _list_rows():
+        disk = disks[row["pv_name"]]
+        hidden = ["lvol0_pmspare"] if "spare" in disk or "thinpool" in disk else []
+        hidden += [f"{disk['thinpool']}_{part}" for part in ("tdata", "tmeta") if "thinpool" in disk]
+        rows += [row | {"lv_name": f"[{name}]"} for name in hidden] or [row]
+    _report([*words[:-1], str(Path(words[-1]).resolve())], rows, "pv_name")
 
 
 def vgremove(words: list[str]) -> None:

@@ -1,0 +1,47 @@
+"""The users of a disk that only names and LVM's reports show. Shell functions replace lsblk and pvs."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.runtime_support import run_runtime
+
+
+def run_disk_functions(root: Path, commands: str) -> list[str]:
+    chapters = workstation.get_renderer().get_runtime("none").chapters
+    functions = "".join(chapter.text for chapter in chapters if chapter.name in ("empty-disks", "guest-disks"))
+    script = f"""{functions.replace("/etc/pve", f"{root}/pve").replace("/dev/disk/", f"{root}/")}
+        lsblk() {{ echo {root}/lun; }}
+        zdb() {{ :; }}
+        look_member() {{ member_nodes=''; }}
+        node=pve1 other_nodes=''
+        {commands}"""
+    return run_runtime(script, "none").splitlines()
+
+
+@pytest.mark.parametrize(
+    ("name", "is_shared"),
+    [
+        ("ip-10.0.0.5:3260-iscsi-iqn.x-lun-1", True),
+        ("pci-0000:05:00.0-fc-0x500a098188c4d1a2-lun-1", True),
+        ("fc-0x500a098188c4d1a2-lun-1", True),
+        ("pci-0000:00:17.0-ata-1", False),
+    ],
+)
+def test_a_guest_of_another_node_uses_a_lun_by_its_path(tmp_path: Path, name: str, is_shared: bool) -> None:
+    (link := tmp_path / "by-path" / name).parent.mkdir()
+    link.symlink_to(tmp_path / "lun")
+    (guest := tmp_path / "pve/nodes/pve2/qemu-server/100.conf").parent.mkdir(parents=True)
+    guest.write_text(f"scsi1: {link},size=4G\n")
+    users = run_disk_functions(tmp_path, f"list_disk_guests {tmp_path}/lun")
+    assert users == (["scsi1 of VM 100 on pve2"] if is_shared else [])
+
+
+def test_the_hidden_volumes_of_an_unfinished_thin_pool_are_no_users(tmp_path: Path) -> None:
+    commands = f"""
+        pvs() {{ printf '  tank %s\\n' '[lvol0_pmspare]' '[tank_tdata]' '[other_tdata]' ''; }}
+        is_disk_claimed() {{ false; }}
+        list_disk_users {tmp_path}/lun ' tank[-/](lvol|tank)'"""
+    assert run_disk_functions(tmp_path, commands) == ["logical volume tank/other_tdata"]
