@@ -1,4 +1,7 @@
-"""Tests a fixed set of nodes, which covers every part, on each submission. `make nodes` generates others."""
+"""Tests a fixed set of nodes, which covers every part. `make nodes` generates others.
+
+Every third node runs before each commit, and the others weekly.
+"""
 
 from __future__ import annotations
 
@@ -12,14 +15,15 @@ from .parts import load_parts
 from .trial import run_trial
 from .words import parse_spec
 
-LINES = Path(__file__).with_name("each-submission.txt").read_text("utf-8").splitlines()
+LINES = Path(__file__).with_name("fixed-nodes.txt").read_text("utf-8").splitlines()
 NODES = {words: named.split(", ") if named else [] for words, _, named in (line.partition(" | ") for line in LINES)}
 """{a node's specification: the texts that its refusal must contain}. A node without any must be set up, not refused."""
 
 
 @pytest.mark.sandbox
-@pytest.mark.core
-@pytest.mark.parametrize("text", NODES)
+@pytest.mark.parametrize(
+    "text", [pytest.param(text, marks=[] if number % 3 else [pytest.mark.core]) for number, text in enumerate(NODES)]
+)
 def test_node_is_set_up_without_loss_or_refused_as_expected(text: str) -> None:
     result = run_trial(parse_spec(text))
     assert result.violations == [], f"{result.end}\n{format_rerun_command(result.words)}"
