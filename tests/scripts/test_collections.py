@@ -168,8 +168,11 @@ def test_a_subnet_change_keeps_settings_that_are_not_described(member: Nodes) ->
     assert "snat 0" in text and "gateway 10.1.0.1" in text and "dnszoneprefix web" in text
 
 
-@pytest.mark.parametrize("member", ["pve-9"], indirect=True)
 def test_a_disabled_ha_rule_is_enabled_again(member: Nodes) -> None:
+    """The first test has created the rule, on the versions that have HA rules."""
+    if member.system != "pve-9":
+        assert not member["pve1"].exists("/etc/pve/ha/rules.cfg")
+        return
     box = member["pve1"]
     rule = '[[ha.rule]]\nrule = "resource-affinity"\ntype = "resource-affinity"\nresources = ["vm:100", "vm:101"]\naffinity = "positive"\n'
     guests = '[[ha.resource]]\nsid = "vm:100"\n[[ha.resource]]\nsid = "vm:101"\n'

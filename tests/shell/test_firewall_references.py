@@ -10,7 +10,11 @@ from helpers.runtime_support import mock_output, run_runtime
 
 
 def find_broken(awk: str, lines: str, old: str = "eth0", new: str = "vmbr0") -> str:
-    commands = mock_output("print_references", f"{lines}\n") + f"print_broken_references {old} {new}"
+    """Returns the lines that would break, without the output filter, which has its own tests."""
+    commands = (
+        mock_output("print_references", f"{lines}\n")
+        + f"hide_secrets() {{ cat; }}\nprint_broken_references {old} {new}"
+    )
     return run_runtime(commands, "ifupdown2", awk)
 
 
