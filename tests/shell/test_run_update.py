@@ -278,4 +278,4 @@ def test_update_refuses_a_build_without_update_sh_and_the_node_option(tmp_path: 
     done = MockSshWorkstation(tmp_path).run("update")
     assert done.returncode == 1 and "mypve was built without update.sh" in done.stderr
     wrong = MockSshWorkstation(tmp_path / "other").run("update", "--node", "pve1")
-    assert wrong.returncode == 64 and "update always runs on all nodes" in wrong.stderr
+    assert wrong.returncode == 2 and "update always runs on all nodes" in wrong.stderr
