@@ -28,7 +28,7 @@ FAULTS = {
     "stopped unit": "subtest services; want_units required run cron",
     "disabled unit": "subtest services; enabled=disabled; want_units required run cron",
     "missing file": "subtest time; want_content $T/a.conf 'x' ''",
-    "changed file": "subtest time; echo 'a [b]*' >$T/b.conf; want_content $T/b.conf 'x' ''",
+    "changed file": "subtest time; echo 'Host [b]*' >$T/ssh_config; want_content $T/ssh_config 'x' ''",
     "wrong link": "subtest time; want_link $T/localtime /usr/share/zoneinfo/UTC",
     "missing package": REQUIREMENT + "need_packages corosync",
     "second network manager": REQUIREMENT + "need_no_rival NetworkManager",
@@ -89,6 +89,16 @@ def test_a_finding_accepted_before_ids_stays_accepted(
     assert [fields[:3] for fields in migrated] == [fields[:3] for fields in stored]
     assert all(fields[8] for fields in migrated), "it now has an ID"
     assert run_scheduled_check(current, tmp_path, FAULTS[fault], migrated) == migrated
+
+
+def test_an_accepted_diff_that_is_now_hidden_is_reported_once_more(
+    current: str, old_release: str, tmp_path: Path
+) -> None:
+    fault = "subtest time; echo 'login hunter2' >$T/b.conf; want_content $T/b.conf 'x' ''"
+    stored = accept(run_scheduled_check(old_release, tmp_path, fault))
+    (finding,) = run_scheduled_check(current, tmp_path, fault, stored)
+    assert finding[1] == "new" and "hunter2" in stored[0][4] and "hunter2" not in "".join(finding)
+    assert run_scheduled_check(current, tmp_path, fault, accept([finding])) == accept([finding])
 
 
 @pytest.mark.parametrize(
