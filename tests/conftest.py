@@ -58,10 +58,10 @@ def pytest_cmdline_main(config: pytest.Config) -> None:
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
-    """Adds one worker in the tiers whose nodes often wait, for a join or a network change."""
+    """Adds two workers in the tiers whose nodes often wait, for a join or a network change."""
     if "PYTEST_XDIST_AUTO_NUM_WORKERS" in os.environ:
         return None
-    return tiers.count_processors() + bool({"ci", "weekly"} & set(tiers.get_requested_tiers(config)))
+    return tiers.count_processors() + 2 * bool({"ci", "weekly"} & set(tiers.get_requested_tiers(config)))
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:

@@ -3,8 +3,8 @@
 quick   Needs only Python, git and /bin/sh. `pytest` without arguments runs it.
 core    The variants that are marked `core`, and unmarked tests outside the quick tier's folders. With the quick tier,
         it is the check before a commit.
-ci      One variant of every other test function, unless the function needs a booted lab.
-weekly  All remaining variants, and the lab.
+ci      One variant of every other test function, unless it needs a booted lab or is marked `weekly`.
+weekly  All remaining tests.
 
 Tests in the virtual machine (docs/lab-vm.md) are in no tier: they run only when their path is given.
 """
@@ -40,7 +40,7 @@ def assign_tiers(items: Sequence[pytest.Item]) -> dict[pytest.Item, str]:
     for variants in functions.values():
         if any(tiers[item] in ("quick", "core", "ci") for item in variants):
             continue
-        candidates = [item for item in variants if tiers[item] and not item.get_closest_marker("lab")]
+        candidates = [item for item in variants if tiers[item] and not _is_weekly_only(item)]
         if candidates:
             tiers[min(candidates, key=_uses_other_shell)] = "ci"
     return tiers
@@ -56,6 +56,10 @@ def _get_declared_tier(item: pytest.Item) -> str:
         if any(_selects_variant(marker, item) for marker in item.iter_markers(tier)):
             return tier
     return "weekly"
+
+
+def _is_weekly_only(item: pytest.Item) -> bool:
+    return any(item.get_closest_marker(name) for name in ("lab", "weekly"))
 
 
 def _selects_variant(marker: pytest.Mark, item: pytest.Item) -> bool:

@@ -177,6 +177,7 @@ def apply_and_interrupt(tried: Trial) -> Result:
     return found[0]
 
 
+@pytest.mark.ci("ifupdown2")
 @pytest.mark.parametrize(("row", "column", "part"), list_cell_params(FAILS, NONSENSE, HANGS))
 def test_next_apply_recovers_after_a_command_fails_hangs_or_prints_garbage(
     row: str, column: str, part: int, request: pytest.FixtureRequest

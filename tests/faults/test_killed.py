@@ -43,6 +43,7 @@ def apply_until_signal(tried: Trial, point: tuple[str, int], signal: str = "KILL
     return tried.apply(*words)
 
 
+@pytest.mark.ci("killed", "ifupdown2")
 @pytest.mark.parametrize(("row", "column", "part"), list_cell_params(KILLED, CUT))
 def test_next_apply_recovers_after_a_kill_or_power_loss_before_any_command(
     row: str, column: str, part: int, request: pytest.FixtureRequest
@@ -61,6 +62,7 @@ def test_next_apply_recovers_after_a_kill_or_power_loss_before_any_command(
     report_points(request, row, column, len(mine), part)
 
 
+@pytest.mark.ci("ifupdown2")
 @pytest.mark.parametrize(("row", "column", "part"), list_cell_params(SIGNAL))
 def test_signal_before_any_command_ends_the_run_cleanly(
     row: str, column: str, part: int, request: pytest.FixtureRequest

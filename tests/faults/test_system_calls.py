@@ -79,6 +79,7 @@ def mentions_path(done: Run, path: str) -> bool:
     )
 
 
+@pytest.mark.ci("ifupdown2")
 @pytest.mark.parametrize(("row", "column", "part"), list_cell_params(CALLS))
 def test_failed_system_call_is_reported_and_leaves_no_partial_file(
     row: str, column: str, part: int, request: pytest.FixtureRequest
@@ -116,6 +117,7 @@ def list_free_sizes(role: str, target: str) -> list[int]:
     return [4096 * pages for pages in range(0, 64)]
 
 
+@pytest.mark.ci("ifupdown2")
 @pytest.mark.parametrize(("row", "column", "part"), list_cell_params(DISK))
 def test_full_disk_is_reported_and_leaves_no_partial_file(
     row: str, column: str, part: int, request: pytest.FixtureRequest

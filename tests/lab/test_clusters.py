@@ -88,7 +88,6 @@ def assert_apply_changes_nothing(lab: Lab) -> None:
     assert {name: read_service_starts(node) for name, node in lab.node.items()} == before
 
 
-@pytest.mark.core("alt-p11")
 @pytest.mark.parametrize("target", ["alt-p11", PVE])
 def test_three_node_cluster_needs_no_changes_and_survives_a_full_reboot(lab: MakeLab, target: str) -> None:
     """A second apply changes nothing on three nodes. After all reboot at once, they are healthy and as described."""

@@ -48,7 +48,6 @@ def race_for_update_lock(lab: Lab, *names: str) -> str:
     return next(name for name in names if name not in refused)
 
 
-@pytest.mark.core
 def test_nodes_are_updated_one_after_the_other(lab: MakeLab) -> None:
     """Guests migrate or stop, only one node gets the lock, a lost login and a power cut do no harm, and guests
     return.

@@ -14,7 +14,7 @@ from .switches import IsolatingSwitch
 from .trial import run_trial
 from .words import parse_spec
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.core]
+pytestmark = pytest.mark.sandbox
 
 WITH_ALL = (
     "pve-9 storage-nic.jumbo guest-bridge.with-address route.with-its-end rule.of-arrival neighbour.permanent queue.longer "
@@ -42,11 +42,13 @@ def before(node: Sandbox) -> State:
     return read_state(node)
 
 
+@pytest.mark.core
 def test_reading_the_state_twice_finds_no_loss(node: Sandbox, before: State) -> None:
     assert find_main_interface(before) == "eth0"
     assert find_losses(before, read_state(node), restored=True) == []
 
 
+@pytest.mark.core
 @pytest.mark.parametrize("rule", load_rules())
 def test_each_rule_detects_its_loss(node: Sandbox, before: State, rule: str) -> None:
     """The losses accumulate on one node, so each is compared with the state directly before it."""
@@ -76,6 +78,7 @@ def test_script_that_breaks_a_guarantee_causes_a_violation(promise: str) -> None
     assert promise in [violation.rule for violation in result.violations], result
 
 
+@pytest.mark.core
 def test_script_that_changes_nothing_causes_no_violation() -> None:
     result = run_trial(parse_spec("pve-9 short route.with-its-end"), build=lambda _: "echo Nothing to do\n")
     assert (result.violations, result.end) == ([], "went through")

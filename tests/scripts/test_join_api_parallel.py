@@ -13,7 +13,7 @@ from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
 from .join_support import wait
 from .nodes import Nodes, description, get_bail_reason
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
 TEXT = description("alt-p11", 3, cluster=BY_API)
 

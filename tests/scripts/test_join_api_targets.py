@@ -56,6 +56,7 @@ def test_the_api_join_is_a_description_error_on_older_targets(target: str, tmp_p
 
 
 @pytest.mark.parametrize(("target", "shell"), list_cases())
+@pytest.mark.weekly
 def test_three_nodes_join_through_the_api_and_pass_verify(target: str, shell: str) -> None:
     require_system(target)
     own = [EXTRA_INTERFACES.format(number=250 + number) for number in (1, 2, 3)]

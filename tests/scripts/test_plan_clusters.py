@@ -49,6 +49,7 @@ def test_two_fresh_nodes_form_a_cluster_as_planned(target: str) -> None:
         apply_all(nodes)
 
 
+@pytest.mark.weekly
 def test_ceph_and_a_fourth_node_with_a_qdevice_are_applied_as_planned() -> None:
     own = f'ceph_disks = ["{DISK}"]'
     with Nodes(description("pve-9", [own] * 3, tables=CEPH)) as nodes:
@@ -84,6 +85,7 @@ def test_an_api_join_and_a_job_that_depends_on_it_are_applied_as_planned() -> No
         assert "100-0" in nodes["pve1"].read("/etc/pve/replication.cfg")
 
 
+@pytest.mark.weekly
 def test_a_cluster_with_key_based_trust_is_formed_from_plans() -> None:
     """Starting pve-cluster turns root's authorized_keys into a link between the plan and the step that adds keys."""
     trust = '[ssh]\ntrust = "keys"'

@@ -53,6 +53,7 @@ def test_a_hidden_change_in_a_step_is_noticed(fresh: Sandbox, command: str) -> N
 
 
 @pytest.mark.parametrize("target", ["pve-9", "alt-p10"])
+@pytest.mark.weekly
 def test_check_plan_and_verify_are_read_only_before_and_after_apply(target: str) -> None:
     require_system(target)
     has_ceph = target == "pve-9"

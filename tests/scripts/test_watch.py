@@ -109,6 +109,7 @@ def test_a_stopped_postfix_is_reported_until_it_runs_again(alone: Sandbox) -> No
     assert check_and_fetch_subjects(alone) == ["pve1 (alone): as described again"]
 
 
+@pytest.mark.weekly
 def test_a_hung_check_is_reported_and_accepted_findings_stay_accepted(alone: Sandbox) -> None:
     """An aborted check gives no information about the steps that it did not reach."""
     limit = "timeout -k 60 30m"
@@ -262,6 +263,7 @@ def test_the_file_for_node_exporter_moves_with_its_directory(alone: Sandbox) -> 
     assert fetch_mails(alone) == []
 
 
+@pytest.mark.weekly
 def test_a_healthy_node_sends_no_mail_for_a_month(alone: Sandbox) -> None:
     """The month includes reboots and weekly updates that restart services."""
     for day in range(30):

@@ -14,7 +14,7 @@ from .join_support import wait
 from .nodes import Nodes, description
 from .scheduled_check_support import WATCH, check_and_fetch_subjects, fetch_mails, inject_drift, run_scheduled_check
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
 LINK = '[[link]]\nnetwork = "10.1.0.0/24"\n'
 OWN = '[[node.interface]]\nname = "eth1"\naddress = "10.1.0.{}/24"\n'

@@ -1,4 +1,4 @@
-"""Every test function that needs no lab has a variant in CI."""
+"""Every test function that needs no lab has a variant in CI, unless it is marked `weekly`."""
 
 from __future__ import annotations
 
@@ -43,6 +43,10 @@ def test_chosen(case): ...
 @mark.parametrize("case", "ab")
 def test_stale_marker(case): ...
 
+@mark.sandbox
+@mark.weekly
+def test_expensive(): ...
+
 @mark.lab
 def test_lab(): ...
 
@@ -74,7 +78,7 @@ def assigned(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
         {"test_core[a]": "weekly", "test_core[b]": "core"},
         {"test_chosen[a]": "weekly", "test_chosen[b]": "ci"},
         {"test_stale_marker[a]": "ci", "test_stale_marker[b]": "weekly"},
-        {"test_lab": "weekly", "test_vm": "none"},
+        {"test_expensive": "weekly", "test_lab": "weekly", "test_vm": "none"},
     ],
     ids=lambda expected: next(iter(expected)).partition("[")[0],
 )

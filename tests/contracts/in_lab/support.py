@@ -8,7 +8,7 @@ import pytest
 from lab.guest_support import read_json
 from lab.node import Node
 
-ON_CLUSTER = [pytest.mark.lab, pytest.mark.core, pytest.mark.xdist_group("contracts")]
+ON_CLUSTER = [pytest.mark.lab, pytest.mark.xdist_group("contracts")]
 """The `pytestmark` of a module that uses the fixture `cluster`."""
 MOCK_VERSIONS = {"pve-7": "7.4.20", "pve-8": "8.4.14", "pve-9": "9.2.11"}
 each_version = pytest.mark.parametrize("target", MOCK_VERSIONS)

@@ -1,4 +1,4 @@
-"""HA's handling of guests on a node that reboots or loses power. These tests boot nodes, so CI skips them."""
+"""HA's handling of guests on a node that reboots or loses power."""
 
 import pytest
 from lab.cluster import Lab
@@ -14,7 +14,7 @@ from lab.guest_support import (
 
 from .support import ON_CLUSTER, read_lrm_status
 
-pytestmark = [mark for mark in ON_CLUSTER if mark.name != "core"]
+pytestmark = ON_CLUSTER
 
 
 @pytest.fixture
