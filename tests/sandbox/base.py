@@ -9,9 +9,9 @@ from .patience import IN_VIRTUAL_MACHINE
 
 PACKAGES = (
     # Programs that every target has, unless its system.toml lists them as absent.
-    "systemd", "iproute2", "iputils-ping", "bridge-utils", "ifupdown2", "kmod", "netbase", "openssh-server",
-    "openssh-client", "openssl", "rsync", "sqlite3", "curl", "perl", "procps", "psmisc", "tzdata", "attr", "acl",
-    "ca-certificates", "gpg", "gpg-agent", "xz-utils", "less",
+    "systemd", "iproute2", "iputils-ping", "bridge-utils", "ifupdown2", "kmod", "netbase", "net-tools",
+    "openssh-server", "openssh-client", "openssl", "rsync", "sqlite3", "curl", "perl", "procps", "psmisc", "tzdata",
+    "attr", "acl", "ca-certificates", "gpg", "gpg-agent", "xz-utils", "less",
     # Programs and libraries for the mocks, the tests, and the packages that .ci/install unpacks.
     "python3", "busybox", "strace", "libip4tc2", "libip6tc2", "libnetfilter-conntrack3", "libedit2",
 )  # fmt: skip

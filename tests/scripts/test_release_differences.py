@@ -159,8 +159,10 @@ def test_token_coefficient_is_given_where_pvecm_takes_it() -> None:
 
 def write_corosync_conf(box: Sandbox, text: str) -> None:
     """Replaces the cluster's corosync.conf and the copy that pmxcfs maintains for corosync."""
-    for folder in ("/etc/pve", "/etc/corosync"):
-        box.put(f"{folder}/corosync.conf", text)
+    box.put("/etc/pve/corosync.conf", text)
+    # corosync may be reloading the copy at this moment, so it is replaced atomically.
+    box.put("/etc/corosync/replacement", text)
+    box.run("mv /etc/corosync/replacement /etc/corosync/corosync.conf").check()
 
 
 def test_a_token_coefficient_that_was_changed_later_is_reported() -> None:
