@@ -17,7 +17,7 @@ from .nodes import ANSWERS, Nodes, description
 from .plan_support import apply_plan, make_plan
 from .support import Run
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
 TABLES = """
 [ceph]

@@ -226,6 +226,7 @@ def wait_for_members(nodes: Nodes, name: str, wanted: dict[str, bool]) -> None:
     assert read_members(nodes[name]) == wanted
 
 
+@pytest.mark.weekly
 def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
     """Each node creates and prints its keys, the keys go into the description, and the scripts are rebuilt and
     applied.
@@ -262,6 +263,7 @@ def test_ids_and_votes_are_those_of_the_description() -> None:
         assert found == {"pve1": ("7", "1"), "pve2": ("3", "2")}, conf
 
 
+@pytest.mark.weekly
 def test_a_join_fails_and_suggests_admit_until_the_member_admits_it() -> None:
     with Nodes(description("alt-p8", 2)) as nodes:
         nodes.apply("pve1").expect(0)

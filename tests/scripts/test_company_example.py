@@ -9,7 +9,7 @@ import pytest
 from . import support
 from .nodes import LIMITS, Nodes
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
 COMPANY = (support.EXAMPLES / "company.toml").read_text("utf-8")
 REWRITTEN = "pvesm set guests --disable 0; pveum groupmod admins --comment 'Run the cluster'; pvesh set /cluster/options --language en"

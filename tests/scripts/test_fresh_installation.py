@@ -119,6 +119,7 @@ def test_key_login_works_while_pvecm_joins(formed_cluster: Nodes) -> None:
     assert formed_cluster["pve2"].read("/root/while-away") == "0\n"
 
 
+@pytest.mark.weekly
 def test_the_key_of_a_newly_described_node_is_added_to_the_members(formed_cluster: Nodes) -> None:
     new, host = (get_root_key(name)[1].strip() for name in ("pve3", "host-pve3"))
     before = formed_cluster.text

@@ -25,7 +25,7 @@ from .rollback_support import (
     snapshot_managed_files,
 )
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
 
 def list_cases(*sizes: int) -> list[tuple[str, int, str]]:

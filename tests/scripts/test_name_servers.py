@@ -45,6 +45,7 @@ for server in $IF_DNS_NAMESERVERS; do echo "nameserver $server"; done | resolvco
 """Behaves like the hook of Debian's openresolv 3.12. ifupdown2 calls it once, with "inet,inet6"."""
 
 
+@pytest.mark.weekly
 def test_a_resolvconf_hook_that_skips_dual_stack_interfaces_is_detected(make: Make) -> None:
     hook = "/etc/network/if-up.d/resolvconf"
     text = support.replace_each(support.ONE.format(target="alt-p11"), SERVERS)

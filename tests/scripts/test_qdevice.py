@@ -11,7 +11,7 @@ from .nodes import Nodes, description
 from .qdevice_support import DOWN, SETUP, SSH, UP
 from .support import Run
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
 DEVICE = '[qdevice]\naddress = "10.0.0.9"\n'
 NOT_CONFIGURED = "the QDevice at 10.0.0.9 is not configured in this cluster"

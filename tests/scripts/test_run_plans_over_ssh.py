@@ -10,7 +10,7 @@ from scripts.join_api_support import BY_API
 from scripts.nodes import PASSWORD, Nodes, description
 from scripts.workstation import SSHWorkstation
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
 
 @pytest.mark.parametrize(
