@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5c9124b046f2a823d12eb44a762b215c9a34da75fc21ff31add9bccd581f9cf0'
+digest='3c5c90fb2f9edb183dfdd386e1c66d48aefaea35c5908935ed861dd7132ea8de'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1003,7 +1003,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 6f0284d45468a4e6628aec5d877c07a8b5132d26c9b51f90a593d9565d3c1275
+# RUNTIME 0.5.0 etcnet eecf2e6dcfdab146e9519850071d82ea88c576abf86fec37b2b5558a1310fb6d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4622,14 +4622,15 @@ is_signed_by_other_cluster() {
     openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
 
-# api_answers ADDRESS: returns whether the API responds on port 8006. Without a ticket, the expected status is 401.
+# api_answers ADDRESS: returns whether the API responds on port 8006. It asks for the list of realms, which needs no
+# ticket (PVE::HTTPServer, auth_handler), because pveproxy delays every 401 by three seconds.
 api_answers() {
     api_address=$1
     # A standalone node may be behind a local reverse proxy.
     if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
         api_address=127.0.0.1
     fi
-    actual=$(printf 'GET /api2/json/version HTTP/1.0\r\n\r\n' |
+    actual=$(printf 'GET /api2/json/access/domains HTTP/1.0\r\n\r\n' |
         timeout 10 openssl s_client -quiet -connect "$api_address:8006" 2>/dev/null | awk '{ print $2; exit }')
     [ "$actual" = 200 ] || [ "$actual" = 401 ]
 }

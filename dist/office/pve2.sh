@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='718e39ff841514ec0be7f7e45c669cd3b3784910c28c079ffc55f3ba03e70ece'
+digest='9e498cb3f29da32d8898425bec03c67c76711f2cc2353a2fcdfcdd2faf6a1bd1'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1203,7 +1203,7 @@ accepts_writes() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 6d69021fa06bc462f701c5305ac9c14db93bd3982d53d7542e5370af34875b8a
+# RUNTIME 0.5.0 ifupdown2 5681ae7090a79baf3daddd2817beb0eb2ed682e2f3d2f3df543e36418d0b22de
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4823,14 +4823,15 @@ is_signed_by_other_cluster() {
     openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
 
-# api_answers ADDRESS: returns whether the API responds on port 8006. Without a ticket, the expected status is 401.
+# api_answers ADDRESS: returns whether the API responds on port 8006. It asks for the list of realms, which needs no
+# ticket (PVE::HTTPServer, auth_handler), because pveproxy delays every 401 by three seconds.
 api_answers() {
     api_address=$1
     # A standalone node may be behind a local reverse proxy.
     if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
         api_address=127.0.0.1
     fi
-    actual=$(printf 'GET /api2/json/version HTTP/1.0\r\n\r\n' |
+    actual=$(printf 'GET /api2/json/access/domains HTTP/1.0\r\n\r\n' |
         timeout 10 openssl s_client -quiet -connect "$api_address:8006" 2>/dev/null | awk '{ print $2; exit }')
     [ "$actual" = 200 ] || [ "$actual" = 401 ]
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5c9124b046f2a823d12eb44a762b215c9a34da75fc21ff31add9bccd581f9cf0'
+digest='3c5c90fb2f9edb183dfdd386e1c66d48aefaea35c5908935ed861dd7132ea8de'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

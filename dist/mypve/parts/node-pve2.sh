@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='04977d6886b5529c0efcf5ac33a2e15d4df54a0a36abce20c1df6cccb7b77636'
+digest='12fab6307fa3b951d5a281377e539fb40fd51790ded3ebf687c825dff353e12d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c303536f07c356c7a3bb6b385c82a50a9793f0870e8c6aca9c8298c38395dea7'
+digest='f7627e9a11428733bea1ab217ffe7f21a5f1599fb15c54d132e0c2a79606bcfe'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='718e39ff841514ec0be7f7e45c669cd3b3784910c28c079ffc55f3ba03e70ece'
+digest='9e498cb3f29da32d8898425bec03c67c76711f2cc2353a2fcdfcdd2faf6a1bd1'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='809e98edea919d4b055b797f31d5e91ebe79b3d88b3bd116b61df23885e00a4a'
+digest='c18f7646fe1e5631c51d229058928c0e69a0adbcdcf96e681bc0f4e3a6d19810'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

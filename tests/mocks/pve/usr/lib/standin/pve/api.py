@@ -1,8 +1,9 @@
 """Mock of pveproxy: HTTPS on port 8006, with the API paths that a join and a status check need.
 
-GET / returns 200, and /api2/json/... returns 401 without a ticket. root@pam gets a ticket with the password in the
-node's /etc/shadow. The ticket contains the node's time as eight hexadecimal digits (written from memory, like the
-response of /cluster/status). As on a real node, cluster requests run the same code as pvecm.
+GET / and the list of realms return 200, and the rest of /api2/json/ returns 401 without a ticket. root@pam gets a
+ticket with the password in the node's /etc/shadow. The ticket contains the node's time as eight hexadecimal digits
+(written from memory, like the response of /cluster/status). As on a real node, cluster requests run the same code as
+pvecm.
 """
 
 import base64
@@ -107,6 +108,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body.encode())
 
     def _handle_api(self, method: str, path: str, fields: dict[str, str]) -> Any:
+        if (method, path) == ("GET", "/access/domains"):  # PVE/HTTPServer.pm: auth_handler
+            return [{"realm": "pam", "type": "pam"}, {"realm": "pve", "type": "pve"}]
         if (method, path) == ("POST", "/access/ticket"):
             if fields.get("username") != "root@pam" or not is_root_password(fields.get("password", "")):
                 raise HttpError(401, "authentication failure")
