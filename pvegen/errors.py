@@ -96,7 +96,7 @@ def _format_bug_report(error: Exception) -> str:
             "pvegen: this is a bug in pvegen, not an error in your description.",
             "Please report it with the text below and, if possible, your description.",
             "",
-            f"pvegen {__version__}, Python {platform.python_version()}, {platform.platform()}",
+            f"pvegen {__version__}, Python {platform.python_version()}, {platform.system()} {platform.release()}",
             f"arguments: {sys.argv[1:]!r}",
             "",
             trace,

@@ -30,14 +30,13 @@ def test_a_long_diff_does_not_push_the_result_off_the_screen() -> None:
     with Nodes(description("pve-8", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         run_on_console(box, "apply")
-        box.put("/etc/timezone", "x\n" * 100)
+        box.put("/etc/timezone", "Europe\n" * 100)
         for call in ("check", "apply"):
             done = run_on_console(box, call)
             assert done.status == 78 and done.stdout.count("\n") + PROMPT <= SCREEN, done.stdout
-            assert "\nFull details:  sh /root/pve1.sh check --text | more\n" in done.stdout and done.stdout.count(
-                "+x\n"
-            ) in (5, 6)
-        assert run_on_console(box, "check --text").stdout.count("+x\n") == 100
+            assert "\nFull details:  sh /root/pve1.sh check --text | more\n" in done.stdout
+            assert done.stdout.count("+Europe\n") in (5, 6), done.stdout
+        assert run_on_console(box, "check --text").stdout.count("+Europe\n") == 100
 
 
 def test_the_message_of_a_damaged_script_fits_the_screen_width() -> None:
