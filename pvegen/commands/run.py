@@ -58,9 +58,7 @@ def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
 @click.option(
     "--jobs",
     type=click.IntRange(1, 64),
-    default=1,
-    show_default=True,
-    help="The number of nodes to run in parallel, for check, plan and verify.",
+    help="The number of nodes to run in parallel, for check, plan and verify. Default: all.",
 )
 @click.option(
     "--verbose", "-v", is_flag=True, help="Also show steps without changes. With --dry-run, show the full commands."
@@ -88,8 +86,8 @@ def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
 def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) -> int:
     """Run the built scripts on their nodes over ssh.
 
-    The nodes run in order, and apply stops at the first node that fails. Options after -- are passed to the
-    scripts, as in: pvegen run apply -- --only names
+    check, plan and verify run on all nodes in parallel. apply runs on them in order, and stops at the first node
+    that fails. Options after -- are passed to the scripts, as in: pvegen run apply -- --only names
 
     plan saves each node's pending changes for review; apply --plan DIR then makes only those.
     update performs a rolling update with update.sh, one node at a time.
@@ -99,14 +97,15 @@ def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) ->
         raise click.UsageError(f"{'--take-back' if take_back else '--plan'} is only for check, plan and apply.")
     if "--plan" in words:
         raise click.UsageError("--plan must come before --, with the folder of plans: pvegen run apply --plan DIR")
+    wants_parallel = (given["jobs"] or 1) > 1
     if call == "update":
-        if given["only"] or given["dry_run"] or given["jobs"] > 1 or not all(word.startswith("/") for word in words):
+        if given["only"] or given["dry_run"] or wants_parallel or not all(word.startswith("/") for word in words):
             raise click.UsageError(
                 "update always runs on all nodes, one at a time. After --, it accepts only the absolute path of "
                 "an update medium."
             )
         return run_on_nodes(call, words, **given)
-    if given["jobs"] > 1 and call == "apply":
+    if wants_parallel and call == "apply":
         raise click.UsageError("apply runs on one node after another: --jobs is for check, plan and verify.")
     if words and not words[0].startswith("-"):
         raise click.UsageError(
@@ -128,7 +127,7 @@ def run_on_nodes(
     built: Path | None,
     only: Sequence[str],
     hosts: Sequence[str],
-    jobs: int,
+    jobs: int | None,
     dry_run: bool,
     verbose: bool,
     receipts: Path,
@@ -140,6 +139,7 @@ def run_on_nodes(
     - `built`: the build folder, by default the only cluster in dist/.
     - `only`: limits the run to these nodes.
     - `hosts`: ssh destinations, as NODE=DESTINATION pairs.
+    - `jobs`: how many nodes run in parallel. By default all do, except for apply.
     - `receipts`: the folder for the nodes' result files, which get one subfolder per cluster.
     - `plan_folder`: the action `plan` saves its plans here. Other actions may make only the changes in these plans.
 
@@ -173,7 +173,7 @@ def run_on_nodes(
             print(*list_manual_commands(cluster, chosen, call, script_options, get_result_file), sep="\n")
         return 0
     session = Session(cluster, chosen, call, script_options, lambda: _prompt_member_password(cluster), receipt_folder)
-    succeeded = session.run(len(chosen) if call == "status" else jobs)
+    succeeded = session.run(1 if call == "apply" else len(chosen) if call == "status" else jobs or len(chosen))
     connection = _list_connection_options(built, hosts)
     apply_options = [
         *connection,

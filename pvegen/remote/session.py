@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import re
-import threading
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
@@ -15,6 +14,7 @@ from pvegen.remote.change import find_manual_change
 from pvegen.remote.join_access import grant_temporary_ssh_access
 from pvegen.remote.login import Login, check_login, explain_failed_logins
 from pvegen.remote.nodes import Cluster, Node
+from pvegen.remote.ordered_output import OrderedOutput
 from pvegen.remote.parallel import run_parallel
 from pvegen.remote.script_run import RunLostError, ScriptRun, fetch_last_receipt
 from pvegen.remote.shell import build_remote_command
@@ -62,7 +62,7 @@ class Session:
         self._name_width = max(len(node.name) for node in cluster.nodes)
         self._logins: dict[str, Login] = {}
         self._active_runs: dict[str, ScriptRun] = {}
-        self._print_lock = threading.Lock()
+        self._output = OrderedOutput()
         self._is_stopped = False
 
     def run(self, jobs: int) -> bool:
@@ -78,7 +78,7 @@ class Session:
                 return False
             if any(self._is_joining_through_api(node) for node in nodes):
                 self._password = f"{self._ask_password()}\n".encode()
-            run_parallel(self._run_on_node, nodes, jobs, self._stop_scripts)
+            self._run_on_nodes(nodes, jobs)
             return all(self.statuses.get(node.name) in self.success_statuses for node in self._nodes)
         finally:
             self._disconnect_all()
@@ -160,6 +160,27 @@ class Session:
         for name in change.removed_nodes if change.blocks_apply else ():
             self.manual_steps += "\n\n" + run_message("carry", node=name, member=members[0].name, file=_CHANGE_SCRIPT)
         return not change.blocks_apply
+
+    def _run_on_nodes(self, nodes: Sequence[Node], jobs: int) -> None:
+        """Run the action on the nodes. Their output and results are in the nodes' order, whichever ends first."""
+        names = [node.name for node in nodes]
+        if jobs > 1:
+            self._output = OrderedOutput(names)
+
+        def run_on_node(node: Node) -> bool:
+            try:
+                return self._run_on_node(node)
+            finally:
+                self._output.finish(node.name)
+
+        try:
+            run_parallel(run_on_node, nodes, jobs, self._stop_scripts)
+        finally:
+            self._output.finish(*names)
+        order = self._nodes_by_name
+        self.statuses = {name: self.statuses[name] for name in order if name in self.statuses}
+        self.receipts = {name: self.receipts[name] for name in order if name in self.receipts}
+        self.plans = {name: self.plans[name] for name in order if name in self.plans}
 
     def _run_on_node(self, node: Node, extra_options: Sequence[str] = ()) -> bool:
         """Run the action on one node, and return whether the next node may start."""
@@ -278,8 +299,9 @@ class Session:
         """Return a function that prints text with the node's name in front of each line."""
 
         def print_lines(text: str) -> None:
-            with self._print_lock:
-                for line in text.removeprefix(f"{node.name}: ").split("\n"):
-                    print(f"{node.name:<{self._name_width}}  {escape_unprintable(line)}".rstrip(), flush=True)
+            lines = text.removeprefix(f"{node.name}: ").split("\n")
+            self._output.print_lines(
+                node.name, [f"{node.name:<{self._name_width}}  {escape_unprintable(line)}".rstrip() for line in lines]
+            )
 
         return print_lines
