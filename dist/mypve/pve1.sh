@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3c5c90fb2f9edb183dfdd386e1c66d48aefaea35c5908935ed861dd7132ea8de'
+digest='6a3d2ea1ff271013235f3b69a1f119107ba7c73932e0cd5b2931a2ff3cc5f1e2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -689,7 +689,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login bfdd5ab113d83203daed03831461a46e130963d04bdb0003f41c18aff0ee2d9f
+# CHAPTER root-login bc5c8a7d5e45fbb008a34851672d8fbe025f8a2fa7b831d8bf26cffdea5870be
 
 # print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
 # connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
@@ -716,8 +716,8 @@ want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
         if [ "$1" = keep ]; then
-            our_lines="/^# BEGIN pvegen $cluster: root login/,/^# END/"
-            root_policy=$(sed -n "${our_lines}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
+            block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
+            root_policy=$(sed -n "${block_range}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
             root_policy=${root_policy:-$(root_login)}
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
@@ -798,7 +798,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health f5e574cf4a6311838420c79a2305027158378f2fad917b4125a15d6a8cc8c645
+# CHAPTER storage-health 5fe84b2f42a661aedbc2143a9ee111d6c4d0512f8e3b0747fe54a95966693efa
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -877,8 +877,8 @@ storages_are_active() {
     else
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
-    for storage_id in "$@"; do
-        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
+    for tested_storage in "$@"; do
+        if has_storage_state "$tested_storage" 'inactive|0'; then return 1; fi
     done
 }
 
@@ -1003,7 +1003,7 @@ is_as_packaged() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet eecf2e6dcfdab146e9519850071d82ea88c576abf86fec37b2b5558a1310fb6d
+# RUNTIME 0.5.0 etcnet 2bd2eee16b004c7ea1b9df076ab4391cd4a0d2b20478d729b1edcf06e6508e33
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1011,7 +1011,7 @@ is_as_packaged() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e6072de8b09c1997a14392694df38588d63686488fe6440cf9564727b778fe01
+# HANDS 3e90ecce29781808c365ca6a7ccb7183e5d8aca553cb4d21b38f01dd6a655ff7
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1627,15 +1627,15 @@ save_resolver() {
 # roll_back_network PATHS: changes to the original network files, and fails if the network stays as it is. It restores
 # all of the files or none: with only some of them, two interfaces could have the same address.
 roll_back_network() {
-    for path in $1; do
-        if [ -d "$path" ] || is_first "$path"; then continue; fi
-        if is_blocked "$path"; then return 1; fi
-        if ! merge_into_first "$path"; then
-            tell_left "$path"
+    for restored_path in $1; do
+        if [ -d "$restored_path" ] || is_first "$restored_path"; then continue; fi
+        if is_blocked "$restored_path"; then return 1; fi
+        if ! merge_into_first "$restored_path"; then
+            tell_left "$restored_path"
             return 1
         fi
-        first_text=$(cat "$state_dir/first$path" 2>/dev/null && printf x) # the x preserves trailing newlines
-        stage "$path" "${first_text%x}"
+        first_text=$(cat "$state_dir/first$restored_path" 2>/dev/null && printf x) # the x preserves trailing newlines
+        stage "$restored_path" "${first_text%x}"
     done
     if [ ! -e "$switch" ]; then return 0; fi # "stage" has not created it: no file differs from its original
     can_roll_back_network || return 1
@@ -1805,9 +1805,9 @@ revert_network() {
 finish_revert() {
     put_network old
     if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
-    for path in $(print_misplaced_files old); do
+    for misplaced_path in $(print_misplaced_files old); do
         cp -aT "$switch/old" "$state_dir/old-network"
-        printf '%s\n' "before the next boot, restore $path from $state_dir/old-network" >>"$switch/not-back"
+        printf '%s\n' "before the next boot, restore $misplaced_path from $state_dir/old-network" >>"$switch/not-back"
     done
     mv "$switch/is-trying" "$switch/is-restored"
     flush_all
@@ -1842,17 +1842,17 @@ bring_up() {
 
 # put_network old|new: installs this set of files. It can be repeated after an interruption.
 put_network() {
-    while read -r path; do
-        new_file=$(beside "$path")
-        if [ -e "$switch/$1$path" ]; then
-            mkdir -p "${path%/*}"
+    while read -r installed_path; do
+        new_file=$(beside "$installed_path")
+        if [ -e "$switch/$1$installed_path" ]; then
+            mkdir -p "${installed_path%/*}"
             # If the disk is too full for a copy, a hard link still works.
-            if cp -a "$switch/$1$path" "$new_file" || ln -f "$switch/$1$path" "$new_file"; then
-                mv -f "$new_file" "$path"
+            if cp -a "$switch/$1$installed_path" "$new_file" || ln -f "$switch/$1$installed_path" "$new_file"; then
+                mv -f "$new_file" "$installed_path"
             fi
         else
-            rm -f "$path" "$new_file"
-            if grep -q -F -x -e "${path%/*}" "$switch/directories"; then rmdir "${path%/*}"; fi
+            rm -f "$installed_path" "$new_file"
+            if grep -q -F -x -e "${installed_path%/*}" "$switch/directories"; then rmdir "${installed_path%/*}"; fi
         fi 2>/dev/null
     done <"$switch/paths"
     # By itself, udev looks for changed link files only every three seconds (event_queue_start in systemd's udevd.c).
@@ -1862,7 +1862,7 @@ put_network() {
 
 # clear_interfaces: clears each described interface, and takes it down.
 clear_interfaces() {
-    for interface in $network_interfaces; do clear_interface "$interface" down; done
+    for cleared_interface in $network_interfaces; do clear_interface "$cleared_interface" down; done
 }
 
 # clear_interface NAME up|down: removes its addresses and routes, and takes it out of its bridge or bond.
@@ -3144,8 +3144,8 @@ describe_make_directory() {
 # describe_write_file PATH CONTENT [MODE] [edited]: describes a new content or a new link.
 describe_write_file() {
     if [ "${3:-}" = link ]; then
-        old_sum=$(sum_of "$1")
-        printf '%s\n' "file $1" "before ${old_sum:-none}" "link $2"
+        link_checksum=$(sum_of "$1")
+        printf '%s\n' "file $1" "before ${link_checksum:-none}" "link $2"
     else
         describe_content "$@"
     fi
@@ -6149,8 +6149,8 @@ need_carrier() {
     for nic in $network_nics; do
         if has_carrier "$nic"; then return 0; fi
     done
-    for lower in "/sys/class/net/$uplink"/lower_*; do
-        if has_carrier "${lower##*/lower_}"; then uplink="$uplink over ${lower##*/lower_}"; fi
+    for uplink_port in "/sys/class/net/$uplink"/lower_*; do
+        if has_carrier "${uplink_port##*/lower_}"; then uplink="$uplink over ${uplink_port##*/lower_}"; fi
     done
     need_failed --fault "net.no_cable|nics=$network_nics|way=$uplink" "the described ports are down or have no link: $network_nics; the node is currently connected through $uplink" \
         "Check the NIC in the description. A NIC that is down shows its link state only after: ip link set NIC up. To apply the network anyway: sh $again apply --overwrite"

@@ -128,16 +128,16 @@ give_quorum() {
     ! has_quorum || refuse 'this node has quorum.'
     [ -n "$(get_vote_count 'Total votes')" ] || refuse 'corosync is not running on this node.' 'systemctl start corosync; journalctl -b -u corosync'
     [ -z "$quorate" ] || refuse "the cluster already has quorum on$quorate. With two quorate parts, the same guests could run twice."
-    for name in "$@"; do
-        is_among "$name" "$off" || refuse "$name is not off." 'A node that is up keeps running its guests, even if it is cut off. Power it off, or reconnect it.'
+    for dead_node in "$@"; do
+        is_among "$dead_node" "$off" || refuse "$dead_node is not off." 'A node that is up keeps running its guests, even if it is cut off. Power it off, or reconnect it.'
     done
-    for name in $off; do
-        is_among "$name" "$*" || refuse "$name is off, too. Start it, or name it as well."
+    for dead_node in $off; do
+        is_among "$dead_node" "$*" || refuse "$dead_node is off, too. Start it, or name it as well."
     done
     # A node that is up but cut off could also force quorum, which would cause a split brain.
-    for name in $on; do
-        corosync-quorumtool -l 2>/dev/null | grep -q -w -e "$name" -e "$(get_address_pattern "$name")" ||
-            refuse "$name is up, but corosync does not see it." "Run there: systemctl restart corosync; then try again."
+    for dead_node in $on; do
+        corosync-quorumtool -l 2>/dev/null | grep -q -w -e "$dead_node" -e "$(get_address_pattern "$dead_node")" ||
+            refuse "$dead_node is up, but corosync does not see it." "Run there: systemctl restart corosync; then try again."
     done
     say "Continuing without $*. /etc/pve is writable and guests can start, until corosync restarts here. HA recovers its resources" \
         "from those nodes within minutes, unless they are frozen. A node that returns adopts this node's /etc/pve."
@@ -282,8 +282,8 @@ release_from_ha() {
 
 # is_release_pending: returns whether the HA manager still tracks a released resource on its old node.
 is_release_pending() {
-    for resource in $released; do
-        [ -z "$(read_manager_status "/service_status/$resource/node")" ] || return 0
+    for pending_resource in $released; do
+        [ -z "$(read_manager_status "/service_status/$pending_resource/node")" ] || return 0
     done
     return 1
 }

@@ -40,35 +40,35 @@ print_system() {
 
 # print_interfaces: prints the kind and attributes of each interface, except those that exist only for guests.
 print_interfaces() {
-    for path in /sys/class/net/*; do
-        name=${path##*/} master=''
-        [ ! -e "$path/master" ] || master=$(basename "$(readlink -f "$path/master")")
-        case $name in lo | tap* | veth* | fwbr* | fwln* | fwpr* | bonding_masters) continue ;; *) ;; esac
-        if is_guest_vlan_bridge "$name" || is_guest_vlan_bridge "$master"; then continue; fi
+    for link_path in /sys/class/net/*; do
+        link_name=${link_path##*/} master=''
+        [ ! -e "$link_path/master" ] || master=$(basename "$(readlink -f "$link_path/master")")
+        case $link_name in lo | tap* | veth* | fwbr* | fwln* | fwpr* | bonding_masters) continue ;; *) ;; esac
+        if is_guest_vlan_bridge "$link_name" || is_guest_vlan_bridge "$master"; then continue; fi
         kind=other
-        if [ -d "$path/bridge" ]; then
+        if [ -d "$link_path/bridge" ]; then
             kind=bridge
-        elif [ -d "$path/bonding" ]; then
+        elif [ -d "$link_path/bonding" ]; then
             kind=bond
-        elif [ -r "/proc/net/vlan/$name" ]; then
+        elif [ -r "/proc/net/vlan/$link_name" ]; then
             kind=vlan
-        elif [ -d "$path/wireless" ] || [ -e "$path/phy80211" ]; then
+        elif [ -d "$link_path/wireless" ] || [ -e "$link_path/phy80211" ]; then
             kind=wireless
-        elif [ -e "$path/device" ]; then
+        elif [ -e "$link_path/device" ]; then
             kind=nic
-        elif [ "$(read_line "$path/type")" = 1 ] && [ ! -e "$path/tun_flags" ] && ! grep -q '^DEVTYPE=' "$path/uevent"; then
+        elif [ "$(read_line "$link_path/type")" = 1 ] && [ ! -e "$link_path/tun_flags" ] && ! grep -q '^DEVTYPE=' "$link_path/uevent"; then
             # In a container, a NIC has no device behind it.
             kind=nic
         fi
-        fact link "$name" kind "$kind"
-        fact link "$name" mtu "$(read_line "$path/mtu")"
-        mac=$(read_line "$path/address")
-        [ ! -r "$path/bonding_slave/perm_hwaddr" ] || mac=$(read_line "$path/bonding_slave/perm_hwaddr")
-        [ "$kind" != nic ] || fact link "$name" mac "$mac"
-        [ ! -e "$path/device/driver" ] || fact link "$name" driver "$(basename "$(readlink -f "$path/device/driver")")"
-        [ "$kind" != nic ] || fact link "$name" carrier "$(read_line "$path/carrier")"
-        [ -z "$master" ] || fact link "$name" master "$master"
-        case $kind in bridge | bond | vlan) "print_$kind" "$name" "$path" ;; *) ;; esac
+        fact link "$link_name" kind "$kind"
+        fact link "$link_name" mtu "$(read_line "$link_path/mtu")"
+        mac=$(read_line "$link_path/address")
+        [ ! -r "$link_path/bonding_slave/perm_hwaddr" ] || mac=$(read_line "$link_path/bonding_slave/perm_hwaddr")
+        [ "$kind" != nic ] || fact link "$link_name" mac "$mac"
+        [ ! -e "$link_path/device/driver" ] || fact link "$link_name" driver "$(basename "$(readlink -f "$link_path/device/driver")")"
+        [ "$kind" != nic ] || fact link "$link_name" carrier "$(read_line "$link_path/carrier")"
+        [ -z "$master" ] || fact link "$link_name" master "$master"
+        case $kind in bridge | bond | vlan) "print_$kind" "$link_name" "$link_path" ;; *) ;; esac
     done
 }
 
@@ -367,18 +367,18 @@ print_custom_certificate() {
 print_local_disks() {
     print_used_devices
     [ ! -c /dev/zfs ] || print_zfs_pools
-    lvs --noheadings -o vg_name,lv_name,segtype,lv_host 2>/dev/null | while read -r group pool type host; do
-        if [ "$type" != thin-pool ] || [ "$group/$pool" = pve/data ]; then continue; fi
+    lvs --noheadings -o vg_name,lv_name,segtype,lv_host 2>/dev/null | while read -r group pool segment_type host; do
+        if [ "$segment_type" != thin-pool ] || [ "$group/$pool" = pve/data ]; then continue; fi
         fact disk lvmthin-host "$group" "$pool" "$host"
-        for device in $(vgs --noheadings -o pv_name "$group" 2>/dev/null); do
-            fact disk lvmthin "$group" "$pool" "$(get_stable_name "$device")"
+        for pool_device in $(vgs --noheadings -o pv_name "$group" 2>/dev/null); do
+            fact disk lvmthin "$group" "$pool" "$(get_stable_name "$pool_device")"
         done
     done
     # As in PVE::API2::Disks::Directory, a directory is one that has a mount unit.
     for unit in /etc/systemd/system/mnt-pve-*.mount; do
         path=$(sed -n 's/^Where=//p' "$unit" 2>/dev/null)
-        device=$(awk -v path="$path" '$2 == path { print $1; exit }' /proc/self/mounts)
-        [ ! -b "$device" ] || fact disk directory "${path#/mnt/pve/}" "$(lsblk -n -d -r -o FSTYPE "$device")" "$(get_stable_name "$device")"
+        pool_device=$(awk -v path="$path" '$2 == path { print $1; exit }' /proc/self/mounts)
+        [ ! -b "$pool_device" ] || fact disk directory "${path#/mnt/pve/}" "$(lsblk -n -d -r -o FSTYPE "$pool_device")" "$(get_stable_name "$pool_device")"
     done
     # The limit counts only if it is both configured and in effect.
     limit=$(awk '$1 == "c_max" { print $3 }' /proc/spl/kstat/zfs/arcstats 2>/dev/null)
@@ -408,13 +408,13 @@ print_used_devices() {
 
 # print_zfs_pools: prints each imported pool that does not hold the root file system, and its data devices.
 print_zfs_pools() {
-    zpool list -H -o name 2>/dev/null | while read -r pool; do
-        if grep -q -E -e "^$pool(/[^ ]*)? / zfs " /proc/self/mounts; then continue; fi
-        vdevs=$(zpool status -P "$pool" | awk "$awk_zfs_vdevs")
+    zpool list -H -o name 2>/dev/null | while read -r zfs_pool; do
+        if grep -q -E -e "^$zfs_pool(/[^ ]*)? / zfs " /proc/self/mounts; then continue; fi
+        vdevs=$(zpool status -P "$zfs_pool" | awk "$awk_zfs_vdevs")
         ashift=$(zdb -l "${vdevs##* }" 2>/dev/null | awk '$1 == "ashift:" { print $2; exit }')
-        fact disk zfs "$pool" "$(zfs get -H -o value compression "$pool")" "${ashift:--}"
-        printf '%s\n' "$vdevs" | while read -r vdev device; do fact disk vdev "$pool" "$vdev" "$(get_stable_name "$device")"; done
-        print_zfs_extras "$pool" | sed "s/^/disk zfs-extra $pool /"
+        fact disk zfs "$zfs_pool" "$(zfs get -H -o value compression "$zfs_pool")" "${ashift:--}"
+        printf '%s\n' "$vdevs" | while read -r vdev device; do fact disk vdev "$zfs_pool" "$vdev" "$(get_stable_name "$device")"; done
+        print_zfs_extras "$zfs_pool" | sed "s/^/disk zfs-extra $zfs_pool /"
     done
 }
 

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login bfdd5ab113d83203daed03831461a46e130963d04bdb0003f41c18aff0ee2d9f
+# CHAPTER root-login bc5c8a7d5e45fbb008a34851672d8fbe025f8a2fa7b831d8bf26cffdea5870be
 
 # print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
 # connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
@@ -27,8 +27,8 @@ want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
         if [ "$1" = keep ]; then
-            our_lines="/^# BEGIN pvegen $cluster: root login/,/^# END/"
-            root_policy=$(sed -n "${our_lines}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
+            block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
+            root_policy=$(sed -n "${block_range}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
             root_policy=${root_policy:-$(root_login)}
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi

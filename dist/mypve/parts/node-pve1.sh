@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3c5c90fb2f9edb183dfdd386e1c66d48aefaea35c5908935ed861dd7132ea8de'
+digest='6a3d2ea1ff271013235f3b69a1f119107ba7c73932e0cd5b2931a2ff3cc5f1e2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -62,9 +62,9 @@ revert_network() {
 finish_revert() {
     put_network old
     if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
-    for path in $(print_misplaced_files old); do
+    for misplaced_path in $(print_misplaced_files old); do
         cp -aT "$switch/old" "$state_dir/old-network"
-        printf '%s\n' "before the next boot, restore $path from $state_dir/old-network" >>"$switch/not-back"
+        printf '%s\n' "before the next boot, restore $misplaced_path from $state_dir/old-network" >>"$switch/not-back"
     done
     mv "$switch/is-trying" "$switch/is-restored"
     flush_all
@@ -99,17 +99,17 @@ bring_up() {
 
 # put_network old|new: installs this set of files. It can be repeated after an interruption.
 put_network() {
-    while read -r path; do
-        new_file=$(beside "$path")
-        if [ -e "$switch/$1$path" ]; then
-            mkdir -p "${path%/*}"
+    while read -r installed_path; do
+        new_file=$(beside "$installed_path")
+        if [ -e "$switch/$1$installed_path" ]; then
+            mkdir -p "${installed_path%/*}"
             # If the disk is too full for a copy, a hard link still works.
-            if cp -a "$switch/$1$path" "$new_file" || ln -f "$switch/$1$path" "$new_file"; then
-                mv -f "$new_file" "$path"
+            if cp -a "$switch/$1$installed_path" "$new_file" || ln -f "$switch/$1$installed_path" "$new_file"; then
+                mv -f "$new_file" "$installed_path"
             fi
         else
-            rm -f "$path" "$new_file"
-            if grep -q -F -x -e "${path%/*}" "$switch/directories"; then rmdir "${path%/*}"; fi
+            rm -f "$installed_path" "$new_file"
+            if grep -q -F -x -e "${installed_path%/*}" "$switch/directories"; then rmdir "${installed_path%/*}"; fi
         fi 2>/dev/null
     done <"$switch/paths"
     # By itself, udev looks for changed link files only every three seconds (event_queue_start in systemd's udevd.c).
@@ -119,7 +119,7 @@ put_network() {
 
 # clear_interfaces: clears each described interface, and takes it down.
 clear_interfaces() {
-    for interface in $network_interfaces; do clear_interface "$interface" down; done
+    for cleared_interface in $network_interfaces; do clear_interface "$cleared_interface" down; done
 }
 
 # clear_interface NAME up|down: removes its addresses and routes, and takes it out of its bridge or bond.

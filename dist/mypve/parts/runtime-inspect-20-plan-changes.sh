@@ -118,8 +118,8 @@ describe_make_directory() {
 # describe_write_file PATH CONTENT [MODE] [edited]: describes a new content or a new link.
 describe_write_file() {
     if [ "${3:-}" = link ]; then
-        old_sum=$(sum_of "$1")
-        printf '%s\n' "file $1" "before ${old_sum:-none}" "link $2"
+        link_checksum=$(sum_of "$1")
+        printf '%s\n' "file $1" "before ${link_checksum:-none}" "link $2"
     else
         describe_content "$@"
     fi

@@ -150,8 +150,8 @@ need_carrier() {
     for nic in $network_nics; do
         if has_carrier "$nic"; then return 0; fi
     done
-    for lower in "/sys/class/net/$uplink"/lower_*; do
-        if has_carrier "${lower##*/lower_}"; then uplink="$uplink over ${lower##*/lower_}"; fi
+    for uplink_port in "/sys/class/net/$uplink"/lower_*; do
+        if has_carrier "${uplink_port##*/lower_}"; then uplink="$uplink over ${uplink_port##*/lower_}"; fi
     done
     need_failed --fault "net.no_cable|nics=$network_nics|way=$uplink" "the described ports are down or have no link: $network_nics; the node is currently connected through $uplink" \
         "Check the NIC in the description. A NIC that is down shows its link state only after: ip link set NIC up. To apply the network anyway: sh $again apply --overwrite"

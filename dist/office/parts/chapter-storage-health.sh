@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health f5e574cf4a6311838420c79a2305027158378f2fad917b4125a15d6a8cc8c645
+# CHAPTER storage-health 5fe84b2f42a661aedbc2143a9ee111d6c4d0512f8e3b0747fe54a95966693efa
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -79,8 +79,8 @@ storages_are_active() {
     else
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
-    for storage_id in "$@"; do
-        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
+    for tested_storage in "$@"; do
+        if has_storage_state "$tested_storage" 'inactive|0'; then return 1; fi
     done
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f7627e9a11428733bea1ab217ffe7f21a5f1599fb15c54d132e0c2a79606bcfe'
+digest='79ae9947696b0f5e62db90f4b958ea019f4403a158493fa3edf9c7918c56dd07'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9e498cb3f29da32d8898425bec03c67c76711f2cc2353a2fcdfcdd2faf6a1bd1'
+digest='96261402730946f2dda6a91ac2a3f454ff239bcd77dbe46baa66b8637c14ebda'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

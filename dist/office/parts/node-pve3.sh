@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c18f7646fe1e5631c51d229058928c0e69a0adbcdcf96e681bc0f4e3a6d19810'
+digest='8fa4c5e4c216b3d8e4ccb4ffc056dfc9ae3a9c83568f7a651ac27ed60a14c975'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

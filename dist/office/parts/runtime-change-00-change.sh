@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 460abf00b2f0df4ed8131f7243d0f9c6baff44f5cc9eb548fdac75473be08bf9
+# HANDS ac09573cad92ca41f179c22ec05ecde273db33804fd6fb4ef557ec76791117c3
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

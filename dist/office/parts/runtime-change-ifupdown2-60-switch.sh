@@ -7,8 +7,8 @@ change_network() {
     # Only scripts for Proxmox VE 6 have the chapter "classic", which sets is_classic if ifupdown2 is not installed.
     if [ -n "${is_classic:-}" ]; then change_by_classic "$1"; else change_by_reload "$1"; fi
     # Neither brings up allow-hotplug interfaces. Classic ifupdown has taken down the undescribed ones, too.
-    for named in $(query_interfaces hotplug); do
-        if [ -n "${is_classic:-}" ] || is_word "$named" "$network_interfaces"; then in_own_unit ifup "$named"; fi
+    for hotplug_interface in $(query_interfaces hotplug); do
+        if [ -n "${is_classic:-}" ] || is_word "$hotplug_interface" "$network_interfaces"; then in_own_unit ifup "$hotplug_interface"; fi
     done
 }
 

@@ -17,12 +17,12 @@ want_link_files() {
     udev_version=${udev_version%%[!0-9]*}
     if [ "${udev_version:-0}" -lt 242 ]; then return 0; fi
     on_change '' # a link file alone needs no network change
-    for made in $network_bridges; do
-        link_file=/etc/systemd/network/90-$made.link
-        if [ ! -e "$link_file" ] && ! gets_first_port "$made"; then continue; fi
+    for linked_bridge in $network_bridges; do
+        link_file=/etc/systemd/network/90-$linked_bridge.link
+        if [ ! -e "$link_file" ] && ! gets_first_port "$linked_bridge"; then continue; fi
         want_file "$link_file" <<END
 [Match]
-OriginalName=$made
+OriginalName=$linked_bridge
 
 [Link]
 MACAddressPolicy=none

@@ -13,8 +13,8 @@ want_ceph_disk() {
     irreversible with_planned_disk "$1" make_so has_ceph_data pveceph osd create "$1"
     # An interrupted run may leave an OSD that is formatted but not started.
     if [ -z "$(list_osd_volumes)" ]; then conditionally differs "$thing" {{ m("ceph.osd_start") }} '' start_osd; fi
-    for osd_volume in $(list_osd_volumes); do
-        parse_osd_volume "$osd_volume"
+    for running_volume in $(list_osd_volumes); do
+        parse_osd_volume "$running_volume"
         if [ "$osd_role" = block ] && [ -n "$osd_id" ] && [ -n "$(get_osd_state)" ]; then want_osd_running; fi
     done
 }

@@ -20,8 +20,8 @@ create_local_pool() {
 
 # are_disks_empty DISKS: returns whether all of these disks are empty.
 are_disks_empty() {
-    for disk in $1; do
-        [ -z "$(list_disk_contents "$disk")" ] || return 1
+    for tested_disk in $1; do
+        [ -z "$(list_disk_contents "$tested_disk")" ] || return 1
     done
 }
 

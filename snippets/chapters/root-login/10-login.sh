@@ -27,8 +27,8 @@ want_root_login() {
     if [ "$phase" = need ]; then
         root_policy=$1
         if [ "$1" = keep ]; then
-            our_lines="/^# BEGIN pvegen $cluster: root login/,/^# END/"
-            root_policy=$(sed -n "${our_lines}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
+            block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
+            root_policy=$(sed -n "${block_range}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
             root_policy=${root_policy:-$(root_login)}
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi

@@ -77,8 +77,8 @@ storages_are_active() {
     else
         storages_now=$storages_now$line_break$(printf '%s ? inactive \n' "$@")
     fi
-    for storage_id in "$@"; do
-        if has_storage_state "$storage_id" 'inactive|0'; then return 1; fi
+    for tested_storage in "$@"; do
+        if has_storage_state "$tested_storage" 'inactive|0'; then return 1; fi
     done
 }
 

@@ -82,16 +82,16 @@ format_findings_as_tap() {
 
 # print_watch_status: prints the result of the last check, and exits.
 print_watch_status() {
-    watch_last=$(get_last_check_time)
+    last_check_time=$(get_last_check_time)
     if [ ! -e "$state_dir/watch" ]; then
         say {{ m("watch.off", again=v("$again")) }}
-    elif [ -z "$watch_last" ]; then
+    elif [ -z "$last_check_time" ]; then
         say {{ m("watch.no_look", again=v("$again")) }}
     else
         watch_found=$(read_watch_state found)
         watch_error=$(read_watch_state error)
         print_watch_report {{ m("text.begins", node=v("$node"), cluster=v("$cluster"), call="watch") }} "$watch_found" \
-            {{ m("watch.last", time=v("$watch_last")) }}
+            {{ m("watch.last", time=v("$last_check_time")) }}
         if [ -n "$watch_error" ]; then say {{ m("watch.mail_waits", error=v("$watch_error")) }}; fi
         if [ -z "$(list_findings told)$watch_error" ]; then exit 0; fi
     fi

@@ -37,9 +37,9 @@ run_packages() {
             require_healthy_ceph
         elif ! holds_update_lock; then
             say "$here: ${state#* }."
-            failures=$(list_verify_failures)
+            earlier_failures=$(list_verify_failures)
             take_update_lock
-            add_notes failure "$failures"
+            add_notes failure "$earlier_failures"
             download_packages
         fi
     fi

@@ -95,13 +95,13 @@ start_local_guests() {
 return_guests() {
     [ -n "$(list_noted_guests)" ] || return 0
     wait_for_ha
-    list_noted_guests | while read -r tool id; do
-        location=$(find_guest_node "$id")
-        if [ "$location" != "$here" ] && is_node_online "$location"; then
-            migrate_guest "$location" "$tool" "$id" "$here"
+    list_noted_guests | while read -r returning_tool returning_id; do
+        returning_from=$(find_guest_node "$returning_id")
+        if [ "$returning_from" != "$here" ] && is_node_online "$returning_from"; then
+            migrate_guest "$returning_from" "$returning_tool" "$returning_id" "$here"
         fi
-        if [ "$(find_guest_node "$id")" = "$here" ]; then
-            start_guest "$tool" "$id" || continue # reported below
+        if [ "$(find_guest_node "$returning_id")" = "$here" ]; then
+            start_guest "$returning_tool" "$returning_id" || continue # reported below
         fi
     done || exit 1
     if [ -z "$off" ] && ! have_ha_guests_started; then

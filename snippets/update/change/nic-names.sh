@@ -14,8 +14,8 @@ pin_nic_names() {
 
 # pin_virtual_functions: by PCI address, since their MAC addresses may be random.
 pin_virtual_functions() {
-    list_used_virtual_functions | while read -r name path; do
-        write_link_file "$name" "Path=$path"
+    list_used_virtual_functions | while read -r function_name path; do
+        write_link_file "$function_name" "Path=$path"
     done || exit 1
 }
 

@@ -68,8 +68,8 @@ do_step() {
     [ "$state" != "done" ] || { echo "Step $number is already done: $result."; exit 0; }
     [ -z "$skipped" ] || refuse "Step $number cannot be run now; a later step covers it. See: sh $0"
     [ -n "$state" ] || refuse "Step $due must be done first, on $due_on. See: sh $0"
-    blockers=$("list_blockers_$kind" "$@")
-    [ -z "$blockers" ] || refuse "$blockers"
+    step_blockers=$("list_blockers_$kind" "$@")
+    [ -z "$step_blockers" ] || refuse "$step_blockers"
     "do_$kind" "$@"
     read_members
     "is_done_$kind" "$@" || { echo "Step $number failed. Fix the problem shown above, then run it again." >&2; exit 1; }

@@ -125,8 +125,8 @@ do_no_ceph() {
     fi
     # Complete the list first, because the removals change what it is read from.
     leftovers=$(list_ceph_leftovers "$1")
-    printf '%s\n' "$leftovers" | while read -r kind what; do
-        case $kind in
+    printf '%s\n' "$leftovers" | while read -r leftover_kind what; do
+        case $leftover_kind in
             '') ;;
             osd) run ceph osd purge "$what" --yes-i-really-mean-it ;;
             host) run ceph osd crush remove "$what" ;;

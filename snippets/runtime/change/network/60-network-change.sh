@@ -137,15 +137,15 @@ save_resolver() {
 # roll_back_network PATHS: changes to the original network files, and fails if the network stays as it is. It restores
 # all of the files or none: with only some of them, two interfaces could have the same address.
 roll_back_network() {
-    for path in $1; do
-        if [ -d "$path" ] || is_first "$path"; then continue; fi
-        if is_blocked "$path"; then return 1; fi
-        if ! merge_into_first "$path"; then
-            tell_left "$path"
+    for restored_path in $1; do
+        if [ -d "$restored_path" ] || is_first "$restored_path"; then continue; fi
+        if is_blocked "$restored_path"; then return 1; fi
+        if ! merge_into_first "$restored_path"; then
+            tell_left "$restored_path"
             return 1
         fi
-        first_text=$(cat "$state_dir/first$path" 2>/dev/null && printf x) # the x preserves trailing newlines
-        stage "$path" "${first_text%x}"
+        first_text=$(cat "$state_dir/first$restored_path" 2>/dev/null && printf x) # the x preserves trailing newlines
+        stage "$restored_path" "${first_text%x}"
     done
     if [ ! -e "$switch" ]; then return 0; fi # "stage" has not created it: no file differs from its original
     can_roll_back_network || return 1

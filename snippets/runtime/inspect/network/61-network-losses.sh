@@ -81,8 +81,8 @@ need_carrier() {
     for nic in $network_nics; do
         if has_carrier "$nic"; then return 0; fi
     done
-    for lower in "/sys/class/net/$uplink"/lower_*; do
-        if has_carrier "${lower##*/lower_}"; then uplink="$uplink over ${lower##*/lower_}"; fi
+    for uplink_port in "/sys/class/net/$uplink"/lower_*; do
+        if has_carrier "${uplink_port##*/lower_}"; then uplink="$uplink over ${uplink_port##*/lower_}"; fi
     done
     need_failed {{ fault("net.no_cable", nics=v("$network_nics"), way=v("$uplink")) }} \
         {{ m("net.no_cable_do", nics=v("$network_nics"), again=v("$again")) }}
