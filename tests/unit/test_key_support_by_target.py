@@ -169,7 +169,7 @@ def list_errors(folder: Path, text: str) -> list[tuple[str, str]]:
 # Cluster-wide tables depend on their own types and versions. See test_storages.py and similar files.
 CLUSTER_WIDE_TABLES = {
     "storage", "realm", "role", "group", "user", "token", "pool", "acl", "datacenter", "backup", "firewall",
-    "mapping", "metrics", "notifications", "ha", "replication", "sdn", "acme",
+    "mapping", "metrics", "notifications", "ha", "replication", "sdn", "acme", "exclusive",
 }  # fmt: skip
 
 

@@ -14,6 +14,7 @@ from pvegen.describe.model.acme import Acme
 from pvegen.describe.model.ceph import Ceph
 from pvegen.describe.model.collections import declare_cluster_object_tables as collection
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
+from pvegen.describe.model.exclusive import Exclusive
 from pvegen.describe.model.firewall import Firewall
 from pvegen.describe.model.install import Install
 from pvegen.describe.model.jobs import Backup, Datacenter
@@ -268,3 +269,6 @@ class Description(Table):
     replication: Any = collection("replication")
     sdn: Any = collection("sdn", "Software-defined networks, for guests.")
     acme: Acme = declare_table(Acme, "ACME accounts and DNS plugins, for the certificates of the web interface.")
+    exclusive: Exclusive = declare_table(
+        Exclusive, "The tables whose undescribed objects are removed. Without this table, nothing is removed."
+    )

@@ -1,0 +1,88 @@
+"""The cluster-wide objects of a description, under the names that plans use."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pvegen.describe.derivation.local_pools import find_pool_storages
+from pvegen.describe.derivation.views import View
+from pvegen.describe.model.description import Description
+from pvegen.pve.collections import get_object_name, list_described_objects, load_cluster_object_kinds
+from pvegen.pve.removal import ClusterObject, RemovalKind, load_removal_kinds
+from pvegen.pve.removal_patterns import matches_any_pattern
+
+
+def list_cluster_objects(view: View) -> list[ClusterObject]:
+    """Return all removable objects that a description defines, in the order of their removal.
+
+    They include the storages that local pools add. A sync job has the ID that a script gives to a new job; an existing
+    job of the same realm may have another one.
+    """
+    found = (one for kind in load_removal_kinds().values() for one in _list_objects(view, kind))
+    return list({one.name: one for one in found}.values())
+
+
+def _list_objects(view: View, kind: RemovalKind) -> Iterator[ClusterObject]:
+    collection = load_cluster_object_kinds().get(kind.name)
+    if collection is None:
+        yield from (ClusterObject(kind, name) for name in _list_ids(view, kind.name))
+        return
+    for table in list_described_objects(view.description, kind.name):
+        name = get_object_name(collection, table, view.description)
+        if collection.type == "of id":
+            guest_type, _, guest = name.partition(":")
+            yield ClusterObject(kind, guest, {"type": guest_type})
+        else:
+            yield ClusterObject(kind, name, {"vnet": table.vnet} if collection.type == "subnet" else {})
+
+
+def _list_ids(view: View, kind: str) -> list[str]:
+    description = view.description
+    if kind == "acl":
+        return [
+            f"{acl.path}:{holder}:{role}"
+            for acl in description.acl
+            for holder in (*(f"@{group}" for group in acl.groups), *acl.users, *acl.tokens)
+            for role in acl.roles
+        ]
+    if kind == "token":
+        return [f"{token.user}!{token.name}" for token in description.token]
+    if kind == "sync":
+        return [f"sync-{realm.name.replace('.', '-')}" for realm in description.realm if realm.sync_time]
+    if kind == "storage":
+        return [*(storage.id for storage in description.storage), *find_pool_storages(view)]
+    if kind == "backup":
+        return [job.id for job in description.backup]
+    # A nested pool is removed before its parent.
+    return sorted((one.name for one in getattr(description, kind)), key=lambda name: -name.count("/"))
+
+
+def is_removed_if_undescribed(one: ClusterObject, description: Description) -> bool:
+    """Return whether `[exclusive]` makes a plan remove the object unless the description defines it.
+
+    Only the node knows the groups and roles of an excepted user, and the syncs of undescribed realms.
+    """
+    return one.kind.table in description.exclusive.tables and not is_protected(one, description)
+
+
+def is_protected(one: ClusterObject, description: Description) -> bool:
+    """Return whether an undescribed object stays even if its table is exclusive."""
+    return one.is_built_in or is_excepted(one, description) or is_from_directory(one, description)
+
+
+def is_excepted(one: ClusterObject, description: Description) -> bool:
+    """Return whether `except` names the object, or the user to whom a token or permission belongs."""
+    names = [one.name]
+    if one.kind.name in ("token", "acl"):
+        holder = one.id.split(":")[1] if one.kind.name == "acl" else one.id
+        user, _, realm = holder.rpartition("@")
+        if user:
+            names.append(ClusterObject(load_removal_kinds()["user"], f"{user}@{realm.partition('!')[0]}").name)
+    return any(matches_any_pattern(name, description.exclusive.exceptions) for name in names)
+
+
+def is_from_directory(one: ClusterObject, description: Description) -> bool:
+    """Return whether the object is a user or group of a realm that creates them itself, by a sync or at login."""
+    separator = {"user": "@", "group": "-"}.get(one.kind.name)
+    realms = [realm.name for realm in description.realm if realm.sync_time or realm.autocreate]
+    return separator is not None and any(one.id.endswith(separator + realm) for realm in realms)

@@ -1,0 +1,39 @@
+"""The [exclusive] table, which names the tables whose undescribed objects are removed."""
+
+from __future__ import annotations
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model.declarations import Table, declare_toml_key
+from pvegen.describe.model.kinds import ListOf
+from pvegen.pve.removal import list_exclusive_tables
+
+_TABLE = kinds.make_enum_value_type(*list_exclusive_tables())
+_PATTERN = kinds.make_regex_value_type("object name, with `*` for any text", r"\S+", "PVE680", 400)
+
+
+class Exclusive(Table):
+    """The tables that list all objects of their kind. Any other object is drift, and `apply --plan` removes it."""
+
+    tables: tuple[str, ...] = declare_toml_key(
+        ListOf(_TABLE),
+        "The tables that list all objects of their kind. With `group`, a user without `groups` is in no group. "
+        "`realm` includes the sync jobs. Built-in objects are never removed.",
+        "`check`, `verify` and the plan of the first node",
+        '["user", "group", "token", "role", "acl"]',
+        default=(),
+        derived="nothing is removed",
+    )
+    # "except" is a Python keyword.
+    vars()["except"] = declare_toml_key(
+        ListOf(_PATTERN),
+        "The undescribed objects that stay, by their names in plans. `*` matches any text. An excepted user keeps "
+        "its tokens, groups and permissions, and the roles that they use.",
+        "`check`, `verify` and the plan of the first node",
+        '["user/terraform@pve", "acl//vms/*"]',
+        default=(),
+    )
+
+    @property
+    def exceptions(self) -> tuple[str, ...]:
+        """The patterns of the key `except`."""
+        return tuple(getattr(self, "except"))

@@ -1,0 +1,91 @@
+"""Loads removal.toml, which defines how each kind of cluster-wide object is named in plans and how it is removed."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from functools import cache
+from typing import Any, NamedTuple
+
+from pvegen.cache import parse_toml_cached
+from pvegen.pve import access, storage
+from pvegen.pve.collections import load_cluster_object_kinds
+from pvegen.pve.text import escape_non_ascii
+
+
+class RemovalKind(NamedTuple):
+    """One kind of removable object. removal.toml explains the fields."""
+
+    name: str
+    table: str
+    prefix: str
+    file: str
+    command: str
+    form: str = "ID"
+    nested: str = ""
+    also: str = ""
+    built_in: tuple[str, ...] = ()
+
+
+class ClusterObject(NamedTuple):
+    """One cluster-wide object. `fields` has the values that its removal command needs and that its ID lacks."""
+
+    kind: RemovalKind
+    id: str
+    fields: Mapping[str, str] = {}
+
+    @property
+    def name(self) -> str:
+        """The object's name in plans, such as "user/anna@pve"."""
+        return self.kind.prefix + escape_non_ascii(self.id)
+
+    @property
+    def is_built_in(self) -> bool:
+        """Whether Proxmox VE provides the object, so that it is never removed."""
+        return self.id in self.kind.built_in
+
+    @property
+    def removal_command(self) -> tuple[str, ...]:
+        """The arguments of the command that removes the object."""
+        template = self.kind.nested if self.kind.nested and "/" in self.id else self.kind.command
+        values = {"id": self.id, **_split_id(self.kind, self.id), **self.fields}
+        return tuple(word.format(**values) for word in template.split())
+
+
+def _split_id(kind: RemovalKind, object_id: str) -> dict[str, str]:
+    """Return the placeholders of a removal command that are parts of the object's ID."""
+    if kind.name == "token":
+        user, _, token = object_id.rpartition("!")
+        return {"user": user, "token": token}
+    if kind.name == "acl":
+        path, holder, role = object_id.split(":")
+        # A user name may contain "!", but a realm may not.
+        holders = "groups" if holder.startswith("@") else "tokens" if "!" in holder.rpartition("@")[2] else "users"
+        return {"path": path, "holders": holders, "holder": holder.removeprefix("@"), "role": role}
+    return {}
+
+
+@cache
+def load_removal_kinds() -> dict[str, RemovalKind]:
+    """Return the kinds of removable objects by name, in the order of their removal."""
+    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "removal.toml"), "rb") as file:
+        data = parse_toml_cached("removal", file.read())
+    return {name: _build_removal_kind(name, values) for name, values in data.items()}
+
+
+def _build_removal_kind(name: str, stated: dict[str, Any]) -> RemovalKind:
+    values: dict[str, Any] = {"table": name, "built_in": {"role": access.ROLES, "storage": storage.OWN}.get(name, ())}
+    if collection := load_cluster_object_kinds().get(name):
+        values |= {
+            "prefix": f"{collection.file}/",
+            "file": collection.file,
+            "command": f"pvesh delete {collection.path}/{{id}}",
+            "built_in": collection.built_in,
+        }
+    values |= stated
+    return RemovalKind(name, **{**values, "built_in": tuple(values["built_in"])})
+
+
+def list_exclusive_tables() -> list[str]:
+    """Return the tables that `[exclusive]` can list, in the order of removal."""
+    return list(dict.fromkeys(kind.table for kind in load_removal_kinds().values()))

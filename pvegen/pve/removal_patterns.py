@@ -1,0 +1,44 @@
+"""The patterns of `except` in `[exclusive]`: object names from plans, in which only `*` is special."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from pvegen.pve.removal import RemovalKind, load_removal_kinds
+from pvegen.pve.text import escape_non_ascii
+
+# The characters that the placeholders of a kind's form cannot contain. All other placeholders exclude ":" and "/".
+_EXCLUDED_CHARACTERS = {"PATH": ":", "POOL": ":", "NETWORK": "/"}
+
+
+def matches_any_pattern(name: str, patterns: Iterable[str]) -> bool:
+    """Return whether one of the patterns matches an object's name. `*` matches any text, including "/" and ":"."""
+    return any(re.fullmatch(".*".join(map(re.escape, escape_non_ascii(one).split("*"))), name) for one in patterns)
+
+
+def list_kinds_for_pattern(pattern: str) -> list[RemovalKind]:
+    """Return the kinds of objects whose names the pattern can match."""
+    return [kind for kind in load_removal_kinds().values() if _can_match(pattern, kind)]
+
+
+def _can_match(pattern: str, kind: RemovalKind) -> bool:
+    """Return whether some name of this kind matches the pattern."""
+    # Each part is one literal character, or a placeholder in capitals.
+    parts = [*kind.prefix, *re.findall("[A-Z]+|.", kind.form)]
+    # The pairs (position in the pattern, position in the form) up to which both can match the same text.
+    reached = {(0, 0)}
+    for at in range(len(pattern) + 1):
+        character = pattern[at : at + 1]
+        for index, part in enumerate([*parts, ""]):
+            if (at, index) not in reached:
+                continue
+            if character == "*":
+                reached |= {(at + 1, index), (at, index + 1)}
+            if part.isupper():
+                reached.add((at, index + 1))
+                if character not in _EXCLUDED_CHARACTERS.get(part, ":/"):
+                    reached.add((at + 1, index))
+            elif character == part:
+                reached.add((at + 1, index + 1))
+    return (len(pattern), len(parts)) in reached
