@@ -25,6 +25,7 @@ oldest_major={{ series | string }} newest_major={{ newest | string }} suite={{ s
 {% if not by_rpm %}
 # Proxmox's checker for this upgrade, and the Ceph release that both versions support.
 checker={{ checker | string }} ceph_release={{ ceph | string }}
+debian_major={{ debian | string }}
 {% endif %}
 here=$(uname -n)
 here=${here%%.*}
@@ -78,6 +79,10 @@ node_script=$(dirname "$0")/$here.sh
 {% include 'update/inspect/health.sh' %}
 
 {% include 'update/inspect/packages.sh' %}
+
+{% include 'update/inspect/repositories.sh' %}
+
+{% include 'shared/apt_sources.sh' %}
 
 {% if by_rpm %}
 {% include 'update/inspect/rpm.sh' %}

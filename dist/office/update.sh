@@ -21,6 +21,7 @@ umask 022
 oldest_major='9' newest_major='9' suite='trixie' previous_suite='bookworm'
 # Proxmox's checker for this upgrade, and the Ceph release that both versions support.
 checker='pve8to9' ceph_release='squid'
+debian_major='13'
 here=$(uname -n)
 here=${here%%.*}
 # The update lock is a file named after the node that is being updated. Its lines are notes, see take_update_lock.
@@ -478,9 +479,9 @@ install_packages() {
 stage_sources() {
     for file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         if [ -f "$file" ]; then
-            sed -e "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
-                -e "s/ceph-[a-z]*/ceph-$ceph_release/" \
-                -e '/file:/s/^deb/# &/; s/^URIs: *file:/Enabled: no\n&/' "$file" >"$staged_sources/${file##*/}"
+            disable_apt_sources "$file" "$(read_apt_sources "$file" "$file" | awk -F '\t' '$4 ~ /^file:/')" "$file" |
+                sed -e "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
+                    -e "s/ceph-[a-z]*/ceph-$ceph_release/" >"$staged_sources/${file##*/}"
         fi
     done
 }
@@ -497,8 +498,11 @@ activate_staged_sources() {
     rm -r "$staged_sources"
     # Proxmox VE 9 installs this file. Without a subscription it makes every update fail.
     file=/etc/apt/sources.list.d/pve-enterprise.sources
+    # A file that has the field Enabled was written by the administrator.
     if [ -e "$file" ] && ! grep -q '^Enabled:' "$file" && ! output_contains 'status: active' pvesubscription get; then
-        sed -i 's/^Types:/Enabled: no\n&/' "$file"
+        cp -p "$file" "$file.new.save" &&
+            disable_apt_sources "$file" "$(read_apt_sources "$file" "$file" | grep pve-enterprise)" "$file" \
+                >"$file.new.save" && mv "$file.new.save" "$file"
     fi
 }
 
@@ -1444,7 +1448,12 @@ describe_packages() {
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else
-        classify_updates "$output" "$({ describe_held_packages "$output"; describe_pinned_kernel; } | join_lines '; ')"
+        repository_faults=$(check_repositories "$output")
+        classify_updates "$output" "$({
+            say "$repository_faults" | select_value notice
+            describe_held_packages "$output"
+            describe_pinned_kernel
+        } | join_lines '; ')" "$(say "$repository_faults" | select_value error | join_lines '; ')"
     fi
 }
 
@@ -1506,17 +1515,6 @@ describe_apt_error() {
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
 }
 
-# find_source_files URL: prints the APT source files that use this URL, given without its scheme.
-find_source_files() {
-    sources=$(get_other_sources)
-    directory=${sources:-/etc/apt/sources.list.d}
-    for file in "${sources:-/etc/apt}/sources.list" "$directory"/*.list "$directory"/*.sources; do
-        if grep -s -v '^ *#' "$file" | grep -q -F -e "$1"; then
-            say "$file"
-        fi
-    done | sort -u
-}
-
 # list_kept_back_packages OUTPUT: prints the updates that APT's simulation does not install.
 list_kept_back_packages() {
     say "$1" | awk '
@@ -1524,21 +1522,22 @@ list_kept_back_packages() {
         is_listed { for (n = 1; n <= NF; n++) print $n }'
 }
 
-# classify_updates OUTPUT NOTICES: does the work of describe_packages, from APT's simulation of the update.
+# classify_updates OUTPUT NOTICES ERRORS: does the work of describe_packages, from APT's simulation of the update.
 classify_updates() {
     changed=$(say "$1" | list_changed_packages)
     count=$(say "$changed" | grep -c .)
     updates="$count updates are available"
     [ "$count" -ne 1 ] || updates='1 update is available'
     major=$(get_major_version)
-    offered=$(say "$1" | sed -n 's/^Inst pve-manager [^(]*(\([0-9]*\)[.].*/\1/p')
-    offered=${offered:-$major}
+    offered=$(get_offered_major "$1")
     reboot_reason=$(describe_reboot_reason)
     first=$([ "$major" -ge "$oldest_major" ] || say -first)
     if say "$1" | grep -q -e '^Remv proxmox-ve ' -e '^Remv pve-manager '; then
         result='! an update would remove Proxmox VE: its APT repository is missing, or belongs to another release'
     elif [ "$offered" != "$major" ] && ! is_described_major "$offered"; then
         result="! the APT repositories offer Proxmox VE $offered, but the description has $newest_major"
+    elif [ -n "$3" ]; then
+        result="! $3"
     elif [ "$offered" != "$major" ]; then
         result="upgrade needs the upgrade from Proxmox VE $major to $offered ($count packages)"
     elif [ "$count" -gt 0 ] && [ -z "$reboot_reason" ] && ! needs_evacuation "$changed"; then
@@ -1567,7 +1566,7 @@ is_described_major() {
 needs_evacuation() {
     # The rest of a major upgrade is never small.
     [ ! -e "$upgrade_started" ] || return 0
-    say "$1" | grep -q -E -e 'kernel|^linux-image|microcode|dkms|zfs|^(systemd|udev|dbus)$' \
+    say "$1" | grep -q -E -e 'kernel|^linux-image|microcode|-ucode|dkms|zfs|^(systemd|udev|dbus)$' \
         -e 'corosync|^lib(knet|qb)' -e '^(pve-qemu|qemu-system|lxc|ceph|ifupdown|etcnet|openvswitch|frr)' && return 0
     # A library that is in use would be a reason for a reboot afterwards. /lib and /usr/lib may be one directory.
     libraries=$(list_loaded_libraries | awk '{ sub(/^\/usr/, "", $2); print $2 }' | sort -u)
@@ -1597,6 +1596,139 @@ describe_reboot_reason() {
     fi
 }
 
+# check_repositories SIMULATION: prints "error TEXT" for each reason why APT's simulated update must not be installed,
+# and "notice TEXT" for the updates that it misses. list_repository_faults prints lines of these kinds:
+#   error TEXT    the update would mix releases
+#   gap TEXT      a part of the system gets no updates. A partial medium is allowed, except for an upgrade
+#   notice TEXT   anything else that the administrator should know
+check_repositories() {
+    wanted_major=$(get_offered_major "$1")
+    if [ -d "$staged_sources" ] && [ "$wanted_major" -lt "$oldest_major" ]; then
+        wanted_major=$oldest_major
+    fi
+    gap_kind=notice
+    [ "$wanted_major" = "$(get_major_version)" ] || gap_kind=error
+    { list_repository_faults "$wanted_major" "$1"; describe_ceph_upgrade "$1"; } |
+        sed "s/^gap /$gap_kind /" | hide_credentials
+}
+
+# get_offered_major SIMULATION: prints the Proxmox VE major version that the node has after this update.
+get_offered_major() {
+    say "$1" | sed -n 's/^Inst pve-manager [^(]*(\([0-9]*\)[.].*/\1/p' | grep . || get_major_version
+}
+
+# get_suite_of MAJOR: prints the OS release of this Proxmox VE version; nothing if the script does not know it.
+get_suite_of() {
+    if is_described_major "$1"; then
+        say "$suite"
+    elif [ "$1" -eq $((oldest_major - 1)) ]; then
+        say "$previous_suite"
+    fi
+}
+
+# list_source_entries: prints the records of read_apt_sources for this run's sources, each preceded by its file.
+list_source_entries() {
+    source_folder=$(get_other_sources)
+    if [ -n "$source_folder" ]; then
+        set -- "$source_folder"/*.list "$source_folder"/*.sources
+    else
+        set -- /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources
+    fi
+    for source_path; do
+        [ -f "$source_path" ] || continue
+        read_apt_sources "$source_path" "$source_path" | while read -r source_entry; do
+            printf '%s\t%s\n' "$source_path" "$source_entry"
+        done
+    done
+}
+
+# find_source_files URL: prints the APT source files that use this URL, given without its scheme.
+find_source_files() {
+    list_source_entries | cut -f 1,5 | grep -F -e "$1" | cut -f 1 | sort -u
+}
+
+# describe_ceph_upgrade SIMULATION: prints a line for check_repositories if the update changes the release of Ceph's
+# daemons. They do not start more than two releases after the one that the cluster requires (can_upgrade_from in
+# ceph_releases.cc). The number of a release is the position of its initial in the alphabet.
+describe_ceph_upgrade() {
+    has_ceph || return 0
+    # shellcheck disable=SC2046 # the old and the new release
+    set -- $(say "$1" | awk '$1 == "Inst" && $2 ~ /^ceph-(mon|osd)$/ && $3 ~ /^\[/ {
+        for (n = 3; n <= 4; n++) {
+            sub(/^.([0-9]+:)?/, "", $n)
+            sub(/[^0-9].*/, "", $n)
+        }
+        if ($3 != $4) print $3, $4
+    }')
+    [ $# -gt 0 ] || return 0
+    required_ceph=$(query_ceph osd dump | select_value /require_osd_release |
+        awk '/^[l-z]/ && $0 != "unknown" { print index("abcdefghijklmnopqrstuvwxyz", substr($0, 1, 1)) }')
+    if [ "$2" -lt "$1" ]; then
+        say "error the update would downgrade Ceph from $1 to $2. Enable a repository with Ceph $1"
+    elif [ $(($2 - $1)) -gt 2 ]; then
+        say "error Ceph would not start after an upgrade from $1 to $2. First upgrade it to $(($1 + 2))"
+    elif [ $(($2 - ${required_ceph:-$1})) -gt 2 ]; then
+        say "error Ceph $2 would not start, as the upgrade to $1 is unfinished. Run: ceph osd require-osd-release NAME"
+    else
+        say "notice this upgrades Ceph from $1 to $2"
+    fi
+}
+
+# read_apt_sources NAME [FILE]: prints one record for each enabled entry of an APT source file, or of the standard
+# input. A NAME that ends in ".sources" selects the deb822 format. The fields are separated by tabs: the entry's first
+# and last line number, its types, URIs, suites and components (ParseLine and ParseStanza in APT's sourcelist.cc).
+read_apt_sources() {
+    # shellcheck disable=SC2016 # awk text
+    awk -v is_deb822="$(case $1 in *.sources) echo 1 ;; *) ;; esac)" '
+        function end_stanza() {
+            if (first && tolower(field["enabled"]) !~ /^(no|false|off|without|0|disable)$/)
+                print first, last, field["types"], field["uris"], field["suites"], field["components"]
+            first = 0
+            split("", field)
+        }
+        function join_words(text) {
+            gsub(/[ \t\r]+/, " ", text)
+            gsub(/^ | $/, "", text)
+            return text
+        }
+        BEGIN { OFS = "\t" }
+        is_deb822 && /^[ \t\r]*$/ { end_stanza(); next }
+        is_deb822 {
+            last = NR
+            if (/^#/) next
+            if (!first) first = NR
+            if (match($0, /^[^ \t:]+:/)) {
+                name = tolower(substr($0, 1, RLENGTH - 1))
+                field[name] = ""
+                $0 = substr($0, RLENGTH + 1)
+            }
+            field[name] = join_words(field[name] " " $0)
+            next
+        }
+        $1 ~ /^(deb|rpm)(-src|-dir)?$/ {
+            # Brackets hold options, the name of a signer, or the label of a CD-ROM.
+            gsub(/\[[^]]*\]/, "")
+            sub(/[ \t]#.*/, "")
+            $0 = components = join_words($0)
+            sub(/^[^ ]+ [^ ]+ [^ ]+ ?/, "", components)
+            print NR, NR, $1, $2, $3, components
+        }
+        END { end_stanza() }' "${2:--}"
+}
+
+# disable_apt_sources NAME RECORDS [FILE]: prints the source file with these entries of read_apt_sources disabled.
+disable_apt_sources() {
+    # shellcheck disable=SC2016 # awk text
+    awk -v is_deb822="$(case $1 in *.sources) echo 1 ;; *) ;; esac)" \
+        -v ranges="$(printf '%s\n' "$2" | cut -f 1,2 | tr '\n' ' ')" '
+        BEGIN { for (n = split(ranges, bound, " "); n > 0; n -= 2) end_of[bound[n - 1]] = bound[n] }
+        NR in end_of { last = end_of[NR] + 0 }
+        NR > last { print; next }
+        !is_deb822 { print "# " $0; next }
+        tolower($0) !~ /^enabled:/ { print }
+        NR == last { print "Enabled: no" }' "${3:--}"
+}
+
 # check_upgrade: runs Proxmox's own checker, shows its warnings, and refuses if it reports a failure.
 check_upgrade() {
     command -v "$checker" >/dev/null ||
@@ -1612,6 +1744,145 @@ check_upgrade() {
     if ! say "$report" | grep -q '^FAILURES: *0$'; then
         refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
     fi
+}
+
+# list_repository_faults MAJOR SIMULATION: prints lines for check_repositories. MAJOR is the wanted Proxmox VE version.
+list_repository_faults() {
+    {
+        call_apt cache policy
+        # shellcheck disable=SC2046 # one argument for each package
+        call_apt cache policy $(say pve-manager base-files ceph-base "$(say "$2" | list_changed_packages)" | sort -u)
+    } 2>/dev/null | awk -v major="$1" -v debian=$(($1 - oldest_major + debian_major)) -v suite="$(get_suite_of "$1")" \
+        -v older_suite="$previous_suite" -v newer_suite="$suite" -v uses_ceph="$(! has_ceph || say 1)" '
+        # Reads the output of "apt-cache policy", followed by that of "apt-cache policy PACKAGE...", and prints lines
+        # for check_repositories. Mirrors rename their suites, so a repository is judged by its packages if possible.
+        # Variables: major, debian and suite, the wanted release; older_suite and newer_suite, the releases before and
+        # after the upgrade; uses_ceph.
+        function get_major(version) {
+            sub(/^[0-9]+:/, "", version)
+            sub(/[^0-9].*/, "", version)
+            return version
+        }
+        function get_index_name(    name) {
+            name = $0
+            sub(/^ *-?[0-9]+ /, "", name)
+            return name
+        }
+        function get_release_field(index_name, key,    text) {
+            text = "," Release[index_name]
+            return sub(".*," key "=", "", text) && sub(/,.*|$/, "", text) ? text : ""
+        }
+
+        # Reports why the package cannot be updated within the wanted major version. APT lists the newest version first.
+        function check_package(name, wanted, title, fix,    row, best) {
+            for (row = Count[name]; row > 0; row--)
+                if (Indexes[name, row] != "" && get_major(Version[name, row]) == wanted) best = row
+            if (!best)
+                print "gap no enabled APT repository offers " title " " wanted " (" fix ")"
+            else if (InstalledRow[name] && InstalledRow[name] < best)
+                print "gap the APT repositories have only " name " " Version[name, best] ", older than installed"
+            else if (!CandidateRow[name] || CandidateRow[name] > best)
+                print "gap an APT pin excludes " name " " Version[name, best] " (see: apt-cache policy " name ")"
+        }
+
+        # Returns the codename of an index of Debian or Proxmox that belongs to another release.
+        function get_foreign_codename(index_name,    codename, stem) {
+            if (suite == "" || index_name in IsRight) return ""
+            if (get_release_field(index_name, "o") !~ /^(Debian|Proxmox)/) return ""
+            codename = stem = get_release_field(index_name, "n")
+            sub(/[-\/].*/, "", stem)
+            # aptly writes the name that the site has chosen into both fields.
+            if (codename == get_release_field(index_name, "a") && stem != older_suite && stem != newer_suite) return ""
+            return stem == suite ? "" : stem
+        }
+
+        # Returns whether a package would come from this index, and no index of the right release has that version.
+        function is_only_source(index_name,    name, sources, n, is_used) {
+            for (name in CandidateRow) {
+                if (CandidateRow[name] == InstalledRow[name]) continue
+                is_used = 0
+                n = split(Indexes[name, CandidateRow[name]], sources, "\n") - 1
+                for (; n > 0 && Foreign[sources[n]] != ""; n--)
+                    if (sources[n] == index_name) is_used = 1
+                if (is_used && n == 0) return 1
+            }
+            return 0
+        }
+
+        # The packages of an older release are superseded, and a lower priority shows that the mix is intended.
+        function check_releases(    n, name, word, text, version, usual) {
+            for (n = 1; n <= IndexCount; n++) {
+                name = IndexAt[n]
+                Foreign[name] = get_foreign_codename(name)
+                if (name in IsRight && Priority[name] > usual) usual = Priority[name]
+            }
+            for (n = 1; n <= IndexCount; n++) {
+                name = IndexAt[n]
+                if (Foreign[name] == "") continue
+                split(name, word, " ")
+                sub(/\/[^\/]*$/, "", word[2])
+                text = "the APT repository " word[1] " " word[2] " is for " Foreign[name] ", not " suite
+                version = get_major(get_release_field(name, "v"))
+                if (Foreign[name] == older_suite || version != "" && version + 0 < debian + 0)
+                    print "notice " text
+                else if (Priority[name] >= (usual ? usual : 500) && is_only_source(name))
+                    print "error " text " (correct its suite, or disable it)"
+                else
+                    print "notice " text
+            }
+        }
+
+        # Only the archive of Debian, or an exact copy, is known to lack the security updates.
+        function check_security(    n, name, base, security) {
+            for (n = 1; n <= IndexCount; n++) {
+                name = IndexAt[n]
+                if (Foreign[name] != "") continue
+                if (tolower(name " " Release[name]) ~ /security/) {
+                    if (security == "" || Priority[name] > security) security = Priority[name]
+                } else if (Release[name] ~ /(^|,)o=Debian,a=(old)*stable,/ && name in IsRight)
+                    base = Priority[name]
+            }
+            if (base != "" && security == "")
+                print "notice no enabled APT repository offers the security updates of Debian " debian
+            else if (base != "" && security < base)
+                print "notice the security updates have a lower APT priority than Debian (see: apt-cache policy)"
+        }
+
+        /^Package files:/ { Section = "files"; next }
+        /^[^ ]/ {
+            Section = NF == 1 ? "package" : ""
+            Package = $1
+            sub(/:$/, "", Package)
+            next
+        }
+        Section == "files" && $1 == "release" { Release[IndexAt[IndexCount]] = substr($0, index($0, "release") + 8) }
+        Section == "files" && $1 ~ /^-?[0-9]+$/ { Priority[IndexAt[++IndexCount] = get_index_name()] = $1 + 0 }
+        Section != "package" { next }
+        $1 == "Candidate:" { Candidate = $2 }
+        /^ (\*\*\*|   ) [^ ]/ {
+            Row = ++Count[Package]
+            Version[Package, Row] = $1 == "***" ? $2 : $1
+            if ($1 == "***") InstalledRow[Package] = Row
+            if (Version[Package, Row] == Candidate "") CandidateRow[Package] = Row
+        }
+        /^       +-?[0-9]+ [^\/]/ {
+            Indexes[Package, Row] = Indexes[Package, Row] get_index_name() "\n"
+            if (Package == "pve-manager" && get_major(Version[Package, Row]) == major ||
+                Package == "base-files" && get_major(Version[Package, Row]) == debian) IsRight[get_index_name()] = 1
+        }
+        END {
+            Base = get_major(Version["base-files", CandidateRow["base-files"]])
+            if (Base + 0 > debian + 0 && CandidateRow["base-files"] != InstalledRow["base-files"])
+                print "error the APT repositories offer Debian " Base ", but Proxmox VE " major " needs Debian " debian
+            check_package("pve-manager", major, "Proxmox VE", "enable a Proxmox repository, or a mirror of one")
+            check_package("base-files", debian, "Debian", "enable a Debian repository, or a mirror of one")
+            if (uses_ceph && InstalledRow["ceph-base"])
+                check_package("ceph-base", get_major(Version["ceph-base", CandidateRow["ceph-base"]]), "Ceph",
+                    "enable the repository of that Ceph release")
+            check_releases()
+            check_security()
+        }
+    ' | uniq
 }
 
 get_major_version() {

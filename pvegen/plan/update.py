@@ -37,6 +37,7 @@ def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]
         "newest": str(last),
         "suite": target.packages["suite"],
         "older": older.packages["suite"],
+        "debian": target.release["pattern"].partition(".")[0],
         "by_rpm": target.release["package_manager"] == "rpm",
         "leaves_etcnet": older.network["manager"] == "etcnet" != target.network["manager"],
         "checker": f"pve{first - 1}to{first}",

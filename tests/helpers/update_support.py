@@ -15,6 +15,15 @@ LOCK = "etc/pve/pvegen-update/pve1"
 GIGABYTE = 1 << 30
 Result = subprocess.CompletedProcess[str]
 _SCRIPTS: dict[str, str] = {}
+# `apt-cache policy PACKAGE...` with faultless repositories: those of the next release if it is staged or offered.
+POLICY = r"""
+case $* in *'policy '*) ;; *) exit ;; esac
+major=$(sed -n 's/^Inst pve-manager [^(]*(//p' {root}/simulation 2>/dev/null | grep . || dpkg-query -W Version)
+case $* in *SourceParts={root}/etc/apt/*) major={next_major} ;; esac
+for package in pve-manager:${{major%%.*}}.0 base-files:$((${{major%%.*}} + 4)).0; do
+    printf '%s:\n  Candidate: %s\n     %s 500\n' ${{package%:*}} ${{package#*:}} ${{package#*:}}
+    echo '        500 http://mirror suite/main amd64 Packages'
+done"""
 
 
 def build_script(folder: Path, **described: object) -> str:
@@ -57,6 +66,9 @@ class ScriptedNode:
         for program in ("apt-get", "apt-mark", "dpkg", "qm", "pct", "ha-manager"):
             self.mock(program, ":")
         self.set_version("8.4.1")
+        self.mock("apt-cache", POLICY.format(root=self.root, next_major=re.findall(r"oldest_major='(\d+)", script)[0]))
+        if target.startswith("alt-"):
+            self.write("etc/apt/sources.list.d/mirror.list", "rpm http://mirror/alt x86_64 classic\n")
         self.set_api("/nodes/pve1/tasks", [])
         self.set_memory(pve2=10, pve3=10)
 

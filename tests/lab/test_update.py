@@ -160,7 +160,7 @@ def test_major_upgrade_survives_a_power_cut(lab: MakeLab, series: int) -> None:
     assert pve3.read("/etc/apt/sources.list") == format_apt_repository(new)
     assert pve3.read("/etc/apt/sources.list.d/pvegen-ceph.list").startswith("# deb ")
     if series == 8:
-        assert pve3.read("/etc/apt/sources.list.d/pve-enterprise.sources").startswith("Enabled: no\n")
+        assert pve3.read("/etc/apt/sources.list.d/pve-enterprise.sources").endswith("Enabled: no\n")
     # The new kernel was there already when power came back.
     assert pve3.run("uname -r").stdout == f"{kernel}\n"
     update(nodes, "pve3", "back").check()

@@ -85,13 +85,18 @@ def build_mirrors(major: int) -> tuple[bytes, bytes]:
     checker = {f"/usr/bin/pve{major}to{major + 1}": render_checker(major)}
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
+        base = packages.rebuild(
+            folder, root, "base-files", RELEASES[major][0], {"/etc/debian_version": f"{RELEASES[major][0]}\n"}
+        )
         first = [
+            base,
             packages.build(folder, "proxmox-ve", old, {}, depends="pve-manager"),
             packages.build(folder, "pve-cluster", old, {}),
             _build_manager_package(folder, old, {"/etc/edited": "1\n"}),
             _build_kernel_package(folder, old_kernel),
         ]
         present = [
+            base,
             packages.build(folder, "proxmox-ve", last, {}, depends=f"pve-manager, proxmox-kernel-{last_kernel}"),
             _build_manager_package(folder, last, {"/etc/edited": "2\n", **checker}),
             _build_kernel_package(folder, last_kernel),
@@ -103,7 +108,7 @@ def build_mirrors(major: int) -> tuple[bytes, bytes]:
             ),
             _build_manager_package(folder, new, {"/etc/edited": "3\n", **enterprise}),
             _build_kernel_package(folder, new_kernel),
-            packages.rebuild(folder, root, "base-files", "13.8", system_files),
+            packages.rebuild(folder, root, "base-files", f"{debian}.1", system_files),
             packages.rebuild(folder, root, "corosync", "3.1.9-pve2", unit),
         ]
         return packages.mirror({"first": first}), packages.mirror({suite: present, next_suite: following})
@@ -211,8 +216,9 @@ def _pack_ifupdown2(layer: str) -> bytes:
 
 
 def format_alt_repository(name: str) -> str:
-    """Returns the repository line of a local ALT mirror."""
-    return f"rpm [{name}] http://mirror.office/ALTLinux {name}/branch/x86_64 classic\n"
+    """Returns the repository lines of a local ALT mirror."""
+    line = f"rpm [{name}] http://mirror.office/ALTLinux {name}/branch"
+    return f"{line}/x86_64 classic\n{line}/noarch classic\n"
 
 
 def format_apt_repository(suite: str, where: str = f"copy:{MIRROR}") -> str:

@@ -24,6 +24,7 @@ DEBIAN = [
     if targets.load_builtin_target(name).packages["form"] in ("list", "sources")
 ]
 CHAPTER = (workstation.ROOT / "snippets/chapters/packages/10-sources.sh").read_text("utf-8")
+READER = (workstation.ROOT / "snippets/shared/apt_sources.sh").read_text("utf-8")
 
 
 def plan_repositories(target: str, stated: str, folder: Path) -> list[dict[str, str]]:
@@ -222,7 +223,7 @@ def extract_function(name: str) -> str:
     """Returns one shell function of the chapter, set up to read files as they are on disk."""
     found = re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", CHAPTER, re.MULTILINE | re.DOTALL)
     assert found is not None
-    return f'with_planned_file() {{ file=$1; shift; "$@" "$file"; }}\n{found[0]}'
+    return f'with_planned_file() {{ file=$1; shift; "$@" "$file"; }}\n{READER}{found[0]}'
 
 
 @pytest.mark.parametrize(

@@ -172,7 +172,7 @@ def test_repositories_of_the_next_release_are_staged_and_then_activated(tmp_path
     assert {path.name: path.read_text() for path in (node.root / "etc/apt/bullseye").iterdir()} == {
         "sources.list": "deb http://deb/debian bullseye-updates main\ndeb http://security bullseye-security main\n# deb file:/mnt/old bullseye main\n",
         "ceph.list": "deb http://proxmox/debian/ceph-octopus bullseye main\n",
-        "own.sources": "Types: deb\nEnabled: no\nURIs: file:/mnt/old\nSuites: bullseye\n",
+        "own.sources": "Types: deb\nURIs: file:/mnt/old\nSuites: bullseye\nEnabled: no\n",
     }
     node.call("activate_staged_sources")
     assert "bullseye-security" in (node.root / "etc/apt/sources.list").read_text()

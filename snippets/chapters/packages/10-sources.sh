@@ -22,11 +22,11 @@ want_source() {
             ;;
         *) ;;
     esac
-    source_uri=$(get_source_field URIs "$source_text") source_suites=$(get_source_field Suites "$source_text")
+    source_uri=$(get_source_field 4) source_suites=$(get_source_field 5)
     # Without a subscription, any enterprise repository makes every apt-get update fail.
     source_is_on='' source_shut=/
     if [ "$1" = proxmox ] && ! has_subscription; then source_shut=https://enterprise.; fi
-    set -- "$1" "$source_uri" "$source_suites" "$(get_source_field Components "$source_text")" "$source_shut"
+    set -- "$1" "$source_uri" "$source_suites" "$(get_source_field 6)" "$source_shut"
     for source_file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         # Each of pvegen's own files is for one kind only.
         case $source_file in */pvegen-*) continue ;; *) ;; esac
@@ -55,18 +55,9 @@ want_sources() {
     want_content "$1" "$2" '' "${3:-}"
 }
 
-# get_source_field URIs|Suites|Components TEXT: prints that field of a deb822 stanza or of one-line entries.
+# get_source_field NUMBER: prints that field of the entries that want_source was given, each value once.
 get_source_field() {
-    printf '%s\n' "${2%x}" | awk -v name="$1" '
-        $1 == name ":" { sub(/^[^ ]+ /, ""); print }
-        /^(deb|rpm) / {
-            sub(/ \[[^]]*\]/, "")
-            found["URIs"] = $2
-            found["Suites"] = found["Suites"] (found["Suites"] == "" ? "" : " ") $3
-            sub(/^[^ ]+ [^ ]+ [^ ]+ /, "")
-            found["Components"] = $0
-        }
-        END { if (found[name] != "") print found[name] }'
+    printf '%s\n' "${source_text%x}" | read_apt_sources "$source_own" | cut -f "$1" | uniq | paste -s -d ' ' -
 }
 
 # need_source URI SUITES: requires that the repository has packages for this system.
@@ -105,12 +96,11 @@ is_uri_available() {
 
 # process_source_entries test|print PATH KIND URI SUITES COMPONENTS BLOCKED: "test" returns whether the file's enabled
 # entries provide the wanted repository. "print" prints the file with these entries disabled: those for other URIs of
-# this kind, and those whose URI begins with BLOCKED. They get a "#" in a .list file, and "Enabled: no" in a .sources
-# file.
+# this kind, and those whose URI begins with BLOCKED.
 process_source_entries() {
     # shellcheck disable=SC2016 # awk text
-    with_planned_file "$2" awk -v mode="$1" -v kind="$3" -v uri="$4" -v suites="$5" -v components="$6" -v shut="$7" \
-        -v stanzas="$(case $2 in *.sources) echo 1 ;; *) ;; esac)" '
+    source_others=$(with_planned_file "$2" read_apt_sources "$2" |
+        awk -F '\t' -v mode="$1" -v kind="$3" -v uri="$4" -v suites="$5" -v components="$6" -v shut="$7" '
         function has_all(have, want, n, i, part) {
             n = split(want, part, " ")
             for (i = 1; i <= n; i++) if (index(" " have " ", " " part[i] " ") == 0) return 0
@@ -137,40 +127,9 @@ process_source_entries() {
             if (type ~ /(^| )(deb|rpm)( |$)/ && has_all(parts, components)) offered = offered " " suite
             return 0
         }
-        function stanza_ends(i, off) {
-            off = count && tolower(field["enabled"]) !~ /^(no|false|off|without|0|disable)$/ &&
-                is_other(field["types"], field["uris"], field["suites"], field["components"])
-            for (i = 1; i <= count; i++) if (!(off && line[i] ~ /^[Ee]nabled:/)) print_line(line[i])
-            if (off) print_line("Enabled: no")
-            count = 0
-            split("", field)
-        }
-        function print_line(text) { if (mode == "print") print text }
-        stanzas && /^[ \t]*$/ { stanza_ends(); print_line($0); next }
-        stanzas {
-            line[++count] = $0
-            if ($0 ~ /^#/) next
-            if ($0 ~ /^[^ \t]+:/) {
-                name = tolower($0)
-                sub(/:.*/, "", name)
-                sub(/^[^:]*:/, "")
-            }
-            $1 = $1
-            field[name] = field[name] (field[name] == "" ? "" : " ") $0
-            next
-        }
-        { text = $0 }
-        /^[ \t]*(deb|deb-src|rpm|rpm-src)[ \t]/ {
-            sub(/\[[^]]*\]/, "")
-            sub(/[ \t]#.*/, "")
-            $1 = $1
-            parts = $0
-            sub(/^[^ ]+ [^ ]+ [^ ]+ ?/, "", parts)
-            if (is_other($1, $2, $3, parts)) text = "# " text
-        }
-        { print_line(text) }
-        END {
-            if (stanzas) stanza_ends()
-            if (mode == "test") exit !has_all(offered, suites)
-        }'
+        is_other($3, $4, $5, $6) { print }
+        END { if (mode == "test") exit !has_all(offered, suites) }') || return 1
+    [ "$1" = test ] || with_planned_file "$2" disable_apt_sources "$2" "$source_others"
 }
+
+{% include "shared/apt_sources.sh" %}

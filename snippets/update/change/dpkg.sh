@@ -18,9 +18,9 @@ install_packages() {
 stage_sources() {
     for file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         if [ -f "$file" ]; then
-            sed -e "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
-                -e "s/ceph-[a-z]*/ceph-$ceph_release/" \
-                -e '/file:/s/^deb/# &/; s/^URIs: *file:/Enabled: no\n&/' "$file" >"$staged_sources/${file##*/}"
+            disable_apt_sources "$file" "$(read_apt_sources "$file" "$file" | awk -F '\t' '$4 ~ /^file:/')" "$file" |
+                sed -e "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
+                    -e "s/ceph-[a-z]*/ceph-$ceph_release/" >"$staged_sources/${file##*/}"
         fi
     done
 }
@@ -37,7 +37,10 @@ activate_staged_sources() {
     rm -r "$staged_sources"
     # Proxmox VE 9 installs this file. Without a subscription it makes every update fail.
     file=/etc/apt/sources.list.d/pve-enterprise.sources
+    # A file that has the field Enabled was written by the administrator.
     if [ -e "$file" ] && ! grep -q '^Enabled:' "$file" && ! output_contains 'status: active' pvesubscription get; then
-        sed -i 's/^Types:/Enabled: no\n&/' "$file"
+        cp -p "$file" "$file.new.save" &&
+            disable_apt_sources "$file" "$(read_apt_sources "$file" "$file" | grep pve-enterprise)" "$file" \
+                >"$file.new.save" && mv "$file.new.save" "$file"
     fi
 }

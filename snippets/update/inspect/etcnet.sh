@@ -93,8 +93,8 @@ describe_running_network() {
 
 # describe_etcnet_files: what the running network does not show. It follows etcnet's ifup, ifup-common and network.init.
 describe_etcnet_files() {
-    for global_file in /etc/net/if*-local* /etc/net/netup-* /etc/net/netdown-* /etc/net/iftab* /etc/net/ifaces/sysctl.conf \
-        /etc/net/ifaces/default/iplink* /etc/net/ifaces/default/sysctl.conf; do
+    for global_file in /etc/net/if*-local* /etc/net/netup-* /etc/net/netdown-* /etc/net/iftab* \
+        /etc/net/ifaces/sysctl.conf /etc/net/ifaces/default/iplink* /etc/net/ifaces/default/sysctl.conf; do
         report_etcnet_file "$global_file"
     done
     # These are the settings that the package ships.

@@ -25,7 +25,12 @@ describe_packages() {
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else
-        classify_updates "$output" "$({ describe_held_packages "$output"; describe_pinned_kernel; } | join_lines '; ')"
+        repository_faults=$(check_repositories "$output")
+        classify_updates "$output" "$({
+            say "$repository_faults" | select_value notice
+            describe_held_packages "$output"
+            describe_pinned_kernel
+        } | join_lines '; ')" "$(say "$repository_faults" | select_value error | join_lines '; ')"
     fi
 }
 
@@ -87,17 +92,6 @@ describe_apt_error() {
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
 }
 
-# find_source_files URL: prints the APT source files that use this URL, given without its scheme.
-find_source_files() {
-    sources=$(get_other_sources)
-    directory=${sources:-/etc/apt/sources.list.d}
-    for file in "${sources:-/etc/apt}/sources.list" "$directory"/*.list "$directory"/*.sources; do
-        if grep -s -v '^ *#' "$file" | grep -q -F -e "$1"; then
-            say "$file"
-        fi
-    done | sort -u
-}
-
 # list_kept_back_packages OUTPUT: prints the updates that APT's simulation does not install.
 list_kept_back_packages() {
     say "$1" | awk '
@@ -105,7 +99,7 @@ list_kept_back_packages() {
         is_listed { for (n = 1; n <= NF; n++) print $n }'
 }
 
-# classify_updates OUTPUT NOTICES: does the work of describe_packages, from APT's simulation of the update.
+# classify_updates OUTPUT NOTICES ERRORS: does the work of describe_packages, from APT's simulation of the update.
 classify_updates() {
     changed=$(say "$1" | list_changed_packages)
 {% if by_rpm %}
@@ -115,14 +109,15 @@ classify_updates() {
     updates="$count updates are available"
     [ "$count" -ne 1 ] || updates='1 update is available'
     major=$(get_major_version)
-    offered=$(say "$1" | sed -n 's/^Inst pve-manager [^(]*(\([0-9]*\)[.].*/\1/p')
-    offered=${offered:-$major}
+    offered=$(get_offered_major "$1")
     reboot_reason=$(describe_reboot_reason)
     first=$([ "$major" -ge "$oldest_major" ] || say -first)
     if say "$1" | grep -q -e '^Remv proxmox-ve ' -e '^Remv pve-manager '; then
         result='! an update would remove Proxmox VE: its APT repository is missing, or belongs to another release'
     elif [ "$offered" != "$major" ] && ! is_described_major "$offered"; then
         result="! the APT repositories offer Proxmox VE $offered, but the description has $newest_major"
+    elif [ -n "$3" ]; then
+        result="! $3"
     elif [ "$offered" != "$major" ]; then
         result="upgrade needs the upgrade from Proxmox VE $major to $offered ($count packages)"
     elif [ "$count" -gt 0 ] && [ -z "$reboot_reason" ] && ! needs_evacuation "$changed"; then
@@ -151,7 +146,7 @@ is_described_major() {
 needs_evacuation() {
     # The rest of a major upgrade is never small.
     [ ! -e "$upgrade_started" ] || return 0
-    say "$1" | grep -q -E -e 'kernel|^linux-image|microcode|dkms|zfs|^(systemd|udev|dbus)$' \
+    say "$1" | grep -q -E -e 'kernel|^linux-image|microcode|-ucode|dkms|zfs|^(systemd|udev|dbus)$' \
         -e 'corosync|^lib(knet|qb)' -e '^(pve-qemu|qemu-system|lxc|ceph|ifupdown|etcnet|openvswitch|frr)' && return 0
     # A library that is in use would be a reason for a reboot afterwards. /lib and /usr/lib may be one directory.
     libraries=$(list_loaded_libraries | awk '{ sub(/^\/usr/, "", $2); print $2 }' | sort -u)

@@ -35,3 +35,30 @@ has_stale_repositories() {
         apt-repo list | grep -v -e file: -e cdrom: | grep -q -w "$previous_suite" &&
         ! apt-repo list | grep -q -w "$suite"
 }
+
+# list_repository_faults MAJOR SIMULATION: prints lines for check_repositories. MAJOR is the wanted Proxmox VE version.
+# A path names its branch and its architecture: p10/branch/x86_64. Media and mirrors with other paths are accepted.
+list_repository_faults() {
+    if [ ! -e "$upgrade_started" ] && [ "$(get_offered_major "$2")" != "$1" ]; then
+        say "gap no enabled APT repository offers Proxmox VE $1 (enable the branch $suite, or a mirror of it)"
+    fi
+    # shellcheck disable=SC2016 # awk text
+    list_source_entries | awk -F '\t' -v suite="$(get_suite_of "$1")" -v has_updates="$(say "$2" | grep -c '^Inst ')" '
+        $4 ~ /-src$/ { next }
+        { count++; path = $5 "/" $6 "/" }
+        !match(path, /\/(p[0-9]+\/+branch|[Ss]isyphus)\//) || suite == "" { has_other = 1; next }
+        { branch = substr(path, RSTART + 1); sub(/\/.*/, "", branch) }
+        branch == suite && path !~ /-i586\// { has_part[path ~ /\/noarch\// ? "noarch" : "native"] = 1 }
+        branch == suite { next }
+        !seen[$1, branch]++ {
+            is_older = branch ~ /^p/ && substr(branch, 2) + 0 < substr(suite, 2) + 0
+            print (has_updates && !is_older ? "error " : "notice ") $1 " has a repository of " branch ", not " suite
+        }
+        END {
+            if (!count)
+                print "gap no APT repository is enabled (see: apt-repo)"
+            else if (!has_other && !(has_part["noarch"] && has_part["native"]))
+                print "gap no enabled APT repository offers the " (has_part["native"] ? "noarch " : "") \
+                    (has_part["noarch"] ? "binary " : "") "packages of " suite " (see: apt-repo)"
+        }'
+}

@@ -1,0 +1,77 @@
+# check_repositories SIMULATION: prints "error TEXT" for each reason why APT's simulated update must not be installed,
+# and "notice TEXT" for the updates that it misses. list_repository_faults prints lines of these kinds:
+#   error TEXT    the update would mix releases
+#   gap TEXT      a part of the system gets no updates. A partial medium is allowed, except for an upgrade
+#   notice TEXT   anything else that the administrator should know
+check_repositories() {
+    wanted_major=$(get_offered_major "$1")
+    if [ -d "$staged_sources" ] && [ "$wanted_major" -lt "$oldest_major" ]; then
+        wanted_major=$oldest_major
+    fi
+    gap_kind=notice
+    [ "$wanted_major" = "$(get_major_version)" ] || gap_kind=error
+    { list_repository_faults "$wanted_major" "$1"; describe_ceph_upgrade "$1"; } |
+        sed "s/^gap /$gap_kind /" | hide_credentials
+}
+
+# get_offered_major SIMULATION: prints the Proxmox VE major version that the node has after this update.
+get_offered_major() {
+    say "$1" | sed -n 's/^Inst pve-manager [^(]*(\([0-9]*\)[.].*/\1/p' | grep . || get_major_version
+}
+
+# get_suite_of MAJOR: prints the OS release of this Proxmox VE version; nothing if the script does not know it.
+get_suite_of() {
+    if is_described_major "$1"; then
+        say "$suite"
+    elif [ "$1" -eq $((oldest_major - 1)) ]; then
+        say "$previous_suite"
+    fi
+}
+
+# list_source_entries: prints the records of read_apt_sources for this run's sources, each preceded by its file.
+list_source_entries() {
+    source_folder=$(get_other_sources)
+    if [ -n "$source_folder" ]; then
+        set -- "$source_folder"/*.list "$source_folder"/*.sources
+    else
+        set -- /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources
+    fi
+    for source_path; do
+        [ -f "$source_path" ] || continue
+        read_apt_sources "$source_path" "$source_path" | while read -r source_entry; do
+            printf '%s\t%s\n' "$source_path" "$source_entry"
+        done
+    done
+}
+
+# find_source_files URL: prints the APT source files that use this URL, given without its scheme.
+find_source_files() {
+    list_source_entries | cut -f 1,5 | grep -F -e "$1" | cut -f 1 | sort -u
+}
+
+# describe_ceph_upgrade SIMULATION: prints a line for check_repositories if the update changes the release of Ceph's
+# daemons. They do not start more than two releases after the one that the cluster requires (can_upgrade_from in
+# ceph_releases.cc). The number of a release is the position of its initial in the alphabet.
+describe_ceph_upgrade() {
+    has_ceph || return 0
+    # shellcheck disable=SC2046 # the old and the new release
+    set -- $(say "$1" | awk '$1 == "Inst" && $2 ~ /^ceph-(mon|osd)$/ && $3 ~ /^\[/ {
+        for (n = 3; n <= 4; n++) {
+            sub(/^.([0-9]+:)?/, "", $n)
+            sub(/[^0-9].*/, "", $n)
+        }
+        if ($3 != $4) print $3, $4
+    }')
+    [ $# -gt 0 ] || return 0
+    required_ceph=$(query_ceph osd dump | select_value /require_osd_release |
+        awk '/^[l-z]/ && $0 != "unknown" { print index("abcdefghijklmnopqrstuvwxyz", substr($0, 1, 1)) }')
+    if [ "$2" -lt "$1" ]; then
+        say "error the update would downgrade Ceph from $1 to $2. Enable a repository with Ceph $1"
+    elif [ $(($2 - $1)) -gt 2 ]; then
+        say "error Ceph would not start after an upgrade from $1 to $2. First upgrade it to $(($1 + 2))"
+    elif [ $(($2 - ${required_ceph:-$1})) -gt 2 ]; then
+        say "error Ceph $2 would not start, as the upgrade to $1 is unfinished. Run: ceph osd require-osd-release NAME"
+    else
+        say "notice this upgrades Ceph from $1 to $2"
+    fi
+}
