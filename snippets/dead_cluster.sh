@@ -177,8 +177,6 @@ get_ha_state() {
         END { if (state != "") print state }' /etc/pve/ha/resources.cfg 2>/dev/null
 }
 
-{% include 'shared/json.sh' %}
-
 # read_json FILE PATH: prints one value of a JSON file; nothing if it is missing.
 read_json() {
     [ ! -r "$1" ] || flatten_json <"$1" | awk -v path="$2" '$1 == path { print $2 }'

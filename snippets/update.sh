@@ -94,8 +94,6 @@ node_script=$(dirname "$0")/$here.sh
 
 {% include 'update/inspect/status.sh' %}
 
-{% include 'shared/json.sh' %}
-
 {% include 'update/main.sh' %}
 
 main "$@"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6a3d2ea1ff271013235f3b69a1f119107ba7c73932e0cd5b2931a2ff3cc5f1e2'
+digest='142f019ff4a0a50c9e266269a334705a40854e6ccdcb07a2e94810314fe3d1d2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -798,7 +798,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 5fe84b2f42a661aedbc2143a9ee111d6c4d0512f8e3b0747fe54a95966693efa
+# CHAPTER storage-health d508eca01459b9f80c06679e654ad056a1c786e529c4c2e078ffdfe98782610e
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -854,18 +854,6 @@ report_other_storages() {
         checked_storages="${checked_storages:-} $storage_id"
         failed --fault "storage.active|id=$storage_id" "storage $storage_id is not active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
             help "These guests use the storage and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
-    done
-}
-
-# list_boot_guests ID: prints the guests of this node that start at boot and have a volume on the storage.
-list_boot_guests() {
-    for guest_file in /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; do
-        # Snapshots and pending changes follow the current configuration, in sections.
-        awk -v id="$1" -v guest="${guest_file##*/}" '
-            /^\[/ { exit }
-            $1 == "onboot:" && $2 == 1 { starts = 1 }
-            $1 !~ /^(#|unused)/ && (index($2, id ":") == 1 || index($2, "=" id ":")) { uses = 1 }
-            END { if (starts && uses) printf "%d ", guest }' "$(existing "$guest_file")"
     done
 }
 
@@ -1000,10 +988,87 @@ is_as_packaged() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-awk_guests 80fb5c9999447ac51e1a40b2dbd4b78276652a1743e12fbb0c516fa2722ca47b
+
+# awk_guests: reads lines of the form PATH:TEXT, as from grep -H. It sets GuestNode, GuestType (qemu-server or lxc),
+# GuestId, Section and Key for the rules that follow it, leaves the value in $0, and skips all other lines. Section is
+# "-" for the current configuration, else the name in brackets: a snapshot, PENDING and so on (parse_vm_config in
+# PVE::QemuServer, parse_pct_config in PVE::LXC::Config).
+# shellcheck disable=SC2016 # awk text
+awk_guests='
+    !match($0, /^[^:]*\/(qemu-server|lxc)\/[0-9]+[.]conf:/) { next }
+    {
+        if (GuestPath != substr($0, 1, RLENGTH)) Section = "-"
+        GuestPath = substr($0, 1, RLENGTH)
+        $0 = substr($0, RLENGTH + 1)
+        GuestDepth = split(GuestPath, GuestParts, "/")
+        GuestNode = GuestParts[GuestDepth - 2]
+        GuestType = GuestParts[GuestDepth - 1]
+        GuestId = GuestParts[GuestDepth] + 0
+        sub(/[ \t\r]+$/, "")
+    }
+    /^\[[^ \t]+\]$/ { Section = substr($0, 2, length($0) - 2) }
+    !match($0, /^[a-z][a-z0-9_.-]*/) { next }
+    {
+        Key = substr($0, 1, RLENGTH)
+        sub(/^[a-z0-9_.-]*[ \t]*[:=][ \t]*/, "")
+    }
+'
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-awk_properties 0f10ddd9f7b3647bba8c8e90484da056a217052cdc287db89d04404aaa0bb7b5
+
+# awk_properties: defines functions for values of the form "SOURCE,NAME=VALUE,...". The source is the property without
+# a name, at any position, or has the name of the default key (parse_property_string in PVE::JSONSchema).
+awk_properties='
+    function get_property(text, name) {
+        if (!match("," text, "," name "=[^,]*")) return ""
+        return substr(text, RSTART + length(name) + 1, RLENGTH - length(name) - 2)
+    }
+    function get_source(text,    count, properties, number) {
+        count = split(text, properties, ",")
+        for (number = 1; number <= count; number++) {
+            text = properties[number]
+            if (sub(/^(file|volume|path|host|dirid)=/, "", text) || text ~ /^(mapping=.*|[^=]+)$/) return text
+        }
+        return ""
+    }
+    function is_true(text) { return tolower(text) ~ /^(1|on|yes|true)$/ }
+    function is_volume_key(key) { return key ~ /^((ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)[0-9]+|rootfs)$/ }
+'
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-print_guest_lines 5e5b0b634e651448b02334ba5db4963a2e505617979f5d6fc203e57b5212c5f9
+
+# print_guest_lines FILE...: prints the input of awk_guests for those of the files that exist. It fails if one of them
+# cannot be read.
+print_guest_lines() {
+    for guest_file in "$@"; do
+        shift
+        if [ -e "$guest_file" ]; then set -- "$@" "$guest_file"; fi
+    done
+    # The exit status of grep is 1 if there are no lines.
+    grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_boot_guests 71a502199f7f939086f9d2a550582ec23cdeb789f2cdab946757794a642f0e1d
+
+# list_boot_guests STORAGE: prints the guests of this node that start at boot and use the storage, on one line.
+list_boot_guests() {
+    print_guest_lines /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf |
+        awk -v storage="$1:" "$awk_properties$awk_guests"'
+            Section != "-" { next }
+            Key == "onboot" && is_true($0) { starts[GuestId] = 1 }
+            Key !~ /^unused/ && (index("," $0, "," storage) || index($0, "=" storage)) { uses[GuestId] = 1 }
+            starts[GuestId] && uses[GuestId] && !seen[GuestId]++ { printf "%d ", GuestId }'
+}
+
+# ---------------------------------------------------------------------------
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 2bd2eee16b004c7ea1b9df076ab4391cd4a0d2b20478d729b1edcf06e6508e33
+# RUNTIME 0.5.0 etcnet a2dc60beb348755d340b7834075181d3c2cd082df88effa22a7294b9bb2b10e8
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4548,18 +4613,12 @@ need_database_log() {
 }
 
 # look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
-# pmxcfs is down.
+# pmxcfs is down. It also sets the variables of load_corosync_conf.
 look_member() {
     member_file=/etc/pve/corosync.conf
     if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
-    member_cluster='' member_nodes=''
-    if [ ! -f "$member_file" ]; then return 0; fi
-    while read -r member_key member_value; do
-        case $member_key in
-            cluster_name:) member_cluster=$member_value ;;
-            name:) member_nodes="${member_nodes:+$member_nodes }$member_value" ;;
-        esac
-    done <"$member_file"
+    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else load_corosync_conf </dev/null; fi
+    member_cluster=$corosync_cluster member_nodes=$corosync_nodes
 }
 
 # is_member: returns whether this node is in a cluster.
@@ -4576,7 +4635,7 @@ need_own_cluster() {
         return 0
     elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
         { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
-        known_as=$(members | sed -n "s/.*\"$node\":{[^}]*\"ip\":\"\([^\"]*\)\".*/\1/p")
+        known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
         "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
@@ -4588,11 +4647,6 @@ need_own_cluster() {
 
 # Advice for a node that has been removed from its cluster.
 removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
-
-# members: prints the cluster status from /etc/pve/.members, on one line.
-members() {
-    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
-}
 
 # want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
 # unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
@@ -8248,6 +8302,98 @@ print_configured_mtus() {
 # print_configured_gateways DIR: prints the routers of the default routes in those copies.
 print_configured_gateways() {
     query_etcnet gateways "$1"
+}
+
+# load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):
+#   corosync_cluster  the name of the cluster
+#   corosync_nodes    the names of the nodes, on one line
+#   corosync_votes    the sum of their votes
+#   corosync_qdevice  the address of the QDevice, or nothing
+#   corosync_links    the lines of print_corosync_links
+#   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
+# shellcheck disable=SC2034 # a script may not need all of them
+load_corosync_conf() {
+    corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
+    conf_path='' conf_node='' conf_rings='' conf_newline='
+'
+    while read -r conf_line conf_key conf_value _ || [ -n "$conf_line" ]; do
+        # Join the words of "KEY : VALUE", and remove a comment and a carriage return.
+        conf_line=$conf_line$conf_key$conf_value
+        conf_line=${conf_line%%#*}
+        conf_line=${conf_line%%[!!-~]*}
+        conf_key=${conf_line%%:*} conf_value=${conf_line#*:}
+        case $conf_line in
+            name:*) conf_node=$conf_value corosync_nodes="${corosync_nodes:+$corosync_nodes }$conf_value" ;;
+            ring[0-7]_addr:*) conf_rings="$conf_rings $conf_key=$conf_value" ;;
+            nodeid:* | key:* | quorum_votes: | quorum_votes:*[!0-9]*) ;;
+            quorum_votes:*) corosync_votes=$((corosync_votes + conf_value)) ;;
+            cluster_name:*) corosync_cluster=$conf_value ;;
+            host:*) corosync_qdevice=$conf_value ;;
+            *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
+            *'{') conf_path=$conf_path/${conf_line%?} ;;
+            '}')
+                for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do
+                    case $conf_rings in *" ring${conf_link}_addr="*) ;; *) continue ;; esac
+                    conf_value=${conf_rings#*" ring${conf_link}_addr="}
+                    conf_value=${conf_value%% *}
+                    conf_node=${conf_node:-$conf_value}
+                    corosync_links="$corosync_links$conf_node $conf_link $conf_value$conf_newline"
+                done
+                conf_path=${conf_path%/*} conf_node='' conf_rings=''
+                ;;
+            *) ;;
+        esac
+    done
+}
+
+# members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.
+members() {
+    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
+}
+
+# awk_members: defines format_members(TEXT), which returns the records of parse_members. pmxcfs writes one flat object
+# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). They are told apart by their keys,
+# because a node may be named "cluster". A read that overlaps an update can repeat the last nodes.
+awk_members='
+    function get_member_field(object, key) {
+        if (!match(object, "\"" key "\":[^,{}]+")) return "-"
+        object = substr(object, RSTART + length(key) + 3, RLENGTH - length(key) - 3)
+        gsub(/"/, "", object)
+        return object == "" ? "-" : object
+    }
+    function format_members(text,    records, object, name, seen) {
+        gsub(/[ \t\r\n]/, "", text)
+        if (text ~ /^[{][^{]*"version":/) records = "version " get_member_field(text, "version") "\n"
+        while (match(text, /"[^"]*":[{][^{}]*[}]/)) {
+            object = substr(text, RSTART, RLENGTH)
+            text = substr(text, RSTART + RLENGTH)
+            name = substr(object, 2, index(object, "\":") - 2)
+            object = substr(object, length(name) + 4)
+            if (object ~ /"quorate":/)
+                records = records "cluster " get_member_field(object, "name") " " \
+                    get_member_field(object, "quorate") "\n"
+            else if (object ~ /"online":/ && !seen[name]++)
+                records = records "node " name " " get_member_field(object, "id") " " \
+                    get_member_field(object, "online") " " get_member_field(object, "ip") "\n"
+        }
+        return records
+    }
+'
+
+# parse_members <.MEMBERS: prints "version NUMBER", and in a cluster "cluster NAME QUORATE" and, for each member,
+# "node NAME ID ONLINE ADDRESS". QUORATE and ONLINE are 1 or 0. A value that is not known is "-".
+parse_members() {
+    awk "$awk_members"'{ text = text $0 } END { printf "%s", format_members(text) }'
+}
+
+# read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
+read_members() {
+    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+}
+
+# get_member_address NODE: prints the address that the member has announced, or nothing.
+get_member_address() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
 }
 
 main "$@"

@@ -18,6 +18,7 @@ from pvegen.describe.load import load_description
 from pvegen.plan import plan_node_scripts
 from pvegen.plan.script import NO_NETWORK
 from pvegen.shell.call_graph import find_reachable_functions, split_functions
+from pvegen.shell.library import load_definitions
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.runtime import END, Runtime
 from pvegen.targets import Targets
@@ -105,6 +106,7 @@ def _list_optional_module_names(script: RenderedScript) -> set[str]:
 def _print_function_with_callees(runtime: Runtime, name: str) -> int:
     """Prints a shared shell function, then every function that it calls directly or indirectly."""
     texts = dict(split_functions("".join(chapter.text for chapter in runtime.chapters) + runtime.text))
+    texts |= {shared: one.text for shared, one in load_definitions().items()}
     if name not in runtime.calls:
         hint = catalogue.format_suggestion(name, sorted(runtime.calls))
         print(catalogue.format_message("build", "no_function", name=name, hint=hint), file=sys.stderr)

@@ -20,6 +20,7 @@ from pvegen.describe.model.description import Description
 from pvegen.plan import plan_node_script_by_index
 from pvegen.review import variants as vary
 from pvegen.review.variants import Leaf
+from pvegen.shell import library
 from pvegen.shell.render import Renderer
 from pvegen.shell.runtime import is_shared_snippet
 from pvegen.shell.snippets import SnippetError
@@ -141,6 +142,8 @@ class Tracer:
         The file may be one that another template includes. The line number is 0 if unknown. All lines of a multi-line
         value are attributed to the template line that inserts the value.
         """
+        if snippet in library.list_library_files():
+            return snippet, library.find_source_line(snippet, self.lines, line - 1)
         file = snippet if is_shared_snippet(snippet) else "script.sh"
         if file not in self._printed:
             self._printed[file] = self._map_source_lines(file)

@@ -15,6 +15,7 @@ _NO_CALL = re.compile(
     r"^\s*[\w |*-]+\)|\$\{[^{}]*\}|\$\w+|\b\w+=(?!\$\()|= [\w-]+ \]|^\w+\(\)",
     re.MULTILINE,
 )
+_COMMENT_LINE = re.compile(r"^\s*#.*", re.MULTILINE)
 
 
 def build_call_graph(texts: dict[str, str]) -> dict[str, frozenset[str]]:
@@ -32,6 +33,11 @@ def find_reachable_functions(own: str, calls: dict[str, frozenset[str]]) -> set[
         found.add(name)
         waiting |= calls[name] - found
     return found
+
+
+def find_mentioned_names(text: str) -> set[str]:
+    """Returns all words of shell code outside comment lines. It misses no call, however that is quoted."""
+    return _find_identifiers(text, _COMMENT_LINE)
 
 
 def _find_identifiers(text: str, ignored: re.Pattern[str] = _NO_NAME) -> set[str]:

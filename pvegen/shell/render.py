@@ -22,6 +22,7 @@ from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell import awk, quote, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
+from pvegen.shell.library import insert_library
 from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder
 from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, find_snippets_folder, make_snippet_error
 
@@ -199,7 +200,8 @@ class Renderer:
 
     def render_auxiliary_script(self, name: str, values: dict[str, Any]) -> str:
         """Renders a standalone helper script, such as update.sh. Raises SnippetError."""
-        return quote.remove_internal_markers(self._render_snippet(name, quote.mark_as_data(values)))
+        script = quote.remove_internal_markers(self._render_snippet(name, quote.mark_as_data(values)))
+        return insert_library(script, before=END) if name.endswith(".sh") else script
 
     def render_node_lines(self, script: Script) -> list[str]:
         """Renders the node-specific lines of a script, with zeros in place of the checksum. Raises SnippetError."""

@@ -3,18 +3,23 @@
 The runtime is the same for all nodes with the same network manager. A chapter is an optional module that a script
 includes only if it calls one of its functions. The runtime, its state-changing part and each chapter have a marker line
 with the SHA-256 of the text below it.
+
+The functions of snippets/shared are linked one by one. Those that the runtime calls are part of it, and each of the
+others is a chapter of its own.
 """
 
 from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from itertools import groupby
 from typing import Any, NamedTuple
 
 from pvegen import __version__
 from pvegen.cache import Cache
 from pvegen.plan.script import NO_NETWORK
+from pvegen.shell import library
 from pvegen.shell.awk import list_awk_files
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import build_call_graph, find_reachable_functions, split_functions
@@ -23,7 +28,8 @@ from pvegen.shell.snippets import Messages, list_folder, make_cache_key, read_no
 # The Python files that affect the rendered text. They are part of the cache key.
 _MAKERS = (
     "quote.py", "call_graph.py", "render.py", "runtime.py", "snippets.py", "steps.py",
-    "awk.py", "call_comments.py", "../describe/model/description.py", "../pve/harmless.py", "../pve/harmless.toml",
+    "awk.py", "call_comments.py", "library.py",
+    "../describe/model/description.py", "../pve/harmless.py", "../pve/harmless.toml",
 )  # fmt: skip
 # The runtime's folders, in script order: first the state-changing functions, then the read-only ones.
 CHANGE_FOLDER, INSPECT_FOLDER = "runtime/change", "runtime/inspect"
@@ -36,7 +42,7 @@ END = 'main "$@"\n'
 
 def is_shared_snippet(snippet: str) -> bool:
     """Returns whether a template file belongs to the shared shell library or to one of its optional modules."""
-    return snippet.startswith(("runtime/", f"{CHAPTERS}/"))
+    return snippet.startswith(("runtime/", f"{CHAPTERS}/", f"{library.FOLDER}/"))
 
 
 class Piece(NamedTuple):
@@ -78,10 +84,11 @@ class Runtime(NamedTuple):
 
     def select_required_shell_modules(self, own: str) -> list[Chapter]:
         """Returns the optional shell modules (chapters) that the given code uses, directly or indirectly."""
-        found = {self.inside[name] for name in find_reachable_functions(own, self.between)}
-        # An included chapter needs the callees of all its functions, including those that this script never calls.
-        beside = " ".join(name for name, chapter in self.inside.items() if chapter in found)
-        found |= {self.inside[name] for name in find_reachable_functions(beside, self.between)}
+        found, callers = set[str](), own
+        while added := {self.inside[name] for name in find_reachable_functions(callers, self.between)} - found:
+            found |= added
+            # An included chapter needs the callees of all its functions, including those that this script never calls.
+            callers = " ".join(name for name, chapter in self.inside.items() if chapter in added)
         return [chapter for chapter in self.chapters if chapter.name in found]
 
 
@@ -131,11 +138,10 @@ class RuntimeBuilder:
     def _read_cache_inputs(self, manager: str) -> Iterator[bytes]:
         package = os.path.dirname(os.path.abspath(__file__))
         yield from (read_normalized_bytes(os.path.join(package, name)) for name in _MAKERS)
-        included = (f"shared/{name}" for name in sorted(list_folder(os.path.join(self._folders[-1], "shared"))))
         for name in (
             *self._list_shell_library_files(manager),
             *self._list_optional_module_files(),
-            *included,
+            *library.list_library_files(),
             *list_awk_files(),
         ):
             yield name.encode() + b"\0" + read_normalized_bytes(os.path.join(self._folders[-1], name))
@@ -151,16 +157,24 @@ class RuntimeBuilder:
         ]
         hands = [piece for piece in pieces if piece.name.startswith(CHANGE_FOLDER)]
         pieces[1 : 1 + len(hands)] = _insert_checksum(hands)[0]
-        pieces, digest = _insert_checksum(pieces, END)
-        chapters = [*self._render_optional_shell_modules(manager)]
+        linked = library.select_definitions("".join(piece.text for piece in pieces))
+        pieces, digest = _insert_checksum([*pieces, *_group_by_file(linked.values())], END)
+        optional = {name: one for name, one in library.load_definitions().items() if name not in linked}
+        readers = {name: _make_library_chapter(name, one) for name, one in optional.items()}
+        chapters = [*self._render_optional_shell_modules(manager), *readers.values()]
         whole = "".join(piece.text for piece in pieces) + "".join(chapter.text for chapter in chapters)
         texts = {name: text for name, text in split_functions(whole) if name}
+        inside = {name: chapter.name for chapter in chapters for name, _ in split_functions(chapter.text) if name}
+        calls = {
+            name: called | (library.find_library_names(texts[name]) - {name})
+            for name, called in build_call_graph(texts).items()
+        }
         return {
             "digest": digest,
             "pieces": [tuple(piece) for piece in pieces],
             "chapters": [(name, text, [tuple(piece) for piece in made]) for name, text, made in chapters],
-            "inside": {name: chapter.name for chapter in chapters for name, _ in split_functions(chapter.text) if name},
-            "calls": build_call_graph(texts),
+            "inside": inside | {name: chapter.name for name, chapter in readers.items()},
+            "calls": calls | library.build_library_graph(),
             "uses": {
                 name: ": ".join(told) for name, text in texts.items() if all(told := parse_function_comment(name, text))
             },
@@ -176,6 +190,20 @@ class RuntimeBuilder:
         for name, pieces in made.items():
             pieces, _ = _insert_checksum(pieces)
             yield Chapter(name, "".join(piece.text for piece in pieces), pieces)
+
+
+def _group_by_file(definitions: Iterable[library.Definition]) -> Iterator[Piece]:
+    """Yields one piece for each file of snippets/shared, with the given definitions of that file."""
+    for file, group in groupby(definitions, key=lambda one: one.file):
+        yield _make_rendered_file_record(file, "\n".join(one.text for one in group))
+
+
+def _make_library_chapter(name: str, definition: library.Definition) -> Chapter:
+    """Returns the chapter that holds one function or awk fragment of snippets/shared."""
+    chapter = f"{library.FOLDER}-{name}"
+    text = f"# {'-' * 75}\n# CHAPTER {chapter} {NO_DIGEST}\n\n{definition.text}"
+    pieces, _ = _insert_checksum([_make_rendered_file_record(definition.file, text)])
+    return Chapter(chapter, pieces[0].text, pieces)
 
 
 def _insert_checksum(pieces: list[Piece], end: str = "") -> tuple[list[Piece], str]:

@@ -69,3 +69,14 @@ flatten_json() {
         }
         END { exit !complete }'
 }
+
+# read_json FILE: prints the file as flatten_json does, or fails silently.
+read_json() {
+    # One read: in /etc/pve a second one may get the end of a newer version.
+    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
+}
+
+# select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
+select_value() {
+    sed -n "s|^$1 ||p"
+}

@@ -35,7 +35,7 @@ def test_no_function_overwrites_a_variable_of_its_callers(script: str) -> None:
     unlisted = {
         (one.callee, one.variable): f"{one.callee} assigns ${one.variable}, which {one.caller} uses"
         for one in list_overwrites(script)
-        if not any(is_listed(one, entry) for entry in SHARED.get(script, []))
+        if not any(is_listed(one, entry) for entry in [*SHARED.get(script, []), *SHARED["library"]])
     }
     assert not unlisted, "\n".join([*unlisted.values(), "Rename the variable, or list it in snippets/variables.toml."])
 
@@ -44,7 +44,8 @@ def test_no_function_overwrites_a_variable_of_its_callers(script: str) -> None:
 def test_every_listed_variable_and_function_is_still_shared(script: str) -> None:
     unused = set()
     for entry in SHARED[script]:
-        names = {name for one in list_overwrites(script) if is_listed(one, entry) for name in one}
+        overwrites = list_overwrites("node" if script == "library" else script)
+        names = {name for one in overwrites if is_listed(one, entry) for name in one}
         unused |= {*entry["variables"].split(), *entry["set_by"].split()} - names
         assert entry["meaning"].endswith(".")
     assert not unused, f"Remove these names from snippets/variables.toml: {' '.join(sorted(unused))}"

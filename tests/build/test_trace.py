@@ -84,6 +84,9 @@ def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: 
         of_steps = one.script.find_snippet_for_line(line).startswith("steps/")
         traced = one.trace_lines(line, line)
         text = one.lines[line - 1]
+        if not traced.snippet_line and traced.snippet.startswith("shared/"):
+            assert re.fullmatch(r"|# -+|# CHAPTER shared-.*", text), "only the linker's own lines have no source"
+            continue
         if not traced.snippet_line:
             assert (
                 is_shared_snippet(traced.snippet)

@@ -7,6 +7,7 @@ import subprocess
 
 from helpers import workstation
 from helpers.awk_support import AWKS, get_awk_command
+from pvegen.shell.library import link_library
 
 
 def run_runtime(commands: str, manager: str = "etcnet", awk: str = AWKS[0], *, ifaces: str = "") -> str:
@@ -27,6 +28,7 @@ def mock_output(function: str, text: str) -> str:
 
 
 def read_chapters(*names: str) -> str:
-    """Return the function definitions of these chapters."""
+    """Return the function definitions of these chapters, and of the shared readers that they call."""
     chapters = workstation.get_renderer().get_runtime("etcnet").chapters
-    return "".join(chapter.text for chapter in chapters if chapter.name in names)
+    text = "".join(chapter.text for chapter in chapters if chapter.name in names)
+    return text + link_library(text)

@@ -5,8 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from helpers import workstation
-from helpers.runtime_support import run_runtime
+from helpers.runtime_support import read_chapters, run_runtime
 
 USB = "pci0000:00/0000:00:14.0/usb1/1-2"
 DEVICES = {
@@ -43,8 +42,7 @@ def test_a_guest_with_the_controller_uses_its_disks(tmp_path: Path, line: str, d
     for name, path in DEVICES.items():
         (tmp_path / "sys/block" / name).symlink_to(f"../devices/{path}")
     (tmp_path / "sys/block/nvme0n1/../nvme0").symlink_to("../../../pci0000:00/0000:02:00.0/nvme/nvme0")
-    chapters = workstation.get_renderer().get_runtime("none").chapters
-    functions = "".join(chapter.text for chapter in chapters if chapter.name in ("empty-disks", "guest-disks"))
+    functions = read_chapters("empty-disks")
     functions = functions.replace("/etc/pve", f"{tmp_path}/pve").replace("/sys/class", f"{tmp_path}/sys")
     loop = f'for name in {" ".join(DEVICES)}; do [ -z "$(list_disk_guests {tmp_path}/$name)" ] || echo $name; done'
     assert run_runtime(f"{functions}\nlsblk() {{ :; }}; node=pve1\n{loop}", "none").split() == disks

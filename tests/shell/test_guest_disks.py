@@ -6,9 +6,10 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from helpers import workstation
 
-READER = (workstation.ROOT / "snippets/shared/guest_disks.sh").read_text("utf-8")
+from pvegen.shell.library import link_library
+
+READER = link_library("list_guest_disks")
 
 
 def list_guest_disks(root: Path, files: dict[str, str]) -> subprocess.CompletedProcess[str]:

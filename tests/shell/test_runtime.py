@@ -120,9 +120,10 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
                     if function
                     for name in script.runtime.calls[function]
                 }
-                assert called <= {*DEFINED.findall(script.shared)}
+                assert called <= {*DEFINED.findall(script.shared), *re.findall(r"(?m)^(awk_\w+)=", script.shared)}
     assert {len(found) for found in texts.values()} == {1}
-    assert texts.keys() == {path.name for path in (workstation.ROOT / "snippets/chapters").iterdir()} - {FOR_SITES}
+    written = {name for name in texts if not name.startswith("shared-")}
+    assert written == {path.name for path in (workstation.ROOT / "snippets/chapters").iterdir()} - {FOR_SITES}
 
 
 def test_split_functions_finds_every_runtime_function() -> None:

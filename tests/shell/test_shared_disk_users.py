@@ -5,13 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from helpers import workstation
-from helpers.runtime_support import run_runtime
+from helpers.runtime_support import read_chapters, run_runtime
 
 
 def run_disk_functions(root: Path, commands: str) -> list[str]:
-    chapters = workstation.get_renderer().get_runtime("none").chapters
-    functions = "".join(chapter.text for chapter in chapters if chapter.name in ("empty-disks", "guest-disks"))
+    functions = read_chapters("empty-disks")
     script = f"""{functions.replace("/etc/pve", f"{root}/pve").replace("/dev/disk/", f"{root}/")}
         lsblk() {{ echo {root}/lun; }}
         zdb() {{ :; }}

@@ -53,7 +53,7 @@ def pve(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def list_refusals(pve: Path, storage: str, words: str, setup: str = "") -> list[str]:
-    chapters = read_chapters("objects", "guest-disks", "storage-volumes", "directories").replace("/etc/pve", str(pve))
+    chapters = read_chapters("objects", "storage-volumes", "directories").replace("/etc/pve", str(pve))
     commands = f"""{chapters}
         need_failed() {{ echo "$2: $3"; }}
         failed() {{ echo "failed $2: $3"; }}

@@ -17,6 +17,7 @@ line_break='
 ' call=verify phase=want again=pve1.sh log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0
 state_dir=$T/state on_change='' touched='' overwrite='' watching=yes actual='' makes=yes
 members() { echo '{"cluster":{"quorate":0},"nodelist":{"pve1":{"id":1,"online":1},"pve2":{"id":2,"online":1},"pve3":{"id":3,"online":0}}}'; }
+read_members() { members | parse_members; }
 within() { shift; "$@"; }
 is_member() { false; }
 look_at_unit() { unit=$1 unit_id=$1 unit_load=loaded unit_active=inactive unit_state=- unit_file=${enabled:-enabled}; }

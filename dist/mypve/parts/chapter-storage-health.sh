@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 5fe84b2f42a661aedbc2143a9ee111d6c4d0512f8e3b0747fe54a95966693efa
+# CHAPTER storage-health d508eca01459b9f80c06679e654ad056a1c786e529c4c2e078ffdfe98782610e
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -56,18 +56,6 @@ report_other_storages() {
         checked_storages="${checked_storages:-} $storage_id"
         failed --fault "storage.active|id=$storage_id" "storage $storage_id is not active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
             help "These guests use the storage and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
-    done
-}
-
-# list_boot_guests ID: prints the guests of this node that start at boot and have a volume on the storage.
-list_boot_guests() {
-    for guest_file in /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; do
-        # Snapshots and pending changes follow the current configuration, in sections.
-        awk -v id="$1" -v guest="${guest_file##*/}" '
-            /^\[/ { exit }
-            $1 == "onboot:" && $2 == 1 { starts = 1 }
-            $1 !~ /^(#|unused)/ && (index($2, id ":") == 1 || index($2, "=" id ":")) { uses = 1 }
-            END { if (starts && uses) printf "%d ", guest }' "$(existing "$guest_file")"
     done
 }
 

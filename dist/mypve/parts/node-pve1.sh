@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6a3d2ea1ff271013235f3b69a1f119107ba7c73932e0cd5b2931a2ff3cc5f1e2'
+digest='142f019ff4a0a50c9e266269a334705a40854e6ccdcb07a2e94810314fe3d1d2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4e4b1c3b405d71191e236390336449b0d8de290aa89cc16e4ceef5d064aba1d8'
+digest='4b3c2ed4fc0ed4bfaaf908546fc0d385b66b55a47abead8061a4e0d9313589e9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -25,18 +25,12 @@ need_database_log() {
 }
 
 # look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
-# pmxcfs is down.
+# pmxcfs is down. It also sets the variables of load_corosync_conf.
 look_member() {
     member_file=/etc/pve/corosync.conf
     if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
-    member_cluster='' member_nodes=''
-    if [ ! -f "$member_file" ]; then return 0; fi
-    while read -r member_key member_value; do
-        case $member_key in
-            cluster_name:) member_cluster=$member_value ;;
-            name:) member_nodes="${member_nodes:+$member_nodes }$member_value" ;;
-        esac
-    done <"$member_file"
+    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else load_corosync_conf </dev/null; fi
+    member_cluster=$corosync_cluster member_nodes=$corosync_nodes
 }
 
 # is_member: returns whether this node is in a cluster.
@@ -53,7 +47,7 @@ need_own_cluster() {
         return 0
     elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
         { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
-        known_as=$(members | sed -n "s/.*\"$node\":{[^}]*\"ip\":\"\([^\"]*\)\".*/\1/p")
+        known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
         "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
@@ -65,9 +59,4 @@ need_own_cluster() {
 
 # Advice for a node that has been removed from its cluster.
 removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
-
-# members: prints the cluster status from /etc/pve/.members, on one line.
-members() {
-    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
-}
 

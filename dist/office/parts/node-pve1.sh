@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='79ae9947696b0f5e62db90f4b958ea019f4403a158493fa3edf9c7918c56dd07'
+digest='cf3bbb3522c82e6b438e6e7bb1db4b7f5ce48e579502ba402a5eaca4c973dc49'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='96261402730946f2dda6a91ac2a3f454ff239bcd77dbe46baa66b8637c14ebda'
+digest='9299ce0bd53a953987b0e68b24dc0bf79ef9f121835e8f9e2bbe3bd165212dbc'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

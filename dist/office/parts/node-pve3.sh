@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8fa4c5e4c216b3d8e4ccb4ffc056dfc9ae3a9c83568f7a651ac27ed60a14c975'
+digest='35045b70827d6c4c39fde6d38f4052fb4175fb5720f99263544a3a85f3067f24'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

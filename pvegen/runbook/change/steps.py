@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from pvegen import catalogue
 from pvegen.runbook.change.parts import LinkChange, Part
-from pvegen.shell.snippets import find_snippets_folder
+from pvegen.shell.library import insert_library
 
 SCRIPT = "change.sh"
 _SHELL = Path(__file__).with_name("shell")
@@ -28,8 +28,6 @@ _HEAD = """\
 _SHELLCHECK_DIRECTIVE = "# shellcheck disable=SC2034,SC2317,SC2329\n"
 # Parts for which change.sh has no steps.
 _NO_STEPS = ("upgrade", "none_stays")
-# The files in snippets/shared that a kind of step needs.
-_SHARED_FILES = {"links": "corosync.sh", "gone": "guest_disks.sh"}
 _LEAVING_USAGE = "#   sh change.sh leaving NODE    lists what must still be moved off a node\n"
 
 
@@ -93,8 +91,6 @@ def render_change_script(
     if "gone" in kinds or "named" in kinds:
         files.append("storage_keys")
     functions = [(_SHELL / f"{name}.sh").read_text("utf-8") for name in files]
-    shared = [name for kind, name in _SHARED_FILES.items() if kind in kinds]
-    functions += [Path(find_snippets_folder(), "shared", name).read_text("utf-8") for name in shared]
     texts = {
         "steps": "".join(["steps() {\n", *lines, "}\n"]),
         "kinds": "\n".join(functions),
@@ -103,6 +99,7 @@ def render_change_script(
         "scripts": "'" + "\n".join(f"{node}={digest[:12]}" for node, digest in (digests or {}).items()) + "'\n",
     }
     frame = re.sub("@([a-z]+)@\n?", lambda found: texts[found[1]], (_SHELL / "frame.sh").read_text("utf-8"))
+    frame = insert_library(frame, before="# --- Main program")
     return (
         _HEAD.format(cluster=cluster, what=what) + (_LEAVING_USAGE if leaving else "") + _SHELLCHECK_DIRECTIVE + frame
     )

@@ -57,18 +57,6 @@ report_other_storages() {
     done
 }
 
-# list_boot_guests ID: prints the guests of this node that start at boot and have a volume on the storage.
-list_boot_guests() {
-    for guest_file in /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; do
-        # Snapshots and pending changes follow the current configuration, in sections.
-        awk -v id="$1" -v guest="${guest_file##*/}" '
-            /^\[/ { exit }
-            $1 == "onboot:" && $2 == 1 { starts = 1 }
-            $1 !~ /^(#|unused)/ && (index($2, id ":") == 1 || index($2, "=" id ":")) { uses = 1 }
-            END { if (starts && uses) printf "%d ", guest }' "$(existing "$guest_file")"
-    done
-}
-
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
 # tests them, because a dead server would block direct access.
 storages_are_active() {

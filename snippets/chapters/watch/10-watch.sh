@@ -74,13 +74,3 @@ expect_others_up() {
         fi
     done
 }
-
-# is_up NODE: returns whether this node sees that member online.
-is_up() {
-    members | grep -q -e "\"$1\":{[^}]*\"online\":1"
-}
-
-# has_quorum: returns whether this node has quorum, and so can write to /etc/pve.
-has_quorum() {
-    members | grep -q -F -e '"quorate":1'
-}

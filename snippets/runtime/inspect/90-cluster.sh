@@ -23,18 +23,12 @@ need_database_log() {
 }
 
 # look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
-# pmxcfs is down.
+# pmxcfs is down. It also sets the variables of load_corosync_conf.
 look_member() {
     member_file=/etc/pve/corosync.conf
     if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
-    member_cluster='' member_nodes=''
-    if [ ! -f "$member_file" ]; then return 0; fi
-    while read -r member_key member_value; do
-        case $member_key in
-            cluster_name:) member_cluster=$member_value ;;
-            name:) member_nodes="${member_nodes:+$member_nodes }$member_value" ;;
-        esac
-    done <"$member_file"
+    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else load_corosync_conf </dev/null; fi
+    member_cluster=$corosync_cluster member_nodes=$corosync_nodes
 }
 
 # is_member: returns whether this node is in a cluster.
@@ -51,7 +45,7 @@ need_own_cluster() {
         return 0
     elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
         { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
-        known_as=$(members | sed -n "s/.*\"$node\":{[^}]*\"ip\":\"\([^\"]*\)\".*/\1/p")
+        known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need {{ check("cluster.address", cluster=v("$cluster"), address=v("$known_as")) }} {{ m("cluster.address_do", wanted=v("${1:-}")) }} \
             test "${1:-$known_as}" = "$known_as"
@@ -62,8 +56,3 @@ need_own_cluster() {
 
 # Advice for a node that has been removed from its cluster.
 removed_do={{ m("cluster.removed_do", node=v("$node")) }}
-
-# members: prints the cluster status from /etc/pve/.members, on one line.
-members() {
-    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
-}

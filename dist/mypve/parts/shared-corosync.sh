@@ -1,0 +1,42 @@
+# load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):
+#   corosync_cluster  the name of the cluster
+#   corosync_nodes    the names of the nodes, on one line
+#   corosync_votes    the sum of their votes
+#   corosync_qdevice  the address of the QDevice, or nothing
+#   corosync_links    the lines of print_corosync_links
+#   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
+# shellcheck disable=SC2034 # a script may not need all of them
+load_corosync_conf() {
+    corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
+    conf_path='' conf_node='' conf_rings='' conf_newline='
+'
+    while read -r conf_line conf_key conf_value _ || [ -n "$conf_line" ]; do
+        # Join the words of "KEY : VALUE", and remove a comment and a carriage return.
+        conf_line=$conf_line$conf_key$conf_value
+        conf_line=${conf_line%%#*}
+        conf_line=${conf_line%%[!!-~]*}
+        conf_key=${conf_line%%:*} conf_value=${conf_line#*:}
+        case $conf_line in
+            name:*) conf_node=$conf_value corosync_nodes="${corosync_nodes:+$corosync_nodes }$conf_value" ;;
+            ring[0-7]_addr:*) conf_rings="$conf_rings $conf_key=$conf_value" ;;
+            nodeid:* | key:* | quorum_votes: | quorum_votes:*[!0-9]*) ;;
+            quorum_votes:*) corosync_votes=$((corosync_votes + conf_value)) ;;
+            cluster_name:*) corosync_cluster=$conf_value ;;
+            host:*) corosync_qdevice=$conf_value ;;
+            *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
+            *'{') conf_path=$conf_path/${conf_line%?} ;;
+            '}')
+                for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do
+                    case $conf_rings in *" ring${conf_link}_addr="*) ;; *) continue ;; esac
+                    conf_value=${conf_rings#*" ring${conf_link}_addr="}
+                    conf_value=${conf_value%% *}
+                    conf_node=${conf_node:-$conf_value}
+                    corosync_links="$corosync_links$conf_node $conf_link $conf_value$conf_newline"
+                done
+                conf_path=${conf_path%/*} conf_node='' conf_rings=''
+                ;;
+            *) ;;
+        esac
+    done
+}
+

@@ -1,0 +1,50 @@
+# members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.
+members() {
+    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
+}
+
+# awk_members: defines format_members(TEXT), which returns the records of parse_members. pmxcfs writes one flat object
+# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). They are told apart by their keys,
+# because a node may be named "cluster". A read that overlaps an update can repeat the last nodes.
+awk_members='
+    function get_member_field(object, key) {
+        if (!match(object, "\"" key "\":[^,{}]+")) return "-"
+        object = substr(object, RSTART + length(key) + 3, RLENGTH - length(key) - 3)
+        gsub(/"/, "", object)
+        return object == "" ? "-" : object
+    }
+    function format_members(text,    records, object, name, seen) {
+        gsub(/[ \t\r\n]/, "", text)
+        if (text ~ /^[{][^{]*"version":/) records = "version " get_member_field(text, "version") "\n"
+        while (match(text, /"[^"]*":[{][^{}]*[}]/)) {
+            object = substr(text, RSTART, RLENGTH)
+            text = substr(text, RSTART + RLENGTH)
+            name = substr(object, 2, index(object, "\":") - 2)
+            object = substr(object, length(name) + 4)
+            if (object ~ /"quorate":/)
+                records = records "cluster " get_member_field(object, "name") " " \
+                    get_member_field(object, "quorate") "\n"
+            else if (object ~ /"online":/ && !seen[name]++)
+                records = records "node " name " " get_member_field(object, "id") " " \
+                    get_member_field(object, "online") " " get_member_field(object, "ip") "\n"
+        }
+        return records
+    }
+'
+
+# parse_members <.MEMBERS: prints "version NUMBER", and in a cluster "cluster NAME QUORATE" and, for each member,
+# "node NAME ID ONLINE ADDRESS". QUORATE and ONLINE are 1 or 0. A value that is not known is "-".
+parse_members() {
+    awk "$awk_members"'{ text = text $0 } END { printf "%s", format_members(text) }'
+}
+
+# read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
+read_members() {
+    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+}
+
+# get_member_address NODE: prints the address that the member has announced, or nothing.
+get_member_address() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
+}
+

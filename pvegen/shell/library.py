@@ -1,0 +1,93 @@
+"""Links the functions of snippets/shared into the scripts that call them. snippets/shared/README.md describes them.
+
+The files are plain shell code, not templates, so that scripts which are not rendered by Jinja can link them too.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterator, Sequence
+from functools import cache
+from typing import NamedTuple
+
+from pvegen.shell.call_graph import find_mentioned_names, find_reachable_functions, split_functions
+from pvegen.shell.snippets import find_snippets_folder, list_folder, read_normalized_bytes
+
+FOLDER = "shared"
+_DEFINED_FUNCTION = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
+_AWK_FRAGMENT = re.compile(r"^(awk_\w+)='$", re.MULTILINE)
+
+
+class Definition(NamedTuple):
+    """A shared function or awk fragment with its comment. `line` is the number of its first line in `file`."""
+
+    file: str
+    line: int
+    text: str
+
+
+def list_library_files() -> list[str]:
+    """Returns the paths of the library's files, relative to the snippets folder and sorted."""
+    names = list_folder(os.path.join(find_snippets_folder(), FOLDER))
+    return sorted(f"{FOLDER}/{name}" for name in names if name.endswith(".sh"))
+
+
+@cache
+def load_definitions() -> dict[str, Definition]:
+    """Returns all shared functions and awk fragments by name, in the order of their files."""
+    return dict(found for file in list_library_files() for found in _read_definitions(file))
+
+
+def _read_definitions(file: str) -> Iterator[tuple[str, Definition]]:
+    source = read_normalized_bytes(os.path.join(find_snippets_folder(), file)).decode()
+    for function, text in split_functions(source):
+        fragment = _AWK_FRAGMENT.search(text)
+        if name := function or (fragment[1] if fragment else ""):
+            line = source.count("\n", 0, source.index(text)) + 1
+            yield name, Definition(file, line, text.rstrip("\n") + "\n")
+
+
+@cache
+def build_library_graph() -> dict[str, frozenset[str]]:
+    """Maps each shared function or awk fragment to those that it uses."""
+    return {name: find_library_names(one.text) - {name} for name, one in load_definitions().items()}
+
+
+def find_library_names(code: str) -> frozenset[str]:
+    """Returns the shared functions and awk fragments that shell code names itself."""
+    return frozenset(find_mentioned_names(code) & load_definitions().keys())
+
+
+def select_definitions(code: str) -> dict[str, Definition]:
+    """Returns the shared definitions that shell code needs, directly or indirectly, and does not contain."""
+    own = {*_DEFINED_FUNCTION.findall(code), *_AWK_FRAGMENT.findall(code)}
+    graph = {name: used - own for name, used in build_library_graph().items() if name not in own}
+    needed = find_reachable_functions(" ".join(find_library_names(code)), graph)
+    return {name: one for name, one in load_definitions().items() if name in needed}
+
+
+def link_library(code: str) -> str:
+    """Returns the text of the shared definitions that shell code needs, each followed by an empty line."""
+    return "".join(f"{one.text}\n" for one in select_definitions(code).values())
+
+
+def insert_library(script: str, before: str) -> str:
+    """Returns a script with the shared definitions that it needs, above the last line that starts with `before`.
+
+    If there is no such line, as in a custom snippet, they follow the comments at the top.
+    """
+    if not (linked := link_library(script)):
+        return script
+    position = script.rfind(f"\n{before}") + 1 or len(re.split(r"(?m)^(?!#)", script, maxsplit=1)[0])
+    return f"{script[:position]}# --- Readers that all scripts of pvegen share\n\n{linked}{script[position:]}"
+
+
+def find_source_line(file: str, lines: Sequence[str], index: int) -> int:
+    """Returns the line number in a library file of `lines[index]`, a line of a script, or 0 if it is not from there."""
+    for one in load_definitions().values():
+        own = one.text.splitlines() if one.file == file else []
+        for offset, text in enumerate(own):
+            if text == lines[index] and list(lines[index - offset : index - offset + len(own)]) == own:
+                return one.line + offset
+    return 0

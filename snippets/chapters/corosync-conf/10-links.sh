@@ -1,5 +1,0 @@
-# ---------------------------------------------------------------------------
-# Reading corosync.conf.
-# CHAPTER corosync-conf {{ digest }}
-
-{% include "shared/corosync.sh" %}

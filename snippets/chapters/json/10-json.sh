@@ -1,5 +1,0 @@
-# ---------------------------------------------------------------------------
-# Reading JSON.
-# CHAPTER json {{ digest }}
-
-{% include "shared/json.sh" %}

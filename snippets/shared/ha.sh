@@ -1,0 +1,96 @@
+# High availability: its configuration, and the state that the manager publishes after each round (PVE::HA::Config).
+
+# read_ha_resources: prints "SID STATE GROUP" for each resource, as in "vm:100 started -". STATE is the requested one;
+# "enabled" is an alias of the default, "started" (checked_resources_config).
+read_ha_resources() {
+    [ -r /etc/pve/ha/resources.cfg ] || return 0
+    awk "$awk_sections"'
+        { sid = SectionType ":" SectionId }
+        Key == "" { sids[++count] = sid }
+        !((sid, Key) in option) { option[sid, Key] = Value }
+        END {
+            for (number = 1; number <= count; number++) {
+                state = option[sids[number], "state"]
+                group = option[sids[number], "group"]
+                print sids[number], (state ~ /^(enabled)?$/ ? "started" : state), (group == "" ? "-" : group)
+            }
+        }' /etc/pve/ha/resources.cfg
+}
+
+# has_ha: returns whether the cluster has HA resources.
+has_ha() {
+    [ -n "$(read_ha_resources)" ]
+}
+
+# get_requested_ha_state VMID: prints the guest's configured state; nothing if it is not an HA resource.
+get_requested_ha_state() {
+    read_ha_resources | awk -v id="$1" '$1 == "vm:" id || $1 == "ct:" id { print $2 }'
+}
+
+# is_ha_guest VMID: returns whether requests for this guest go through HA (vm_is_ha_managed).
+is_ha_guest() {
+    case $(get_requested_ha_state "$1") in '' | ignored) false ;; *) [ "$(get_disarm_mode)" != ignore ] ;; esac
+}
+
+# list_restricted_nodes VMID: prints the only nodes on which HA may run the guest; nothing if any node will do.
+# Proxmox VE 9 has strict node affinity rules for that, earlier versions have restricted groups.
+list_restricted_nodes() {
+    for ha_file in resources groups rules; do
+        read_sections "/etc/pve/ha/$ha_file.cfg"
+    done | awk -v id="$1" '
+        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
+        $2 == "node-affinity" && $3 == "resources" && $4 ~ "(^|[:,])" id "(,|$)" { applies[$2, $1] = 1 }
+        $3 == "nodes" { nodes[$2, $1] = $4 }
+        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
+        $3 == "disable" { disabled[$2, $1] = $4 }
+        END { for (rule in applies) if (strict[rule] == 1 && disabled[rule] != 1) print nodes[rule] }' |
+        tr , '\n' | sed 's/:.*//'
+}
+
+# read_ha_status: prints the manager's status as flatten_json does. It fails if there is none, or it cannot be read.
+read_ha_status() {
+    read_json /etc/pve/ha/manager_status
+}
+
+# get_ha_status PATH: prints a value of the manager's status.
+get_ha_status() {
+    read_ha_status | select_value "$1"
+}
+
+# read_ha_services: prints "SID NODE STATE TARGET UID" for each resource that the manager tracks, with "-" for a value
+# that is not set. It fails like read_ha_status.
+read_ha_services() {
+    ha_status_lines=$(read_ha_status) || return 1
+    printf '%s\n' "$ha_status_lines" | awk '
+        function get(sid, key) { return (sid, key) in value ? value[sid, key] : "-" }
+        split($1, path, "/") == 4 && path[2] == "service_status" && $2 != "null" {
+            if (!seen[path[3]]++) sids[++count] = path[3]
+            value[path[3], path[4]] = $2
+        }
+        END {
+            for (number = 1; number <= count; number++) {
+                sid = sids[number]
+                print sid, get(sid, "node"), get(sid, "state"), get(sid, "target"), get(sid, "uid")
+            }
+        }'
+}
+
+# read_ha_nodes: prints "NODE STATE" for each node that the manager knows, as in "pve1 maintenance".
+read_ha_nodes() {
+    read_ha_status | sed -n 's|^/node_status/||p'
+}
+
+# get_disarm_mode: prints "freeze" or "ignore" if HA is disarmed, or about to be.
+get_disarm_mode() {
+    get_ha_status /disarm/mode
+}
+
+# is_ha_disarmed: returns whether all nodes have released their watchdogs (handle_disarm in PVE::HA::Manager).
+is_ha_disarmed() {
+    [ "$(get_ha_status /disarm/state)" = disarmed ]
+}
+
+# get_lrm_mode NODE: prints the mode of the node's resource manager, such as "active" or "restart", or nothing.
+get_lrm_mode() {
+    read_json "/etc/pve/nodes/$1/lrm_status" | select_value /mode
+}

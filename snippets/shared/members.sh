@@ -1,0 +1,105 @@
+# The members of the cluster and its quorum, as pmxcfs and corosync see them now.
+
+# members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.
+members() {
+    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
+}
+
+# awk_members: defines format_members(TEXT), which returns the records of parse_members. pmxcfs writes one flat object
+# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). They are told apart by their keys,
+# because a node may be named "cluster". A read that overlaps an update can repeat the last nodes.
+awk_members='
+    function get_member_field(object, key) {
+        if (!match(object, "\"" key "\":[^,{}]+")) return "-"
+        object = substr(object, RSTART + length(key) + 3, RLENGTH - length(key) - 3)
+        gsub(/"/, "", object)
+        return object == "" ? "-" : object
+    }
+    function format_members(text,    records, object, name, seen) {
+        gsub(/[ \t\r\n]/, "", text)
+        if (text ~ /^[{][^{]*"version":/) records = "version " get_member_field(text, "version") "\n"
+        while (match(text, /"[^"]*":[{][^{}]*[}]/)) {
+            object = substr(text, RSTART, RLENGTH)
+            text = substr(text, RSTART + RLENGTH)
+            name = substr(object, 2, index(object, "\":") - 2)
+            object = substr(object, length(name) + 4)
+            if (object ~ /"quorate":/)
+                records = records "cluster " get_member_field(object, "name") " " \
+                    get_member_field(object, "quorate") "\n"
+            else if (object ~ /"online":/ && !seen[name]++)
+                records = records "node " name " " get_member_field(object, "id") " " \
+                    get_member_field(object, "online") " " get_member_field(object, "ip") "\n"
+        }
+        return records
+    }
+'
+
+# parse_members <.MEMBERS: prints "version NUMBER", and in a cluster "cluster NAME QUORATE" and, for each member,
+# "node NAME ID ONLINE ADDRESS". QUORATE and ONLINE are 1 or 0. A value that is not known is "-".
+parse_members() {
+    awk "$awk_members"'{ text = text $0 } END { printf "%s", format_members(text) }'
+}
+
+# read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
+read_members() {
+    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+}
+
+# has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
+has_quorum() {
+    is_quorate_view "$(read_members)" "${1:-}"
+}
+
+# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node.
+is_quorate_view() {
+    while read -r view_kind view_name view_quorate; do
+        if [ "$view_kind $view_name $view_quorate" = "cluster ${2:-$view_name} 1" ]; then return 0; fi
+    done <<END
+$1
+END
+    return 1
+}
+
+# list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
+list_member_nodes() {
+    read_members | awk -v wanted="${1:-}" '
+        $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
+}
+
+# is_up NODE: returns whether this node sees that member online.
+is_up() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $4 == 1 { found = 1 } END { exit !found }'
+}
+
+# get_member_address NODE: prints the address that the member has announced, or nothing.
+get_member_address() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
+}
+
+# parse_votes <STATUS: reads the output of "corosync-quorumtool -s" or "pvecm status". It prints "expected VOTES",
+# "total VOTES", "quorum VOTES", "own VOTES FLAGS" and, if there is one, "qdevice VOTES". FLAGS are those of this node's
+# connection to the QDevice, such as A,V,NMW, or "-" (display_nodes_data in corosync-quorumtool.c).
+parse_votes() {
+    awk '
+        /^Expected votes:/ { print "expected", $3 }
+        /^Total votes:/ { print "total", $3 }
+        /^Quorum:/ { print "quorum", $2 }
+        $NF == "(local)" { print "own", $2, ($3 ~ /^(N?A,N?V,N?MW|NR)$/ ? $3 : "-") }
+        $1 ~ /^0(x0+)?$/ && $3 == "Qdevice" { print "qdevice", $2 }'
+}
+
+# read_votes: prints the records of parse_votes; nothing if corosync is not running. The options are those of pvecm.
+read_votes() {
+    corosync-quorumtool -siH 2>/dev/null | parse_votes
+}
+
+# get_votes expected|total|quorum|own: prints that number.
+get_votes() {
+    read_votes | awk -v kind="$1" '$1 == kind { print $2 }'
+}
+
+# parse_link_states <STATISTICS: reads the output of "corosync-cmapctl -m stats", and prints "NODEID LINK CONNECTED" for
+# each link that corosync has loaded. It has only one link for this node itself (stats_knet_add_member in stats.c).
+parse_link_states() {
+    sed -n 's/^stats[.]knet[.]node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = \([01]\)$/\1 \2 \3/p'
+}

@@ -1,0 +1,40 @@
+# The section files in /etc/pve: storage.cfg, jobs.cfg, replication.cfg, those of HA, the mappings, and so on.
+
+# awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
+# is empty on a header. An option without a value is a boolean that is set, and an empty line ends a section
+# (parse_config and check_value in PVE::SectionConfig). A header is "TYPE: ID". A mapping has only the ID, and gets the
+# type "id"; a metric server may have only "TYPE:" (parse_section_header in PVE::Mapping::PCI and PVE::Status::Plugin).
+# shellcheck disable=SC2016 # awk text
+awk_sections='
+    FNR == 1 || $0 == "" { SectionId = "" }
+    { sub(/[ \t\r]+$/, "") }
+    /^[ \t]*(#|$)/ || /^[ \t]/ && SectionId == "" { next }
+    /^[ \t]/ {
+        Key = Value = $0
+        sub(/^[ \t]+/, "", Key)
+        sub(/[ \t].*/, "", Key)
+        sub(/^[ \t]+[^ \t]+[ \t]*/, "", Value)
+        if (Value == "") Value = "1"
+    }
+    /^[^ \t]/ {
+        if ($0 !~ /^[^ \t:]+(:[ \t]*[^ \t]*)?$/) next
+        Key = Value = ""
+        SectionType = index($0, ":") ? tolower(substr($0, 1, index($0, ":") - 1)) : "id"
+        SectionId = $0 ""
+        sub(/^[^:]*:[ \t]*/, "", SectionId)
+        if (SectionId == "") SectionId = SectionType
+    }
+'
+
+# read_sections FILE: prints "ID TYPE" for each section, followed by "ID TYPE KEY VALUE" for each of its options. A
+# missing file has no sections.
+read_sections() {
+    [ -r "$1" ] || return 0
+    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+}
+
+# get_section_value FILE ID KEY: prints the value of an option, or nothing. Proxmox VE ignores a repeated option.
+get_section_value() {
+    [ -r "$1" ] || return 0
+    awk -v id="$2" -v key="$3" "$awk_sections"'SectionId == id && Key == key { print Value; exit }' "$1"
+}

@@ -1,0 +1,37 @@
+# Storages and storage replication.
+
+# read_storages: prints the records of parse_storages for this cluster.
+read_storages() {
+    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+}
+
+# parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
+# NODES has commas, or is "-" for all nodes. Some types are always shared, and every node has the storage "local"
+# (parse_config in PVE::Storage::Plugin).
+parse_storages() {
+    awk "$awk_sections"'
+        Key == "" && !(SectionId in type) { ids[++count] = SectionId }
+        Key == "" { type[SectionId] = SectionType }
+        !((SectionId, Key) in option) { option[SectionId, Key] = Value }
+        END {
+            if (!("local" in type)) type[ids[++count] = "local"] = "dir"
+            for (number = 1; number <= count; number++) {
+                id = ids[number]
+                nodes = id == "local" ? "" : option[id, "nodes"]
+                gsub(/[ \t,;]+/, ",", nodes)
+                is_shared = type[id] ~ /^(iscsi|iscsidirect|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
+                if (option[id, "shared"] == "1") is_shared = 1
+                print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
+            }
+        }'
+}
+
+# read_replication_jobs: prints "JOB VMID TARGET" for each replication job (PVE::ReplicationConfig).
+read_replication_jobs() {
+    read_sections /etc/pve/replication.cfg | awk '$3 == "target" { print $1, substr($1, 1, index($1, "-") - 1), $4 }'
+}
+
+# list_replication_targets VMID: prints the nodes that the guest's disks are replicated to.
+list_replication_targets() {
+    read_replication_jobs | awk -v guest="$1" '$2 == guest { print $3 }'
+}
