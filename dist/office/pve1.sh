@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cf3bbb3522c82e6b438e6e7bb1db4b7f5ce48e579502ba402a5eaca4c973dc49'
+digest='30f4aa68cea43f8156daf42340a99cf452b49b9bce9ab13e67441a7bb3cfafb6'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -99,6 +99,8 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
@@ -957,7 +959,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 4313db000634cebe2c7859d9a04ea2eed93d3e75416e9cf2aa6f16ccc8cd4e41
+# RUNTIME 0.5.0 ifupdown2 7007a1eacce5903e293feaeaa8a89dd441124e4b90dd89f4c29512a6b8d16db0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -965,7 +967,7 @@ list_boot_guests() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ac09573cad92ca41f179c22ec05ecde273db33804fd6fb4ef557ec76791117c3
+# HANDS 39976d0e1ff5e7a5955df3146356c66c61bdff873447d877e6aa2ddd2a599438
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -1052,6 +1054,7 @@ run() {
     log_command "$run_file" "$@"
     "$@" </dev/null >"$run_file" 2>&1 8>&-
     run_status=$?
+    forget_answers
     run_output=$(tail -n 5 "$run_file")
     if [ -n "$run_output" ]; then out "$(margin '    #   ' "$(cat "$run_file")")" lines; fi
     if [ "$run_file" != /dev/null ]; then rm -f "$run_file"; fi
@@ -1911,6 +1914,7 @@ main() {
     receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0
     is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
+    forget_answers
     read_call "$@"
     cd /
     umask 022
@@ -1979,7 +1983,10 @@ step() {
     fi
     # The host's requirements are always tested.
     if [ "$phase $1" != 'need host' ] && ! comes_to "$1"; then return 1; fi
-    if [ "$phase $call" = 'want apply' ]; then need_pve_answers; fi
+    if [ "$phase $call" = 'want apply' ]; then
+        forget_answers
+        need_pve_answers
+    fi
     step=$1 touched='' on_change=''
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
 }
@@ -2326,6 +2333,7 @@ differs() {
             require_planned "$@"
             shift 3
             with_commands_allowed "$@" || stop "$differs_what: $differs_how failed" '' "${run_output:-}"
+            forget_answers
             # A function that reports its own result clears $differs_how.
             if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi
             ;;
@@ -2471,6 +2479,7 @@ within() {
     within_left=$1 within_since=''
     shift
     until "$@"; do
+        forget_answers
         read -r within_now _ </proc/uptime # unaffected by changes of the system time
         within_since=${within_since:-${within_now%%.*}} # try at least twice, even if one try is slow
         if [ $((${within_now%%.*} - within_since)) -ge "$within_left" ]; then return 1; fi
@@ -3995,9 +4004,7 @@ need_no_rival() {
 # need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
-    pve_version=$(pveversion 2>/dev/null) # pve-manager/VERSION/COMMIT (running kernel: ...)
-    case $pve_version in */*) pve_version=${pve_version#*/} ;; *) pve_version='' ;; esac
-    pve_version=${pve_version%%/*}
+    read_pve_version
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
@@ -4005,12 +4012,20 @@ need_release() {
         is_word "${pve_version%%.*}" "$release_fits"
 }
 
+# read_pve_version: sets $pve_version as pveversion shows it, which takes a second to start. Before version 8 that is
+# "7.4-17", where ALT's package has "7.4.17". It is empty without Proxmox VE.
+read_pve_version() {
+    read_package pve-manager
+    pve_version=${package_version#*:}
+    case $pve_version in *-*) ;; [4-7].*.*) pve_version=${pve_version%.*}-${pve_version##*.} ;; esac
+}
+
 # need_packages NAME...: requires that these packages are installed.
 need_packages() {
-    packages=$line_break$(installed "$@")
+    query_packages "$@"
     missing=''
     for package in "$@"; do
-        case $packages in *"${line_break}installed $package "*) ;; *) missing="$missing$package " ;; esac
+        read_package "$package" || missing="$missing$package "
     done
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
         "packages are installed: $*" "Install the missing packages first: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages] in the description." \
@@ -4023,10 +4038,40 @@ installed() {
         rpm -q --qf 'installed %{NAME} %{VERSION}\n' "$@"
 } 2>/dev/null
 
+# query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one query.
+query_packages() {
+    # A step of the site's own may install packages without "run".
+    if ! has_answer packages || [ "${call:-} ${phase:-}" = 'apply want' ]; then
+        package_records='' queried_packages=''
+    fi
+    for queried_package in "$@"; do
+        shift
+        if ! is_word "$queried_package" "$queried_packages"; then set -- "$@" "$queried_package"; fi
+    done
+    if [ "$#" = 0 ]; then return 0; fi
+    package_records=$package_records$line_break$(installed "$@") queried_packages="$queried_packages $*"
+    remember_answer packages
+}
+
+# read_package NAME: returns whether the package is installed. Sets $package_version, also if its installation is
+# unfinished.
+read_package() {
+    query_packages "$1"
+    while read -r package_state package_name package_version; do
+        case "$package_name $package_state" in
+            "$1 installed") return 0 ;;
+            "$1 unpacked" | "$1 half-"* | "$1 triggers-"*) return 1 ;;
+        esac
+    done <<END
+$package_records
+END
+    package_version=''
+    return 1
+}
+
 # package_older NAME VERSION: returns whether the package is installed and older than VERSION.
 package_older() {
-    package_version=$(installed "$1")
-    case $package_version in installed*) package_version=${package_version##* } ;; *) return 1 ;; esac
+    read_package "$1" || return 1
     ! printf '%s\n' "$2" "${package_version#*:}" | tr - . | sort -c -V 2>/dev/null
 }
 
@@ -4042,22 +4087,43 @@ print_login_address() {
     done 2>/dev/null | head -n 1
 }
 
+# --- Asking each question once. A reader keeps its answer in a variable, and reuses it until the node may have changed:
+# after each change, before each step of apply, and between the tries of a wait. A subshell loses what it has read.
+
+# remember_answer NAME: marks the answer of this name as current.
+remember_answer() {
+    current_answers="${current_answers:-} $1"
+}
+
+# has_answer NAME: returns whether the answer of this name is current.
+has_answer() {
+    is_word "$1" "${current_answers:-}"
+}
+
+# forget_answers: makes every reader ask again.
+forget_answers() {
+    current_answers=''
+}
+
 # --- systemd units
 
 # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and $unit_file.
 # $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
 look_at_unit() {
     unit=$1
-    # check changes nothing, so it queries all units once and reuses the result.
-    if [ "$call" != check ]; then
+    # check and verify change nothing, so they query all units at once and reuse the result.
+    if [ "$call" != check ] && [ "$call" != verify ]; then
         seen_units=$(query_units "$1")
-    elif ! is_word "$1" "${seen_units:-}"; then
+    elif ! has_answer units; then
         # shellcheck disable=SC2086 # split into words
         seen_units=$(query_units "$1" $unit_names)
+        remember_answer units
+    elif ! is_word "$1" "$seen_units"; then
+        seen_units=$seen_units$(query_units "$1")
     fi
     # shellcheck disable=SC2086 # split into words, because dash is slow at cutting long strings
     set -- $seen_units
-    while [ "$#" -gt 6 ] && [ "$1" != "$unit" ]; do shift 6; done
+    while [ "$#" -gt 6 ] && [ "$1" != "$unit" ] && [ "$2" != "$unit" ]; do shift 6; done
     unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
 }
 

@@ -255,6 +255,13 @@ class Sandbox(Machine):
             self._disk_root.write(f"/standin/{name}.new", text.encode())  # a mock may read it right now
             os.rename(f"{self._disk_path}/standin/{name}.new", f"{self._disk_path}/standin/settings/{name}")
 
+    def set_pve_version(self, version: str) -> None:
+        """Changes the version of Proxmox VE, as in "7.4-3", both for the mocks and in the package database."""
+        self.setting("pve-version", version)
+        # ALT's package has a dot in place of the hyphen, and a release of its own.
+        script = f"/^pve-manager /{{s/ .*-alt/ {version.replace('-', '.')}-alt/;t;s/ .*/ {version}/}}"
+        self.run(["sed", "-i", script, "/var/lib/standin/packages"]).check()
+
     def set_unit(self, name: str, **keys: str) -> None:
         """Creates a unit or changes an existing one. KEYS are keys of its unit file (ExecStart="false", ...)."""
         own = {key: value for key, value in self.system.units.get(name, {}).items() if key[0].isupper()}

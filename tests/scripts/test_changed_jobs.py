@@ -23,7 +23,7 @@ keep_last = 7
 def test_apply_corrects_a_changed_key_of_a_backup_job(make: Make, pve: str) -> None:
     notes = 'notes_template = "{{guestname}}"\n' if pve == "7.4-3" else ""
     box = make(support.ONE.format(target="pve-7") + JOB + notes)
-    box.setting("pve-version", pve)
+    box.set_pve_version(pve)
     support.apply(box).expect(0)
     box.run("sed -i 's/mode stop/mode suspend/; s/{{guestname}}/{{node}}/' /etc/pve/jobs.cfg").check()
     support.apply(box).expect(0)

@@ -105,10 +105,10 @@ def add_leftover_guest(nodes: Nodes) -> Iterator[None]:
 
 
 def change_member_major_version(nodes: Nodes) -> Iterator[None]:
-    version = nodes["pve1"].system.settings["pve-version"]
-    nodes["pve1"].setting("pve-version", "7.4-1/abcdef12")
+    version = nodes["pve1"].system.settings["pve-version"].partition("/")[0]
+    nodes["pve1"].set_pve_version("8.4.1")
     yield
-    nodes["pve1"].setting("pve-version", version)
+    nodes["pve1"].set_pve_version(version)
 
 
 def change_known_host_key(nodes: Nodes) -> Iterator[None]:
@@ -157,7 +157,7 @@ CONDITIONS: dict[str, tuple[Condition, str]] = {
     "another_node_offline": (add_offline_node, "a node of the cluster is offline"),
     "listed_already": (add_stale_node_entry, "the cluster already lists pve2, but"),
     "guests_are_left": (add_leftover_guest, "pve1 still has guests of an earlier pve2"),
-    "other_series": (change_member_major_version, "pve1 runs Proxmox VE 7.4-1, but this node"),
+    "other_series": (change_member_major_version, "pve1 runs Proxmox VE 8.4.1, but this node"),
     "address_taken": (occupy_address, "a node of the cluster already has the address 10.0.0.252"),
     "same_machine_id": (clone_machine_id, "the same machine ID or SSH host key as pve1: one is a clone of the other"),
     "same_host_key": (clone_host_key, "the same machine ID or SSH host key as pve1"),
@@ -227,7 +227,7 @@ def test_delnode_is_not_suggested_for_an_online_node_with_the_same_name(unjoined
     next(made)
     online = 's/"pve2":{"id":\\([0-9]*\\),"online":0/"pve2":{"id":\\1,"online":1/'
     ssh = f"""#!/bin/sh
-        case " $* " in *pveversion*) /usr/bin/ssh "$@" | sed '{online}' ;; *) exec /usr/bin/ssh "$@" ;; esac
+        case " $* " in *pve-manager*) /usr/bin/ssh "$@" | sed '{online}' ;; *) exec /usr/bin/ssh "$@" ;; esac
         """
     box.put("/usr/sbin/ssh", ssh, 0o755)
     try:

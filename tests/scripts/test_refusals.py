@@ -172,12 +172,13 @@ def test_a_different_distribution_is_refused(make: Make) -> None:
 
 
 @pytest.mark.trap("B10")
-@pytest.mark.parametrize("version", ["5.1-35/722cc488", "44.1/0"])
+@pytest.mark.parametrize("version", ["5.1-35", "44.1"])
 def test_a_different_pve_major_version_is_refused(make: Make, version: str) -> None:
-    box = make(held=HELD, settings={"pve-version": version})
+    box = make(held=HELD)
+    box.set_pve_version(version)
     run = assert_refused(
         box,
-        f"needs Proxmox VE 4 and ALT * in /etc/altlinux-release; found: ALT Linux Server V 8.0 (p8), {version.split('/')[0]}",
+        f"needs Proxmox VE 4 and ALT * in /etc/altlinux-release; found: ALT Linux Server V 8.0 (p8), {version}",
     )
     assert "pvegen targets" in get_help(run, "Proxmox VE")
 
@@ -335,8 +336,9 @@ def test_a_script_runs_from_a_pipe_or_a_path_with_spaces_unless_it_is_damaged(ma
 
 
 def test_all_reasons_for_a_refusal_are_reported_in_one_run(make: Make) -> None:
-    box = make(held=HELD, settings={"pve-version": "5.1-35/722cc488"}, nics={"eth1": []})
-    remove_packages(box, "pve-manager")
+    box = make(held=HELD, nics={"eth1": []})
+    box.set_pve_version("5.1-35")
+    remove_packages(box, "pve-cluster")
     add_unit(box, "NetworkManager")
     box.run("rm /usr/sbin/brctl; ln -s /tmp/hosts /etc/hosts.new; mv /etc/hosts.new /etc/hosts").check()
     assert_refused(

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='142f019ff4a0a50c9e266269a334705a40854e6ccdcb07a2e94810314fe3d1d2'
+digest='050d5692448761e3386c0df36a6bfef10f7eaaaf6c3e7f6926d10d6723df1821'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -102,6 +102,8 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    query_packages pve-manager pve-cluster openssh-server openssh-clients
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
     need_packages pve-manager pve-cluster openssh-server openssh-clients

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4b3c2ed4fc0ed4bfaaf908546fc0d385b66b55a47abead8061a4e0d9313589e9'
+digest='787bec44db651d5494669f73580e2a4a1df0584df6bcc7bede028385a7738027'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -101,6 +101,8 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    query_packages pve-manager pve-cluster openssh-server openssh-clients
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
     need_packages pve-manager pve-cluster openssh-server openssh-clients

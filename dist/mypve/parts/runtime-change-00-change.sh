@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 3e90ecce29781808c365ca6a7ccb7183e5d8aca553cb4d21b38f01dd6a655ff7
+# HANDS aa59db4f0b4867a59450f0cd2bb390e54d91aca01b5c79a5d2e044eb40ad6be7
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

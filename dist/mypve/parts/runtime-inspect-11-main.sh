@@ -13,6 +13,7 @@ main() {
     receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0
     is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
+    forget_answers
     read_call "$@"
     cd /
     umask 022
@@ -81,7 +82,10 @@ step() {
     fi
     # The host's requirements are always tested.
     if [ "$phase $1" != 'need host' ] && ! comes_to "$1"; then return 1; fi
-    if [ "$phase $call" = 'want apply' ]; then need_pve_answers; fi
+    if [ "$phase $call" = 'want apply' ]; then
+        forget_answers
+        need_pve_answers
+    fi
     step=$1 touched='' on_change=''
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
 }

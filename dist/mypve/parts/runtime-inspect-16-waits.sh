@@ -35,6 +35,7 @@ within() {
     within_left=$1 within_since=''
     shift
     until "$@"; do
+        forget_answers
         read -r within_now _ </proc/uptime # unaffected by changes of the system time
         within_since=${within_since:-${within_now%%.*}} # try at least twice, even if one try is slow
         if [ $((${within_now%%.*} - within_since)) -ge "$within_left" ]; then return 1; fi

@@ -4,16 +4,19 @@
 # $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
 look_at_unit() {
     unit=$1
-    # check changes nothing, so it queries all units once and reuses the result.
-    if [ "$call" != check ]; then
+    # check and verify change nothing, so they query all units at once and reuse the result.
+    if [ "$call" != check ] && [ "$call" != verify ]; then
         seen_units=$(query_units "$1")
-    elif ! is_word "$1" "${seen_units:-}"; then
+    elif ! has_answer units; then
         # shellcheck disable=SC2086 # split into words
         seen_units=$(query_units "$1" $unit_names)
+        remember_answer units
+    elif ! is_word "$1" "$seen_units"; then
+        seen_units=$seen_units$(query_units "$1")
     fi
     # shellcheck disable=SC2086 # split into words, because dash is slow at cutting long strings
     set -- $seen_units
-    while [ "$#" -gt 6 ] && [ "$1" != "$unit" ]; do shift 6; done
+    while [ "$#" -gt 6 ] && [ "$1" != "$unit" ] && [ "$2" != "$unit" ]; do shift 6; done
     unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
 }
 

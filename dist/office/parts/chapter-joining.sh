@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 3643b69daae3630b4ca90a803c30a7d0470e54749e320d22f20c90a837e35ee0
+# CHAPTER joining 224a259f701d0854c658537bf56e1ccc5ce53f1c83d4327d3b96e805ac8464fd
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -114,7 +114,7 @@ print_member_query() {
     cat <<END
 echo
 date '+time %s'
-pveversion | sed 's/^pve-manager./version /'
+dpkg-query -W -f 'version \${Version}\\n' pve-manager 2>/dev/null || rpm -q --qf 'version %{VERSION}\\n' pve-manager
 echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed 's/^/corosync.conf /' /etc/pve/corosync.conf
 sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
@@ -131,7 +131,6 @@ END
 judge_member() {
     if [ "$answer" != in ]; then return 1; fi
     version_there=$(get_member_value version)
-    version_here=$(pveversion | sed 's/^pve-manager.//')
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
     seconds=$(get_member_value time)
     seconds=$(($(date +%s) - ${seconds:-0}))
@@ -156,8 +155,8 @@ judge_member() {
         wrong='a node of the cluster is offline' wrong_do='Only one node can join at a time: wait until the other join has finished, or start the missing node first. See on the member: pvecm nodes'
     elif member_state_matches 'qdevice yes'; then
         wrong="the cluster of $join_member has a QDevice, which must be removed before a node joins" wrong_do="Run on $join_member: pvecm qdevice remove; then run apply here again. After the last join: pvecm qdevice setup, with the same address as before."
-    elif [ "${version_there%%.*}" != "${version_here%%.*}" ]; then
-        wrong="$join_member runs Proxmox VE ${version_there%%/*}, but this node runs ${version_here%%/*}" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
+    elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
+        wrong="$join_member runs Proxmox VE $version_there, but this node runs $pve_version" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
         wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do='Certificates and tickets would be rejected. Compare the output of date on both nodes, and check their time services.'
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cf3bbb3522c82e6b438e6e7bb1db4b7f5ce48e579502ba402a5eaca4c973dc49'
+digest='30f4aa68cea43f8156daf42340a99cf452b49b9bce9ab13e67441a7bb3cfafb6'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -99,6 +99,8 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9299ce0bd53a953987b0e68b24dc0bf79ef9f121835e8f9e2bbe3bd165212dbc'
+digest='0b72bdc5b031842e4d2258e13a8e50838cafb6e157ad420a502bf7860e2443a0'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -98,6 +98,8 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client

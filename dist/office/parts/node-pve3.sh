@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='35045b70827d6c4c39fde6d38f4052fb4175fb5720f99263544a3a85f3067f24'
+digest='dafac6d512e277fd1ca47e2610c9d25533fe7d34a39325f9e252ff6018f1fda1'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -98,6 +98,8 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client

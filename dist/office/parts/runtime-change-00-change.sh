@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ac09573cad92ca41f179c22ec05ecde273db33804fd6fb4ef557ec76791117c3
+# HANDS 39976d0e1ff5e7a5955df3146356c66c61bdff873447d877e6aa2ddd2a599438
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

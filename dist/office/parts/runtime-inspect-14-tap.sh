@@ -130,6 +130,7 @@ differs() {
             require_planned "$@"
             shift 3
             with_commands_allowed "$@" || stop "$differs_what: $differs_how failed" '' "${run_output:-}"
+            forget_answers
             # A function that reports its own result clears $differs_how.
             if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi
             ;;

@@ -193,7 +193,6 @@ describe_start_osd() {
 
 # has_osd_activation_ended: returns whether systemd is no longer starting the OSD, as it does right after a boot.
 has_osd_activation_ended() {
-    seen_units='' # check would reuse the previous answer
     look_at_unit "$osd_boot_unit"
     [ "$unit_state" != busy ]
 }

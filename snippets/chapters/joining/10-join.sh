@@ -112,7 +112,7 @@ print_member_query() {
     cat <<END
 echo
 date '+time %s'
-pveversion | sed 's/^pve-manager./version /'
+dpkg-query -W -f 'version \${Version}\\n' pve-manager 2>/dev/null || rpm -q --qf 'version %{VERSION}\\n' pve-manager
 echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed 's/^/corosync.conf /' /etc/pve/corosync.conf
 sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
@@ -129,7 +129,6 @@ END
 judge_member() {
     if [ "$answer" != in ]; then return 1; fi
     version_there=$(get_member_value version)
-    version_here=$(pveversion | sed 's/^pve-manager.//')
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
     seconds=$(get_member_value time)
     seconds=$(($(date +%s) - ${seconds:-0}))
@@ -154,8 +153,8 @@ judge_member() {
         wrong={{ m("join.offline") }} wrong_do={{ m("join.offline_do") }}
     elif member_state_matches 'qdevice yes'; then
         wrong={{ m("join.qdevice", member=v("$join_member")) }} wrong_do={{ m("join.qdevice_do", member=v("$join_member")) }}
-    elif [ "${version_there%%.*}" != "${version_here%%.*}" ]; then
-        wrong={{ m("join.versions", member=v("$join_member"), theirs=v("${version_there%%/*}"), ours=v("${version_here%%/*}")) }} wrong_do={{ m("join.versions_do") }}
+    elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
+        wrong={{ m("join.versions", member=v("$join_member"), theirs=v("$version_there"), ours=v("$pve_version")) }} wrong_do={{ m("join.versions_do") }}
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
         wrong={{ m("join.clock", seconds=v("${seconds#-}"), member=v("$join_member")) }} wrong_do={{ m("join.clock_do") }}
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then

@@ -68,6 +68,7 @@ run() {
     log_command "$run_file" "$@"
     "$@" </dev/null >"$run_file" 2>&1 8>&-
     run_status=$?
+    forget_answers
     run_output=$(tail -n 5 "$run_file")
     if [ -n "$run_output" ]; then out "$(margin '    #   ' "$(cat "$run_file")")" lines; fi
     if [ "$run_file" != /dev/null ]; then rm -f "$run_file"; fi

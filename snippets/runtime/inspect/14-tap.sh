@@ -130,6 +130,7 @@ differs() {
             require_planned "$@"
             shift 3
             with_commands_allowed "$@" || stop {{ m("run.hand_failed", what=v("$differs_what"), how=v("$differs_how")) }} '' "${run_output:-}"
+            forget_answers
             # A function that reports its own result clears $differs_how.
             if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi
             ;;

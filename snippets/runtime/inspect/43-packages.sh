@@ -1,21 +1,27 @@
 # need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
-    pve_version=$(pveversion 2>/dev/null) # pve-manager/VERSION/COMMIT (running kernel: ...)
-    case $pve_version in */*) pve_version=${pve_version#*/} ;; *) pve_version='' ;; esac
-    pve_version=${pve_version%%/*}
+    read_pve_version
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     need {{ check("need.release", file=v("$1"), wanted=v("$2"), series=v("${3:--}"), found=v("$release"), version=v("${pve_version:--}")) }} {{ m("need.release_do", target=v("$target")) }} \
         is_word "${pve_version%%.*}" "$release_fits"
 }
 
+# read_pve_version: sets $pve_version as pveversion shows it, which takes a second to start. Before version 8 that is
+# "7.4-17", where ALT's package has "7.4.17". It is empty without Proxmox VE.
+read_pve_version() {
+    read_package pve-manager
+    pve_version=${package_version#*:}
+    case $pve_version in *-*) ;; [4-7].*.*) pve_version=${pve_version%.*}-${pve_version##*.} ;; esac
+}
+
 # need_packages NAME...: requires that these packages are installed.
 need_packages() {
-    packages=$line_break$(installed "$@")
+    query_packages "$@"
     missing=''
     for package in "$@"; do
-        case $packages in *"${line_break}installed $package "*) ;; *) missing="$missing$package " ;; esac
+        read_package "$package" || missing="$missing$package "
     done
     need {{ check("need.packages", names=v("$*"), missing=v("${missing% }")) }} {{ m("need.packages_do", names=v("${missing% }")) }} \
         test -z "$missing"
@@ -27,9 +33,39 @@ installed() {
         rpm -q --qf 'installed %{NAME} %{VERSION}\n' "$@"
 } 2>/dev/null
 
+# query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one query.
+query_packages() {
+    # A step of the site's own may install packages without "run".
+    if ! has_answer packages || [ "${call:-} ${phase:-}" = 'apply want' ]; then
+        package_records='' queried_packages=''
+    fi
+    for queried_package in "$@"; do
+        shift
+        if ! is_word "$queried_package" "$queried_packages"; then set -- "$@" "$queried_package"; fi
+    done
+    if [ "$#" = 0 ]; then return 0; fi
+    package_records=$package_records$line_break$(installed "$@") queried_packages="$queried_packages $*"
+    remember_answer packages
+}
+
+# read_package NAME: returns whether the package is installed. Sets $package_version, also if its installation is
+# unfinished.
+read_package() {
+    query_packages "$1"
+    while read -r package_state package_name package_version; do
+        case "$package_name $package_state" in
+            "$1 installed") return 0 ;;
+            "$1 unpacked" | "$1 half-"* | "$1 triggers-"*) return 1 ;;
+        esac
+    done <<END
+$package_records
+END
+    package_version=''
+    return 1
+}
+
 # package_older NAME VERSION: returns whether the package is installed and older than VERSION.
 package_older() {
-    package_version=$(installed "$1")
-    case $package_version in installed*) package_version=${package_version##* } ;; *) return 1 ;; esac
+    read_package "$1" || return 1
     ! printf '%s\n' "$2" "${package_version#*:}" | tr - . | sort -c -V 2>/dev/null
 }

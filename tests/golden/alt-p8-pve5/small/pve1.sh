@@ -34,6 +34,8 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    query_packages pve-manager pve-cluster openssh-server openssh-clients
     need_release /etc/altlinux-release 'ALT *' '5' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed
     need_packages pve-manager pve-cluster openssh-server openssh-clients

@@ -1,0 +1,18 @@
+# --- Asking each question once. A reader keeps its answer in a variable, and reuses it until the node may have changed:
+# after each change, before each step of apply, and between the tries of a wait. A subshell loses what it has read.
+
+# remember_answer NAME: marks the answer of this name as current.
+remember_answer() {
+    current_answers="${current_answers:-} $1"
+}
+
+# has_answer NAME: returns whether the answer of this name is current.
+has_answer() {
+    is_word "$1" "${current_answers:-}"
+}
+
+# forget_answers: makes every reader ask again.
+forget_answers() {
+    current_answers=''
+}
+
