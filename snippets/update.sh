@@ -20,18 +20,25 @@ set -u
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root
 umask 022
 
+cluster={{ cluster | string }}
+{% if not is_cluster %}
+described_node={{ first_node | string }}
+{% endif %}
 # The range of described Proxmox VE major versions, the name of their OS release, and that of the previous one.
 oldest_major={{ series | string }} newest_major={{ newest | string }} suite={{ suite | string }} previous_suite={{ older | string }}
 {% if not by_rpm %}
 # Proxmox's checker for this upgrade, and the Ceph release that both versions support.
 checker={{ checker | string }} ceph_release={{ ceph | string }}
 debian_major={{ debian | string }}
+described_roles={{ roles | string }}
 {% endif %}
 here=$(uname -n)
 here=${here%%.*}
 # The update lock is a file named after the node that is being updated. Its lines are notes, see take_update_lock.
 lock_dir=/etc/pve/pvegen-update
 lock=$lock_dir/$here
+# This marker exists from the start of an upgrade until all nodes have the same release. The node scripts read it.
+upgrade_marker=/etc/pve/pvegen-upgrade
 # The APT sources of the next release are staged here until its packages are installed. APT ignores the two markers.
 staged_sources=/etc/apt/$suite
 upgrade_started=$staged_sources/begun.save upgrade_paused=$staged_sources/paused.save
@@ -45,6 +52,8 @@ node_script=$(dirname "$0")/$here.sh
 {% include 'update/change/commands.sh' %}
 
 {% include 'update/change/locks.sh' %}
+
+{% include 'update/change/upgrade.sh' %}
 
 {% include 'update/change/guests.sh' %}
 
@@ -65,6 +74,8 @@ node_script=$(dirname "$0")/$here.sh
 {% include 'update/inspect/dialog.sh' %}
 
 {% include 'update/inspect/cluster.sh' %}
+
+{% include 'update/inspect/identity.sh' %}
 
 {% include 'update/inspect/notes.sh' %}
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='787bec44db651d5494669f73580e2a4a1df0584df6bcc7bede028385a7738027'
+digest='8735edb9fae505efb4ed978676e0a0b03bd33ab04d174cf3121b3e6b1cd05f9b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1381,7 +1381,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 817a07100d95d273eb0e9992160089d2f909268d8c4cf8a11ab8550b7ec2da4c
+# RUNTIME 0.5.0 etcnet ae44a5644871a10375bc6a77f30a57eb89a34033fb089796db4fca33027943ed
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4422,12 +4422,31 @@ need_no_rival() {
         test -z "$rivals"
 }
 
+# --- A major upgrade, during which the nodes have different releases
+
+# is_upgrade_under_way: returns whether update.sh has begun an upgrade, and not finished it on all nodes.
+is_upgrade_under_way() {
+    [ -e /etc/pve/pvegen-upgrade ]
+}
+
+# report_upgrade COMMAND...: reports an upgrade that is under way, and fails if there is none. The command returns
+# whether this script is for the node's present release.
+report_upgrade() {
+    [ "$phase" = need ] && is_upgrade_under_way || return 1
+    if "$@"; then
+        note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+    else
+        need_failed --fault "upgrade.other_release|target=$target" "an upgrade is under way, and this node does not run $target at present" 'Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+    fi
+}
+
 # need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
     read_pve_version
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
+    if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
         "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, or Proxmox VE is not installed yet, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
         is_word "${pve_version%%.*}" "$release_fits"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dafac6d512e277fd1ca47e2610c9d25533fe7d34a39325f9e252ff6018f1fda1'
+digest='c6ad9d32d730c052581317b2cdebf8d94e2f0e05685d021e2ccda29a8fef7482'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1259,7 +1259,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 7007a1eacce5903e293feaeaa8a89dd441124e4b90dd89f4c29512a6b8d16db0
+# RUNTIME 0.5.0 ifupdown2 013af0d647fc0b08a20e1f02f3e4760c24a11b210ffe34a893d72718eca69630
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4301,12 +4301,31 @@ need_no_rival() {
         test -z "$rivals"
 }
 
+# --- A major upgrade, during which the nodes have different releases
+
+# is_upgrade_under_way: returns whether update.sh has begun an upgrade, and not finished it on all nodes.
+is_upgrade_under_way() {
+    [ -e /etc/pve/pvegen-upgrade ]
+}
+
+# report_upgrade COMMAND...: reports an upgrade that is under way, and fails if there is none. The command returns
+# whether this script is for the node's present release.
+report_upgrade() {
+    [ "$phase" = need ] && is_upgrade_under_way || return 1
+    if "$@"; then
+        note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+    else
+        need_failed --fault "upgrade.other_release|target=$target" "an upgrade is under way, and this node does not run $target at present" 'Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+    fi
+}
+
 # need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
     read_pve_version
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
+    if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
         "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, or Proxmox VE is not installed yet, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
         is_word "${pve_version%%.*}" "$release_fits"

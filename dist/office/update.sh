@@ -17,16 +17,20 @@ set -u
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root
 umask 022
 
+cluster='office'
 # The range of described Proxmox VE major versions, the name of their OS release, and that of the previous one.
 oldest_major='9' newest_major='9' suite='trixie' previous_suite='bookworm'
 # Proxmox's checker for this upgrade, and the Ceph release that both versions support.
 checker='pve8to9' ceph_release='squid'
 debian_major='13'
+described_roles=''
 here=$(uname -n)
 here=${here%%.*}
 # The update lock is a file named after the node that is being updated. Its lines are notes, see take_update_lock.
 lock_dir=/etc/pve/pvegen-update
 lock=$lock_dir/$here
+# This marker exists from the start of an upgrade until all nodes have the same release. The node scripts read it.
+upgrade_marker=/etc/pve/pvegen-upgrade
 # The APT sources of the next release are staged here until its packages are installed. APT ignores the two markers.
 staged_sources=/etc/apt/$suite
 upgrade_started=$staged_sources/begun.save upgrade_paused=$staged_sources/paused.save
@@ -61,6 +65,7 @@ run_guests() {
     add_notes confirmed "$warnings"
     if [ "$kind" = upgrade ] || [ -e "$upgrade_started" ]; then
         add_notes changed release
+        mark_upgrade
     fi
     rm -f "$upgrade_paused"
     download_packages
@@ -131,11 +136,12 @@ run_back() {
         wait_for 3600 'Ceph to recover' is_ceph_healthy ||
             fail "$(describe_ceph_problem). See: ceph -s" "To return the guests anyway: $(format_command 'back force')"
     fi
-    apply_described_sources
+    renew_node_setup
     [ -n "$force" ] || require_no_new_failures
     leave_maintenance
     return_guests
     finish_staged_sources
+    unmark_finished_upgrade
     run rm -r "$lock_dir" || exit 1
 }
 
@@ -200,6 +206,39 @@ add_notes() {
             say "${1:+$1 }$line" >>"$lock" || exit 1
         fi
     done || fail "$lock is not writable. See: pvecm status"
+}
+
+# mark_upgrade: tells the node scripts that the nodes may differ in their release. They then leave the cluster-wide
+# objects alone, which the old and the new description define differently.
+mark_upgrade() {
+    say "update.sh is upgrading the cluster to $suite." >"$upgrade_marker" ||
+        fail "$upgrade_marker is not writable. See: pvecm status"
+}
+
+# unmark_finished_upgrade: removes the marker after the last node, or if the first node has cancelled its upgrade.
+# A node that does not answer cannot keep the marker, since it hides drift.
+unmark_finished_upgrade() {
+    if [ -e "$upgrade_marker" ] && [ ! -e "$upgrade_started" ] && ! has_mixed_releases; then
+        run rm "$upgrade_marker" || exit 1
+    fi
+}
+
+# renew_node_setup: applies those steps of the new node script that cannot wait for the other nodes.
+renew_node_setup() {
+    has_changed release && [ "$(get_major_version)" -ge "$oldest_major" ] || return 0
+    # The repositories in [packages] have other files and contents in each release.
+    apply_step packages
+    # Drift detection runs the script that was applied last, and the old one refuses the new release.
+    if [ -e "/var/lib/pvegen/$cluster/watch" ]; then
+        apply_step watch
+    fi
+}
+
+# apply_step STEP: applies it, if the node's script has this step.
+apply_step() {
+    if grep -q -s "^step_$1()" "$node_script"; then
+        run sh "$node_script" apply --only "$1" --text --quiet
+    fi
 }
 
 # evacuate_guests PLAN: carries out the result of plan_guests.
@@ -448,14 +487,6 @@ finish_staged_sources() {
         : >"$upgrade_paused"
     else
         activate_staged_sources
-    fi
-}
-
-# apply_described_sources: the repositories in [packages] have other files and contents in each release.
-apply_described_sources() {
-    if has_changed release && [ "$(get_major_version)" -ge "$oldest_major" ] &&
-        grep -q -s '^step_packages()' "$node_script"; then
-        run sh "$node_script" apply --only packages --text --quiet
     fi
 }
 
@@ -755,6 +786,35 @@ require_other_nodes() {
     if [ -z "$off" ] && [ -n "$older_nodes" ]; then
         refuse "guests cannot migrate to an older release. Upgrade$older_nodes, or: $(format_command 'guests off')"
     fi
+}
+
+# has_mixed_releases: whether the nodes that answer have different major versions of Proxmox VE.
+has_mixed_releases() {
+    [ "$(list_online_nodes | while read -r member; do
+        on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
+    done | sort -u | grep -c -x '[0-9][0-9]*')" -gt 1 ]
+}
+
+# require_own_cluster: refuses a node that this script was not built for. Its target, and so its idea of an upgrade,
+# belongs to another description.
+require_own_cluster() {
+    is_clustered || refuse 'this node is not a member of a cluster.'
+    if is_clustered && [ "$(get_cluster_name)" != "$cluster" ]; then
+        refuse_other_cluster "this node belongs to the cluster $(get_cluster_name)"
+    fi
+    # Standalone nodes of several descriptions may have the same name.
+    if grep -q -s '^cluster=' "$node_script" && ! grep -q -x -F -e "cluster='$cluster'" "$node_script"; then
+        refuse_other_cluster "$node_script was built for another cluster"
+    fi
+}
+
+refuse_other_cluster() {
+    refuse "this update.sh was built for $cluster, but $1. Use the scripts that were built for this node."
+}
+
+# get_cluster_name: reads corosync's own copy of its configuration, because /etc/pve may be down.
+get_cluster_name() {
+    sed -n 's/^[[:space:]]*cluster_name:[[:space:]]*\([^[:space:]]*\).*/\1/p' /etc/corosync/corosync.conf
 }
 
 holds_update_lock() {
@@ -1330,7 +1390,10 @@ has_noout_flag() {
 # followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the last field,
 # because the update may change it.
 list_verify_failures() {
-    [ -r "$node_script" ] || return 0
+    if [ ! -r "$node_script" ]; then
+        say "Warning: $node_script is missing, so this node is not verified. Copy it beside update.sh." >&2
+        return 0
+    fi
     say "Running: sh $node_script verify" >&2
     report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
     say "$report" | awk '
@@ -1364,9 +1427,12 @@ list_failure_warnings() {
     say "$1" | drop_expected_failures | cut -f 1 | sed 's/^/Warning: this check already fails before the update: /'
 }
 
-# drop_expected_failures: until the upgrade, a node lacks the described release and its repositories.
+# drop_expected_failures: until the upgrade, a node lacks the described release and its repositories, and the cluster
+# lacks the objects that were rewritten for that release, such as roles and HA rules.
 drop_expected_failures() {
-    awk -v is_older="$(($(get_major_version) < oldest_major))" 'NF && !(is_older && /^(requirements|packages): /)'
+    awk -v is_older="$(($(get_major_version) < oldest_major))" '
+        is_older && /^(requirements|packages): |\t[a-z-]+: (thing[.]differs|ha[.]groups)([|]|$)/ { next }
+        NF'
 }
 
 # drop_noted_failures <FAILURES: prints those that the update lock does not list as failing before the update.
@@ -1740,8 +1806,17 @@ check_upgrade() {
         say "$report" | tail -n 5
         refuse "$checker stopped before its summary. See: $checker --full"
     fi
-    say "$report" | grep -e '^WARN:' -e '^FAIL:' || say "$checker reports no warnings or failures."
-    if ! say "$report" | grep -q '^FAILURES: *0$'; then
+    checker_lines=$(say "$report" | grep -e '^WARN:' -e '^FAIL:')
+    accepted_failures=0
+    # check_custom_pool_roles in PVE::CLI::pve8to9 fails on roles that "need to be adapted after the upgrade". That is
+    # what apply does, and it cannot be done earlier: version 8 lacks the privileges that replace VM.Monitor.
+    role_failure="^FAIL: .* role.* 'VM[.]Monitor' privilege"
+    if say "$checker_lines" | grep -q -e "$role_failure" && check_monitor_roles; then
+        checker_lines=$(say "$checker_lines" | grep -v -e "$role_failure")
+        accepted_failures=1
+    fi
+    say "${checker_lines:-$checker reports nothing that needs your attention.}"
+    if ! say "$report" | grep -q "^FAILURES: *$accepted_failures\$"; then
         refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
     fi
 }
@@ -1883,6 +1958,26 @@ list_repository_faults() {
             check_security()
         }
     ' | uniq
+}
+
+# check_monitor_roles: says what happens to each custom role with VM.Monitor. Fails unless all of them are described.
+check_monitor_roles() {
+    monitor_roles=$(query_api /access/roles | awk -F '[/ ]' '
+        $3 == "roleid" { name[$2] = $4 }
+        $3 == "special" && $4 == 1 { is_built_in[$2] = 1 }
+        $3 == "privs" && /[ ,]VM[.]Monitor(,|$)/ { has_privilege[$2] = 1 }
+        END { for (row in has_privilege) if (!(row in is_built_in)) print name[row] }' | sort)
+    are_roles_described=true
+    for role in $monitor_roles; do
+        case " $described_roles " in
+            *" $role "*) say "Role $role loses VM.Monitor. After the upgrade, apply sets its described privileges." ;;
+            *)
+                say "Role $role has VM.Monitor. Describe its new privileges in a [[role]] table, and build again."
+                are_roles_described=false
+                ;;
+        esac
+    done
+    [ -n "$monitor_roles" ] && "$are_roles_described"
 }
 
 get_major_version() {
@@ -2108,8 +2203,8 @@ read_arguments() {
             /*) source_dir=$argument ;;
             off) off=yes ;;
             force) force=yes ;;
-            # The script itself calls "due" on the other nodes, and "install" in its systemd unit.
-            guests | packages | reboot | back | due | install) action=$argument ;;
+            # The script itself calls "due" and "major" on the other nodes, and "install" in its systemd unit.
+            guests | packages | reboot | back | due | major | install) action=$argument ;;
             *) exit_with_usage "Unknown argument: $argument" ;;
         esac
     done
@@ -2169,7 +2264,11 @@ main() {
         install_packages
         exit
     fi
-    is_clustered || refuse 'this node is not a member of a cluster.'
+    require_own_cluster
+    if [ "$action" = major ]; then
+        get_major_version
+        exit
+    fi
     read_package_state
     if [ "$kind" != repair ]; then
         wait_for 60 'pve-cluster to start' list_members ||

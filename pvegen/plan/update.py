@@ -33,6 +33,8 @@ def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]
     values = {
         "cluster": view.description.cluster.name,
         "is_cluster": view.is_cluster,
+        "first_node": view.nodes[0].name,
+        "roles": " ".join(role.name for role in view.description.role),
         "series": str(first),
         "newest": str(last),
         "suite": target.packages["suite"],

@@ -6,8 +6,8 @@ read_arguments() {
             /*) source_dir=$argument ;;
             off) off=yes ;;
             force) force=yes ;;
-            # The script itself calls "due" on the other nodes, and "install" in its systemd unit.
-            guests | packages | reboot | back | due | install) action=$argument ;;
+            # The script itself calls "due" and "major" on the other nodes, and "install" in its systemd unit.
+            guests | packages | reboot | back | due | major | install) action=$argument ;;
             *) exit_with_usage "Unknown argument: $argument" ;;
         esac
     done
@@ -67,9 +67,11 @@ main() {
         install_packages
         exit
     fi
-{% if is_cluster %}
-    is_clustered || refuse 'this node is not a member of a cluster.'
-{% endif %}
+    require_own_cluster
+    if [ "$action" = major ]; then
+        get_major_version
+        exit
+    fi
     read_package_state
     if [ "$kind" != repair ]; then
         wait_for 60 'pve-cluster to start' list_members ||

@@ -44,14 +44,17 @@ class ScriptedNode:
         script = build_script(folder, target=target, **described)
         script = script.replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={self.bin}:/usr/bin:/bin")
         script = re.sub(
-            r"/etc/|/boot|/run/|/var/log/|/usr/local/|/sys/class/|/proc/uptime", rf"{self.root}\g<0>", script
+            r"/etc/|/boot|/run/|/var/log/|/var/lib/pvegen/|/usr/local/|/sys/class/|/proc/uptime",
+            rf"{self.root}\g<0>",
+            script,
         )
         script = script.replace(" (/usr)?/(lib", f" {self.root}(/usr)?/(lib").replace(
             "/proc/[0-9]*/", f"{self.root}/proc/[0-9]*/"
         )
         self.script = script.removesuffix('main "$@"\n')
-        for path in ("run/x", "var/log/pvegen-update.log", "etc/corosync/corosync.conf", "calls"):
+        for path in ("run/x", "var/log/pvegen-update.log", "calls"):
             self.write(path)
+        self.write("etc/corosync/corosync.conf", "totem {\n  cluster_name: small\n}\n")
         self.write("proc/uptime", "0.00\n")
         self.set_members(pve1=1, pve2=1, pve3=1)
         self.mock(

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='050d5692448761e3386c0df36a6bfef10f7eaaaf6c3e7f6926d10d6723df1821'
+digest='6032485456173817e4ef1136cd9a8adfd8cebdcfd2fb9688e1086461c2965be0'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

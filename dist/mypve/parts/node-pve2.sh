@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='787bec44db651d5494669f73580e2a4a1df0584df6bcc7bede028385a7738027'
+digest='8735edb9fae505efb4ed978676e0a0b03bd33ab04d174cf3121b3e6b1cd05f9b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='30f4aa68cea43f8156daf42340a99cf452b49b9bce9ab13e67441a7bb3cfafb6'
+digest='0e655165c2349aa8587435e073998b60fb191e755fa4f19536b807b49eff8687'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

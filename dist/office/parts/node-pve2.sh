@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0b72bdc5b031842e4d2258e13a8e50838cafb6e157ad420a502bf7860e2443a0'
+digest='0c7591128f961a1ca692f17800759a0766efd15e169ef2317ed018c26dfa5ad2'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dafac6d512e277fd1ca47e2610c9d25533fe7d34a39325f9e252ff6018f1fda1'
+digest='c6ad9d32d730c052581317b2cdebf8d94e2f0e05685d021e2ccda29a8fef7482'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -2,7 +2,7 @@
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 7007a1eacce5903e293feaeaa8a89dd441124e4b90dd89f4c29512a6b8d16db0
+# RUNTIME 0.5.0 ifupdown2 013af0d647fc0b08a20e1f02f3e4760c24a11b210ffe34a893d72718eca69630
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -4,6 +4,7 @@ need_release() {
     read_pve_version
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
+    if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
         "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, or Proxmox VE is not installed yet, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
         is_word "${pve_version%%.*}" "$release_fits"

@@ -7,6 +7,7 @@ from typing import Any
 
 from pvegen.describe.checks.access import check_unique_names
 from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.ha_groups import advise_on_group_key, advise_on_ha_group
 from pvegen.describe.document.source import Path
 from pvegen.pve.collections import (
     Collection,
@@ -38,7 +39,8 @@ def _check_version_supports_object(context: CheckContext, collection: Collection
     gone, instead = collection.until
     since = collection.types.get(getattr(table, "type", ""), {}).get("since", collection.since)
     if gone and context.target_lacks_feature(collection.since, gone):
-        context.report("PVE673", here, "key", key=f"[[{collection.name}]]", gone=gone, instead=instead)
+        advice = advise_on_ha_group(context, here, table)
+        context.report("PVE673", here, "key", key=f"[[{collection.name}]]", gone=gone, instead=instead, advice=advice)
     elif context.target_lacks_feature(collection.since):
         context.report("PVE606", here, "key", key=f"[[{collection.name}]]", since=collection.since)
     elif context.target_lacks_feature(since):
@@ -64,7 +66,8 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
         if name not in takes:
             context.report("PVE671", path, "key", key=name, table=collection.name, type=kind, takes=sorted(takes))
         elif known.until and context.target_lacks_feature(known.since, known.until):
-            context.report("PVE673", path, "key", key=name, gone=known.until, instead="[[ha.rule]]")
+            advice = advise_on_group_key(context, table)
+            context.report("PVE673", path, "key", key=name, gone=known.until, instead="[[ha.rule]]", advice=advice)
         elif context.target_lacks_feature(known.since):
             context.report("PVE606", path, "key", key=name, since=known.since)
         else:

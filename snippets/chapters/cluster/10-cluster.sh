@@ -34,8 +34,15 @@ have_all_nodes_joined() {
     done
 }
 
+# defer_for_upgrade OBJECT: skips a difference while an upgrade is under way, and fails at any other time. The old
+# description would undo the preparations, and the new one needs the new release on all nodes. --only overrides this.
+defer_for_upgrade() {
+    is_upgrade_under_way && [ "$only" != "$step" ] && [ -z "${secret:-}" ] && point ok "$1" {{ m("upgrade.deferred") }}
+}
+
 # is_made_here: returns whether this run handles a difference in $thing. verify reports it on every node.
 is_made_here() {
+    if defer_for_upgrade "$thing"; then return 1; fi
     if [ "$call" != verify ] && [ -z "$makes" ]; then
         point ok "$thing" {{ m("thing.of_other", maker=v("$maker"), step=v("$step")) }}
         others_changes=$((others_changes + 1))

@@ -30,12 +30,56 @@ want_after() {
         if [ "$phase" = want ] && ! prerequisite_exists "$there"; then after_missing="$after_missing $there"; fi
     done
     shift
-    if [ -z "$after_missing" ] || value_of "$1" type; then
+    # An existing object is compared although a guest is gone. But it cannot be changed to name a node that has yet to
+    # join (assert_valid_nodes_param in PVE::API2::HA::Rules).
+    if [ -z "$after_missing" ]; then
+        want_after_ha_groups "$@"
+    elif ! value_of "$1" type; then
+        defer_thing {{ m("thing.after", what=v("${after_missing# }")) }} "$@"
+    elif [ "${after_missing#* node/}" != "$after_missing" ]; then
+        defer_thing {{ m("thing.change_after", what=v("${after_missing# }")) }} "$@"
+    else
         want_thing "$@"
-    elif in_its_cluster "$1"; then
-        point ok "$1" {{ m("thing.after", what=v("${after_missing# }")) }}
+    fi
+}
+
+# defer_thing REASON OBJECT CREATE CHANGE WORD...: skips an object, but adds it to a plan: its prerequisite may exist by
+# the time of the apply.
+defer_thing() {
+    in_its_cluster "$2" || return 0
+    described="$described$2 "
+    point ok "$2" "$1"
+    shift
+    conditionally want_thing "$@"
+}
+
+# want_after_ha_groups OBJECT CREATE CHANGE WORD...: calls want_thing. An HA rule waits until Proxmox VE has converted
+# the HA groups, because no rule can be created or changed before (PVE::API2::HA::Rules). The HA manager tries that once
+# a minute, and needs version 9 on all nodes (try_persistent_group_migration in PVE::HA::Manager).
+want_after_ha_groups() {
+    if [ "$phase" = need ] || [ "${1%%.cfg/*}" != ha/rules ] || are_ha_groups_converted; then
+        want_thing "$@"
+        return 0
+    fi
+    if [ "$call" = apply ] && [ -n "$makes" ] && [ -z "${has_awaited_groups:-}" ] && ! is_upgrade_under_way; then
+        has_awaited_groups=yes
+        announce {{ m("ha.groups_wait", seconds="180") }}
+        if within 180 are_ha_groups_converted; then
+            want_thing "$@"
+            return 0
+        fi
+    fi
+    described="$described$1 "
+    if in_its_cluster "$1" && ! defer_for_upgrade "$1"; then
+        actual=$1
+        leave_to_people {{ check("ha.groups") }} {{ m("ha.groups_todo") }} {{ m("ha.groups_do") }} false
         conditionally want_thing "$@"
     fi
+}
+
+# are_ha_groups_converted: returns whether no HA group is left (have_groups_been_migrated in PVE::HA::Config).
+are_ha_groups_converted() {
+    [ ! -s /etc/pve/ha/groups.cfg ] || [ -z "$(cluster_values ha/groups.cfg)" ]
 }
 
 # need_server OBJECT ADDRESS PORT: requires that the object's server accepts connections. Proxmox VE does not create the

@@ -11,15 +11,17 @@
 # run_watch_check: runs a check, and reports what has changed. Exits with 1 while a reported finding is unresolved.
 run_watch_check() {
     wait_for_other_runs
+    pause_during_upgrade
     watch_last=$(get_last_check_time)
     collect_findings
     watch_first=$(list_findings new shared)
-    # Wait and check again, so that a reboot or an update raises no alert. On a terminal, report at once.
-    if [ -n "$watch_first" ] && [ ! -t 1 ]; then
+    # Wait and check again, so that a reboot or an update raises no alert. A manual check reports at once.
+    if [ -n "$watch_first" ] && is_scheduled_check; then
         say {{ m("watch.again", minutes=v("$watch_minutes")) }}
         exec 7>&-
         sleep "${watch_minutes}m"
         wait_for_other_runs
+        pause_during_upgrade
         collect_findings
     fi
     if [ -n "$(list_findings shared)" ]; then

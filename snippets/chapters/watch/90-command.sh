@@ -26,3 +26,16 @@ call_watch() {
             ;;
     esac
 }
+
+# is_scheduled_check: returns whether systemd has started this check. Its environment cannot tell, as it is cleared.
+is_scheduled_check() {
+    [ "$(systemctl show -p MainPID pvegen-watch.service 2>/dev/null)" = "MainPID=$$" ]
+}
+
+# pause_during_upgrade: ends the check while update.sh upgrades this node, which then matches neither description.
+pause_during_upgrade() {
+    if pve_answers 10 7>&- && is_upgrade_under_way && [ -e "/etc/pve/pvegen-update/$node" ]; then
+        say {{ m("upgrade.watch_paused") }}
+        exit 0
+    fi
+}

@@ -22,6 +22,7 @@ run_guests() {
     add_notes confirmed "$warnings"
     if [ "$kind" = upgrade ] || [ -e "$upgrade_started" ]; then
         add_notes changed release
+        mark_upgrade
     fi
     rm -f "$upgrade_paused"
     download_packages
@@ -95,11 +96,12 @@ run_back() {
         wait_for 3600 'Ceph to recover' is_ceph_healthy ||
             fail "$(describe_ceph_problem). See: ceph -s" "To return the guests anyway: $(format_command 'back force')"
     fi
-    apply_described_sources
+    renew_node_setup
     [ -n "$force" ] || require_no_new_failures
     leave_maintenance
     return_guests
     finish_staged_sources
+    unmark_finished_upgrade
     run rm -r "$lock_dir" || exit 1
 }
 

@@ -80,11 +80,3 @@ finish_staged_sources() {
         activate_staged_sources
     fi
 }
-
-# apply_described_sources: the repositories in [packages] have other files and contents in each release.
-apply_described_sources() {
-    if has_changed release && [ "$(get_major_version)" -ge "$oldest_major" ] &&
-        grep -q -s '^step_packages()' "$node_script"; then
-        run sh "$node_script" apply --only packages --text --quiet
-    fi
-}

@@ -133,3 +133,10 @@ require_other_nodes() {
         refuse "guests cannot migrate to an older release. Upgrade$older_nodes, or: $(format_command 'guests off')"
     fi
 }
+
+# has_mixed_releases: whether the nodes that answer have different major versions of Proxmox VE.
+has_mixed_releases() {
+    [ "$(list_online_nodes | while read -r member; do
+        on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
+    done | sort -u | grep -c -x '[0-9][0-9]*')" -gt 1 ]
+}

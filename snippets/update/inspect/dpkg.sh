@@ -9,8 +9,17 @@ check_upgrade() {
         say "$report" | tail -n 5
         refuse "$checker stopped before its summary. See: $checker --full"
     fi
-    say "$report" | grep -e '^WARN:' -e '^FAIL:' || say "$checker reports no warnings or failures."
-    if ! say "$report" | grep -q '^FAILURES: *0$'; then
+    checker_lines=$(say "$report" | grep -e '^WARN:' -e '^FAIL:')
+    accepted_failures=0
+    # check_custom_pool_roles in PVE::CLI::pve8to9 fails on roles that "need to be adapted after the upgrade". That is
+    # what apply does, and it cannot be done earlier: version 8 lacks the privileges that replace VM.Monitor.
+    role_failure="^FAIL: .* role.* 'VM[.]Monitor' privilege"
+    if say "$checker_lines" | grep -q -e "$role_failure" && check_monitor_roles; then
+        checker_lines=$(say "$checker_lines" | grep -v -e "$role_failure")
+        accepted_failures=1
+    fi
+    say "${checker_lines:-$checker reports nothing that needs your attention.}"
+    if ! say "$report" | grep -q "^FAILURES: *$accepted_failures\$"; then
         refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
     fi
 }
@@ -25,6 +34,26 @@ list_repository_faults() {
         -v older_suite="$previous_suite" -v newer_suite="$suite" -v uses_ceph="$(! has_ceph || say 1)" '
 {% include 'update/inspect/dpkg-policy.awk' %}
     ' | uniq
+}
+
+# check_monitor_roles: says what happens to each custom role with VM.Monitor. Fails unless all of them are described.
+check_monitor_roles() {
+    monitor_roles=$(query_api /access/roles | awk -F '[/ ]' '
+        $3 == "roleid" { name[$2] = $4 }
+        $3 == "special" && $4 == 1 { is_built_in[$2] = 1 }
+        $3 == "privs" && /[ ,]VM[.]Monitor(,|$)/ { has_privilege[$2] = 1 }
+        END { for (row in has_privilege) if (!(row in is_built_in)) print name[row] }' | sort)
+    are_roles_described=true
+    for role in $monitor_roles; do
+        case " $described_roles " in
+            *" $role "*) say "Role $role loses VM.Monitor. After the upgrade, apply sets its described privileges." ;;
+            *)
+                say "Role $role has VM.Monitor. Describe its new privileges in a [[role]] table, and build again."
+                are_roles_described=false
+                ;;
+        esac
+    done
+    [ -n "$monitor_roles" ] && "$are_roles_described"
 }
 
 get_major_version() {

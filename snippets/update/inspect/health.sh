@@ -2,7 +2,10 @@
 # followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the last field,
 # because the update may change it.
 list_verify_failures() {
-    [ -r "$node_script" ] || return 0
+    if [ ! -r "$node_script" ]; then
+        say "Warning: $node_script is missing, so this node is not verified. Copy it beside update.sh." >&2
+        return 0
+    fi
     say "Running: sh $node_script verify" >&2
     report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
     say "$report" | awk '
@@ -36,9 +39,12 @@ list_failure_warnings() {
     say "$1" | drop_expected_failures | cut -f 1 | sed 's/^/Warning: this check already fails before the update: /'
 }
 
-# drop_expected_failures: until the upgrade, a node lacks the described release and its repositories.
+# drop_expected_failures: until the upgrade, a node lacks the described release and its repositories, and the cluster
+# lacks the objects that were rewritten for that release, such as roles and HA rules.
 drop_expected_failures() {
-    awk -v is_older="$(($(get_major_version) < oldest_major))" 'NF && !(is_older && /^(requirements|packages): /)'
+    awk -v is_older="$(($(get_major_version) < oldest_major))" '
+        is_older && /^(requirements|packages): |\t[a-z-]+: (thing[.]differs|ha[.]groups)([|]|$)/ { next }
+        NF'
 }
 
 # drop_noted_failures <FAILURES: prints those that the update lock does not list as failing before the update.

@@ -1,0 +1,32 @@
+# mark_upgrade: tells the node scripts that the nodes may differ in their release. They then leave the cluster-wide
+# objects alone, which the old and the new description define differently.
+mark_upgrade() {
+    say "update.sh is upgrading the cluster to $suite." >"$upgrade_marker" ||
+        fail "$upgrade_marker is not writable. See: pvecm status"
+}
+
+# unmark_finished_upgrade: removes the marker after the last node, or if the first node has cancelled its upgrade.
+# A node that does not answer cannot keep the marker, since it hides drift.
+unmark_finished_upgrade() {
+    if [ -e "$upgrade_marker" ] && [ ! -e "$upgrade_started" ] && ! has_mixed_releases; then
+        run rm "$upgrade_marker" || exit 1
+    fi
+}
+
+# renew_node_setup: applies those steps of the new node script that cannot wait for the other nodes.
+renew_node_setup() {
+    has_changed release && [ "$(get_major_version)" -ge "$oldest_major" ] || return 0
+    # The repositories in [packages] have other files and contents in each release.
+    apply_step packages
+    # Drift detection runs the script that was applied last, and the old one refuses the new release.
+    if [ -e "/var/lib/pvegen/$cluster/watch" ]; then
+        apply_step watch
+    fi
+}
+
+# apply_step STEP: applies it, if the node's script has this step.
+apply_step() {
+    if grep -q -s "^step_$1()" "$node_script"; then
+        run sh "$node_script" apply --only "$1" --text --quiet
+    fi
+}

@@ -1,0 +1,25 @@
+# require_own_cluster: refuses a node that this script was not built for. Its target, and so its idea of an upgrade,
+# belongs to another description.
+require_own_cluster() {
+{% if is_cluster %}
+    is_clustered || refuse 'this node is not a member of a cluster.'
+{% else %}
+    [ "$here" = "$described_node" ] || refuse_other_cluster "this node is $here, not $described_node"
+{% endif %}
+    if is_clustered && [ "$(get_cluster_name)" != "$cluster" ]; then
+        refuse_other_cluster "this node belongs to the cluster $(get_cluster_name)"
+    fi
+    # Standalone nodes of several descriptions may have the same name.
+    if grep -q -s '^cluster=' "$node_script" && ! grep -q -x -F -e "cluster='$cluster'" "$node_script"; then
+        refuse_other_cluster "$node_script was built for another cluster"
+    fi
+}
+
+refuse_other_cluster() {
+    refuse "this update.sh was built for $cluster, but $1. Use the scripts that were built for this node."
+}
+
+# get_cluster_name: reads corosync's own copy of its configuration, because /etc/pve may be down.
+get_cluster_name() {
+    sed -n 's/^[[:space:]]*cluster_name:[[:space:]]*\([^[:space:]]*\).*/\1/p' /etc/corosync/corosync.conf
+}

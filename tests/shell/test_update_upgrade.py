@@ -1,0 +1,97 @@
+"""update.sh during a major upgrade: roles with VM.Monitor, the upgrade marker, and scripts of another cluster."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers.update_support import LOCK, ScriptedNode
+
+MARKER = "etc/pve/pvegen-upgrade"
+ROLE_FAILURE = (
+    "FAIL: 1 custom role(s) use the to-be-dropped 'VM.Monitor' privilege and need to be adapted after the upgrade"
+)
+
+
+@pytest.mark.parametrize(
+    ("described", "failures", "status"),
+    [
+        ("Ops Monitoring", [ROLE_FAILURE], 0),
+        ("Ops Monitoring2", [ROLE_FAILURE], 78),
+        ("Monitoring", [ROLE_FAILURE, "FAIL: systemd-boot is installed"], 78),
+    ],
+)
+def test_only_a_described_role_may_keep_vm_monitor_until_after_the_upgrade(
+    node: ScriptedNode, described: str, failures: list[str], status: int
+) -> None:
+    report = node.write("report", "\n".join([*failures, f"FAILURES: {len(failures)}", ""]))
+    node.mock("pve8to9", f"cat {report}")
+    roles = [
+        {"roleid": "PVEVMAdmin", "special": 1, "privs": "VM.Audit,VM.Monitor"},
+        {"roleid": "Monitoring", "special": 0, "privs": "VM.Monitor,VM.Audit"},
+        {"roleid": "Auditing", "special": 0, "privs": "VM.Audit"},
+    ]
+    node.set_api("/access/roles", roles)
+    done = node.run(f"described_roles='{described}'; check_upgrade")
+    assert done.returncode == status and "Role Monitoring " in done.stdout
+    assert "PVEVMAdmin" not in done.stdout and "Auditing" not in done.stdout
+
+
+def test_objects_of_the_new_description_are_no_warning_before_the_upgrade(node: ScriptedNode) -> None:
+    failures = "access: role/Ops differs\taccess: thing.differs|command=x\nha: groups\tha: ha.groups\ntime: stopped\n"
+    warnings = node.call("list_failure_warnings", failures).stdout
+    assert [line.split(": ")[2] for line in warnings.splitlines()] == ["time"]
+    node.set_version("9.0.3")
+    assert len(node.call("list_failure_warnings", failures).stdout.splitlines()) == 3
+
+
+def test_guests_marks_an_upgrade_but_not_an_update(node: ScriptedNode) -> None:
+    node.set_updates("Inst proxmox-kernel-6.8 [6.8.12-8] (6.8.12-9 stable [all])")
+    assert node.call("main", "guests").returncode == 0 and not (node.root / MARKER).exists()
+    node.write("etc/apt/trixie/begun.save")
+    node.add_guest(100)
+    assert node.call("main", "guests", "off", answer="yes\n").returncode == 0 and (node.root / MARKER).exists()
+
+
+@pytest.mark.parametrize(("own", "others", "stays"), [("9", "8", True), ("9", "9", False), ("8", "8", False)])
+def test_back_keeps_the_marker_while_the_releases_differ(
+    node: ScriptedNode, own: str, others: str, stays: bool
+) -> None:
+    node.write(LOCK, "format 2\nevacuated\nchanged release\n")
+    node.write(MARKER)
+    done = node.run(f"on_node() {{ [ $1 = pve1 ] && echo {own} || echo {others}; }}; run_back")
+    assert done.returncode == 0 and (node.root / MARKER).exists() == stays
+
+
+def test_the_script_tells_another_node_its_major_version(node: ScriptedNode) -> None:
+    assert node.call("main", "major").stdout == "8\n"
+
+
+def test_back_hands_drift_detection_over_to_the_new_script(node: ScriptedNode) -> None:
+    node.set_version("9.0.3")
+    node.write(LOCK, "format 2\nchanged release\n")
+    (node.folder / "pve1.sh").write_text("step_watch() { :; }\n")
+    assert node.call("renew_node_setup").stdout == "", "the administrator has turned it off"
+    node.write("var/lib/pvegen/small/watch/look")
+    assert "apply --only watch" in node.call("renew_node_setup").stdout
+
+
+@pytest.mark.parametrize("action", ["", "guests", "packages", "back"])
+def test_the_script_of_another_cluster_is_refused(node: ScriptedNode, action: str) -> None:
+    node.write("etc/corosync/corosync.conf", "totem {\n  cluster_name: smaller\n}\n")
+    done = node.call("main", *action.split())
+    assert done.returncode == 78 and "smaller" in done.stderr and node.list_calls("^(apt-get|qm|ssh)") == []
+
+
+def test_the_script_of_another_standalone_node_is_refused(tmp_path: Path) -> None:
+    node = ScriptedNode(tmp_path, nodes=("pve1",))
+    (node.root / "etc/corosync/corosync.conf").unlink()
+    assert node.call("require_own_cluster").returncode == 0
+    assert node.run("here=pve2; require_own_cluster").returncode == 78
+    (node.folder / "pve1.sh").write_text("cluster='other'\n")
+    assert node.call("require_own_cluster").returncode == 78
+
+
+def test_a_missing_node_script_is_reported(node: ScriptedNode) -> None:
+    done = node.call("list_verify_failures")
+    assert done.stdout == "" and "pve1.sh is missing" in done.stderr
