@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8735edb9fae505efb4ed978676e0a0b03bd33ab04d174cf3121b3e6b1cd05f9b'
+digest='a251deb352f361d58d215d26712028b985077b86c354d6a0c4894d7519c1b39c'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -144,6 +144,7 @@ step_bridge() {
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
     need_name_servers # requires that the DNS servers do not come from DHCP
+    expect_carriers eth0 # fails verify for each of these NICs that has no carrier
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
         'gateway 10.0.0.1 responds' "$limit_network" \
@@ -313,9 +314,11 @@ step_manager() {
     want_units present run pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm
     want_units present run pve-manager
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    expect --fault 'manager.api|address=10.0.0.252' 'the API does not respond on https://10.0.0.252:8006' \
-        'the API responds on https://10.0.0.252:8006' "$limit_api" \
+    api_address=$(get_web_address 10.0.0.252)
+    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
+        "the API responds on https://$api_address:8006" "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.0.0.252
+    expect_pvedaemon # makes verify test pvedaemon
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.252
@@ -326,6 +329,28 @@ step_manager() {
 # ===========================================================================
 # The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
 # prints it. Review it once; after that, compare the digest at the start of each part.
+
+# ---------------------------------------------------------------------------
+# The cables of the described NICs.
+# CHAPTER carrier 95df7fdcde68b95ed7a82a39076ea2885a3356806422f793ab37b01f5f25fe46
+
+# expect_carriers NIC...: fails verify for each of these NICs that has no carrier.
+expect_carriers() {
+    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    for carrier_nic in "$@"; do
+        # expect_bond_ports reports these.
+        if [ -e "/sys/class/net/$carrier_nic/bonding_slave" ]; then continue; fi
+        expect --fault "net.carrier|nic=$carrier_nic" "NIC $carrier_nic has no carrier" \
+        "NIC $carrier_nic has a carrier" 0 "Check the cable and the switch port. See: ip link show $carrier_nic. If the NIC is not in use, remove it from the description." \
+            within 5 has_carrier "$carrier_nic"
+    done
+}
+
+# has_carrier NIC: returns false if the NIC is up without a carrier. The kernel cannot tell for one that is down, which
+# is a difference from the described network instead (carrier_show in net-sysfs.c).
+has_carrier() {
+    [ "$(cat "/sys/class/net/$1/carrier" 2>/dev/null)" != 0 ]
+}
 
 # ---------------------------------------------------------------------------
 # Required commands that only some descriptions need.
@@ -789,7 +814,7 @@ remove_key_backup() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 1c8ddb03c1478d44682d117cd40094bee2458b5bc838815f489ca6b64b6be382
+# CHAPTER membership 52f6636a1cae53c0aebf81ef4d9fcdff436b98a57387bdb7338ccebf8579305b
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -860,7 +885,7 @@ has_configured_votes() {
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
 # It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
-    certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
+    certificate_there=$(timeout 10 openssl s_client -connect "$(get_web_address "$1"):8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
@@ -1381,7 +1406,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet ae44a5644871a10375bc6a77f30a57eb89a34033fb089796db4fca33027943ed
+# RUNTIME 0.5.0 etcnet a9ddf11d5e64d1a958af026349c289fe9ff11d2403876863f5d97c823ab946a2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5072,17 +5097,77 @@ is_signed_by_other_cluster() {
     openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
 
-# api_answers ADDRESS: returns whether the API responds on port 8006. It asks for the list of realms, which needs no
-# ticket (PVE::HTTPServer, auth_handler), because pveproxy delays every 401 by three seconds.
+# --- The API daemons: pveproxy, and pvedaemon behind it
+
+# The list of realms needs no ticket (PVE::HTTPServer, auth_handler). Both daemons delay every 401 by three seconds.
+api_request='GET /api2/json/access/domains HTTP/1.0\r\n\r\n'
+
+# get_web_address ADDRESS: prints this node's ADDRESS, or the address to which LISTEN_IP binds pveproxy instead.
+get_web_address() {
+    listen_address=$(get_pveproxy_setting LISTEN_IP)
+    case $listen_address in
+        *[1-9A-Fa-f]*) ;;
+        *) listen_address=$1 ;; # unset, or a wildcard address
+    esac
+    case $listen_address in *:*) listen_address="[$listen_address]" ;; esac
+    printf '%s\n' "$listen_address"
+}
+
+# get_pveproxy_setting NAME: prints the value of a variable in /etc/default/pveproxy. pveproxy runs that file with bash
+# (read_proxy_config in PVE::APIServer::Utils). We run nothing, so a value that bash would compute is not seen.
+get_pveproxy_setting() {
+    if [ ! -f /etc/default/pveproxy ]; then return 0; fi
+    sed -n -E "s/^[[:blank:]]*(export[[:blank:]]+)?$1=[\"']?([-0-9A-Za-z_.:%/, ]*).*/\\2/p" /etc/default/pveproxy |
+        sed -n '$s/ *$//p'
+}
+
+# has_pveproxy_access_rules: returns whether pveproxy is configured to deny some clients. ALLOW_FROM alone denies none.
+has_pveproxy_access_rules() {
+    [ -n "$(get_pveproxy_setting DENY_FROM)" ] || [ "$(get_pveproxy_setting POLICY)" = deny ]
+}
+
+# api_answers ADDRESS: returns whether the API responds on port 8006.
 api_answers() {
-    api_address=$1
-    # A standalone node may be behind a local reverse proxy.
-    if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
-        api_address=127.0.0.1
-    fi
-    actual=$(printf 'GET /api2/json/access/domains HTTP/1.0\r\n\r\n' |
-        timeout 10 openssl s_client -quiet -connect "$api_address:8006" 2>/dev/null | awk '{ print $2; exit }')
+    set -- "$(get_web_address "$1")"
+    # shellcheck disable=SC2059 # the request contains escapes
+    actual=$(printf "$api_request" | timeout 10 openssl s_client -quiet -connect "$1:8006" 2>/dev/null |
+        awk '{ print $2; exit }')
+    case $actual in 200 | 401) return 0 ;; esac
+    is_denied_by_pveproxy "$1" && note "also: "'the access rules in /etc/default/pveproxy exclude this node, so it cannot test the web interface further'
+}
+
+# is_denied_by_pveproxy ADDRESS: returns whether pveproxy is running, but its access rules exclude this node. A worker
+# then closes the connection at once (accept_connections in PVE::APIServer::AnyEvent). It waits five seconds for a
+# client that it admits, and a frozen one never closes the connection.
+is_denied_by_pveproxy() {
+    has_pveproxy_access_rules && denial_text=$(exchange_over_tcp "$1:8006" 3 '') && [ -z "$denial_text" ]
+}
+
+# expect_pvedaemon: makes verify test pvedaemon. pveproxy still responds without it, but passes it every login and every
+# request that needs root (rest_handler in PVE::HTTPServer).
+expect_pvedaemon() {
+    if [ "$call" != verify ]; then return 0; fi
+    expect --fault 'manager.daemon' 'pvedaemon does not respond, so logins and most API requests fail' \
+        'pvedaemon responds' 0 'See: systemctl status pvedaemon; journalctl -b -u pvedaemon; pvesm status (a dead storage can block its workers). To restart it: systemctl restart pvedaemon' does_pvedaemon_answer
+}
+
+# does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).
+does_pvedaemon_answer() {
+    actual=$(exchange_over_tcp 127.0.0.1:85 10 "$api_request" | awk '{ print $2; exit }')
     [ "$actual" = 200 ] || [ "$actual" = 401 ]
+}
+
+# exchange_over_tcp ADDRESS:PORT SECONDS TEXT: sends the text, in which \r\n ends a line, and prints the start of
+# the response. Fails unless the server responds or closes the connection within SECONDS.
+exchange_over_tcp() {
+    # shellcheck disable=SC2016 # for perl
+    timeout "$2" perl -MIO::Socket::IP -e '
+        my ($server, $text) = @ARGV;
+        my $socket = IO::Socket::IP->new($server) or exit 1;
+        $text =~ s/\\r\\n/\r\n/g;
+        print $socket $text;
+        defined sysread $socket, my $response, 4096 or exit 1;
+        print $response' "$1" "$3" 2>/dev/null
 }
 
 # need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.

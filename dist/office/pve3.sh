@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c6ad9d32d730c052581317b2cdebf8d94e2f0e05685d021e2ccda29a8fef7482'
+digest='312c6057e57d13f1dc58ccd14878a943cdd0ed410f1e1ef7ca1c46c7fea56bc2'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -138,6 +138,7 @@ step_bridge() {
         'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
+    expect_carriers nic1 nic0 # fails verify for each of these NICs that has no carrier
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=192.168.10.1' 'gateway 192.168.10.1 does not respond' \
         'gateway 192.168.10.1 responds' "$limit_network" \
@@ -147,6 +148,8 @@ step_bridge() {
         'DNS server 192.168.10.1 is in /etc/resolv.conf' "$limit_network" \
         'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
         uses_nameserver 192.168.10.1
+    # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
+    expect_nameservers_respond 192.168.10.1
     want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
@@ -255,9 +258,11 @@ step_manager() {
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    expect --fault 'manager.api|address=192.168.10.13' 'the API does not respond on https://192.168.10.13:8006' \
-        'the API responds on https://192.168.10.13:8006' "$limit_api" \
+    api_address=$(get_web_address 192.168.10.13)
+    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
+        "the API responds on https://$api_address:8006" "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 192.168.10.13
+    expect_pvedaemon # makes verify test pvedaemon
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 192.168.10.13
@@ -268,6 +273,28 @@ step_manager() {
 # ===========================================================================
 # The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
 # prints it. Review it once; after that, compare the digest at the start of each part.
+
+# ---------------------------------------------------------------------------
+# The cables of the described NICs.
+# CHAPTER carrier 95df7fdcde68b95ed7a82a39076ea2885a3356806422f793ab37b01f5f25fe46
+
+# expect_carriers NIC...: fails verify for each of these NICs that has no carrier.
+expect_carriers() {
+    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    for carrier_nic in "$@"; do
+        # expect_bond_ports reports these.
+        if [ -e "/sys/class/net/$carrier_nic/bonding_slave" ]; then continue; fi
+        expect --fault "net.carrier|nic=$carrier_nic" "NIC $carrier_nic has no carrier" \
+        "NIC $carrier_nic has a carrier" 0 "Check the cable and the switch port. See: ip link show $carrier_nic. If the NIC is not in use, remove it from the description." \
+            within 5 has_carrier "$carrier_nic"
+    done
+}
+
+# has_carrier NIC: returns false if the NIC is up without a carrier. The kernel cannot tell for one that is down, which
+# is a difference from the described network instead (carrier_show in net-sysfs.c).
+has_carrier() {
+    [ "$(cat "/sys/class/net/$1/carrier" 2>/dev/null)" != 0 ]
+}
 
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
@@ -712,7 +739,7 @@ are_links_up() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 1c8ddb03c1478d44682d117cd40094bee2458b5bc838815f489ca6b64b6be382
+# CHAPTER membership 52f6636a1cae53c0aebf81ef4d9fcdff436b98a57387bdb7338ccebf8579305b
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -783,7 +810,7 @@ has_configured_votes() {
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
 # It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
-    certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
+    certificate_there=$(timeout 10 openssl s_client -connect "$(get_web_address "$1"):8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
@@ -875,7 +902,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # DNS servers that the description specifies.
-# CHAPTER nameservers a31099b72e71a2f79ae0797c5f525bf53f8cf44e60a0462db5be02498fb186d3
+# CHAPTER nameservers e09bcff50e6bd61374d372f355bea6f4d7d55b029cff03ef39bb5b7382e994ef
 
 # uses_nameserver ADDRESS: returns whether /etc/resolv.conf lists this DNS server.
 uses_nameserver() {
@@ -889,6 +916,37 @@ takes_nameservers() {
         uses_nameserver "$name_server" || servers_lack=yes
     done
     [ -z "${servers_lack:-}" ] || has_resolvconf
+}
+
+# expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond.
+expect_nameservers_respond() {
+    if [ "$call" != verify ]; then return 0; fi
+    for queried_server in "$@"; do
+        expect --fault "net.nameserver_responds|server=$queried_server" "DNS server $queried_server does not respond" \
+        "DNS server $queried_server responds" 0 \
+            'Name lookups are slow or fail. Start the server, check the route and the firewall for UDP port 53, or change nameservers in the description.' does_nameserver_respond "$queried_server"
+    done
+}
+
+# does_nameserver_respond ADDRESS: returns whether the DNS server responds within six seconds. An error counts as a
+# response, because the server of an air-gapped site resolves only the site's names. Such a server must not wait for
+# the internet, so the queries are for "localhost", and for the root zone without recursion (RFC 1035, 4.1). TCP is for
+# a resolver with the option use-vc.
+does_nameserver_respond() {
+    # shellcheck disable=SC2016 # for perl
+    perl -MIO::Socket::IP -MIO::Select -e '
+        my @queries = (pack("n6 C/a x n2", $$, 0x100, 1, 0, 0, 0, "localhost", 1, 1), pack("n6 x n2", $$, 0, 1, 0, 0, 0, 2, 1));
+        my %server = (PeerHost => $ARGV[0], PeerPort => 53, Timeout => 2);
+        open my $settings, "<", "/etc/resolv.conf";
+        exit !IO::Socket::IP->new(%server) if grep { /^options\b.*\suse-vc\b/ } <$settings>;
+        my $socket = IO::Socket::IP->new(%server, Proto => "udp") or exit 1;
+        for (1 .. 3) {
+            send $socket, $_, 0 for @queries;
+            next if !IO::Select->new($socket)->can_read(2);
+            recv $socket, my $response, 512, 0;
+            exit 0 if length $response >= 12 && unpack("n", $response) == $$ % 65536;
+        }
+        exit 1' "$1" 2>/dev/null
 }
 
 # ---------------------------------------------------------------------------
@@ -1259,7 +1317,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 013af0d647fc0b08a20e1f02f3e4760c24a11b210ffe34a893d72718eca69630
+# RUNTIME 0.5.0 ifupdown2 942cca98565eaabc263d279b53cc3ff9f4b2a5b7684fb28a5de8e0c6e28136e3
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4951,17 +5009,77 @@ is_signed_by_other_cluster() {
     openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
 
-# api_answers ADDRESS: returns whether the API responds on port 8006. It asks for the list of realms, which needs no
-# ticket (PVE::HTTPServer, auth_handler), because pveproxy delays every 401 by three seconds.
+# --- The API daemons: pveproxy, and pvedaemon behind it
+
+# The list of realms needs no ticket (PVE::HTTPServer, auth_handler). Both daemons delay every 401 by three seconds.
+api_request='GET /api2/json/access/domains HTTP/1.0\r\n\r\n'
+
+# get_web_address ADDRESS: prints this node's ADDRESS, or the address to which LISTEN_IP binds pveproxy instead.
+get_web_address() {
+    listen_address=$(get_pveproxy_setting LISTEN_IP)
+    case $listen_address in
+        *[1-9A-Fa-f]*) ;;
+        *) listen_address=$1 ;; # unset, or a wildcard address
+    esac
+    case $listen_address in *:*) listen_address="[$listen_address]" ;; esac
+    printf '%s\n' "$listen_address"
+}
+
+# get_pveproxy_setting NAME: prints the value of a variable in /etc/default/pveproxy. pveproxy runs that file with bash
+# (read_proxy_config in PVE::APIServer::Utils). We run nothing, so a value that bash would compute is not seen.
+get_pveproxy_setting() {
+    if [ ! -f /etc/default/pveproxy ]; then return 0; fi
+    sed -n -E "s/^[[:blank:]]*(export[[:blank:]]+)?$1=[\"']?([-0-9A-Za-z_.:%/, ]*).*/\\2/p" /etc/default/pveproxy |
+        sed -n '$s/ *$//p'
+}
+
+# has_pveproxy_access_rules: returns whether pveproxy is configured to deny some clients. ALLOW_FROM alone denies none.
+has_pveproxy_access_rules() {
+    [ -n "$(get_pveproxy_setting DENY_FROM)" ] || [ "$(get_pveproxy_setting POLICY)" = deny ]
+}
+
+# api_answers ADDRESS: returns whether the API responds on port 8006.
 api_answers() {
-    api_address=$1
-    # A standalone node may be behind a local reverse proxy.
-    if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
-        api_address=127.0.0.1
-    fi
-    actual=$(printf 'GET /api2/json/access/domains HTTP/1.0\r\n\r\n' |
-        timeout 10 openssl s_client -quiet -connect "$api_address:8006" 2>/dev/null | awk '{ print $2; exit }')
+    set -- "$(get_web_address "$1")"
+    # shellcheck disable=SC2059 # the request contains escapes
+    actual=$(printf "$api_request" | timeout 10 openssl s_client -quiet -connect "$1:8006" 2>/dev/null |
+        awk '{ print $2; exit }')
+    case $actual in 200 | 401) return 0 ;; esac
+    is_denied_by_pveproxy "$1" && note "also: "'the access rules in /etc/default/pveproxy exclude this node, so it cannot test the web interface further'
+}
+
+# is_denied_by_pveproxy ADDRESS: returns whether pveproxy is running, but its access rules exclude this node. A worker
+# then closes the connection at once (accept_connections in PVE::APIServer::AnyEvent). It waits five seconds for a
+# client that it admits, and a frozen one never closes the connection.
+is_denied_by_pveproxy() {
+    has_pveproxy_access_rules && denial_text=$(exchange_over_tcp "$1:8006" 3 '') && [ -z "$denial_text" ]
+}
+
+# expect_pvedaemon: makes verify test pvedaemon. pveproxy still responds without it, but passes it every login and every
+# request that needs root (rest_handler in PVE::HTTPServer).
+expect_pvedaemon() {
+    if [ "$call" != verify ]; then return 0; fi
+    expect --fault 'manager.daemon' 'pvedaemon does not respond, so logins and most API requests fail' \
+        'pvedaemon responds' 0 'See: systemctl status pvedaemon; journalctl -b -u pvedaemon; pvesm status (a dead storage can block its workers). To restart it: systemctl restart pvedaemon' does_pvedaemon_answer
+}
+
+# does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).
+does_pvedaemon_answer() {
+    actual=$(exchange_over_tcp 127.0.0.1:85 10 "$api_request" | awk '{ print $2; exit }')
     [ "$actual" = 200 ] || [ "$actual" = 401 ]
+}
+
+# exchange_over_tcp ADDRESS:PORT SECONDS TEXT: sends the text, in which \r\n ends a line, and prints the start of
+# the response. Fails unless the server responds or closes the connection within SECONDS.
+exchange_over_tcp() {
+    # shellcheck disable=SC2016 # for perl
+    timeout "$2" perl -MIO::Socket::IP -e '
+        my ($server, $text) = @ARGV;
+        my $socket = IO::Socket::IP->new($server) or exit 1;
+        $text =~ s/\\r\\n/\r\n/g;
+        print $socket $text;
+        defined sysread $socket, my $response, 4096 or exit 1;
+        print $response' "$1" "$3" 2>/dev/null
 }
 
 # need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.

@@ -5,6 +5,9 @@ step_backup() {
 {% endif %}
 {% for job in jobs %}
     {{ ("want_job" if has_names else "want_nameless_job") | sh }} {{ job.id }} {{ job.words }}
+{% if "enabled=0" not in job.words and "enabled=1" not in job.words %}
+    note_disabled_job {{ job.id }}
+{% endif %}
 {% endfor %}
 {% if has_names %}
     tell_others job

@@ -124,6 +124,7 @@ class Lab(Nodes):
             self.active.append(self)
             stack.callback(self.active.remove, self)
             self.switch = self._get_switch(0)
+            self.serve_dns()
             for name in self._names:
                 self.install(name)
             self.start(*self._names)

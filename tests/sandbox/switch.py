@@ -21,6 +21,20 @@ echo ready
 exec cat >/dev/null
 """
 
+# Answers every DNS query to the addresses in its arguments with "no such name" (RFC 1035, 4.1.1).
+_NAME_SERVER = r"""
+my $waiting = IO::Select->new(\*STDIN);
+$waiting->add(IO::Socket::IP->new(LocalHost => $_, LocalPort => 53, Proto => "udp") or die "$_: $@\n") for @ARGV;
+syswrite STDOUT, "ready\n";
+while (my ($socket) = $waiting->can_read) {
+    exit if $socket == \*STDIN;
+    my $client = recv $socket, my $query, 512, 0;
+    next if length $query < 12;
+    substr($query, 2, 2) |= "\x80\x83";
+    send $socket, $query, 0, $client;
+}
+"""
+
 LOOP = 300_000
 """A packet count that no test reaches, but a bridge loop reaches within a second. A loop slows down all other tests."""
 
@@ -31,6 +45,7 @@ class Switch:
     def __init__(self, *gateways: str) -> None:
         self.gateways = gateways
         self._holder: Holder | None = None
+        self._name_server: Holder | None = None
         self._ports: dict[tuple[str, str], str] = {}
         self._cut: set[tuple[str, str]] = set()
 
@@ -44,7 +59,19 @@ class Switch:
     def open(self) -> None:
         self._holder = Holder(["unshare", "--net", "dash", "-c", _START, "switch", *self.gateways])
 
+    def serve_dns(self, *addresses: str) -> None:
+        """Runs a DNS server on exactly these addresses, which the switch gets if it lacks them. It knows no names."""
+        if self._name_server is not None:
+            self._name_server.close()
+            self._name_server = None
+        if addresses:
+            # An IPv6 neighbour is only answered for on the interface that has the address.
+            self.ip(*(f"address replace {one} dev {'sw0 nodad' if ':' in one else 'lo'}" for one in addresses))
+            perl = ["perl", "-MIO::Select", "-MIO::Socket::IP", "-e", _NAME_SERVER]
+            self._name_server = Holder([*self.enter(), *perl, *addresses])
+
     def close(self) -> None:
+        self.serve_dns()
         if self._holder is not None:
             passed = self._count_packets()
             self._holder.close()

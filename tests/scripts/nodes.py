@@ -7,6 +7,7 @@ import re
 import subprocess
 import tempfile
 import time
+import tomllib
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from pathlib import Path
@@ -117,6 +118,7 @@ class Nodes:
         with ExitStack() as stack:
             stack.enter_context(self.switch)
             self._stack = stack
+            self.serve_dns()
             for name in self._names:
                 self.add(name)
             self._stack = stack.pop_all()
@@ -152,6 +154,10 @@ class Nodes:
         """The directory of the SSH configuration on the nodes."""
         return load_system(self.system).settings["ssh-dir"]
 
+    def serve_dns(self) -> None:
+        """Makes the switch respond as each of the described DNS servers."""
+        self.switch.serve_dns(*tomllib.loads(self.text).get("network", {}).get("nameservers", ()))
+
     def save(self) -> dict[str, Saved]:
         """Shuts down all nodes and returns the state from which other sandboxes can resume."""
         return {name: box.save() for name, box in self.node.items()}
@@ -162,6 +168,7 @@ class Nodes:
     def rebuild(self, text: str) -> None:
         """Builds the scripts of another description and copies them to the nodes."""
         self.text, self.scripts = text, support.build(text)
+        self.serve_dns()
         for name, box in self.node.items():
             box.put(f"/root/{name}.sh", self.scripts[name])
 

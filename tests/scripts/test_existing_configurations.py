@@ -72,6 +72,7 @@ def test_an_existing_configuration_is_preserved_or_refused(path: Path) -> None:
         Sandbox(case["target"], "pve1", nics, switch=switch, files=files, real_network=True, held=held) as box,
     ):
         box.put(support.PLACE, support.build(build_description(case))["pve1"], 0o755)
+        switch.serve_dns(*tomllib.loads(case.get("network", "")).get("nameservers", ()))
         if "before" in case:
             box.run(case["before"]).check()
         if "refusal" in case:

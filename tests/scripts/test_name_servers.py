@@ -25,6 +25,7 @@ def test_dns_servers_without_resolvconf_are_refused_before_any_change(make: Make
     assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
     box.put("/etc/resolv.conf", "nameserver 10.0.0.53\n")
     support.apply(box).expect(0)
+    box.switch.serve_dns("10.0.0.53")
     support.verify(box).expect(0)
 
 

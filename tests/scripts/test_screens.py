@@ -60,6 +60,7 @@ def test_the_output_of_each_command_fits_on_one_screen(make: Make, name: str) ->
     }
     more = ["2001:db8:20::1/64"] if "gateway6" in node else []
     with Switch(f"{gateway}/24", *more) as switch:
+        switch.serve_dns(*network.get("nameservers", []))
         box = make(text, node["name"], nics=nics, gateway=gateway, switch=switch)
         for program in PROGRAMS:
             box.put(program, "#!/bin/sh\n", 0o755)

@@ -15,5 +15,24 @@ def test_only_data_devices_are_read_from_zpool_status(awk: str) -> None:
     )  # fmt: skip
     status = "  pool: logs\nstatus: A\n\tlong text.\nconfig:\n\n" + "".join(f"\t{row}\n" for row in rows)
     assert run_awk(["disks/vdevs"], stdin=status + "\nerrors: 1 data error\n\t  /tank/file\n", awk=awk).splitlines() == [
-        "single-0 /dev/sda1", "mirror-1 /dev/sdb1", "mirror-1 /dev/sdc1", "mirror-1 /dev/sdd1", "single-1 /dev/x-1",
+        "single-0 /dev/sda1", "mirror-1 /dev/sdb1", "mirror-1 /dev/sdd1", "single-1 /dev/x-1",
+    ]  # fmt: skip
+
+
+def format_status(*rows: str, errors: str = "No known data errors") -> str:
+    table = "".join(f"\t{row}\n" for row in ("NAME STATE", "tank ONLINE", *rows))
+    return f"  pool: tank\nconfig:\n\n{table}\nerrors: {errors}\n"
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_a_substitute_is_not_a_further_disk_of_its_vdev(awk: str) -> None:
+    status = format_status(
+        "  spare-0 ONLINE", "    /dev/a ONLINE", "    /dev/x ONLINE",
+        "  mirror-1 ONLINE",
+        "    spare-0 ONLINE", "      replacing-0 ONLINE", "        /dev/b ONLINE", "        /dev/n ONLINE", "      /dev/y ONLINE",
+        "    replacing-1 ONLINE", "      /dev/c ONLINE", "      /dev/m ONLINE",
+        "    /dev/d ONLINE",
+    )  # fmt: skip
+    assert run_awk(["disks/vdevs"], stdin=status, awk=awk).splitlines() == [
+        "single-0 /dev/a", "mirror-1 /dev/b", "mirror-1 /dev/c", "mirror-1 /dev/d",
     ]  # fmt: skip

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 1c8ddb03c1478d44682d117cd40094bee2458b5bc838815f489ca6b64b6be382
+# CHAPTER membership 52f6636a1cae53c0aebf81ef4d9fcdff436b98a57387bdb7338ccebf8579305b
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -71,7 +71,7 @@ has_configured_votes() {
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
 # It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
-    certificate_there=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
+    certificate_there=$(timeout 10 openssl s_client -connect "$(get_web_address "$1"):8006" </dev/null 2>/dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi

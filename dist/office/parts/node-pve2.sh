@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0c7591128f961a1ca692f17800759a0766efd15e169ef2317ed018c26dfa5ad2'
+digest='fe413c675985cc33a71086525418129418c0de18e08e59abaf953345f4846c1e'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -138,6 +138,7 @@ step_bridge() {
         'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
+    expect_carriers nic1 nic0 # fails verify for each of these NICs that has no carrier
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=192.168.10.1' 'gateway 192.168.10.1 does not respond' \
         'gateway 192.168.10.1 responds' "$limit_network" \
@@ -147,6 +148,8 @@ step_bridge() {
         'DNS server 192.168.10.1 is in /etc/resolv.conf' "$limit_network" \
         'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
         uses_nameserver 192.168.10.1
+    # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
+    expect_nameservers_respond 192.168.10.1
     want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
@@ -255,9 +258,11 @@ step_manager() {
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    expect --fault 'manager.api|address=192.168.10.12' 'the API does not respond on https://192.168.10.12:8006' \
-        'the API responds on https://192.168.10.12:8006' "$limit_api" \
+    api_address=$(get_web_address 192.168.10.12)
+    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
+        "the API responds on https://$api_address:8006" "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 192.168.10.12
+    expect_pvedaemon # makes verify test pvedaemon
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 192.168.10.12

@@ -1,20 +1,35 @@
-# Reads the output of "zpool status -P POOL" and prints "VDEV DEVICE" for each device that holds the pool's data,
-# as in "mirror-0 /dev/sdb1". A device outside any mirror or RAIDZ is in the vdev "single-N".
+# Reads the output of "zpool status -P POOL". Query selects what is printed:
+#   (empty)  "VDEV DEVICE" for each device that holds the pool's data, as in "mirror-0 /dev/sdb1". A device outside
+#            any mirror or RAIDZ is in the vdev "single-N"
+#   spares   each hot spare that is in use
+#   errors   the summary of the data errors, unless there are none
 #
 # Each line of the table begins with a tab, followed by two blanks per level (print_status_config in zpool_main.c).
-# Level 0 has the pool, and then the sections logs, cache, spares, special and dedup, which are left out.
+# Level 0 has the pool, and then the sections logs, cache, spares, special and dedup.
 
 /^config:/ { InTable = 1 }
-/^errors:/ { InTable = 0 }
+sub(/^errors: */, "") {
+    InTable = 0
+    if (Query == "errors" && $0 != "No known data errors") print
+}
 !InTable || !/^\t/ { next }
+
+Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
 
 # The heading is section 1, the pool is section 2.
 /^\t[^ ]/ { Section++ }
-Section != 2 { next }
+Query != "" || Section != 2 { next }
 
-/^\t  [^ ]/ { Vdev = $1 ~ /^[a-z].*-[0-9]+$/ ? $1 : "single-" Singles++ }
+# "spare-N" and "replacing-N" take the place of one disk. Their first device is that disk, the others are its
+# substitutes (spa_vdev_attach in spa.c).
+{
+    Indent = match($0, /[^ \t]/)
+    IsSubstitution = $1 ~ /^(spare|replacing)-[0-9]+$/
+    if (Indent <= SubstitutionIndent) SubstitutionIndent = HasOriginal = 0
+    if (IsSubstitution && !SubstitutionIndent) SubstitutionIndent = Indent
+}
 
-$1 ~ /^\// { print Vdev, $1 }
+/^\t  [^ ]/ { Vdev = $1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution ? $1 : "single-" Singles++ }
 
 # A missing device is shown by its GUID, with "was PATH" at the end of the line.
-$1 ~ /^[0-9]+$/ { print Vdev, $NF }
+$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) { print Vdev, ($1 ~ /^\// ? $1 : $NF) }

@@ -65,17 +65,14 @@ serves_web_certificate() {
         [ -n "$shown_print" ]
 }
 
-# get_web_address ADDRESS: prints this node's ADDRESS, or the loopback address if pveproxy listens only there.
-get_web_address() {
-    if grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then echo 127.0.0.1; else printf '%s\n' "$1"; fi
-}
-
 # want_web_certificate_served ADDRESS: ensures that pveproxy has loaded the custom certificate. Starting a stopped
 # pveproxy is left to the step "manager".
 want_web_certificate_served() {
     if [ "$phase" = need ]; then return 0; fi
     if serves_web_certificate "$1"; then
         same {{ m("certificate.served", file=v("$web_certificate")) }}
+    elif [ -z "$shown_print" ] && is_denied_by_pveproxy "$(get_web_address "$1")"; then
+        point ok {{ m("certificate.served", file=v("$web_certificate")) }} "SKIP "{{ m("manager.denied") }}
     elif [ -n "$shown_print" ] || [ "$call" = verify ]; then
         differs {{ fault("certificate.served", file=v("$web_certificate")) }} \
             pveproxy {{ m("certificate.reload") }} '' load_web_certificate "$1"

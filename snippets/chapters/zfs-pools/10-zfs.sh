@@ -30,8 +30,11 @@ want_zfs_pool() {
         ${zfs_ashift:+--ashift "$zfs_ashift"} ${zfs_compression:+--compression "$zfs_compression"} || return 0
     zfs_status=$(zpool status -P "$pool_name" 2>&1) zfs_health=$(zpool list -H -o health "$pool_name" 2>&1)
     expect_pool_state ONLINE "$zfs_health" {{ m("disks.zfs_healthy_do", name=v("$pool_name")) }} "$zfs_status"
+    expect_intact_zfs_data
+    zfs_spares=$(query_zfs_status spares | paste -s -d ' ' -)
+    expect_idle_zfs_spares "$zfs_spares"
     # A missing or replaced disk changes the layout too, so the pool is repaired first.
-    if [ "$zfs_health" = ONLINE ]; then compare_zfs_layout; fi
+    if [ "$zfs_health" = ONLINE ] && [ -z "$zfs_spares" ]; then compare_zfs_layout; fi
     if [ -n "$pool_differs" ]; then return 0; fi
     if was_creation_interrupted; then
         finish_zfs_pool
@@ -39,6 +42,25 @@ want_zfs_pool() {
         want_zfs_compression "$zfs_compression"
     fi
     want_creation_finished
+}
+
+# query_zfs_status QUERY: prints a part of $zfs_status. The queries are explained in vdevs.awk above.
+query_zfs_status() {
+    printf '%s\n' "$zfs_status" | awk -v Query="$1" "$awk_zfs_vdevs"
+}
+
+# expect_intact_zfs_data: reports data that ZFS could not repair. Such a pool stays ONLINE.
+expect_intact_zfs_data() {
+    actual=$(query_zfs_status errors)
+    leave_to_people {{ check("disks.zfs_data", pool=v("$pool_id")) }} {{ m("disks.healthy_todo") }} \
+        {{ m("disks.zfs_data_do", name=v("$pool_name")) }} test -z "$actual"
+}
+
+# expect_idle_zfs_spares SPARES: reports these hot spares, which are in use. The pool may be ONLINE nevertheless.
+expect_idle_zfs_spares() {
+    actual=''
+    leave_to_people {{ check("disks.zfs_spares", pool=v("$pool_id"), spares=v("$1")) }} {{ m("disks.healthy_todo") }} \
+        {{ m("disks.zfs_spares_do", name=v("$pool_name")) }} test -z "$1"
 }
 
 # finish_zfs_pool: does what the API does after "zpool create", if an interruption has prevented that.
@@ -54,7 +76,7 @@ has_zfs_pool() {
 
 # compare_zfs_layout: compares the pool's data vdevs and its ashift with the description.
 compare_zfs_layout() {
-    zfs_vdevs=$(printf '%s\n' "$zfs_status" | awk "$awk_zfs_vdevs")
+    zfs_vdevs=$(query_zfs_status '')
     compare_pool_property layout "$(list_described_vdevs | format_zfs_layout)" "$(printf '%s\n' "$zfs_vdevs" | format_zfs_layout)"
     if [ -z "$zfs_ashift" ]; then return 0; fi
     # The pool property is only the default for new vdevs, and 0 if ZFS chose the value. A label has the real one.

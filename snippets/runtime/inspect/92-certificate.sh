@@ -25,16 +25,3 @@ is_signed_by_other_cluster() {
     esac
     openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
-
-# api_answers ADDRESS: returns whether the API responds on port 8006. It asks for the list of realms, which needs no
-# ticket (PVE::HTTPServer, auth_handler), because pveproxy delays every 401 by three seconds.
-api_answers() {
-    api_address=$1
-    # A standalone node may be behind a local reverse proxy.
-    if [ -z "$other_nodes" ] && grep -q -s -e '^LISTEN_IP=.\{0,1\}127[.]' /etc/default/pveproxy; then
-        api_address=127.0.0.1
-    fi
-    actual=$(printf 'GET /api2/json/access/domains HTTP/1.0\r\n\r\n' |
-        timeout 10 openssl s_client -quiet -connect "$api_address:8006" 2>/dev/null | awk '{ print $2; exit }')
-    [ "$actual" = 200 ] || [ "$actual" = 401 ]
-}

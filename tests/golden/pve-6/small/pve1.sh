@@ -60,6 +60,7 @@ step_bridge() {
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
     need_name_servers # requires that the DNS servers do not come from DHCP
+    expect_carriers eth0 # fails verify for each of these NICs that has no carrier
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
         'gateway 10.0.0.1 responds' "$limit_network" \
@@ -153,9 +154,11 @@ step_manager() {
     want_units present run qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    expect --fault 'manager.api|address=10.0.0.11' 'the API does not respond on https://10.0.0.11:8006' \
-        'the API responds on https://10.0.0.11:8006' "$limit_api" \
+    api_address=$(get_web_address 10.0.0.11)
+    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
+        "the API responds on https://$api_address:8006" "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.0.0.11
+    expect_pvedaemon # makes verify test pvedaemon
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.11

@@ -96,6 +96,7 @@ step_bridge() {
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
     want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
     expect_bond_ports # fails verify if a bond port has no link
+    expect_carriers eno3 eno1 eno2 # fails verify for each of these NICs that has no carrier
     # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
     expect --fault 'net.gateway|gateway=10.20.0.1' 'gateway 10.20.0.1 does not respond' \
         'gateway 10.20.0.1 responds' "$limit_network" \
@@ -113,6 +114,8 @@ step_bridge() {
         'DNS server 2001:db8:20::1 is in /etc/resolv.conf' "$limit_network" \
         'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
         uses_nameserver 2001:db8:20::1
+    # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
+    expect_nameservers_respond 10.20.0.1 2001:db8:20::1
     want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
@@ -326,9 +329,11 @@ step_manager() {
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    expect --fault 'manager.api|address=10.20.0.11' 'the API does not respond on https://10.20.0.11:8006' \
-        'the API responds on https://10.20.0.11:8006' "$limit_api" \
+    api_address=$(get_web_address 10.20.0.11)
+    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
+        "the API responds on https://$api_address:8006" "$limit_api" \
         'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.20.0.11
+    expect_pvedaemon # makes verify test pvedaemon
     expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
         'the web interface presents the certificate that the other nodes expect' "$limit_api" \
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11

@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
-from . import certificates, command, groups, membership, pmxcfs, sections
+from . import certificates, command, groups, membership, pmxcfs, proxyconfig, sections
 from .corosyncconf import Conf, parse
 from .daemon import daemonize, on_signal
 from .settings import Failure, complain, era, nodename, seconds, setting
@@ -202,11 +202,15 @@ def start() -> int:
                 ready()
                 ready = None
             time.sleep(0.2)
-        server = http.server.ThreadingHTTPServer(("", PORT), Handler)
+        config = proxyconfig.read()
+        server = http.server.ThreadingHTTPServer((config.get("LISTEN_IP", ""), PORT), Handler)
 
         def accept() -> tuple[ssl.SSLSocket, Any]:
             """Leaves the handshake to the connection's thread, so that a silent client blocks no other."""
             connection, peer = server.socket.accept()
+            if not proxyconfig.is_admitted(config, peer[0]):  # PVE/APIServer/AnyEvent.pm: accept_connections
+                connection.close()
+                raise ConnectionAbortedError
             return context.wrap_socket(connection, server_side=True, do_handshake_on_connect=False), peer
 
         server.get_request = accept  # type: ignore[method-assign]

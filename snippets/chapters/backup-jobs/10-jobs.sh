@@ -1,0 +1,10 @@
+# ---------------------------------------------------------------------------
+# The state of the described backup jobs.
+# CHAPTER backup-jobs {{ digest }}
+
+# note_disabled_job ID: makes verify add a note if the backup job of the previous line is disabled. That is no failure,
+# because the description does not specify "enabled".
+note_disabled_job() {
+    if [ "$phase $call" != 'want verify' ] || ! in_its_cluster '' || ! value_of "$thing" enabled; then return 0; fi
+    case $value in 0 | no | off | false) note "also: "{{ m("backup.disabled", id=v("$1")) }} ;; esac
+}

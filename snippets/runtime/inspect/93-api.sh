@@ -1,0 +1,71 @@
+# --- The API daemons: pveproxy, and pvedaemon behind it
+
+# The list of realms needs no ticket (PVE::HTTPServer, auth_handler). Both daemons delay every 401 by three seconds.
+api_request='GET /api2/json/access/domains HTTP/1.0\r\n\r\n'
+
+# get_web_address ADDRESS: prints this node's ADDRESS, or the address to which LISTEN_IP binds pveproxy instead.
+get_web_address() {
+    listen_address=$(get_pveproxy_setting LISTEN_IP)
+    case $listen_address in
+        *[1-9A-Fa-f]*) ;;
+        *) listen_address=$1 ;; # unset, or a wildcard address
+    esac
+    case $listen_address in *:*) listen_address="[$listen_address]" ;; esac
+    printf '%s\n' "$listen_address"
+}
+
+# get_pveproxy_setting NAME: prints the value of a variable in /etc/default/pveproxy. pveproxy runs that file with bash
+# (read_proxy_config in PVE::APIServer::Utils). We run nothing, so a value that bash would compute is not seen.
+get_pveproxy_setting() {
+    if [ ! -f /etc/default/pveproxy ]; then return 0; fi
+    sed -n -E "s/^[[:blank:]]*(export[[:blank:]]+)?$1=[\"']?([-0-9A-Za-z_.:%/, ]*).*/\\2/p" /etc/default/pveproxy |
+        sed -n '$s/ *$//p'
+}
+
+# has_pveproxy_access_rules: returns whether pveproxy is configured to deny some clients. ALLOW_FROM alone denies none.
+has_pveproxy_access_rules() {
+    [ -n "$(get_pveproxy_setting DENY_FROM)" ] || [ "$(get_pveproxy_setting POLICY)" = deny ]
+}
+
+# api_answers ADDRESS: returns whether the API responds on port 8006.
+api_answers() {
+    set -- "$(get_web_address "$1")"
+    # shellcheck disable=SC2059 # the request contains escapes
+    actual=$(printf "$api_request" | timeout 10 openssl s_client -quiet -connect "$1:8006" 2>/dev/null |
+        awk '{ print $2; exit }')
+    case $actual in 200 | 401) return 0 ;; esac
+    is_denied_by_pveproxy "$1" && note "also: "{{ m("manager.denied") }}
+}
+
+# is_denied_by_pveproxy ADDRESS: returns whether pveproxy is running, but its access rules exclude this node. A worker
+# then closes the connection at once (accept_connections in PVE::APIServer::AnyEvent). It waits five seconds for a
+# client that it admits, and a frozen one never closes the connection.
+is_denied_by_pveproxy() {
+    has_pveproxy_access_rules && denial_text=$(exchange_over_tcp "$1:8006" 3 '') && [ -z "$denial_text" ]
+}
+
+# expect_pvedaemon: makes verify test pvedaemon. pveproxy still responds without it, but passes it every login and every
+# request that needs root (rest_handler in PVE::HTTPServer).
+expect_pvedaemon() {
+    if [ "$call" != verify ]; then return 0; fi
+    expect {{ check("manager.daemon") }} 0 {{ m("manager.daemon_do") }} does_pvedaemon_answer
+}
+
+# does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).
+does_pvedaemon_answer() {
+    actual=$(exchange_over_tcp 127.0.0.1:85 10 "$api_request" | awk '{ print $2; exit }')
+    [ "$actual" = 200 ] || [ "$actual" = 401 ]
+}
+
+# exchange_over_tcp ADDRESS:PORT SECONDS TEXT: sends the text, in which \r\n ends a line, and prints the start of
+# the response. Fails unless the server responds or closes the connection within SECONDS.
+exchange_over_tcp() {
+    # shellcheck disable=SC2016 # for perl
+    timeout "$2" perl -MIO::Socket::IP -e '
+        my ($server, $text) = @ARGV;
+        my $socket = IO::Socket::IP->new($server) or exit 1;
+        $text =~ s/\\r\\n/\r\n/g;
+        print $socket $text;
+        defined sysread $socket, my $response, 4096 or exit 1;
+        print $response' "$1" "$3" 2>/dev/null
+}
