@@ -19,6 +19,9 @@ from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.plan import plan_node_scripts
 from pvegen.plan.auxiliary import plan_auxiliary_scripts
 from pvegen.plan.update import plan_update_script
+from pvegen.report.dropped import format_dropped_objects_as_text
+from pvegen.review.baseline import load_previous_description
+from pvegen.review.dropped import list_dropped_objects
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.targets import Targets, get_builtin_targets
 
@@ -72,9 +75,12 @@ def build_clusters(
         deque(scripts, maxlen=0)
     if check:
         return _report_stale_files(place, folders, stream, diff=diff)
+    previous = [load_previous_description(place / folder.name, targets or get_builtin_targets()) for folder in folders]
     output.write_folders(place, folders)
-    for view, folder in zip(views, folders, strict=True):
+    for view, old, folder in zip(views, previous, folders, strict=True):
         _print_build_summary(place / folder.name, view, folder, stream)
+        if old is not None and (dropped := list_dropped_objects(old, view)):
+            print("", format_dropped_objects_as_text(dropped), sep="\n", file=stream)
     return 0
 
 

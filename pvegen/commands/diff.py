@@ -29,6 +29,7 @@ from pvegen.review.baseline import (
 from pvegen.review.ceph import DATA_RISKS
 from pvegen.review.compare import Comparison, compare_clusters
 from pvegen.review.defaults import drop_legacy_defaults
+from pvegen.review.dropped import list_dropped_objects
 from pvegen.review.reverts import find_reverted_scripts
 from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
@@ -107,7 +108,9 @@ def print_diff(
     # "git revert" also reverts committed scripts, which then match the description.
     is_built = before.kind == "folder" and not compared.changes
     reverted = find_reverted_scripts(described, now, None if is_built else compared.run, known)
-    report = DiffReport(before, catalogue.escape_unprintable(new.source.name), compared, runbook_command, reverted)
+    dropped = list_dropped_objects(before.view, now) if before.view else []
+    name = catalogue.escape_unprintable(new.source.name)
+    report = DiffReport(before, name, compared, runbook_command, reverted, dropped)
     # After the change is built, the comparison is empty. Keep the runbook that was written before the build.
     if runbook is not None and (not is_built or compared.run or replaced):
         _write_runbook(runbook, report, now, known, replaced, snippets)

@@ -15,6 +15,7 @@ from pvegen.describe.writing import commented_toml
 from pvegen.errors import UserError, print_error
 from pvegen.probe import import_message
 from pvegen.probe.cluster import import_cluster
+from pvegen.probe.exclusive import add_exclusive_table
 from pvegen.probe.facts import MAX_SIZE, BrokenFacts, Facts, parse_facts
 from pvegen.probe.script import build_probe_script
 from pvegen.remote.nodes import default_to_root_user, is_valid_ssh_destination
@@ -35,6 +36,9 @@ from pvegen.targets import Targets
 @click.option(
     "--no-network", is_flag=True, help="Describe only the nodes' addresses, and leave their network unmanaged."
 )
+@click.option(
+    "--exclusive", is_flag=True, help="Add [exclusive], so that plans remove undescribed users, permissions and jobs."
+)
 @options.targets
 def command(**given: Any) -> int:
     """Create the description of an existing cluster.
@@ -47,12 +51,19 @@ def command(**given: Any) -> int:
 
 
 def import_description(
-    paths: Sequence[Path], hosts: Sequence[str], output: Path | None, *, targets: str | None, no_network: bool = False
+    paths: Sequence[Path],
+    hosts: Sequence[str],
+    output: Path | None,
+    *,
+    targets: str | None,
+    no_network: bool = False,
+    exclusive: bool = False,
 ) -> int:
     """Generates a description of an existing cluster, and writes it to `output` or to standard output.
 
     - `paths`: files with the output of the probe script, which collects a node's settings.
     - `hosts`: ssh destinations on which to run that script.
+    - `exclusive`: add the table [exclusive].
 
     A written file is then checked, and the exit status is 1 if it has errors: a running cluster may have settings that
     no description allows.
@@ -62,6 +73,10 @@ def import_description(
     known = Targets(targets)
     found = _parse_probe_outputs([*_read_probe_output_files(paths), *_run_probe_over_ssh(hosts)])
     data, notes = import_cluster(found, known, with_network=not no_network)
+    if exclusive:
+        add_exclusive_table(found, data, notes, known)
+    else:
+        notes[("exclusive",)] = [import_message("exclusive_offer")]
     text = commented_toml.dump_commented_toml(data, notes)
     if output is None:
         sys.stdout.write(text)

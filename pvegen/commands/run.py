@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +17,7 @@ from pvegen.commands.bundle import find_only_built_folder
 from pvegen.commands.password import prompt_password
 from pvegen.commands.receipts import show_receipts
 from pvegen.receipts.built import load_build
-from pvegen.remote import nodes, plans, run_error, run_message
+from pvegen.remote import nodes, plans, removals, run_error, run_message
 from pvegen.remote.manual_commands import list_manual_commands
 from pvegen.remote.session import CHANGES_PENDING, Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
@@ -90,6 +91,7 @@ def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) ->
     that fails. Options after -- are passed to the scripts, as in: pvegen run apply -- --only names
 
     plan saves each node's pending changes for review; apply --plan DIR then makes only those.
+    Objects are removed only by a plan. On a terminal, apply shows that plan and asks.
     update performs a rolling update with update.sh, one node at a time.
     status runs nothing: it shows the result of each node's latest scheduled check.
     """
@@ -145,7 +147,9 @@ def run_on_nodes(
 
     Returns 0 for success, 4 if changes are pending, and 1 for a failure.
     """
-    cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, DryRunSsh if dry_run else Ssh)
+    folder = built or find_only_built_folder(Path("dist"))
+    load_cluster = partial(nodes.load_cluster, folder, hosts, DryRunSsh if dry_run else Ssh)
+    cluster = load_cluster()
     if unknown := [name for name in only if name not in {node.name for node in cluster.nodes}]:
         raise run_error("no_node", node=unknown[0], nodes=", ".join(node.name for node in cluster.nodes))
     if call == "update":
@@ -185,17 +189,34 @@ def run_on_nodes(
         again = run_message("go_on", options=_format_options(apply_options))
         print("", run_message("by_people"), session.manual_steps, "", again, sep="\n")
         return errors.EXIT_CHANGES
+    _save_receipts(session, receipt_folder, call)
+    if succeeded and call == "apply" and not plan_folder and removals.can_ask():
+        succeeded = _offer_removals(session, load_cluster, script_options, receipt_folder)
     complete = False
     if call == "plan" and plan_folder:
         _save_and_summarize_plans(session, cluster, names, plan_folder)
     else:
-        complete = _save_and_summarize_receipts(session, cluster, names, receipt_folder, call)
+        complete = _summarize_receipts(session, cluster, names, receipt_folder, call)
     _print_failures(session, names, call)
     if not succeeded:
         return errors.EXIT_FAILURE
     if call in ("verify", "status"):
         return 0 if complete or len(chosen) < len(cluster.nodes) else errors.EXIT_FAILURE
     return _print_next_command(session, call, _format_options(apply_options), _format_options(connection))
+
+
+def _offer_removals(
+    session: Session, load_cluster: Callable[[], nodes.Cluster], script_options: Sequence[str], receipt_folder: Path
+) -> bool:
+    """Offers to make the removals that an apply has left, and adds the results to it. Returns False if they failed."""
+    pending = removals.list_nodes_with_removals(session.receipts)
+    if pending and (
+        removal := removals.remove_after_confirmation(load_cluster, pending, script_options, receipt_folder)
+    ):
+        _save_receipts(removal, receipt_folder, "apply")
+        session.receipts |= removal.receipts
+        session.statuses |= removal.statuses
+    return not any(session.statuses.values())
 
 
 def _print_next_command(session: Session, call: str, apply_options: str, verify_options: str) -> int:
@@ -207,6 +228,9 @@ def _print_next_command(session: Session, call: str, apply_options: str, verify_
         print(
             run_message("plans_apply" if call == "plan" else "waits", nodes=", ".join(pending), options=apply_options)
         )
+        return errors.EXIT_CHANGES
+    if call == "apply" and removals.list_nodes_with_removals(session.receipts):
+        print(run_message("removals_pending", options=verify_options))
         return errors.EXIT_CHANGES
     print(run_message("prove" if call == "apply" else "nothing_waits", options=verify_options))
     return 0
@@ -257,16 +281,19 @@ def _get_receipt_path(place: Path, node: str, call: str) -> Path:
     return place / (f"{node}.check.receipt" if call == "check" else f"{node}.receipt")
 
 
-def _save_and_summarize_receipts(
-    session: Session, cluster: nodes.Cluster, chosen: Sequence[str], place: Path, call: str
-) -> bool:
-    """Saves the new receipts, prints the cluster's status table, and returns whether the cluster is complete.
-
-    Earlier receipts are used for nodes that were not part of this run, except after `check`.
-    """
+def _save_receipts(session: Session, place: Path, call: str) -> None:
     for name, data in session.receipts.items():
         if data:
             file.write_atomically(_get_receipt_path(place, name, call), data)
+
+
+def _summarize_receipts(
+    session: Session, cluster: nodes.Cluster, chosen: Sequence[str], place: Path, call: str
+) -> bool:
+    """Prints the cluster's status table, and returns whether the cluster is complete.
+
+    Earlier receipts are used for nodes that were not part of this run, except after `check`.
+    """
     others = [node.name for node in cluster.nodes if node.name not in chosen and call != "check"]
     names = [*(name for name, data in session.receipts.items() if data), *others]
     found = [path for name in names if (path := _get_receipt_path(place, name, call)).is_file()]

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from pvegen.describe.derivation.views import View
-from pvegen.describe.model.access import Acl, Realm
+from pvegen.describe.model.access import Acl, Realm, User
 from pvegen.describe.model.kinds_cluster import parse_epoch_seconds
 from pvegen.pve import access as known
 from pvegen.pve.text import escape_non_ascii, format_option_value
@@ -32,8 +32,8 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
         "users": [
             {
                 "name": escape_non_ascii(one.name),
-                "has": _list_pve_options(one),
-                "secret": _get_password_requirement(view, one.name),
+                "has": _list_pve_options(one, "needs_password"),
+                "secret": get_password_requirement(view, one),
             }
             for one in description.user
         ],
@@ -50,16 +50,18 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
     }
 
 
-def _get_password_requirement(view: View, name: str) -> str:
+def get_password_requirement(view: View, user: User) -> str:
     """Return whether a Proxmox VE user needs a password.
 
     - "needed": the user needs a password.
-    - "optional": the user has an API token.
+    - "optional": the description says so, or the user has an API token.
     - "": Proxmox VE does not store this user's password.
     """
-    if not name.endswith("@pve"):
+    if not user.name.endswith("@pve"):
         return ""
-    return "optional" if any(token.user == name for token in view.description.token) else "needed"
+    if user.needs_password is not None:
+        return "needed" if user.needs_password else "optional"
+    return "optional" if any(token.user == user.name for token in view.description.token) else "needed"
 
 
 def _list_pve_options(table: Any, *excluded: str) -> list[str]:

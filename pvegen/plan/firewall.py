@@ -35,8 +35,6 @@ def plan_firewall_step(view: View) -> dict[str, Any]:
     - `is_new`: whether to enable the firewall only if it has never been configured.
     """
     stated = view.description.firewall
-    inside = [node for node in _list_node_addresses(view) if not any(node in network for network in stated.management)]
-    members = dict.fromkeys(map(_format_ipset_member, [*stated.management, *inside] if stated.management else ()))
     rules = dict.fromkeys(
         [*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view), *_list_acme_rules(view)]
     )
@@ -45,7 +43,7 @@ def plan_firewall_step(view: View) -> dict[str, Any]:
         rules[_format_firewall_rule(port.source, port.protocol, ports)] = None
     return {
         "maker": view.nodes[0].name,
-        "members": list(members),
+        "members": list_management_networks(view),
         "rules": list(rules),
         "lines": [_format_cluster_fw_line(*rule.split(" ")) for rule in rules],
         "are_all": stated.allow is not None,
@@ -53,6 +51,13 @@ def plan_firewall_step(view: View) -> dict[str, Any]:
         "enable": int(stated.enable is not False),
         "is_new": stated.enable is None,
     }
+
+
+def list_management_networks(view: View) -> list[str]:
+    """Return the entries of the management IP set: the described networks, and the nodes' addresses outside them."""
+    networks = view.description.firewall.management
+    outside = [node for node in _list_node_addresses(view) if not any(node in network for network in networks)]
+    return list(dict.fromkeys(map(_format_ipset_member, [*networks, *outside] if networks else ())))
 
 
 def _format_cluster_fw_line(source: str, protocol: str, ports: str) -> str:

@@ -87,7 +87,7 @@ def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) ->
         kind, *fields = [*line.split(":"), *[""] * 9][:9]
         if kind == "group":
             made[kind].append(_drop_empty_values(name=fields[0], comment=unquote(fields[2])))
-            for user in _split_list(fields[1]):
+            for user in split_list(fields[1]):
                 groups.setdefault(user, []).append(fields[0])
         elif kind == "user":
             made[kind].append(_parse_user(fields))
@@ -99,10 +99,10 @@ def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) ->
                 | own
             )
         elif kind == "role":
-            made[kind].append({"name": fields[0], "privileges": _split_list(fields[1])})
+            made[kind].append({"name": fields[0], "privileges": split_list(fields[1])})
         elif kind == "pool":
             made[kind].append(
-                _drop_empty_values(name=fields[0], comment=unquote(fields[1]), storages=_split_list(fields[3]))
+                _drop_empty_values(name=fields[0], comment=unquote(fields[1]), storages=split_list(fields[3]))
             )
         elif kind == "acl":
             made[kind].append(_parse_acl(fields))
@@ -161,10 +161,10 @@ def _parse_user(fields: Sequence[str]) -> dict[str, Any]:
 
 def _parse_acl(fields: Sequence[str]) -> dict[str, Any]:
     """Convert an ACL line, which may name several users and groups: "1:/vms:@admins,anna@pve:PVEAdmin,Ops"."""
-    who = _split_list(fields[2])
+    who = split_list(fields[2])
     table = _drop_empty_values(
         path=fields[1],
-        roles=_split_list(fields[3]),
+        roles=split_list(fields[3]),
         groups=[one[1:] for one in who if one.startswith("@")],
         users=[one for one in who if "!" not in one and not one.startswith("@")],
         tokens=[one for one in who if "!" in one],
@@ -177,7 +177,8 @@ def _drop_empty_values(**values: Any) -> dict[str, Any]:
     return {name: value for name, value in values.items() if value not in ("", [])}
 
 
-def _split_list(text: str) -> list[str]:
+def split_list(text: str) -> list[str]:
+    """Split a list in a field of user.cfg."""
     return [word for word in re.split(r"[,; ]+", text) if word]
 
 

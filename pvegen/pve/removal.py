@@ -59,10 +59,19 @@ def _split_id(kind: RemovalKind, object_id: str) -> dict[str, str]:
         return {"user": user, "token": token}
     if kind.name == "acl":
         path, holder, role = object_id.split(":")
-        # A user name may contain "!", but a realm may not.
-        holders = "groups" if holder.startswith("@") else "tokens" if "!" in holder.rpartition("@")[2] else "users"
-        return {"path": path, "holders": holders, "holder": holder.removeprefix("@"), "role": role}
+        return {
+            "path": path,
+            "holders": f"{get_holder_kind(holder)}s",
+            "holder": holder.removeprefix("@"),
+            "role": role,
+        }
     return {}
+
+
+def get_holder_kind(holder: str) -> str:
+    """Return whether the holder of a permission is a "group", a "token" or a "user"."""
+    # A user name may contain "!", but a realm may not.
+    return "group" if holder.startswith("@") else "token" if "!" in holder.rpartition("@")[2] else "user"
 
 
 @cache

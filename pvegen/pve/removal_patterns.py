@@ -9,7 +9,7 @@ from pvegen.pve.removal import RemovalKind, load_removal_kinds
 from pvegen.pve.text import escape_non_ascii
 
 # The characters that the placeholders of a kind's form cannot contain. All other placeholders exclude ":" and "/".
-_EXCLUDED_CHARACTERS = {"PATH": ":", "POOL": ":", "NETWORK": "/"}
+_EXCLUDED_CHARACTERS = {"PATH": ":", "POOL": ":", "NETWORK": "/", "JOB": "/"}
 
 
 def matches_any_pattern(name: str, patterns: Iterable[str]) -> bool:

@@ -18,6 +18,8 @@ _HEAD = "pvegen-receipt 1"
 _WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9._:-]{0,127}")
 _OFFSET = re.compile(r"-?[0-9]{1,8}")
 _STATES = ("ok", "waits", "failed", "accepted")
+# It follows "# TODO" in a test point.
+_REMOVAL_MARKER = "by plan"
 _MAX_VALUE_LENGTH = 400
 # The limit for each kind of repeated line. A cluster has at most about 32 nodes.
 _MAX_ENTRIES = 100
@@ -41,6 +43,7 @@ class Receipt:
     - `steps`: "ok", "waits", "failed" or "accepted" for each step.
     - `failures`: the text of each failed check.
     - `manual`: actions left to the administrator, such as entering a password.
+    - `removals`: the undescribed objects that only a plan can remove.
     - `names`: the address to which each other node's name resolves.
     - `reach`: whether each other node answered.
     - `clocks`: the seconds by which each other node's clock is ahead.
@@ -67,6 +70,7 @@ class Receipt:
     steps: dict[str, str] = field(default_factory=dict)
     failures: list[str] = field(default_factory=list)
     manual: list[str] = field(default_factory=list)
+    removals: list[str] = field(default_factory=list)
     names: dict[str, str] = field(default_factory=dict)
     reach: dict[str, bool] = field(default_factory=dict)
     clocks: dict[str, float] = field(default_factory=dict)
@@ -162,7 +166,10 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
     elif key == "point" and value.startswith("not ok"):
         what, _, todo = value.removeprefix("not ok - ")[:_MAX_VALUE_LENGTH].partition(" # TODO ")
         what = re.sub(r"\\([\\#])", r"\1", what)
-        (receipt.manual if todo else receipt.failures).append(f"{what}: {todo}" if todo else what)
+        if not todo.startswith(_REMOVAL_MARKER):
+            (receipt.manual if todo else receipt.failures).append(f"{what}: {todo}" if todo else what)
+        elif len(receipt.removals) < _MAX_ENTRIES:
+            receipt.removals.append(what)
     elif key == "name" and len(words) > 1 and _is_ip_address(words[0]):
         receipt.names.update((word, words[0]) for word in words[1:] if _WORD.fullmatch(word) and "." not in word)
     elif key == "reach" and len(words) == 3 and _WORD.fullmatch(words[0]):

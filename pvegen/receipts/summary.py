@@ -307,8 +307,11 @@ def _list_next_actions(
         why = receipt.bail or (receipt.failures[0] if receipt.failures else f"status {receipt.status}")
         text = "next_unsound" if receipt.call == "verify" else "next_mend"
         return [_make_report_message(text, node=node, why=why, call=receipt.call)]
-    if receipt.call != "check" and receipt.manual:
-        return [_make_report_message("next_typed", node=node, what=what) for what in receipt.manual]
+    if receipt.call != "check" and (receipt.manual or receipt.removals):
+        remarks = [_make_report_message("next_typed", node=node, what=what) for what in receipt.manual]
+        if receipt.removals:
+            remarks.append(_make_report_message("next_removals", node=node, objects=", ".join(receipt.removals)))
+        return remarks
     if not receipt.complete:
         return [_make_report_message("next_whole", node=node, call=receipt.call)]
     return [_make_report_message("next_verify", node=node)] if receipt.call == "apply" else []

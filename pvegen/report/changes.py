@@ -7,24 +7,28 @@ The JSON object:
                   "new": "10.0.0.62/24", "risk": "link",
                   "effects": [{"step": "bridge", "risk": "link", "nodes": ["pve2"]}]}],
      "run": ["pve1", "pve2"], "added": [], "removed": [], "reverted": {}, "built_otherwise": [],
+     "dropped": [{"name": "user/ben@pve", "fate": "stays", "command": ["pveum", "userdel", "ben@pve"]}],
      "runtime_changed": false, "hands_changed": false, "chapters_changed": [], "own_parts_changed": []}
 
-"reverted" maps a node to the commit whose script it gets again. The last four fields are null if there are no built
-scripts to compare. For a new cluster, all nodes are in "added" and "changes" is empty.
+"dropped" lists the objects that are no longer described; their fate is "removed" (by the next plan), "stays" or
+"excepted". "reverted" maps a node to the commit whose script it gets again. The last four fields are null if there
+are no built scripts to compare. For a new cluster, all nodes are in "added" and "changes" is empty.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
 from pvegen import __version__, catalogue
 from pvegen.describe.document.toml import to_plain_value
 from pvegen.markdown import escape_markdown, escape_outside_code
+from pvegen.report.dropped import format_dropped_objects_as_markdown, format_dropped_objects_as_text
 from pvegen.review.baseline import Baseline, CodeChanges
 from pvegen.review.compare import RISKS, Change, Comparison, Effect
+from pvegen.review.dropped import DroppedObject
 from pvegen.shell.steps import load_step_metadata
 from pvegen.targets.facts import format_os_property_value
 
@@ -47,6 +51,7 @@ class DiffReport(NamedTuple):
 
     - `runbook`: the command that writes instructions for the manual steps, or "" if there are none.
     - `reverted`: maps each node whose script returns to an earlier version to the commit of that version.
+    - `dropped`: the objects that only the old description has.
     """
 
     before: Baseline
@@ -54,6 +59,7 @@ class DiffReport(NamedTuple):
     compared: Comparison
     runbook: str = ""
     reverted: Mapping[str, str] = {}
+    dropped: Sequence[DroppedObject] = ()
 
     @property
     def old(self) -> str:
@@ -85,6 +91,8 @@ def format_diff_text(report: DiffReport, *, colour: bool) -> str:
             lines.append("  " + (f"\x1b[{_COLOURS[risk]}m{line}\x1b[0m" if colour else line))
         if not change.effects:
             lines.append("  " + _format("no_effect"))
+    if report.dropped:
+        lines += ["", format_dropped_objects_as_text(report.dropped)]
     rest = _format_footer(report)
     return "\n".join([*lines, *([""] if report.compared.changes or report.new else []), *rest]) + "\n"
 
@@ -97,6 +105,8 @@ def format_diff_markdown(report: DiffReport) -> str:
         lines += [f"  - {escape_outside_code(effect)}" for _, effect in _format_change_impact_lines(change)]
         if not change.effects:
             lines.append(f"  - {_format('no_effect')}")
+    if report.dropped:
+        lines += ["", format_dropped_objects_as_markdown(report.dropped)]
     for line in _format_footer(report):
         lines += ["", escape_outside_code(line)]
     return "\n".join(lines).replace("\n\n\n", "\n\n") + "\n"
@@ -116,6 +126,7 @@ def format_diff_json(report: DiffReport) -> str:
         "run": compared.run,
         "added": compared.added,
         "removed": compared.removed,
+        "dropped": [{"name": one.name, "fate": one.fate, "command": one.command} for one in report.dropped],
         "reverted": dict(report.reverted),
         "built_otherwise": list(code.scripts) if code else [],
         "runtime_changed": parts.old != parts.new if parts else None,

@@ -14,6 +14,7 @@ from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.document.source import Source
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.parsing.converter import convert_to_description
+from pvegen.errors import UserError
 from pvegen.git import read_committed_folder, run_git
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.output.parts import assemble_script
@@ -67,6 +68,14 @@ def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) ->
     files = {path.relative_to(place).as_posix(): path.read_bytes() for path in place.rglob("*") if path.is_file()}
     code = _compare_scripts_with_fresh_build(manifest, files, plans, snippets)
     return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans))
+
+
+def load_previous_description(place: Path, targets: Targets) -> View | None:
+    """Returns the description that a cluster's folder was built from, or None if the folder records no usable one."""
+    try:
+        return _load_recorded_description(open_built_folder(place).manifest, targets)
+    except UserError:
+        return None
 
 
 def compare_scripts_with_git_revision(

@@ -61,6 +61,11 @@ class SavedPlan(NamedTuple):
     manual_actions: tuple[str, ...]
     changes: tuple[Change, ...]
 
+    @property
+    def removals(self) -> list[Change]:
+        """The changes that remove an undescribed object of an exclusive table."""
+        return [change for change in self.changes if change.kind == "removal"]
+
 
 def load_plan(path: Path) -> SavedPlan:
     """Read and parse a plan file. Raises UserError if it is unreadable or invalid."""

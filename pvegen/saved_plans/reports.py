@@ -12,7 +12,7 @@ from pvegen.saved_plans import plan_message
 from pvegen.saved_plans.parser import Change
 from pvegen.saved_plans.summary import PlanSummary, SharedChange, SharedText, list_plan_mismatch_warnings
 
-_EXPLAINED_MARKS = ("conditional", "unknown")
+_EXPLAINED_MARKS = ("conditional", "unknown", "grants-access")
 
 
 def format_plans_as_text(summary: PlanSummary) -> str:

@@ -10,6 +10,7 @@ from pvegen.describe.checks import (
     certificate,
     collections,
     disks,
+    exclusive,
     existing_network,
     firewall,
     gateways,
@@ -61,6 +62,7 @@ _CHECKS = (
     collections.check_cluster_objects,
     sdn.check_sdn,
     acme.check_acme,
+    exclusive.check_exclusive_tables,
 )
 
 

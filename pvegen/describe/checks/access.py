@@ -47,7 +47,7 @@ def _check_nested_resource_pool(context: CheckContext, here: Path, pool: Pool) -
     if context.target_lacks_feature(known.NESTED_SINCE):
         context.report("PVE606", path, key=pool.name, since=known.NESTED_SINCE)
     elif outer not in {one.name for one in context.description.pool}:
-        context.report("PVE951", path, value=outer, table="pool")
+        context.report_undescribed_object(path, "pool", outer)
 
 
 def check_unique_names(context: CheckContext, table: str, named: Iterable[tuple[Path, str]], key: str = "name") -> None:
@@ -62,14 +62,11 @@ def check_unique_names(context: CheckContext, table: str, named: Iterable[tuple[
 def warn_about_undescribed_names(
     context: CheckContext, path: Path, names: Iterable[str], described: set[str], table: str
 ) -> None:
-    """Warn about references to objects that the cluster description does not define.
-
-    This is not an error, because they may have been created manually.
-    """
+    """Report references to objects that the cluster description does not define."""
     for number, name in enumerate(names):
         here = (*path, number)
         if name not in described and context.is_valid(here):
-            context.report("PVE951", here, value=name, table=table)
+            context.report_undescribed_object(here, table, name)
 
 
 def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
@@ -149,6 +146,8 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
         context.report(
             "PVE635", (*here, "name"), value=user.name, realm=realm, known=sorted(_list_known_realms(context))
         )
+    if user.needs_password is not None and realm != "pve":
+        context.report("PVE684", (*here, "needs_password"), "key", value=user.name)
     insensitive = {one.name for one in context.description.realm if one.case_sensitive is False}
     if (
         realm in insensitive
@@ -173,7 +172,7 @@ def _check_api_tokens(context: CheckContext) -> None:
         if not context.is_valid((*here, "name"), (*here, "user"), ("acl",)):
             continue
         if token.user not in users:
-            context.report("PVE951", (*here, "user"), value=token.user, table="user")
+            context.report_undescribed_object((*here, "user"), "user", token.user)
         name = f"{token.user}!{token.name}"
         own = [acl for acl in acls if name in acl.tokens]
         if token.privsep is not False and not own:

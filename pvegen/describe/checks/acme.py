@@ -90,4 +90,4 @@ def _check_node_references(context: CheckContext, node: NodeView) -> None:
         if entry.plugin == acme.STANDALONE and entry.alias:
             context.report("PVE897", (*here, "alias"))
         elif entry.plugin not in {acme.STANDALONE, *(one.id for one in described.plugin)}:
-            context.report("PVE951", (*here, "plugin"), value=entry.plugin, table="acme.plugin")
+            context.report_undescribed_object((*here, "plugin"), "acme.plugin", entry.plugin)

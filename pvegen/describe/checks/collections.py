@@ -92,7 +92,7 @@ def _check_object_references(context: CheckContext, collection: Collection, path
         if collection.type == "subnet" and refers and item not in names:
             context.report("PVE674", place, value=item)
         elif refers and item not in names:
-            context.report("PVE951", place, value=item, table=refers)
+            context.report_undescribed_object(place, refers, item)
         if nodes and known.kind.split(" ")[-1] in ("node", "node:priority") and item.partition(":")[0] not in nodes:
             context.report("PVE609", place, value=item, known=nodes[:20])
 

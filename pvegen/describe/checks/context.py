@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from pvegen.describe.derivation.cluster_objects import is_removed_if_undescribed, list_objects_for_reference
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.document.source import Path, Source
@@ -52,6 +53,27 @@ class CheckContext:
             if self.target is not None:
                 facts.setdefault("target", self.target.name)
             self.diagnostics.append(Diagnostic(code, self._source, path, part, None, facts))
+
+    def report_undescribed_object(self, path: Path, table: str, name: str) -> None:
+        """Report a reference to an object that the description does not define.
+
+        This is a warning, because the object may have been created manually, unless a plan would remove the object.
+        """
+        if not self.report_if_removed(path, table, name):
+            self.report("PVE951", path, value=name, table=table)
+
+    def report_if_removed(self, path: Path, table: str, name: str) -> bool:
+        """Report a reference to an undescribed object that `[exclusive]` would remove, and return whether it would.
+
+        `table` may also be a group of tables, such as "notifications".
+        """
+        if not self.description.exclusive.tables or not self.is_valid(path, ("exclusive", "except")):
+            return False
+        candidates = list_objects_for_reference(table, name)
+        if not candidates or not all(is_removed_if_undescribed(one, self.description) for one in candidates):
+            return False
+        self.report("PVE682", path, value=name, table=table, name=candidates[0].name)
+        return True
 
     def check_unique(self, first: dict[Any, Path], value: Any, path: Path, code: str, /, **facts: Any) -> bool:
         """Return whether `value` occurs for the first time, and report a duplicate if it does not.

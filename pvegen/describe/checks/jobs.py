@@ -94,8 +94,9 @@ def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
         context.report("PVE666", (*here, "exclude"), "key", other=chosen[0])
     if job.node is not None:
         check_node_is_described(context, (*here, "node"), job.node)
-    if job.pool not in (None, *(pool.name for pool in context.description.pool)) and context.is_valid((*here, "pool")):
-        context.report("PVE951", (*here, "pool"), value=job.pool, table="pool")
+    pools = {pool.name for pool in context.description.pool}
+    if job.pool is not None and job.pool not in pools and context.is_valid((*here, "pool")):
+        context.report_undescribed_object((*here, "pool"), "pool", job.pool)
     if context.target is None:
         return
     for name in job.list_explicit_keys():
@@ -137,7 +138,7 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
         if pools := find_pool_storages(context.view).get(job.storage):
             _check_backup_storage_on_local_disks(context, path, job, pools)
         elif job.storage not in storages.OWN:
-            context.report("PVE951", path, value=job.storage, table="storage")
+            context.report_undescribed_object(path, "storage", job.storage)
         if not has_retention:
             context.report("PVE958", here, "key", value=job.storage)
         return

@@ -57,6 +57,16 @@ def _list_ids(view: View, kind: str) -> list[str]:
     return sorted((one.name for one in getattr(description, kind)), key=lambda name: -name.count("/"))
 
 
+def list_objects_for_reference(table: str, name: str) -> list[ClusterObject]:
+    """Return the objects that a name in the description may refer to.
+
+    `table` is their table, or "notifications" for all notification targets. The ID of an HA resource omits "vm:".
+    """
+    kinds = [kind for kind in load_removal_kinds().values() if f"{kind.name}.".startswith(f"{table}.")]
+    object_id = name.partition(":")[2] if table == "ha.resource" else name
+    return [ClusterObject(kind, object_id) for kind in kinds if kind.name != "notifications.matcher"]
+
+
 def is_removed_if_undescribed(one: ClusterObject, description: Description) -> bool:
     """Return whether `[exclusive]` makes a plan remove the object unless the description defines it.
 

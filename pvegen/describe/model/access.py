@@ -178,6 +178,15 @@ class User(Table):
         '"2027-01-31"',
         "`user:`",
     )
+    needs_password: bool | None = declare_optional_key(
+        kinds.BOOLEAN,
+        "For a user of the realm `pve`: whether `verify` fails until the user has a password. Set it to false for "
+        "a user who only owns API tokens. An existing password is kept.",
+        "false",
+        "`/etc/pve/priv/shadow.cfg`",
+        derived="true, unless the user has a described token",
+        unmanaged=False,
+    )
     firstname: str | None = declare_optional_key(own.TEXT, "First name.", '"Ivan"', "`user:`")
     lastname: str | None = declare_optional_key(own.TEXT, "Last name.", '"Petrov"', "`user:`")
     email: str | None = declare_optional_key(own.MAIL, "Email address.", '"ivan@example.org"', "`user:`")

@@ -6,14 +6,16 @@ cluster to find out which step is due.
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Mapping, Sequence
 
 from pvegen import __version__
 from pvegen.describe.derivation.views import View
 from pvegen.plan import plan_node_scripts
+from pvegen.review.dropped import list_dropped_objects
 from pvegen.runbook.change.acme import list_acme_commands
 from pvegen.runbook.change.certificates import list_new_certificates
-from pvegen.runbook.change.parts import list_manual_change_operations
+from pvegen.runbook.change.parts import has_removal_step, list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
 from pvegen.runbook.renderer import PageRenderer
 from pvegen.targets import Target
@@ -54,6 +56,7 @@ def render_change_runbook(
         id(part): one for part, one in zip(by_script, build_change_steps(by_script, network_steps), strict=True)
     }
     cluster = new.description.cluster.name
+    dropped = list_dropped_objects(old, new)
     values = {
         "what": "Change runbook",
         "cluster": cluster,
@@ -61,6 +64,12 @@ def render_change_runbook(
         "parts": [(part, steps_by_part.get(id(part), [])) for part in found],
         "run": run,
         "pool_risks": pool_risks,
+        "planned_removals": [one.name for one in dropped if one.fate == "removed"],
+        "manual_removals": [
+            (one.name, shlex.join(one.command))
+            for one in dropped
+            if one.fate == "stays" and one.command and not has_removal_step(one)
+        ],
         "acme_commands": list(list_acme_commands(old, new)),
         "new_certificates": list_new_certificates(old, new, [p.facts["node"] for p in found if p.kind == "comes"]),
         "first": new.nodes[0].name,

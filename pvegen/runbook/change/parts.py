@@ -6,14 +6,15 @@ These are upgrades, nodes that leave or join, corosync link changes, QDevice cha
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.views import View
-from pvegen.describe.model.description import Description
 from pvegen.plan.certificate import format_install_command
 from pvegen.plan.qdevice import plan_qdevice_step as described_device
 from pvegen.plan.update import can_upgrade_directly
+from pvegen.pve.removal import load_removal_kinds
+from pvegen.review.dropped import DroppedObject, list_dropped_objects
 
 
 class Part(NamedTuple):
@@ -44,7 +45,7 @@ class RemovedObject(NamedTuple):
     """
 
     table: str
-    name: tuple[str, ...]
+    name: str
     command: tuple[str, ...]
     file: str
     line: str
@@ -80,7 +81,7 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
                 Part("comes", {**facts, "rejoins": node.name in rejoining, "address": str(node.host_address or "")})
             )
     found += plan_qdevice_change(_get_qdevice_address(old), new, members, found)
-    if things := list(_list_removed_objects(old.description, new.description)):
+    if things := list(_list_removed_objects(old, new)):
         found.append(Part("things", {"by": stay[0], "things": things}))
     return found
 
@@ -177,26 +178,24 @@ def _get_link_priority(number: int, view: View) -> int | None:
     return next((link.priority for node in view.nodes for link in node.links if link.number == number), None)
 
 
-def _list_removed_objects(old: Description, new: Description) -> Iterator[RemovedObject]:
-    """Yield the objects that are no longer described. Dependent objects come first."""
-    for table, key, command, file, line in _REMOVED:
-        kept = {key(one) for one in getattr(new, table)}
-        for name in [key(one) for one in getattr(old, table) if key(one) not in kept]:
-            plain = [re.sub(r"([\\.*^$\[\]])", r"\\\1", word) for word in name]
-            yield RemovedObject(
-                table, name, tuple(word.format(*name) for word in command.split()), file, line.format(*plain)
-            )
+def _list_removed_objects(old: View, new: View) -> Iterator[RemovedObject]:
+    """Yield the dropped objects that `change.sh` removes. Dependent objects come first."""
+    for dropped in list_dropped_objects(old, new):
+        if has_removal_step(dropped):
+            kind, name = load_removal_kinds()[dropped.kind], dropped.id
+            line = _LINES[kind.name].format(re.sub(r"([\\.*^$\[\]])", r"\\\1", name))
+            yield RemovedObject(kind.table, name, dropped.command, kind.file, line)
 
 
-# These commands work on Proxmox VE 6 to 9, where the older names are aliases (PVE/CLI/pveum.pm). The last field is a
-# pattern for grep.
-_REMOVED: tuple[tuple[str, Callable[[Any], tuple[str, ...]], str, str, str], ...] = (
-    ("backup", lambda one: (one.id,), "pvesh delete /cluster/backup/{}", "jobs.cfg", "vzdump: {}"),
-    ("token", lambda one: (one.user, one.name), "pveum user token remove {} {}", "user.cfg", "token:{}!{}:.*"),
-    ("user", lambda one: (one.name,), "pveum userdel {}", "user.cfg", "user:{}:.*"),
-    ("group", lambda one: (one.name,), "pveum groupdel {}", "user.cfg", "group:{}:.*"),
-    ("role", lambda one: (one.name,), "pveum roledel {}", "user.cfg", "role:{}:.*"),
-    ("pool", lambda one: (one.name,), "pvesh delete /pools/{}", "user.cfg", "pool:{}:.*"),
-    ("realm", lambda one: (one.name,), "pvesh delete /access/domains/{}", "domains.cfg", "[a-z]*: {}"),
-    ("storage", lambda one: (one.id,), "pvesm remove {}", "storage.cfg", "[a-z]*: {}"),
-)
+def has_removal_step(dropped: DroppedObject) -> bool:
+    """Return whether `change.sh` has a step that removes a dropped object."""
+    return dropped.fate == "stays" and dropped.kind in _LINES and bool(dropped.command)
+
+
+# The kinds of objects that change.sh removes, each with a grep pattern for the object's line in its file.
+_LINES = {
+    **{kind: kind + ":{}:.*" for kind in ("token", "user", "group", "role", "pool")},
+    "backup": "vzdump: {}",
+    "realm": "[a-z]*: {}",
+    "storage": "[a-z]*: {}",
+}

@@ -155,7 +155,7 @@ def _list_qdevice_steps(facts: dict[str, Any], _: int) -> StepRows:
 
 def _list_object_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
     for thing in facts["things"]:
-        what = _change_message("gone", table=thing.table, name=" ".join(thing.name))
+        what = _change_message("gone", table=thing.table, name=thing.name)
         yield facts["by"], what, "gone", (thing.file, thing.line, *thing.command)
 
 

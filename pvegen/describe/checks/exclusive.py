@@ -1,0 +1,60 @@
+"""Checks [exclusive]: its patterns, and the references that only contradict the description if a table is exclusive.
+
+`CheckContext.report_undescribed_object` covers all other references.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.cluster_objects import list_cluster_objects
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.description import Description
+from pvegen.pve.collections import list_described_objects, load_cluster_object_kinds
+from pvegen.pve.datacenter import NAMED_JOBS_SINCE
+from pvegen.pve.removal import RemovalKind, load_removal_kinds
+from pvegen.pve.removal_patterns import list_kinds_for_pattern
+
+
+def check_exclusive_tables(context: CheckContext) -> None:
+    """Check that each pattern can match an object, and that no plan would remove what the description refers to."""
+    exclusive = context.description.exclusive
+    for number, pattern in enumerate(exclusive.exceptions):
+        path = ("exclusive", "except", number)
+        if context.is_valid(path) and not list_kinds_for_pattern(pattern):
+            forms = [kind.prefix + kind.form for kind in _guess_kinds(pattern, exclusive.tables)]
+            context.report("PVE681", path, value=pattern, forms=forms)
+    if "backup" in exclusive.tables and context.target_lacks_feature(NAMED_JOBS_SINCE):
+        path = ("exclusive", "tables", exclusive.tables.index("backup"))
+        context.report("PVE683", path, since=NAMED_JOBS_SINCE)
+    if exclusive.tables:
+        described = {(one.kind.name, one.id) for one in list_cluster_objects(context.view)}
+        for place, table, name in _list_references(context.description):
+            if (table, name) not in described:
+                context.report_if_removed(place, table, name)
+
+
+def _guess_kinds(pattern: str, tables: tuple[str, ...]) -> list[RemovalKind]:
+    """Return the kinds of objects that an invalid pattern was probably meant for."""
+    kinds = list(load_removal_kinds().values())
+    return (
+        [kind for kind in kinds if pattern.startswith((kind.prefix, f"{kind.name}/"))]
+        or [kind for kind in kinds if kind.table in tables]
+        or [load_removal_kinds()["user"]]
+    )
+
+
+def _list_references(description: Description) -> Iterator[tuple[Path, str, str]]:
+    """Yield (position, table, name) for the references about which no other check warns."""
+    for number, acl in enumerate(description.acl):
+        yield from ((("acl", number, "groups", index), "group", name) for index, name in enumerate(acl.groups))
+        # Proxmox VE deletes the permissions on a storage or pool together with it.
+        table, _, name = acl.path[1:].partition("/")
+        if table in ("storage", "pool") and name:
+            yield ("acl", number, "path"), table, name
+    for collection in load_cluster_object_kinds().values():
+        for key in (key for key, known in collection.keys.items() if known.kind == "many user"):
+            for number, one in enumerate(list_described_objects(description, collection.name)):
+                here = (*collection.name.split("."), number, key)
+                yield from (((*here, index), "user", name) for index, name in enumerate(getattr(one, key) or ()))

@@ -1,0 +1,68 @@
+"""Completes `pvegen run apply` on a terminal: plans the pending removals, asks once, and applies that plan."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from pvegen import errors
+from pvegen.receipts.parser import BrokenReceipt, parse_receipt
+from pvegen.remote import run_message
+from pvegen.remote.nodes import Cluster
+from pvegen.remote.session import Session
+from pvegen.saved_plans.parser import SavedPlan
+from pvegen.saved_plans.reports import format_plans_as_text
+from pvegen.saved_plans.summary import summarize_plans
+
+
+def list_nodes_with_removals(receipts: Mapping[str, bytes]) -> list[str]:
+    """Return the nodes whose receipts list objects that only a plan can remove."""
+    return [node for node, data in receipts.items() if _has_removals(node, data)]
+
+
+def _has_removals(node: str, data: bytes) -> bool:
+    try:
+        return bool(parse_receipt(node, data).removals)
+    except BrokenReceipt:
+        return False
+
+
+def can_ask() -> bool:
+    """Return whether someone can both read a plan and answer a question."""
+    return sys.stdin is not None and sys.stdin.isatty() and sys.stdout.isatty()
+
+
+def remove_after_confirmation(
+    load_cluster: Callable[[], Cluster], names: Sequence[str], options: Sequence[str], marker_folder: Path
+) -> Session | None:
+    """Show the plans of these nodes, and apply them if the user agrees. Return that run, or None if there was none.
+
+    Each run needs new connections, which `load_cluster` provides.
+    """
+
+    def run(action: str, plans: Mapping[str, SavedPlan]) -> Session:
+        cluster = load_cluster()
+        cluster = replace(cluster, nodes=[replace(node, plan=plans.get(node.name)) for node in cluster.nodes])
+        chosen = [node for node in cluster.nodes if node.name in names]
+        # All of these nodes are members by now, so none asks for a password.
+        session = Session(cluster, chosen, action, options, lambda: "", marker_folder)
+        session.run(1)
+        return session
+
+    print("", run_message("removals_planning"), sep="\n", flush=True)
+    plans = run("plan", {}).plans
+    count = sum(len(plan.removals) for plan in plans.values())
+    # A removal that waits for a manual action is in no plan yet.
+    if plans.keys() != set(names) or not count:
+        return None
+    print("", format_plans_as_text(summarize_plans(list(plans.values()), None)), "", sep="\n")
+    return run("apply", plans) if _confirm(count) else None
+
+
+def _confirm(count: int) -> bool:
+    try:
+        return input(run_message("removals_confirm", count=count)).strip() == "yes"
+    except (KeyboardInterrupt, EOFError):
+        raise errors.abort_prompt() from None

@@ -1,0 +1,99 @@
+"""Finds the objects that a new description no longer has, and decides what happens to each of them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Literal, NamedTuple
+
+from pvegen.describe.derivation.cluster_objects import (
+    is_excepted,
+    is_protected,
+    is_removed_if_undescribed,
+    list_cluster_objects,
+)
+from pvegen.describe.derivation.views import View
+from pvegen.plan.firewall import list_management_networks
+from pvegen.pve.datacenter import NAMED_JOBS_SINCE
+from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
+from pvegen.pve.versions import target_lacks_feature
+from pvegen.targets import get_builtin_targets
+
+MANAGEMENT = "management"
+"""The kind of an entry in the firewall's management IP set. No table can make these entries exclusive."""
+
+
+class DroppedObject(NamedTuple):
+    """An object that only the old description has.
+
+    - `kind`: a name from removal.toml, or MANAGEMENT.
+    - `name`: its name in plans.
+    - `fate`: "removed" by the next plan; "stays" until it is removed manually; or "excepted", which stays on purpose.
+    - `command`: removes it; empty if only the node knows the command.
+    - `exclusive_tables`: the value of `tables` in [exclusive] with which a plan would remove it; empty if none would.
+    """
+
+    kind: str
+    id: str
+    name: str
+    fate: Literal["removed", "stays", "excepted"]
+    command: tuple[str, ...]
+    exclusive_tables: tuple[str, ...] = ()
+
+
+def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
+    """Return the objects that only the old description has, in the order of their removal."""
+    kept = list_cluster_objects(new)
+    names = {one.name for one in kept}
+    # Unless permissions are exclusive, any apply revokes the other roles of a holder that keeps a role on the path.
+    needs_plan = "acl" in new.description.exclusive.tables
+    holders = {one.id.rpartition(":")[0] for one in kept if one.kind.name == "acl" and not needs_plan}
+    dropped = [
+        _decide_fate(one, new, names)
+        for one in list_cluster_objects(old)
+        if one.name not in names and not one.is_built_in
+        if one.kind.name != "acl" or one.id.rpartition(":")[0] not in holders
+    ]
+    return [*dropped, *_list_dropped_management_networks(old, new)]
+
+
+def _decide_fate(one: ClusterObject, new: View, described: set[str]) -> DroppedObject:
+    description = new.description
+    found = DroppedObject(one.kind.name, one.id, one.name, "stays", one.removal_command)
+    if is_excepted(one, description):
+        return found._replace(fate="excepted")
+    undescribed = [other for other in (one, *_list_owners(one)) if other.name not in described]
+    if any(is_removed_if_undescribed(other, description) for other in undescribed):
+        return found._replace(fate="removed")
+    if one.kind.name == "backup" and _has_nameless_jobs(new):
+        return found._replace(command=())
+    if is_protected(one, description):
+        return found
+    return found._replace(exclusive_tables=(*description.exclusive.tables, one.kind.table))
+
+
+def _list_owners(one: ClusterObject) -> Iterator[ClusterObject]:
+    """Yield the objects whose removal also removes a token or a permission."""
+    kinds = load_removal_kinds()
+    if one.kind.name == "token":
+        yield ClusterObject(kinds["user"], one.id.rpartition("!")[0])
+    elif one.kind.name == "acl":
+        path, holder, role = one.id.split(":")
+        yield ClusterObject(kinds["role"], role)
+        table, _, name = path[1:].partition("/")
+        if table in ("storage", "pool") and name:
+            yield ClusterObject(kinds[table], name)
+        owner = ClusterObject(kinds[get_holder_kind(holder)], holder.removeprefix("@"))
+        yield from (owner, *_list_owners(owner))
+
+
+def _has_nameless_jobs(view: View) -> bool:
+    name, targets = view.description.cluster.target, get_builtin_targets()
+    return name in targets.list_names() and target_lacks_feature(targets.load(name), NAMED_JOBS_SINCE)
+
+
+def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedObject]:
+    """Yield the networks that the firewall still lets in (PVE::API2::Firewall::IPSet, remove_ip)."""
+    kept = {*list_management_networks(new), *(str(node.host_address) for node in new.nodes)}
+    for network in (network for network in list_management_networks(old) if network not in kept):
+        name = f"ipset/management/{network}"
+        yield DroppedObject(MANAGEMENT, network, name, "stays", ("pvesh", "delete", f"/cluster/firewall/{name}"))

@@ -1,0 +1,109 @@
+"""What `build`, `diff` and the change runbook say about objects that are no longer described."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+
+from pvegen import targets
+from pvegen.describe.derivation.views import View
+from pvegen.describe.load import load_description_text
+from pvegen.plan.access import plan_access_control_step
+from pvegen.review.dropped import list_dropped_objects
+from pvegen.runbook.change import render_change_runbook
+
+HEAD = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+BEN = '[[user]]\nname = "ben@pve"\n'
+TOKEN = '[[token]]\nuser = "ben@pve"\nname = "ci"\nprivsep = false\n'
+ACL = '[[acl]]\npath = "/"\nusers = ["ben@pve"]\nroles = ["PVEAdmin", "PVEAuditor"]\n'
+ONE_ROLE = ACL.replace('"PVEAdmin", ', "")
+POOLS = '[[pool]]\nname = "web"\n[[pool]]\nname = "web/shop"\n'
+SYNCED = '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "example.org"\nserver1 = "10.0.0.9"\nsync_time = "04:00"\n'
+FIREWALL = '[firewall]\nmanagement = ["10.0.0.0/24", "10.9.0.0/24"]\n'
+
+
+def declare_exclusive(*tables: str, exceptions: tuple[str, ...] = ()) -> str:
+    return f"[exclusive]\ntables = {json.dumps(tables)}\nexcept = {json.dumps(exceptions)}\n"
+
+
+def load_view(tables: str) -> View:
+    loaded = load_description_text("x", HEAD + tables)
+    assert loaded.view is not None, [one.code for one in loaded.mistakes]
+    return loaded.view
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "fates"),
+    [
+        (BEN + TOKEN, BEN, {"token/ben@pve!ci": "stays"}),
+        (BEN + TOKEN, BEN + declare_exclusive("user"), {"token/ben@pve!ci": "stays"}),
+        (BEN + TOKEN, BEN + declare_exclusive("token"), {"token/ben@pve!ci": "removed"}),
+        # Tokens and permissions go with their user.
+        (
+            BEN + TOKEN + ONE_ROLE,
+            declare_exclusive("user"),
+            dict.fromkeys(("acl//:ben@pve:PVEAuditor", "token/ben@pve!ci", "user/ben@pve"), "removed"),
+        ),
+        (
+            BEN + TOKEN,
+            declare_exclusive("user", "token", exceptions=("user/ben*",)),
+            dict.fromkeys(("token/ben@pve!ci", "user/ben@pve"), "excepted"),
+        ),
+        # Any apply revokes this role, unless permissions are exclusive.
+        (BEN + ACL, BEN + ONE_ROLE, {}),
+        (BEN + ACL, BEN + ONE_ROLE + declare_exclusive("acl"), {"acl//:ben@pve:PVEAdmin": "removed"}),
+        (SYNCED + '[[user]]\nname = "eva@corp"\n', SYNCED + declare_exclusive("user"), {"user/eva@corp": "stays"}),
+        ('[[user]]\nname = "root@pam"\n[[storage]]\nid = "local"\ntype = "dir"\n', "", {}),
+        (FIREWALL, FIREWALL.replace(', "10.9.0.0/24"', ""), {"ipset/management/10.9.0.0/24": "stays"}),
+    ],
+)
+def test_fate_of_a_dropped_object(old: str, new: str, fates: dict[str, str]) -> None:
+    assert {one.name: one.fate for one in list_dropped_objects(load_view(old), load_view(new))} == fates
+
+
+def test_diff_and_build_give_the_command_and_the_line(tmp_path: Path) -> None:
+    workstation.write_build(HEAD + BEN + TOKEN + ONE_ROLE, tmp_path)
+    (tmp_path / "cluster.toml").write_text(HEAD + BEN + declare_exclusive("group"), "utf-8")
+    for arguments in (["diff"], ["diff", "--format", "markdown"], ["build", "--no-lint"]):
+        result = workstation.run_pvegen(*arguments, cwd=tmp_path)
+        assert result.returncode == 0 and result.stdout.count("stays active") == 2, result
+        assert "pveum acldel / --users ben@pve --roles PVEAuditor" in result.stdout
+        assert "pveum user token remove ben@pve ci" in result.stdout
+        assert 'tables = ["group", "acl", "token"]' in result.stdout
+
+
+def render_runbook(old: str, new: str) -> dict[str, str]:
+    return render_change_runbook(load_view(old), load_view(new), targets.load_builtin_target("pve-9"), ["pve1"], (), {})
+
+
+def test_change_script_removes_tokens_and_nested_pools_but_no_permissions() -> None:
+    files = render_runbook(BEN + TOKEN + ONE_ROLE + POOLS, BEN)
+    steps = [line.partition(" gone user.cfg ")[2] for line in files["change.sh"].splitlines() if "    step " in line]
+    assert [step for step in steps if step] == [
+        "'token:ben@pve!ci:.*' pveum user token remove ben@pve ci",
+        "'pool:web/shop:.*' pvesh delete /pools --poolid web/shop",
+        "'pool:web:.*' pvesh delete /pools/web",
+    ]
+    assert "acldel" not in files["change.sh"] and "pveum acldel / --users ben@pve" in files["CHANGE.md"]
+
+
+def test_runbook_leaves_objects_of_exclusive_tables_to_a_plan() -> None:
+    files = render_runbook(BEN + TOKEN, declare_exclusive("user"))
+    assert "change.sh" not in files and "sh pve1.sh apply --plan" in files["CHANGE.md"]
+
+
+@pytest.mark.parametrize(
+    ("tables", "requirement"),
+    [
+        (BEN, "needed"),
+        (BEN + TOKEN, "optional"),
+        (BEN + "needs_password = false\n", "optional"),
+        (BEN + "needs_password = true\n" + TOKEN, "needed"),
+    ],
+)
+def test_needs_password_overrides_the_default(tables: str, requirement: str) -> None:
+    (user,) = plan_access_control_step(load_view(tables), targets.load_builtin_target("pve-9"))["users"]
+    assert (user["secret"], user["has"]) == (requirement, [])

@@ -1,0 +1,69 @@
+"""`pvegen import --exclusive` describes or excepts every object, so that a plan removes nothing."""
+
+from __future__ import annotations
+
+import tomllib
+from pathlib import Path
+from typing import Any
+
+from helpers.import_facts_support import extend_facts
+
+from pvegen.commands.import_ import import_description
+
+
+def import_facts(folder: Path, *lines: str, exclusive: bool = True) -> dict[str, Any]:
+    (folder / "facts").write_text(extend_facts(*lines), "utf-8")
+    output = folder / "cluster.toml"
+    assert import_description([folder / "facts"], (), output, targets=None, exclusive=exclusive) == 0
+    return tomllib.loads(output.read_text("utf-8"))
+
+
+def test_table_is_only_offered_by_default(tmp_path: Path) -> None:
+    assert "exclusive" not in import_facts(tmp_path, exclusive=False)
+    assert "--exclusive" in (tmp_path / "cluster.toml").read_text("utf-8")
+
+
+def test_described_and_built_in_objects_need_no_exception(tmp_path: Path) -> None:
+    found = import_facts(
+        tmp_path,
+        "account user:root@pam:1:0::::",
+        "account user:anna@pve:1:0::::",
+        "account token:anna@pve!ci:0:0::",
+        "account group:ops:anna@pve::",
+        "account acl:1:/:@ops,anna@pve!ci:PVEAdmin,PVEAuditor:",
+        "realm pam: pam",
+        "object notifications.cfg matcher: default-matcher",
+    )
+    assert found["exclusive"] == {"tables": ["user", "group", "token", "role", "acl", "backup"]}
+
+
+def test_objects_that_cannot_be_described_are_excepted(tmp_path: Path) -> None:
+    found = import_facts(
+        tmp_path,
+        "account user:eva@gone:1:0::::",
+        "account role:Future:VM.Teleport:",
+        "account group:ops:::",
+        "account acl:1:/vms:@ops:Future,PVEAuditor:",
+        "account acl:1:/:@deleted:PVEAuditor:",
+        "job vzdump: odd",
+        "job schedule whenever",
+        "cron 0 21 * * * root vzdump --all 1 --storage local",
+        "storage future: tape",
+    )
+    assert found["exclusive"]["except"] == [
+        "acl//vms:@ops:Future", "acl//vms:@ops:PVEAuditor", "group/deleted", "job/odd", "job/vzdump.cron:*",
+        "role/Future", "storage/tape", "user/eva@gone",
+    ]  # fmt: skip
+
+
+def test_directory_users_keep_their_local_groups_and_only_unsynced_ones_are_excepted(tmp_path: Path) -> None:
+    realm = ["domain example.org", "server1 10.0.0.9"]
+    found = import_facts(
+        tmp_path,
+        *(f"realm {line}" for line in ("ad: corp", *realm, "sync-defaults-options scope=both", "ad: lab", *realm)),
+        *(f"account user:{name}:1:0::::" for name in ("eva@corp", "ivan@corp", "olga@lab")),
+        "account group:staff-corp:eva@corp,ivan@corp::",
+        "account group:ops:eva@corp::",
+    )
+    assert found["user"] == [{"name": "eva@corp", "groups": ["ops"]}]
+    assert found["exclusive"]["except"] == ["user/olga@lab"]
