@@ -14,7 +14,7 @@ from pathlib import Path
 from pvegen import catalogue
 from pvegen.catalogue import Catalogue
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
-from pvegen.describe.model.kinds import Kind, ListOf
+from pvegen.describe.model.kinds import Kind, ListOf, MapOf
 from pvegen.describe.model.lookup import list_tables
 from pvegen.markdown import escape_markdown, format_code_span
 from pvegen.report import json as json_format
@@ -69,8 +69,10 @@ def _render_key_section(name: str, key: Key) -> list[str]:
     ]
 
 
-def describe_type(kind: Kind | ListOf) -> str:
+def describe_type(kind: Kind | ListOf | MapOf) -> str:
     """Returns a human-readable name for the value type of a TOML key, for the documentation."""
+    if isinstance(kind, MapOf):
+        return f"table of: {kind.key.name} = {kind.value.name}"
     if isinstance(kind, ListOf):
         least = f", at least {kind.at_least}" if kind.at_least else ""
         return f"list{least}, of: {kind.item.name}"

@@ -94,6 +94,14 @@ limit_{{ name | sh }}={{ seconds }}
 {% endfor %}
 
 {% endif %}
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files={{ steps | selectattr("undoes_files") | map(attribute="name") | join(" ") | string }}
+member_undoes_units={{ steps | selectattr("undoes_units") | map(attribute="name") | join(" ") | string }}
+{% if watches %}
+# The watch reports the findings of these steps once for the whole cluster.
+cluster_steps={{ steps | selectattr("of_cluster") | map(attribute="name") | join(" ") | string }}
+{% endif %}
+
 {{ t("head.order") | comment }}
 step_names='{{ step_names | sh }}'
 each_step() {

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bcf346fd2819363522b7a89145b925848332fe4166ef18b034a287c29dcdee51'
+digest='ce8d706a18a1bdaba0d17f0f4f4fae757fb718eb38647afbae288df1050d2163'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -79,6 +79,10 @@ unit_names=$unit_names' pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvef
 unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
 root_by_key='without-password' # this sshd's spelling of "keys only"
+
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time mirror rrdcached'
+member_undoes_units='time'
 
 # The steps, in order.
 step_names='host time bridge mirror names ssh root-login rrdcached stub services trust create manager'
@@ -1095,7 +1099,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet a9ddf11d5e64d1a958af026349c289fe9ff11d2403876863f5d97c823ab946a2
+# RUNTIME 0.5.0 etcnet dc180eac175a21a99769958cadade7ab35e437486d6463a5e8f5dfc8f130947a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3827,9 +3831,10 @@ print_without_blocks() {
 
 # --- Determining what a rollback undoes and what it keeps
 
-# On a cluster member, a rollback undoes only the files and the units of these steps.
-member_undoes_files='mirror packages rrdcached time watch web'
-member_undoes_units='time watch'
+# On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
+# of these steps, which an earlier script may have had.
+earlier_file_steps='mirror packages rrdcached time time-service watch web'
+earlier_unit_steps='time time-service watch'
 
 # has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
 has_list() {
@@ -3891,8 +3896,8 @@ list_for_rollback() {
     path_is=paths unit_is=units reload_is=units
     # A corosync key without a cluster was left by an interrupted create or join.
     if is_member || [ -e /etc/corosync/authkey ]; then
-        if ! is_word "$1" "$member_undoes_units"; then unit_is=kept; fi
-        if ! is_word "$1" "$member_undoes_files"; then path_is=kept reload_is=nothing; fi
+        if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then unit_is=kept; fi
+        if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then path_is=kept reload_is=nothing; fi
     fi
     if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
     list_unit_undos "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fe413c675985cc33a71086525418129418c0de18e08e59abaf953345f4846c1e'
+digest='6c92704c90f4a5eec7cf6bb1a4b04069bcea4ace76607e5ea30e63036253498b'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -78,6 +78,10 @@ unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-
 unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
+
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time'
+member_undoes_units='time'
 
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust join manager'
@@ -1317,7 +1321,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 942cca98565eaabc263d279b53cc3ff9f4b2a5b7684fb28a5de8e0c6e28136e3
+# RUNTIME 0.5.0 ifupdown2 fa99b89738e705b31c21bb2b0d439e351f6f66169b23f3b7f6ddf804eb2bfeb6
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4050,9 +4054,10 @@ print_without_blocks() {
 
 # --- Determining what a rollback undoes and what it keeps
 
-# On a cluster member, a rollback undoes only the files and the units of these steps.
-member_undoes_files='mirror packages rrdcached time watch web'
-member_undoes_units='time watch'
+# On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
+# of these steps, which an earlier script may have had.
+earlier_file_steps='mirror packages rrdcached time time-service watch web'
+earlier_unit_steps='time time-service watch'
 
 # has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
 has_list() {
@@ -4114,8 +4119,8 @@ list_for_rollback() {
     path_is=paths unit_is=units reload_is=units
     # A corosync key without a cluster was left by an interrupted create or join.
     if is_member || [ -e /etc/corosync/authkey ]; then
-        if ! is_word "$1" "$member_undoes_units"; then unit_is=kept; fi
-        if ! is_word "$1" "$member_undoes_files"; then path_is=kept reload_is=nothing; fi
+        if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then unit_is=kept; fi
+        if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then path_is=kept reload_is=nothing; fi
     fi
     if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
     list_unit_undos "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'

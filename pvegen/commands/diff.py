@@ -26,11 +26,11 @@ from pvegen.review.baseline import (
     load_built_baseline,
     load_description_at_revision,
 )
-from pvegen.review.ceph import DATA_RISKS
 from pvegen.review.compare import Comparison, compare_clusters
 from pvegen.review.defaults import drop_legacy_defaults
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.review.reverts import find_reverted_scripts
+from pvegen.review.rules.ceph import DATA_RISKS
 from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT

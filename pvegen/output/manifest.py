@@ -112,6 +112,8 @@ def _normalize_for_hashing(value: Any) -> Any:
             name: _normalize_for_hashing(item) for name, item in vars(value).items() if item is not None and item != ()
         }
         return {name: item for name, item in found.items() if item != {}}
+    if isinstance(value, Mapping):
+        return {name: _normalize_for_hashing(item) for name, item in value.items()}
     if isinstance(value, (list, tuple)):
         return [_normalize_for_hashing(item) for item in value]
     return value if isinstance(value, (int, bool)) else str(value)

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from urllib.parse import unquote
 
 from pvegen.describe.model.declarations import Key
-from pvegen.describe.model.kinds import Kind, ListOf
+from pvegen.describe.model.kinds import Kind, ListOf, MapOf
 from pvegen.probe import import_message
 from pvegen.pve.harmless import HIDDEN, hide_unless_harmless
 
@@ -79,7 +79,7 @@ def import_option(
         one.left.append(f"{option} {text}".strip())
 
 
-def convert_to_toml_value(kind: Kind | ListOf | type, text: str) -> Any:
+def convert_to_toml_value(kind: Kind | ListOf | MapOf | type, text: str) -> Any:
     """Convert an option's text to the type of its key. Invalid text is returned as it is, for validation to report."""
     if isinstance(kind, ListOf):
         return [convert_to_toml_value(kind.item, part) for part in re.split(r"[,; ]+", text) if part]

@@ -27,18 +27,13 @@ from pvegen.describe.document.toml import to_plain_value
 from pvegen.markdown import escape_markdown, escape_outside_code
 from pvegen.report.dropped import format_dropped_objects_as_markdown, format_dropped_objects_as_text
 from pvegen.review.baseline import Baseline, CodeChanges
-from pvegen.review.compare import RISKS, Change, Comparison, Effect
+from pvegen.review.compare import Change, Comparison, Effect
 from pvegen.review.dropped import DroppedObject
+from pvegen.review.risks import get_rank, load_risks
 from pvegen.shell.steps import load_step_metadata
 from pvegen.targets.facts import format_os_property_value
 
-# Terminal colours: green for harmless, red for a change that fails, erases data or may need console access. All other
-# risks are yellow.
-_COLOURS = dict.fromkeys(RISKS, "33") | {
-    "none": "2", "harmless": "32", "ceph_network": "1;33", "login": "1;33", "firewall": "1;33", "reload": "1;31",
-    "link": "1;31", "erases": "1;31", "member": "1;31", "renamed": "1;31", "remade": "1;31", "refused": "1;31",
-    "ceph_minimum": "1;33", "ceph_moves": "1;33", "ceph_copies": "1;31", "volumes": "1;31",
-}  # fmt: skip
+_COLOUR_CODES = {"grey": "2", "green": "32", "yellow": "33", "bold yellow": "1;33", "red": "1;31"}
 
 # The number of nodes that one line lists. The JSON format lists all.
 _MAX_LISTED_NODES = 12
@@ -88,7 +83,7 @@ def format_diff_text(report: DiffReport, *, colour: bool) -> str:
     for change in report.compared.changes:
         lines += ["", f"{_format_change_title(change)}"]
         for risk, line in _format_change_impact_lines(change):
-            lines.append("  " + (f"\x1b[{_COLOURS[risk]}m{line}\x1b[0m" if colour else line))
+            lines.append("  " + (f"\x1b[{_COLOUR_CODES[load_risks()[risk].colour]}m{line}\x1b[0m" if colour else line))
         if not change.effects:
             lines.append("  " + _format("no_effect"))
     if report.dropped:
@@ -121,7 +116,7 @@ def format_diff_json(report: DiffReport) -> str:
         "pvegen": __version__,
         "old": report.old,
         "new": report.after,
-        "risk": max((change.risk for change in compared.changes), key=RISKS.index, default="none"),
+        "risk": max((change.risk for change in compared.changes), key=get_rank, default="none"),
         "changes": [_convert_change_to_json(change) for change in compared.changes],
         "run": compared.run,
         "added": compared.added,

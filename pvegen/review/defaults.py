@@ -6,7 +6,7 @@ These versions wrote defaults into the manifest as if the user had set them.
 from __future__ import annotations
 
 from pvegen.describe.derivation.views import View, derive_cluster_settings
-from pvegen.review.compare import find_description_changes
+from pvegen.review.key_changes import find_description_changes
 from pvegen.review.variants import copy_with_value
 
 _BRIDGE = {"vlan_aware": False, "vlans": "2-4094"}

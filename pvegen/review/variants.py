@@ -6,6 +6,7 @@ Rendering such a copy shows which script lines the value affects, so no list of 
 from __future__ import annotations
 
 import ipaddress
+import re
 from collections.abc import Iterator
 from datetime import date, timedelta
 from typing import Any, NamedTuple
@@ -13,76 +14,12 @@ from typing import Any, NamedTuple
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
+from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf
 from pvegen.targets import Target, validation
 
-# Two valid sample values for each kind of key, so that one of them differs from the current value.
-_SAMPLES = (
-    "other",
-    "another",
-    "bond77",
-    "bond78",
-    "vmbr77",
-    "vmbr78",
-    "77",
-    "77-78",
-    "alt-p8",
-    "192.0.2.77",
-    "192.0.2.78",
-    "192.0.2.77/24",
-    "192.0.2.78/24",
-    "2001:db8::77",
-    "2001:db8::78",
-    "2001:db8::77/64",
-    "2001:db8::78/64",
-    "192.0.2.0/24",
-    "198.51.100.0/24",
-    "52:54:00:00:00:77",
-    "52:54:00:00:00:78",
-    "0123456789abcdef" * 2,
-    "fedcba9876543210" * 2,
-    "/srv/other",
-    "/srv/another",
-    "other@pve",
-    "another@pve",
-    "other@pve!key",
-    "another@pve!key",
-    "/vms/177",
-    "/vms/178",
-    "2030-01-01",
-    "2030-01-02",
-    "01:17",
-    "01:18",
-    "02:77",
-    "02:78",
-    "http://192.0.2.77",
-    "http://192.0.2.78",
-    "Europe/Oslo",
-    "Asia/Tokyo",
-    ":".join(["AB"] * 32),
-    ":".join(["CD"] * 32),
-    "ssh-ed25519 " + "A" * 64,
-    "ssh-ed25519 " + "B" * 64,
-    "de",
-    "fr",
-    "sda",
-    "sdb",
-    "file:///media/one",
-    "file:///media/two",
-    "lan7=52:54:00:00:00:77",
-    "lan8=52:54:00:00:00:78",
-    "vm:177",
-    "vm:178",
-    "177-0",
-    "178-0",
-    "/dev/disk/by-id/other",
-    "/dev/disk/by-id/another",
-    "https://one.example.org/",
-    "https://two.example.org/",
-    *(f"-----BEGIN CERTIFICATE-----\n{text}\n-----END CERTIFICATE-----" for text in ("MAcwADAAAwEA", "MAcwADAAAwEB")),
-    "77GiB",
-    "78GiB",
-)
+# How many characters of an example are changed, one at a time, to find another valid value.
+_MAX_CHANGED_CHARACTERS = 40
+_QUOTED = re.compile(r'["`]([^"`\s]+)["`]')
 
 
 class Leaf(NamedTuple):
@@ -112,20 +49,33 @@ def list_alternative_values(leaf: Leaf) -> list[Any]:
     There is one for a scalar, and one per item for a list. The result is empty if no other value is valid.
     """
     kind = leaf.key.kind
-    if isinstance(kind, ListOf):
-        if not leaf.value:
-            return [(_pick_alternative_value(kind.item, None),)]
-        changed = [_pick_alternative_value(kind.item, item) for item in leaf.value]
-        return [(*leaf.value[:i], item, *leaf.value[i + 1 :]) for i, item in enumerate(changed) if item is not None]
-    if not isinstance(kind, Kind):
+    if isinstance(kind, type):
         return []
-    found = _pick_alternative_value(kind, leaf.value)
+    example, quoted = leaf.key.parse_example(), _QUOTED.findall(leaf.key.doc)
+    if isinstance(kind, MapOf):
+        return list(_vary_map(kind, leaf.value or FrozenMap(), example))
+    if isinstance(kind, ListOf):
+        items = leaf.value or (None,)
+        changed = [_pick_alternative_value(kind.item, item, example[0], quoted) for item in items]
+        return [(*items[:i], item, *items[i + 1 :]) for i, item in enumerate(changed) if item is not None]
+    found = _pick_alternative_value(kind, leaf.value, example, quoted)
     return [] if found is None else [found]
 
 
-def _pick_alternative_value(kind: Kind, value: Any) -> Any:
-    """Returns a valid value of this kind that differs from `value`, or None if there is none."""
-    if kind.base == "boolean" or isinstance(value, bool):
+def _vary_map(kind: MapOf, entries: FrozenMap, example: dict[str, Any]) -> Iterator[FrozenMap]:
+    """Yields a copy of the map for each entry, in which that entry has another value. An empty map gets an entry."""
+    example_name, example_value = next(iter(example.items()))
+    for name, value in (entries or {example_name: None}).items():
+        if (other := _pick_alternative_value(kind.value, value, example_value, [])) is not None:
+            yield FrozenMap({**entries, name: other})
+
+
+def _pick_alternative_value(kind: Kind, value: Any, example: Any, quoted: list[str]) -> Any:
+    """Returns a valid value of this kind that differs from `value`, or None if there is none.
+
+    It is derived from the key's example, or is one of the `quoted` words of the key's documentation.
+    """
+    if isinstance(example if value is None else value, bool):
         return not value
     if kind.base == "integer":
         low, high = kind.schema["minimum"], kind.schema["maximum"]
@@ -135,7 +85,7 @@ def _pick_alternative_value(kind: Kind, value: Any) -> Any:
         return next((word for word in kind.schema["enum"] if word != value), None)
     if isinstance(value, ipaddress.IPv4Interface | ipaddress.IPv6Interface):
         return ipaddress.ip_interface(f"{value.ip + 1}/{value.network.prefixlen}")
-    for text in _SAMPLES:
+    for text in (*_list_similar_texts(str(example)), *quoted):
         try:
             found = kind.parse(text)
         except InvalidValue:
@@ -143,6 +93,18 @@ def _pick_alternative_value(kind: Kind, value: Any) -> Any:
         if found != value and type(found) is (type(value) if value is not None else type(found)):
             return found
     return None
+
+
+def _list_similar_texts(example: str) -> Iterator[str]:
+    """Yields the example with one letter or digit changed, and then the example itself.
+
+    The example comes last, because descriptions often use the same name or address elsewhere.
+    """
+    positions = [at for at, character in enumerate(example) if character.isalnum()]
+    for at in reversed(positions[-_MAX_CHANGED_CHARACTERS:]):
+        for other in "78" if example[at].isdigit() else "BC" if example[at].isupper() else "bc":
+            yield example[:at] + other + example[at + 1 :]
+    yield example
 
 
 def copy_with_value(table: Any, path: Path, value: Any) -> Any:

@@ -216,7 +216,7 @@ class Renderer:
     def _render_shared_file(self, name: str, manager: str, digest: str = NO_DIGEST) -> str:
         """Renders one template file of the shared shell library or of an optional shell module."""
         values: dict[str, Any] = {"version": __version__, "manager": manager, "digest": digest}
-        values |= {"steps": list(steps.load_step_metadata().values()), "limits": _LIMITS}
+        values["limits"] = _LIMITS
         return quote.remove_internal_markers(self._shared.get_template(name).render(values))
 
     def _render_node_specific_code(self, script: Script) -> tuple[str, list[dict[str, Any]]]:
@@ -280,8 +280,12 @@ class Renderer:
             raise self._make_snippet_error(name, 0, f"does not define step_{function}()")
         title, why = f"step.{step.snippet}.title", f"step.{step.snippet}.why"
         named = self._look_up_placeholder_values(title, values)
+        metadata = steps.load_step_metadata()[step.name]
         return {
             "name": step.name,
+            "of_cluster": metadata.of_cluster,
+            "undoes_files": "files" in metadata.member_undoes,
+            "undoes_units": "units" in metadata.member_undoes,
             "function": function,
             "snippet": name,
             "text": quote.Sh(text),

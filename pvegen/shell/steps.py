@@ -13,13 +13,25 @@ from typing import NamedTuple
 from pvegen.shell.snippets import find_snippets_folder, list_folder, read_normalized_bytes
 
 
+class Risk(NamedTuple):
+    """The rank of a risk, which is greater for a higher one, and its colour on a terminal.
+
+    Red is for a change that fails, erases data or may need console access.
+    """
+
+    rank: int
+    colour: str = "yellow"
+
+
 class StepMetadata(NamedTuple):
     """The metadata of one step of a node script.
 
     - `name`: the name to use with --only.
     - `snippet`: the name of its template file.
     - `does`: a short summary.
-    - `risk`: the risk level of changing the step on a running node, one of `review.compare.RISKS`.
+    - `risk`: the risk level of changing the step on a running node, one of `review.risks.load_risks`.
+    - `risks`: the risk levels that only this step has, as (name, risk).
+    - `stays_if_omitted`: whether its settings stay on the node when the description no longer has the step.
     - `looks_at`: values that the step only checks, so that changing them is harmless.
     - `of_cluster`: whether one node applies the step for the whole cluster.
     - `member_undoes`: what rollback reverts on a cluster member: "files" or "units".
@@ -32,6 +44,8 @@ class StepMetadata(NamedTuple):
     looks_at: frozenset[str] = frozenset()
     of_cluster: bool = False
     member_undoes: tuple[str, ...] = ()
+    risks: tuple[tuple[str, Risk], ...] = ()
+    stays_if_omitted: bool = False
 
 
 @cache
@@ -51,5 +65,7 @@ def load_step_metadata() -> dict[str, StepMetadata]:
             frozenset(facts.get("looks_at", [])),
             facts.get("of_cluster", False),
             tuple(facts.get("member_undoes", [])),
+            tuple((risk, Risk(**values)) for risk, values in facts.get("risks", {}).items()),
+            facts.get("stays_if_omitted", False),
         )
     return found

@@ -23,7 +23,8 @@ from pvegen.describe.model.description import Description
 from pvegen.report.changes import DiffReport, format_diff_markdown, format_diff_text
 from pvegen.review import variants as vary
 from pvegen.review.baseline import Baseline
-from pvegen.review.compare import RISKS, Change, Comparison, Effect
+from pvegen.review.compare import Change, Comparison, Effect
+from pvegen.review.risks import load_risks
 from pvegen.shell.steps import load_step_metadata
 
 # Only pve-9 supports every key of this description.
@@ -141,7 +142,7 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
 
 def test_every_risk_has_a_message_and_every_step_has_metadata() -> None:
     words = catalogue.load_catalogue().get_message_section("review")
-    assert {f"risk_{risk}" for risk in RISKS} - words.keys() == {"risk_none"}
+    assert {f"risk_{risk}" for risk in load_risks()} - words.keys() == {"risk_none"}
     steps = {
         step.name
         for path in workstation.EXAMPLES
@@ -504,7 +505,7 @@ def test_markdown_output_is_escaped_and_colour_is_optional(rich: View) -> None:
     assert "\x1b[1;31m" in format_diff_text(one, colour=True) and "\x1b" not in format_diff_text(one, colour=False)
 
 
-@pytest.mark.parametrize("risk", RISKS[1:])
+@pytest.mark.parametrize("risk", [*load_risks()][1:])
 def test_every_risk_has_a_terminal_colour(risk: str) -> None:
     change = Change("changed", "cluster.domain", "a", "b", [Effect("names", risk, ["pve1"])])
     report = DiffReport(Baseline("old", None), "new", Comparison([change], [], [], []))

@@ -6,7 +6,7 @@ import re
 import tomllib
 from pathlib import Path
 
-from pvegen.review.compare import RISKS
+from pvegen.review.risks import load_risks
 from pvegen.shell.steps import StepMetadata
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -36,5 +36,5 @@ def test_every_step_has_complete_and_valid_metadata() -> None:
     assert STEPS.keys() == {path.stem for path in (SNIPPETS / "steps").glob("*.sh")}
     for name, facts in STEPS.items():
         assert {"title", "why", "does", "risk"} <= facts.keys() <= {*StepMetadata._fields, "step", "title", "why"}, name
-        assert facts["risk"] in RISKS, name
+        assert facts["risk"] in load_risks(), name
         assert facts.get("member_undoes", []) in ([], ["files"], ["files", "units"]), name

@@ -100,7 +100,7 @@ def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: 
         word = source.split()[0] if source.split() else "-"
         if of_steps and (re.match(rf" +# {re.escape(word)}[ :]", text) or text.startswith(f"{source} # ")):
             source = text  # a comment that explains a keyword is added above its first use, or after it
-        if "{" + "{" not in source:
+        if "{{" not in source and "}}" not in source:
             assert source == text, (line, traced)
         printing.setdefault(traced.snippet, []).append(source)
         assert bool(traced.step) == of_steps

@@ -13,7 +13,7 @@ from helpers.runtime_support import read_chapters, run_runtime
 
 from pvegen.describe.model.storage import Storage
 from pvegen.pve.storage import KEEP, to_storage_option_name
-from pvegen.review.storages import SAFE_KEYS
+from pvegen.review.rules.storages import SAFE_KEYS
 
 STORAGES = """\
 rbd: ceph

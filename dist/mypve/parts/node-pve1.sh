@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bcf346fd2819363522b7a89145b925848332fe4166ef18b034a287c29dcdee51'
+digest='ce8d706a18a1bdaba0d17f0f4f4fae757fb718eb38647afbae288df1050d2163'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -79,6 +79,10 @@ unit_names=$unit_names' pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvef
 unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
 root_by_key='without-password' # this sshd's spelling of "keys only"
+
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time mirror rrdcached'
+member_undoes_units='time'
 
 # The steps, in order.
 step_names='host time bridge mirror names ssh root-login rrdcached stub services trust create manager'

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a251deb352f361d58d215d26712028b985077b86c354d6a0c4894d7519c1b39c'
+digest='bc95fe56f4c7f85f97e2ba525430e38db2519031577e6276d20e44afd2b5795d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -78,6 +78,10 @@ unit_names=$unit_names' pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvef
 unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
 root_by_key='without-password' # this sshd's spelling of "keys only"
+
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time mirror rrdcached'
+member_undoes_units='time'
 
 # The steps, in order.
 step_names='host time bridge mirror names ssh root-login rrdcached stub services trust join manager'

@@ -1,8 +1,9 @@
 # --- Determining what a rollback undoes and what it keeps
 
-# On a cluster member, a rollback undoes only the files and the units of these steps.
-member_undoes_files='mirror packages rrdcached time watch web'
-member_undoes_units='time watch'
+# On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
+# of these steps, which an earlier script may have had.
+earlier_file_steps='mirror packages rrdcached time time-service watch web'
+earlier_unit_steps='time time-service watch'
 
 # has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
 has_list() {
@@ -64,8 +65,8 @@ list_for_rollback() {
     path_is=paths unit_is=units reload_is=units
     # A corosync key without a cluster was left by an interrupted create or join.
     if is_member || [ -e /etc/corosync/authkey ]; then
-        if ! is_word "$1" "$member_undoes_units"; then unit_is=kept; fi
-        if ! is_word "$1" "$member_undoes_files"; then path_is=kept reload_is=nothing; fi
+        if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then unit_is=kept; fi
+        if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then path_is=kept reload_is=nothing; fi
     fi
     if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
     list_unit_undos "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'

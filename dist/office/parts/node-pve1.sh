@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9d4a469ac3a34069504f7f055fec1e7dc783dc5aae03bd835add6f74bd7305df'
+digest='c203b0fcd7e79b76799805f3632708439acc14055765fce4db53ab70fecb39f6'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -79,6 +79,10 @@ unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-
 unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
+
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time'
+member_undoes_units='time'
 
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust create manager'

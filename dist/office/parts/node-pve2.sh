@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fe413c675985cc33a71086525418129418c0de18e08e59abaf953345f4846c1e'
+digest='6c92704c90f4a5eec7cf6bb1a4b04069bcea4ace76607e5ea30e63036253498b'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -78,6 +78,10 @@ unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-
 unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
+
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time'
+member_undoes_units='time'
 
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust join manager'

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='312c6057e57d13f1dc58ccd14878a943cdd0ed410f1e1ef7ca1c46c7fea56bc2'
+digest='e69158b6194565d73f3f61278b21f303c24da759ae30776a4abb2b072c6aafd5'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -78,6 +78,10 @@ unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-
 unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
+
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time'
+member_undoes_units='time'
 
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust join manager'

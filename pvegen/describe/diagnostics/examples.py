@@ -10,7 +10,7 @@ from typing import Any
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
-from pvegen.describe.model.kinds import Kind, ListOf, is_valid_for_value_type
+from pvegen.describe.model.kinds import Kind, ListOf, MapOf, is_valid_for_value_type
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.placeholders import BROKEN
 
@@ -72,6 +72,8 @@ def suggest_key_value_line(key: Key, path: Path, value: Any, data: dict[str, Any
             for item in (items if isinstance(items, list) else [items])
         ]
         right = None if None in meant or not meant else f"[{', '.join(map(str, meant))}]"
+    elif isinstance(key.kind, MapOf):
+        right = None
     else:
         assert isinstance(key.kind, Kind)
         right = _coerce_to_expected_type(
@@ -83,7 +85,7 @@ def suggest_key_value_line(key: Key, path: Path, value: Any, data: dict[str, Any
 
 def could_accept_value(key: Key, value: Any, data: dict[str, Any]) -> bool:
     """Return whether a value has the key's type or can be converted to a valid value for it."""
-    if isinstance(key.kind, type) or value == BROKEN:
+    if isinstance(key.kind, type | MapOf) or value == BROKEN:
         return True
     of = key.kind.item if isinstance(key.kind, ListOf) else key.kind
     items = value if isinstance(value, list) and isinstance(key.kind, ListOf) else [value]

@@ -11,6 +11,7 @@ import json
 import re
 import sys
 import tomllib
+from collections.abc import Mapping
 from typing import Any
 
 _ACCEPTS_TOML_1_1 = sys.version_info >= (3, 15)
@@ -49,6 +50,8 @@ def to_plain_value(value: object) -> Any:
     """Convert a model value to the plain types of TOML and JSON."""
     if isinstance(value, tuple):
         return [to_plain_value(item) for item in value]
+    if isinstance(value, Mapping):
+        return {name: to_plain_value(item) for name, item in value.items()}
     return value if value is None or isinstance(value, bool | int | str) else str(value)
 
 

@@ -112,6 +112,7 @@ class AcmeAccount(Table):
         '"https://ca.example.org/acme/acme/directory"',
         default=None,
         derived="the account must already exist",
+        risk="acme_directory",
     )
     contact: tuple[str, ...] = declare_toml_key(
         ListOf(MAIL, 1),

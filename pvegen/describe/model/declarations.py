@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import tomllib
 from typing import Any, ClassVar, NamedTuple
 
-from pvegen.describe.model.kinds import Kind, ListOf
+from pvegen.describe.model.kinds import Kind, ListOf, MapOf
 
 REQUIRED: Any = object()
 _UNMANAGED = "the current setting is left unchanged"
@@ -13,16 +14,18 @@ _UNMANAGED = "the current setting is left unchanged"
 class Key(NamedTuple):
     """The declaration of one TOML key of a cluster description.
 
-    - `kind`: its value type: a Kind, a ListOf or a subclass of Table. With `many`, an array of such tables.
+    - `kind`: its value type: a Kind, ListOf, MapOf or subclass of Table. With `many`, an array of such tables.
     - `default`: the value if the key is omitted, or REQUIRED.
     - `doc`: the key's text in the reference manual.
     - `lands`: the file or command on the node in which the value ends up.
     - `example`: an example value in TOML syntax.
     - `derived`: for the reference manual, what happens if the key is omitted and has no default value.
     - `is_unmanaged_if_omitted`: whether omitting the key leaves the node's current setting unchanged.
+    - `risk`: for `pvegen diff`, the risk of changing the key, if it is not the usual one of its step.
+    - `risk_rule`: the module in review/rules that decides the risk for this key and all keys below it.
     """
 
-    kind: Kind | ListOf | type
+    kind: Kind | ListOf | MapOf | type
     default: Any
     doc: str
     lands: str
@@ -30,6 +33,12 @@ class Key(NamedTuple):
     derived: str = ""
     many: bool = False
     is_unmanaged_if_omitted: bool = False
+    risk: str = ""
+    risk_rule: str = ""
+
+    def parse_example(self) -> Any:
+        """Returns the example as a TOML value."""
+        return tomllib.loads(f"example = {self.example}")["example"]
 
 
 class Table:
@@ -70,7 +79,7 @@ class Table:
 
 
 def declare_toml_key(
-    kind: Kind | ListOf,
+    kind: Kind | ListOf | MapOf,
     doc: str,
     lands: str,
     example: str,
@@ -78,6 +87,8 @@ def declare_toml_key(
     default: Any = REQUIRED,
     derived: str = "",
     unmanaged: bool = False,
+    risk: str = "",
+    risk_rule: str = "",
 ) -> Any:
     """Declare a TOML key of the cluster description that holds a value.
 
@@ -85,7 +96,7 @@ def declare_toml_key(
     """
     if unmanaged:
         derived = f"{_UNMANAGED}; {derived}" if derived else _UNMANAGED
-    return Key(kind, default, doc, lands, example, derived, is_unmanaged_if_omitted=unmanaged)
+    return Key(kind, default, doc, lands, example, derived, False, unmanaged, risk, risk_rule)
 
 
 def declare_optional_key(
@@ -102,11 +113,11 @@ def declare_optional_key(
     return declare_toml_key(kind, doc, lands, example, default=default, derived=derived, unmanaged=unmanaged)
 
 
-def declare_table(kind: type[Table], doc: str, *, required: bool = False) -> Any:
+def declare_table(kind: type[Table], doc: str, *, required: bool = False, risk_rule: str = "") -> Any:
     """Declare a key that holds a table."""
-    return Key(kind, REQUIRED if required else None, doc, "", "")
+    return Key(kind, REQUIRED if required else None, doc, "", "", risk_rule=risk_rule)
 
 
-def declare_table_array(kind: type[Table], doc: str, *, required: bool = False) -> Any:
+def declare_table_array(kind: type[Table], doc: str, *, required: bool = False, risk_rule: str = "") -> Any:
     """Declare a key that holds an array of tables."""
-    return Key(kind, REQUIRED if required else (), doc, "", "", many=True)
+    return Key(kind, REQUIRED if required else (), doc, "", "", many=True, risk_rule=risk_rule)

@@ -226,7 +226,9 @@ class Description(Table):
         "the available keys",
         "1",
     )
-    cluster: Cluster = declare_table(Cluster, "Settings that are the same on every node.", required=True)
+    cluster: Cluster = declare_table(
+        Cluster, "Settings that are the same on every node.", required=True, risk_rule="cluster"
+    )
     network: Network = declare_table(Network, "Network settings that all nodes share.")
     time: Time = declare_table(Time, "Time synchronization.")
     ssh: Ssh = declare_table(Ssh, "How root logs in from one node to another.")
@@ -235,7 +237,7 @@ class Description(Table):
         Link, "Corosync links in addition to the one over the nodes' main addresses."
     )
     node: tuple[Node, ...] = declare_table_array(
-        Node, "One table for each node. The first node creates the cluster.", required=True
+        Node, "One table for each node. The first node creates the cluster.", required=True, risk_rule="nodes"
     )
     qdevice: Qdevice = declare_table(Qdevice, "The QDevice, an external vote for quorum.")
     install: Install = declare_table(Install, "Settings for the Proxmox VE installer, used by `pvegen answer`.")
@@ -244,9 +246,11 @@ class Description(Table):
     watch: Watch = declare_table(
         Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."
     )
-    ceph: Ceph = declare_table(Ceph, "Ceph on the cluster's own nodes. Without this table, Ceph is left unchanged.")
+    ceph: Ceph = declare_table(
+        Ceph, "Ceph on the cluster's own nodes. Without this table, Ceph is left unchanged.", risk_rule="ceph"
+    )
     storage: tuple[Storage, ...] = declare_table_array(
-        Storage, "Cluster-wide storages. The available keys depend on the type."
+        Storage, "Cluster-wide storages. The available keys depend on the type.", risk_rule="storages"
     )
     realm: tuple[Realm, ...] = declare_table_array(
         Realm, "Authentication realms, in addition to the built-in `pam` and `pve`."
@@ -268,7 +272,9 @@ class Description(Table):
     ha: Any = collection("ha", "High availability: guests that the cluster keeps running.")
     replication: Any = collection("replication")
     sdn: Any = collection("sdn", "Software-defined networks, for guests.")
-    acme: Acme = declare_table(Acme, "ACME accounts and DNS plugins, for the certificates of the web interface.")
+    acme: Acme = declare_table(
+        Acme, "ACME accounts and DNS plugins, for the certificates of the web interface.", risk_rule="acme"
+    )
     exclusive: Exclusive = declare_table(
         Exclusive, "The tables whose undescribed objects are removed. Without this table, nothing is removed."
     )

@@ -53,6 +53,7 @@ def _declare_add_storage() -> Any:
         "`/etc/pve/storage.cfg`: the storage, and this node among its `nodes`",
         "false",
         default=True,
+        risk="shared",
     )
 
 
@@ -90,6 +91,7 @@ class Zfs(Table):
         default=None,
         derived='`"on"` for a new pool',
         unmanaged=True,
+        risk="zfs_tuning",
     )
     add_storage: bool = _declare_add_storage()
 

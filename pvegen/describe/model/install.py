@@ -25,7 +25,7 @@ class Install(Table):
     )
     keyboard: str | None = declare_toml_key(
         own.KEYBOARD,
-        "The keyboard layout of the nodes' local console.",
+        'The keyboard layout of the local console, such as "de" or "fr".',
         _ANSWER + "`keyboard`",
         '"en-us"',
         default=None,

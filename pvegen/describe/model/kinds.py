@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 
@@ -54,6 +54,32 @@ class ListOf(NamedTuple):
 
     item: Kind
     at_least: int = 0
+
+
+class MapOf(NamedTuple):
+    """A TOML table whose keys the user chooses. All keys are of one kind, and so are all values."""
+
+    key: Kind
+    value: Kind
+
+
+class FrozenMap(Mapping[str, Any]):
+    """The value of a MapOf key. It is sorted, so that the order in the description does not change the scripts."""
+
+    def __init__(self, entries: Mapping[str, Any] | None = None) -> None:
+        self._entries = dict(sorted((entries or {}).items()))
+
+    def __getitem__(self, name: str) -> Any:
+        return self._entries[name]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._entries)
+
+    def __len__(self) -> int:
+        return len(self._entries)
+
+    def __hash__(self) -> int:
+        return hash(tuple(self._entries.items()))
 
 
 def make_regex_value_type(

@@ -7,7 +7,7 @@ from functools import cache
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.kinds import ListOf
+from pvegen.describe.model.kinds import ListOf, MapOf
 from pvegen.diagnostic import GlossaryTerm
 
 SEVERAL = frozenset(name for name, key in Description.KEYS.items() if key.many)
@@ -43,7 +43,7 @@ def find_tables_with_key(key: str) -> list[tuple[str, Key]]:
 def collect_key_types(name: str) -> set[str]:
     """Return the TOML type names that keys with this name accept in any table."""
     kinds = [key.kind for _, key in find_tables_with_key(name)]
-    return {"table" if isinstance(k, type) else "array" if isinstance(k, ListOf) else k.base for k in kinds}
+    return {"table" if isinstance(k, type | MapOf) else "array" if isinstance(k, ListOf) else k.base for k in kinds}
 
 
 def render_required_keys(kind: type[Table]) -> list[str]:

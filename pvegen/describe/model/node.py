@@ -174,6 +174,7 @@ class Node(Table):
         "`pveceph osd create` for each of them",
         '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
         default=(),
+        risk_rule="ceph",
     )
     zfs_arc_max: int | None = declare_toml_key(
         ARC_SIZE,
@@ -182,17 +183,27 @@ class Node(Table):
         '"8GiB"',
         default=None,
         unmanaged=True,
+        risk_rule="disks",
+        risk="zfs_tuning",
     )
     bond: tuple[Bond, ...] = declare_table_array(Bond, "Bonds of this node.")
     vlan: tuple[Vlan, ...] = declare_table_array(Vlan, "VLAN interfaces of this node.")
     bridge: tuple[Bridge, ...] = declare_table_array(Bridge, "Additional bridges of this node.")
     interface: tuple[Interface, ...] = declare_table_array(Interface, "NICs of this node that have their own address.")
     route: tuple[Route, ...] = declare_table_array(Route, "Static routes of this node.")
-    zfs: tuple[Zfs, ...] = declare_table_array(Zfs, "ZFS pools on this node's own disks.")
-    lvmthin: tuple[LvmThin, ...] = declare_table_array(LvmThin, "LVM thin pools on this node's own disks.")
-    directory: tuple[Directory, ...] = declare_table_array(Directory, "Directory storages on this node's own disks.")
-    acme: NodeAcme = declare_table(NodeAcme, "This node's ACME account, and its domains for the http-01 challenge.")
+    zfs: tuple[Zfs, ...] = declare_table_array(Zfs, "ZFS pools on this node's own disks.", risk_rule="disks")
+    lvmthin: tuple[LvmThin, ...] = declare_table_array(
+        LvmThin, "LVM thin pools on this node's own disks.", risk_rule="disks"
+    )
+    directory: tuple[Directory, ...] = declare_table_array(
+        Directory, "Directory storages on this node's own disks.", risk_rule="disks"
+    )
+    acme: NodeAcme = declare_table(
+        NodeAcme, "This node's ACME account, and its domains for the http-01 challenge.", risk_rule="acme"
+    )
     acmedomain: tuple[AcmeDomain, ...] = declare_table_array(
-        AcmeDomain, "Further domains of this node's ACME certificate, each with its own plugin; at most six."
+        AcmeDomain,
+        "Further domains of this node's ACME certificate, each with its own plugin; at most six.",
+        risk_rule="acme",
     )
     install: Install = declare_table(Install, "Installer settings for this node, which override those in `[install]`.")

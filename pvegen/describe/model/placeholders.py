@@ -8,7 +8,7 @@ from typing import Any
 
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
-from pvegen.describe.model.kinds import ADDRESS_OR_KEEP, NETWORK, ListOf
+from pvegen.describe.model.kinds import ADDRESS_OR_KEEP, NETWORK, FrozenMap, ListOf, MapOf
 from pvegen.describe.model.lookup import format_table_name
 
 BROKEN = datetime.datetime(1, 1, 1, 0, 0, 0, 1, tzinfo=datetime.UTC)
@@ -26,6 +26,8 @@ def make_placeholder_value(key: Key, path: Path) -> Any:
         return key.default
     if isinstance(key.kind, ListOf):
         return ()
+    if isinstance(key.kind, MapOf):
+        return FrozenMap()
     if key.kind.base == "integer":
         return 1
     if key.kind is NETWORK:

@@ -6,7 +6,7 @@ reporting follow-up errors for it.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -23,7 +23,7 @@ from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
 from pvegen.describe.model import characters, kinds
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
+from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf
 from pvegen.describe.model.lookup import find_tables_with_key, format_table_name
 from pvegen.describe.model.placeholders import AGAIN, BROKEN, make_placeholder_table, make_placeholder_value
 from pvegen.diagnostic import Diagnostic, GlossaryTerm, VerbatimText
@@ -227,6 +227,8 @@ class _Converter:
             )
         if isinstance(key.kind, ListOf):
             return self._convert_list(key, key.kind, path, value)
+        if isinstance(key.kind, MapOf):
+            return self._convert_map(key, key.kind, path, value)
         return self._convert_value(key, key.kind, path, value)
 
     def _convert_single_table(self, key: Key, path: Path, value: Any) -> Any:
@@ -288,6 +290,29 @@ class _Converter:
                 self._reject_value("PVE119", (*path, number), value=item, first=items[converted] + 1)
         return tuple(items)
 
+    def _convert_map(self, key: Key, kind: MapOf, path: Path, value: Any) -> Any:
+        """Convert a table with freely chosen keys, reporting invalid keys, invalid values and duplicates."""
+        if not isinstance(value, dict):
+            self._report_wrong_type(GlossaryTerm("table"), path, value)
+            return make_placeholder_value(key, path)
+        entries: dict[str, Any] = {}
+        for parts, item in _list_map_entries(value):
+            here, before = (*path, *parts), len(self.diagnostics)
+            try:
+                name = kind.key.parse(".".join(parts))
+            except InvalidValue as rejected:
+                self._reject_value(rejected.code, here, "key", None, **{"value": ".".join(parts), **rejected.facts})
+                continue
+            if name in entries:
+                self._reject_value("PVE119", here, "key", value=name, first=[*entries].index(name) + 1)
+            elif item == BROKEN:
+                self.invalid_paths.add(here)
+            else:
+                converted = self._convert_value(key, kind.value, here, item)
+                if len(self.diagnostics) == before:
+                    entries[name] = converted
+        return FrozenMap(entries)
+
     def _convert_value(self, key: Key, kind: Kind, path: Path, value: Any) -> Any:
         if kind is kinds.TARGET and get_toml_type_name(value) in ("integer", "float"):
             value = str(value)  # a version number, for which a target is suggested below
@@ -345,3 +370,12 @@ class _Converter:
             self._reject_value("PVE117", path, wanted=wanted)
         else:
             self._reject_value("PVE104", path, wanted=wanted, found=GlossaryTerm(found))
+
+
+def _list_map_entries(table: dict[str, Any]) -> Iterator[tuple[tuple[str, ...], Any]]:
+    """Yield the parts of each key, and its value. TOML reads a key with dots as nested tables unless it is quoted."""
+    for name, value in table.items():
+        if isinstance(value, dict) and value:
+            yield from (((name, *parts), item) for parts, item in _list_map_entries(value))
+        else:
+            yield (name,), value

@@ -77,7 +77,7 @@ def _dump_explicit_values(value: object) -> Any:
         return _dump_scalar_values(value) | {name: tables for name, tables in inner.items() if tables}
     if isinstance(value, tuple):
         return [_dump_scalar_values(one) for one in value]
-    return value
+    return to_plain_value(value)
 
 
 def _dump_scalar_values(table: Table) -> dict[str, Any]:

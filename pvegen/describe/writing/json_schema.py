@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import tomllib
 from typing import Any
 
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.kinds import Kind, ListOf
+from pvegen.describe.model.kinds import Kind, ListOf, MapOf
 from pvegen.targets import Targets, get_builtin_targets
 
 
@@ -46,10 +45,16 @@ def _build_key_schema(key: Key) -> dict[str, Any]:
     found = _build_value_schema(key.kind) | {"description": key.doc}
     if key.default is not REQUIRED and key.default is not None:
         found["default"] = list(key.default) if isinstance(key.default, tuple) else key.default
-    return found | {"examples": [tomllib.loads(f"example = {key.example}")["example"]]}
+    return found | {"examples": [key.parse_example()]}
 
 
-def _build_value_schema(kind: Kind | ListOf) -> dict[str, Any]:
+def _build_value_schema(kind: Kind | ListOf | MapOf) -> dict[str, Any]:
+    if isinstance(kind, MapOf):
+        # A nested table is a key with dots that was written without quotes. The converter checks the keys.
+        return {
+            "type": "object",
+            "additionalProperties": {"anyOf": [_build_value_schema(kind.value), {"type": "object"}]},
+        }
     if isinstance(kind, ListOf):
         least = {"minItems": kind.at_least} if kind.at_least else {}
         return {"type": "array", "items": _build_value_schema(kind.item), "uniqueItems": True, **least}

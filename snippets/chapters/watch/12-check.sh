@@ -70,7 +70,7 @@ parse_findings() {
     old_texts=$texts_without_ids \
         awk -F '\t' -v OFS='\t' -v now="$(date '+%Y-%m-%d %H:%M')" -v is_repeated="${watch_first:+yes}" \
         -v others="$(printf '%s\n' "$other_nodes" | sed 's/=[^ ]*//g; s/ /|/g')" \
-        -v cluster_steps=' {{ steps | selectattr("of_cluster") | map(attribute="name") | join(" ") | sh }} ' \
+        -v cluster_steps=" $cluster_steps " \
         -v cut_off={{ m("watch.cut_off_failed") }} "$awk_is_same_failure"'
         function begin_finding(its_step, its_text) {
             end_finding()

@@ -13,6 +13,10 @@ unit_names=$unit_names' pve-manager'
 sshd_unit='sshd'
 root_by_key='without-password' # this sshd's spelling of "keys only"
 
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time mirror rrdcached'
+member_undoes_units='time'
+
 # The steps, in order.
 step_names='host time bridge mirror names ssh root-login rrdcached stub services trust create manager'
 each_step() {

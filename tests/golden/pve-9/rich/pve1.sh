@@ -14,6 +14,12 @@ unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time packages web watch'
+member_undoes_units='time watch'
+# The watch reports the findings of these steps once for the whole cluster.
+cluster_steps=''
+
 # The steps, in order.
 step_names='host time bridge names packages ssh root-login services trust create manager web watch'
 each_step() {

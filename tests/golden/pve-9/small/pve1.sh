@@ -13,6 +13,10 @@ unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
 sshd_unit='ssh'
 root_by_key='prohibit-password' # this sshd's spelling of "keys only"
 
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time'
+member_undoes_units='time'
+
 # The steps, in order.
 step_names='host time bridge names ssh root-login services trust create manager'
 each_step() {

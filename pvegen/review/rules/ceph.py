@@ -9,18 +9,36 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.ceph import Ceph
 from pvegen.plan import Script
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
+from pvegen.review.edit import ChangedStep, Edit
 
 STEP = "ceph"
 DATA_RISKS = ("ceph_minimum", "ceph_moves", "ceph_copies")
 """The risks of pool changes that affect stored data. A change runbook repeats them."""
 
 
-def is_ceph_key(path: Path) -> bool:
-    """Returns whether a TOML key path belongs to the [ceph] table or to a node's `ceph_disks`."""
-    return path[0] == "ceph" or path[-1] == "ceph_disks"
+def assess(edit: Edit) -> list[ChangedStep]:
+    """Returns the changed steps for an edit of [ceph], or of a node's `ceph_disks`."""
+    if edit.path[0] == "ceph":
+        nodes = [node for node in edit.new.scripts if node in edit.old.scripts]
+    else:
+        nodes = [edit.old.description.node[int(edit.path[1])].name]
+    name = _find_table_name(edit.path, edit.now, edit.old.description.ceph)
+    return [step for step in edit.steps if step.step != STEP] + list_ceph_steps(edit, edit.path, name, nodes)
 
 
-def list_ceph_change_risks(path: Path, name: str, old: Script | None, new: Script) -> Iterator[str]:
+def list_ceph_steps(edit: Edit, path: Path, name: str, nodes: list[str]) -> list[ChangedStep]:
+    """Returns the script steps that the Ceph setting at `path` affects on these nodes.
+
+    It compares the complete old and new scripts, because one Ceph setting on its own may produce no step.
+    """
+    return [
+        ChangedStep(node, STEP, risk)
+        for node in nodes
+        for risk in _list_risks(path, name, edit.old.scripts.get(node), edit.new.scripts[node])
+    ]
+
+
+def _list_risks(path: Path, name: str, old: Script | None, new: Script) -> Iterator[str]:
     """Yields the risks that changing a Ceph setting has for one node, by comparing its old and new script steps.
 
     `name` is the pool or file system that `path` belongs to, if any.
@@ -44,7 +62,7 @@ def list_ceph_change_risks(path: Path, name: str, old: Script | None, new: Scrip
         yield from _list_risks_of_list(key, was, now)
 
 
-def find_table_name(path: Path, new_value: Any, old: Ceph) -> str:
+def _find_table_name(path: Path, new_value: Any, old: Ceph) -> str:
     """Returns the name of the [[ceph.pool]] or [[ceph.fs]] at a path, or "". `new_value` names an added table."""
     if path[:2] not in (("ceph", "pool"), ("ceph", "fs")):
         return ""

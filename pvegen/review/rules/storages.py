@@ -7,6 +7,8 @@ from typing import Any
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.pve import storage as known
+from pvegen.pve.immutable import is_immutable_setting
+from pvegen.review.edit import ChangedStep, Edit
 
 # The keys that `is_storage_change_safe` in the chapter storage-volumes always accepts, and one that is not an option.
 SAFE_KEYS = (
@@ -16,9 +18,18 @@ SAFE_KEYS = (
 _GUEST_CONTENT = {"images", "rootdir", "iso", "snippets"}
 
 
-def may_cut_off_volumes(description: Description, path: Path, old: Any, new: Any) -> bool:
+def assess(edit: Edit) -> list[ChangedStep] | None:
+    """Returns the changed steps for an edit of [[storage]] that may make volumes unreachable."""
+    if edit.kind != "changed" or is_immutable_setting(edit.old.description, edit.path):
+        return None
+    if not _may_cut_off_volumes(edit.old.description, edit.path, edit.was, edit.now):
+        return None
+    return edit.set_risk("volumes", lambda step: step.risk == "shared")
+
+
+def _may_cut_off_volumes(description: Description, path: Path, old: Any, new: Any) -> bool:
     """Returns whether changing the key at `path` is refused if guests have volumes on its storage."""
-    if path[0] != "storage" or len(path) != 3 or path[2] in SAFE_KEYS or not new:
+    if len(path) != 3 or path[2] in SAFE_KEYS or not new:
         return False
     storage = description.storage[int(path[1])]
     content = _GUEST_CONTENT.intersection(storage.content or known.TYPES[storage.type].can)

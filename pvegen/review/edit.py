@@ -1,0 +1,61 @@
+"""What a risk rule knows about one change of a description."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, NamedTuple
+
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.declarations import Key, Table
+from pvegen.describe.model.description import Description
+from pvegen.plan import Script
+from pvegen.targets import Target
+
+
+class ChangedStep(NamedTuple):
+    """A step of one node's script that differs between the old and the new description, with its risk level."""
+
+    node: str
+    step: str
+    risk: str
+
+
+class Side(NamedTuple):
+    """The old or the new description, with its target and its planned scripts by node name."""
+
+    description: Description
+    target: Target
+    scripts: dict[str, Script]
+
+
+class Edit(NamedTuple):
+    """One changed key or table.
+
+    - `kind`: "changed" for a key, and "added" or "removed" for a table.
+    - `path`: its location in the old description.
+    - `was`, `now`: the values of a key or the name of a table, or None if absent.
+    - `steps`: the steps that this edit alone changes, each with the usual risk of that step.
+    - `all_steps`: the steps that all edits together change.
+    """
+
+    kind: str
+    path: Path
+    was: Any
+    now: Any
+    steps: list[ChangedStep]
+    all_steps: list[ChangedStep]
+    old: Side
+    new: Side
+
+    def list_keys(self) -> list[Key]:
+        """Returns the declaration of the edited key, followed by those of the tables around it."""
+        keys: list[Key] = []
+        table: type[Table] = Description
+        for name in (part for part in self.path if isinstance(part, str)):
+            keys.insert(0, table.KEYS[name])
+            table = keys[0].kind  # type: ignore[assignment]  # a key with subkeys is a table
+        return keys
+
+    def set_risk(self, risk: str, applies: Callable[[ChangedStep], bool] = lambda _: True) -> list[ChangedStep]:
+        """Returns the changed steps, of which the selected ones have this risk."""
+        return [step._replace(risk=risk) if applies(step) else step for step in self.steps]

@@ -1,0 +1,115 @@
+"""Finds the keys and tables that differ between two descriptions."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.access import Acl
+from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.description import Description
+from pvegen.review import variants as vary
+from pvegen.review.trace import format_key_path
+
+
+class KeyChange(NamedTuple):
+    """One changed TOML key or table of a cluster description.
+
+    - `path`: its location in the old description.
+    - `made`: a copy of the old description with only this change applied.
+    """
+
+    kind: str
+    key: str
+    path: Path
+    was: Any
+    now: Any
+    made: Description
+
+
+def find_description_changes(old: Description, new: Description) -> Iterator[KeyChange]:
+    """Yields each key and table that differs between two descriptions."""
+    yield from _compare_tables(old, new, old, (), ())
+
+
+def _compare_tables(old: Table, new: Table, description: Description, path: Path, at: Path) -> Iterator[KeyChange]:
+    """Yields the differences between the old and the new version of one TOML table.
+
+    `path` is the table's location in the old description, and `at` is its location in the new one.
+    """
+    for name, key in old.KEYS.items():
+        was, now = getattr(old, name), getattr(new, name)
+        here, there = (*path, name), (*at, name)
+        if key.many:
+            yield from _compare_table_arrays(was, now, description, here, there)
+        elif isinstance(key.kind, type):
+            yield from _compare_tables(was or key.kind(), now or key.kind(), description, here, there)
+        elif was != now:
+            yield KeyChange(
+                "changed",
+                format_key_path(here, description),
+                here,
+                was,
+                now,
+                vary.copy_with_value(description, here, now),
+            )
+
+
+def _compare_table_arrays(
+    old: tuple[Any, ...], new: tuple[Any, ...], description: Description, path: Path, at: Path
+) -> Iterator[KeyChange]:
+    """Yields the changes in an array of tables. Tables are matched by their identifying keys, or by position."""
+    before = {name: i for i, name in enumerate(_list_toml_table_identifiers(old, len(old) == len(new)))}
+    after = {name: i for i, name in enumerate(_list_toml_table_identifiers(new, len(old) == len(new)))}
+    for name, i in before.items():
+        here = (*path, i)
+        if name in after:
+            yield from _compare_tables(old[i], new[after[name]], description, here, (*at, after[name]))
+        else:
+            rest = old[:i] + old[i + 1 :]
+            yield KeyChange(
+                "removed",
+                _format_table_name(here, name, description),
+                here,
+                name,
+                None,
+                vary.copy_with_value(description, path, rest),
+            )
+    for name, i in after.items():
+        if name not in before:
+            added = (*path, len(old))
+            made = vary.copy_with_value(description, path, (*old, new[i]))
+            yield KeyChange("added", _format_table_name(added, name, made), added, None, name, made)
+
+
+def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool) -> Iterator[str]:
+    """Yields a unique identifier for each table in a TOML array, with which old and new tables are matched.
+
+    `by_place` is true if the old and the new array have the same length.
+    """
+    seen: Counter[str] = Counter()
+    for number, item in enumerate(items):
+        name = _get_toml_table_identifier(item, number)
+        # ACL entries have no name. Matching them by content keeps later entries stable when one is added or removed.
+        if isinstance(item, Acl) and not by_place:
+            name = " ".join([item.path, *item.groups, *item.users, *item.tokens])
+        seen[name] += 1
+        yield name if seen[name] == 1 else f"{name} ({seen[name]})"
+
+
+def _get_toml_table_identifier(item: Any, number: int) -> str:
+    """Returns the name or ID that identifies a table in its array, or else its position from 1."""
+    for key in ("name", "id"):
+        if isinstance(name := getattr(item, key, None), str):
+            return name
+    for keys in (("parent", "id"), ("network",), ("to",), ("domain",)):
+        if all(hasattr(item, key) for key in keys):
+            return ".".join(str(getattr(item, key)) for key in keys)
+    return str(number + 1)
+
+
+def _format_table_name(path: Path, name: str, description: Description) -> str:
+    """Formats the name of a table for users, such as storage[backup]."""
+    return f"{format_key_path(path, description).rpartition('[')[0]}[{name}]"
