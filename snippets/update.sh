@@ -93,8 +93,6 @@ node_script=$(dirname "$0")/$here.sh
 
 {% include 'update/inspect/repositories.sh' %}
 
-{% include 'shared/apt_sources.sh' %}
-
 {% if by_rpm %}
 {% include 'update/inspect/rpm.sh' %}
 {% else %}

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e69158b6194565d73f3f61278b21f303c24da759ae30776a4abb2b072c6aafd5'
+digest='ed20235c47e3a7bcb6f66f40312b82823503cd2c06ebfc4ae1baed04c60ec8bc'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1321,7 +1321,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 fa99b89738e705b31c21bb2b0d439e351f6f66169b23f3b7f6ddf804eb2bfeb6
+# RUNTIME 0.5.0 ifupdown2 6f728ed93c4e812731ca4e692fc3a443a50636b9030267475e28deb783e0e6b6
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2720,7 +2720,7 @@ people() {
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
         'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
         all="Full details:  sh $again check --text | more" \
-        awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" '
+        awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" "$awk_tap"'
         function line(text) { sub(/ +$/, "", text); if (NR > shown) print (form == "tap" ? "# " : "") text }
         # put FIRST TEXT: wraps TEXT after the prefix FIRST. It avoids breaking a command, which extends from a colon to
         # a semicolon.
@@ -2755,20 +2755,20 @@ people() {
             rows = is_cut = done = well = ""
         }
 
-        form == "tap" && !/^    |^# Subtest/ { if (NR > shown) print; next }
-        /^TAP version/ { getline; put("", substr($0, 3)); put("", ""); next }
-        /^# Subtest: / { step = $3; names = warned = ""; is_well = 1; next }
-        /^    # ([.][.][.]|also:) / { row($2 == "..." ? $2 : "also", substr($0, 8 + length($2))) }
-        /^    (not )?ok [0-9]+ - / {
-            what = $0
-            sub(/^ *(not )?ok [0-9]+ - /, "", what)
+        form == "tap" && !/^    / && TapKind != "subtest" { if (NR > shown) print; next }
+        TapKind == "version" { getline; put("", substr($0, 3)); put("", ""); next }
+        TapKind == "subtest" { step = TapStep; names = warned = ""; is_well = 1; next }
+        TapKind == "note" && sub(/^[.][.][.] /, "", TapText) { row("...", TapText); next }
+        TapKind == "note" && sub(/^also: /, "", TapText) { row("also", TapText) }
+        TapKind == "point" {
+            what = TapText; how = TapReason; word = ""
             gsub(/\\/, "", what)
-            how = word = ""
-            if (match(what, / # (TODO|SKIP) /)) { how = substr(what, RSTART + 8); what = substr(what, 1, RSTART - 1) }
-            if (form != "all" && / # SKIP / && is_common_skip()) next
-            if (/ # SKIP /) word = call == "rollback" ? "kept" : "skipped"
-            else if (/ # TODO /) word = sub(/^by hand: /, "", how) || call != "check" ? "TO DO" : "CHANGE"
-            else if ($1 == "not") word = "FAILED"
+            gsub(/\\/, "", how)
+            if (form != "all" && TapDirective == "SKIP" && is_common_skip()) next
+            if (TapDirective == "SKIP") word = call == "rollback" ? "kept" : "skipped"
+            else if (TapDirective == "TODO")
+                word = sub(/^by hand: /, "", how) || call != "check" ? "TO DO" : "CHANGE"
+            else if (!TapIsOk) word = "FAILED"
             else if (sub(/^changed: /, "", what)) word = "done"
             if (sub(/^run /, "", how)) what = how
             else if (how != "") what = what ": " how
@@ -2782,15 +2782,15 @@ people() {
             } else if (word != "") row(word, what)
             if (word != "") is_well = 0
         }
-        /^      [a-z]+: [|]2?$/ { key = $1; lines = 0; next }
-        /^        / && has_details && key != "diff:" {
-            put(sprintf("    %-12s ", key == "help:" && form != "tap" ? "Do" : key), substr($0, 9))
+        TapKind == "key" { key = TapKey ":"; lines = 0; next }
+        TapKind == "detail" && has_details && key != "diff:" {
+            put(sprintf("    %-12s ", key == "help:" && form != "tap" ? "Do" : key), TapText)
             key = ""
         }
-        /^        [-+]/ && has_details && key == "diff:" {
-            if (form == "all" || ++lines < 7) put("              ", substr($0, 9)); else is_cut = 1
+        TapKind == "detail" && TapText ~ /^[-+]/ && has_details && key == "diff:" {
+            if (form == "all" || ++lines < 7) put("              ", TapText); else is_cut = 1
         }
-        /^(not )?ok [0-9]+ - / {
+        TapKind == "summary" {
             if (length(names) > 57 && names ~ /., /) {
                 if (length(warned) > 52) names = warned (warned == names ? "" : ", ...")
                 else { names = substr(names, 1, 54); sub(/[^ ]*$/, "...", names) }
@@ -2800,8 +2800,8 @@ people() {
             else if (names != "" && rows > 4) done = done ", " step
             else if (names != "") row("done", substr(names, 3))
         }
-        /^# / { end(substr($0, 3)) }
-        sub(/^Bail out! /, "") { end((/^(STOPPED|INTERRUPTED)/ ? "" : "REFUSED: ") $0) }'
+        TapKind == "remark" { end(TapText) }
+        TapKind == "bail" { end((TapText ~ /^(STOPPED|INTERRUPTED)/ ? "" : "REFUSED: ") TapText) }'
 }
 
 # --- Waiting. A wait of more than two seconds is announced
@@ -2921,14 +2921,11 @@ receipt_lines() {
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
         'pvegen 0.5.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
-    printf '%s' "$tap" | awk '
-        /^    (not )?ok / { sub(/ [0-9]+ - /, " - "); sub(/^ +/, "point ") }
-        /^(not )?ok / {
-            result = $1 == "ok" ? "ok" : / # TODO / ? "waits" : "failed"
-            sub(/:.*/, "")
-            $0 = "step " $NF " " result
-        }
-        !sub(/^Bail out! /, "bail ") && !/^(point|step) / { next }
+    printf '%s' "$tap" | awk "$awk_tap"'
+        TapKind !~ /^(point|summary|bail)$/ { next }
+        TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
+        TapKind == "summary" { $0 = "step " TapStep " " (TapIsOk ? "ok" : TapDirective == "TODO" ? "waits" : "failed") }
+        TapKind == "bail" { $0 = "bail " TapText }
         (bytes += length($0) + 1) > 60000 { print "cut"; exit }
         { print }'
     if [ "$1" -ge 128 ]; then return 0; fi # after a signal, do not contact other nodes
@@ -2971,14 +2968,13 @@ need_newest() {
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
         echo 'THIS SCRIPT'
         print_check_output
-    } 2>/dev/null | awk '
+    } 2>/dev/null | awk "$awk_tap"'
         /^THIS SCRIPT/ { is_own = 1 }
-        /^# Subtest: / { step = $3 }
         # A change consists of its result line and the details below it.
         !/^      / { change = "" }
-        /^    not ok .* # TODO / && !/ # TODO by hand/ {
-            sub(/^    not ok [0-9]+ - /, "")
-            change = step ": " substr($0, 1, index($0, " # TODO ") - 1)
+        TapKind == "point" && TapDirective == "TODO" && TapReason !~ /^by hand/ {
+            change = TapStep ": " TapText
+            $0 = TapResult
         }
         change == "" { next }
         !is_own { newer[change, $0]; next }
@@ -3510,15 +3506,14 @@ print_plan() {
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
     # The plan must not depend on where the script is stored.
-    printf '%s' "$tap" | path="sh $again " awk -v short="sh $node.sh " '
+    printf '%s' "$tap" | path="sh $again " awk -v short="sh $node.sh " "$awk_tap"'
         function add(kind, text,    at) {
             if (at = index(text, ENVIRON["path"]))
                 text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))
-            print kind, step ":", text
+            print kind, TapStep ":", text
         }
-        /^# Subtest: / { step = $3 }
-        sub(/^    # also: /, "") { add("note", $0) }
-        / # TODO by hand/ && sub(/^    not ok [0-9]+ - /, "") { sub(/ # TODO by hand/, ""); add("manual", $0) }' |
+        TapKind == "note" && sub(/^also: /, "", TapText) { add("note", TapText) }
+        TapDirective == "TODO" && sub(/^by hand/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
     printf '%s\n' "$planned_changes"
 }
@@ -9598,5 +9593,43 @@ read_members() {
 get_member_address() {
     read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
 }
+
+# awk_tap: classifies each line for the rules that follow it, and leaves $0 unchanged. TapKind and TapText are:
+#   version  the first line                       subtest  the start of a step, whose name stays in TapStep
+#   point    a result within a step               summary  the result of a whole step
+#   note     a comment within a step              remark   a comment on the whole run
+#   key      the start of the detail TapKey       detail   one line of that detail
+#   plan     the line that ends a complete run    bail     the reason why a run has ended early
+# For other lines both are empty. A point or summary also sets TapIsOk, TapDirective (TODO, SKIP or empty) and
+# TapReason, and a point sets TapId. In TapText "#" and "\" stay escaped; TapResult has the directive too.
+# shellcheck disable=SC2016 # awk text
+awk_tap='
+    function match_tap(kind, prefix) {
+        if (!match($0, prefix)) return 0
+        TapKind = kind
+        TapText = substr($0, RLENGTH + 1)
+        return 1
+    }
+    { TapKind = TapText = TapDirective = TapReason = TapId = "" }
+    match_tap("point", "^    (not )?ok [0-9]+ - ") || match_tap("summary", "^(not )?ok [0-9]+ - ") {
+        TapIsOk = $0 ~ /^ *ok/
+        TapResult = TapText
+        if (match(TapResult, / # (TODO|SKIP)( |$)/)) {
+            TapText = substr(TapResult, 1, RSTART - 1)
+            TapDirective = substr(TapResult, RSTART + 3, 4)
+            TapReason = substr(TapResult, RSTART + 8)
+        }
+        TapId = TapNextId
+        TapNextId = ""
+    }
+    TapKind == "" {
+        if (match_tap("subtest", "^# Subtest: ")) TapStep = TapText
+        else if (match_tap("note", "^    # ")) { if (TapText ~ /^id: /) TapNextId = substr(TapText, 5) }
+        else if (match_tap("key", "^      [a-z]+: ")) TapKey = substr($0, 7, RLENGTH - 8)
+        else if (match_tap("detail", "^        ") || match_tap("remark", "^# ")) {}
+        else if (match_tap("plan", "^1[.][.]") || match_tap("bail", "^Bail out! ")) {}
+        else match_tap("version", "^TAP version ")
+    }
+'
 
 main "$@"

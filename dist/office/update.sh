@@ -1740,61 +1740,6 @@ describe_ceph_upgrade() {
     fi
 }
 
-# read_apt_sources NAME [FILE]: prints one record for each enabled entry of an APT source file, or of the standard
-# input. A NAME that ends in ".sources" selects the deb822 format. The fields are separated by tabs: the entry's first
-# and last line number, its types, URIs, suites and components (ParseLine and ParseStanza in APT's sourcelist.cc).
-read_apt_sources() {
-    # shellcheck disable=SC2016 # awk text
-    awk -v is_deb822="$(case $1 in *.sources) echo 1 ;; *) ;; esac)" '
-        function end_stanza() {
-            if (first && tolower(field["enabled"]) !~ /^(no|false|off|without|0|disable)$/)
-                print first, last, field["types"], field["uris"], field["suites"], field["components"]
-            first = 0
-            split("", field)
-        }
-        function join_words(text) {
-            gsub(/[ \t\r]+/, " ", text)
-            gsub(/^ | $/, "", text)
-            return text
-        }
-        BEGIN { OFS = "\t" }
-        is_deb822 && /^[ \t\r]*$/ { end_stanza(); next }
-        is_deb822 {
-            last = NR
-            if (/^#/) next
-            if (!first) first = NR
-            if (match($0, /^[^ \t:]+:/)) {
-                name = tolower(substr($0, 1, RLENGTH - 1))
-                field[name] = ""
-                $0 = substr($0, RLENGTH + 1)
-            }
-            field[name] = join_words(field[name] " " $0)
-            next
-        }
-        $1 ~ /^(deb|rpm)(-src|-dir)?$/ {
-            # Brackets hold options, the name of a signer, or the label of a CD-ROM.
-            gsub(/\[[^]]*\]/, "")
-            sub(/[ \t]#.*/, "")
-            $0 = components = join_words($0)
-            sub(/^[^ ]+ [^ ]+ [^ ]+ ?/, "", components)
-            print NR, NR, $1, $2, $3, components
-        }
-        END { end_stanza() }' "${2:--}"
-}
-
-# disable_apt_sources NAME RECORDS [FILE]: prints the source file with these entries of read_apt_sources disabled.
-disable_apt_sources() {
-    # shellcheck disable=SC2016 # awk text
-    awk -v is_deb822="$(case $1 in *.sources) echo 1 ;; *) ;; esac)" \
-        -v ranges="$(printf '%s\n' "$2" | cut -f 1,2 | tr '\n' ' ')" '
-        BEGIN { for (n = split(ranges, bound, " "); n > 0; n -= 2) end_of[bound[n - 1]] = bound[n] }
-        NR in end_of { last = end_of[NR] + 0 }
-        NR > last { print; next }
-        !is_deb822 { print "# " $0; next }
-        tolower($0) !~ /^enabled:/ { print }
-        NR == last { print "Enabled: no" }' "${3:--}"
-}
-
 # check_upgrade: runs Proxmox's own checker, shows its warnings, and refuses if it reports a failure.
 check_upgrade() {
     command -v "$checker" >/dev/null ||
@@ -2290,6 +2235,61 @@ main() {
 }
 
 # --- Readers that all scripts of pvegen share
+
+# read_apt_sources NAME [FILE]: prints one record for each enabled entry of an APT source file, or of the standard
+# input. A NAME that ends in ".sources" selects the deb822 format. The fields are separated by tabs: the entry's first
+# and last line number, its types, URIs, suites and components (ParseLine and ParseStanza in APT's sourcelist.cc).
+read_apt_sources() {
+    # shellcheck disable=SC2016 # awk text
+    awk -v is_deb822="$(case $1 in *.sources) echo 1 ;; *) ;; esac)" '
+        function end_stanza() {
+            if (first && tolower(field["enabled"]) !~ /^(no|false|off|without|0|disable)$/)
+                print first, last, field["types"], field["uris"], field["suites"], field["components"]
+            first = 0
+            split("", field)
+        }
+        function join_words(text) {
+            gsub(/[ \t\r]+/, " ", text)
+            gsub(/^ | $/, "", text)
+            return text
+        }
+        BEGIN { OFS = "\t" }
+        is_deb822 && /^[ \t\r]*$/ { end_stanza(); next }
+        is_deb822 {
+            last = NR
+            if (/^#/) next
+            if (!first) first = NR
+            if (match($0, /^[^ \t:]+:/)) {
+                name = tolower(substr($0, 1, RLENGTH - 1))
+                field[name] = ""
+                $0 = substr($0, RLENGTH + 1)
+            }
+            field[name] = join_words(field[name] " " $0)
+            next
+        }
+        $1 ~ /^(deb|rpm)(-src|-dir)?$/ {
+            # Brackets hold options, the name of a signer, or the label of a CD-ROM.
+            gsub(/\[[^]]*\]/, "")
+            sub(/[ \t]#.*/, "")
+            $0 = components = join_words($0)
+            sub(/^[^ ]+ [^ ]+ [^ ]+ ?/, "", components)
+            print NR, NR, $1, $2, $3, components
+        }
+        END { end_stanza() }' "${2:--}"
+}
+
+# disable_apt_sources NAME RECORDS [FILE]: prints the source file with these entries of read_apt_sources disabled.
+disable_apt_sources() {
+    # shellcheck disable=SC2016 # awk text
+    awk -v is_deb822="$(case $1 in *.sources) echo 1 ;; *) ;; esac)" \
+        -v ranges="$(printf '%s\n' "$2" | cut -f 1,2 | tr '\n' ' ')" '
+        BEGIN { for (n = split(ranges, bound, " "); n > 0; n -= 2) end_of[bound[n - 1]] = bound[n] }
+        NR in end_of { last = end_of[NR] + 0 }
+        NR > last { print; next }
+        !is_deb822 { print "# " $0; next }
+        tolower($0) !~ /^enabled:/ { print }
+        NR == last { print "Enabled: no" }' "${3:--}"
+}
 
 # flatten_json: converts the JSON on standard input to one "PATH VALUE" line for each scalar value.
 # {"a":{"b":["x y",2]}} becomes "/a/b/0 x y" and "/a/b/1 2". Spaces and slashes in keys become underscores. In strings

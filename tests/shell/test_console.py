@@ -9,6 +9,7 @@ import subprocess
 
 from helpers import workstation
 
+from pvegen.shell.library import link_library
 from pvegen.shell.runtime import split_functions
 
 LOCAL = workstation.ROOT / "examples/local.toml"
@@ -59,6 +60,7 @@ def test_output_is_wrapped_to_79_columns_without_losing_text() -> None:
         piece.text for piece in workstation.render_scripts(workstation.load_view(LOCAL))[0].runtime.pieces
     )
     ours = next(text for name, text in split_functions(runtime) if name == "people")
+    ours += link_library(ours)
     dice = random.Random(SEED)
     letters = ["a", "b", "/", "-", ".", ":", "é", "Ж", "\x1b", "'", "\\", "%"]
     cases = []

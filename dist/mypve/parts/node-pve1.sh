@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ce8d706a18a1bdaba0d17f0f4f4fae757fb718eb38647afbae288df1050d2163'
+digest='a366005836f6c99911e3bb35ae5d5513abcf3f76ccf3cb1960fd32c5aa9d4650'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bc95fe56f4c7f85f97e2ba525430e38db2519031577e6276d20e44afd2b5795d'
+digest='53346656fb6a490cdf2c2be49d17a39224a46735429ce75a0d21d8cc9b04521b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -9,7 +9,7 @@ people() {
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
         'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
         all="Full details:  sh $again check --text | more" \
-        awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" '
+        awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" "$awk_tap"'
         function line(text) { sub(/ +$/, "", text); if (NR > shown) print (form == "tap" ? "# " : "") text }
         # put FIRST TEXT: wraps TEXT after the prefix FIRST. It avoids breaking a command, which extends from a colon to
         # a semicolon.
@@ -44,20 +44,20 @@ people() {
             rows = is_cut = done = well = ""
         }
 
-        form == "tap" && !/^    |^# Subtest/ { if (NR > shown) print; next }
-        /^TAP version/ { getline; put("", substr($0, 3)); put("", ""); next }
-        /^# Subtest: / { step = $3; names = warned = ""; is_well = 1; next }
-        /^    # ([.][.][.]|also:) / { row($2 == "..." ? $2 : "also", substr($0, 8 + length($2))) }
-        /^    (not )?ok [0-9]+ - / {
-            what = $0
-            sub(/^ *(not )?ok [0-9]+ - /, "", what)
+        form == "tap" && !/^    / && TapKind != "subtest" { if (NR > shown) print; next }
+        TapKind == "version" { getline; put("", substr($0, 3)); put("", ""); next }
+        TapKind == "subtest" { step = TapStep; names = warned = ""; is_well = 1; next }
+        TapKind == "note" && sub(/^[.][.][.] /, "", TapText) { row("...", TapText); next }
+        TapKind == "note" && sub(/^also: /, "", TapText) { row("also", TapText) }
+        TapKind == "point" {
+            what = TapText; how = TapReason; word = ""
             gsub(/\\/, "", what)
-            how = word = ""
-            if (match(what, / # (TODO|SKIP) /)) { how = substr(what, RSTART + 8); what = substr(what, 1, RSTART - 1) }
-            if (form != "all" && / # SKIP / && is_common_skip()) next
-            if (/ # SKIP /) word = call == "rollback" ? "kept" : "skipped"
-            else if (/ # TODO /) word = sub(/^by hand: /, "", how) || call != "check" ? "TO DO" : "CHANGE"
-            else if ($1 == "not") word = "FAILED"
+            gsub(/\\/, "", how)
+            if (form != "all" && TapDirective == "SKIP" && is_common_skip()) next
+            if (TapDirective == "SKIP") word = call == "rollback" ? "kept" : "skipped"
+            else if (TapDirective == "TODO")
+                word = sub(/^by hand: /, "", how) || call != "check" ? "TO DO" : "CHANGE"
+            else if (!TapIsOk) word = "FAILED"
             else if (sub(/^changed: /, "", what)) word = "done"
             if (sub(/^run /, "", how)) what = how
             else if (how != "") what = what ": " how
@@ -71,15 +71,15 @@ people() {
             } else if (word != "") row(word, what)
             if (word != "") is_well = 0
         }
-        /^      [a-z]+: [|]2?$/ { key = $1; lines = 0; next }
-        /^        / && has_details && key != "diff:" {
-            put(sprintf("    %-12s ", key == "help:" && form != "tap" ? "Do" : key), substr($0, 9))
+        TapKind == "key" { key = TapKey ":"; lines = 0; next }
+        TapKind == "detail" && has_details && key != "diff:" {
+            put(sprintf("    %-12s ", key == "help:" && form != "tap" ? "Do" : key), TapText)
             key = ""
         }
-        /^        [-+]/ && has_details && key == "diff:" {
-            if (form == "all" || ++lines < 7) put("              ", substr($0, 9)); else is_cut = 1
+        TapKind == "detail" && TapText ~ /^[-+]/ && has_details && key == "diff:" {
+            if (form == "all" || ++lines < 7) put("              ", TapText); else is_cut = 1
         }
-        /^(not )?ok [0-9]+ - / {
+        TapKind == "summary" {
             if (length(names) > 57 && names ~ /., /) {
                 if (length(warned) > 52) names = warned (warned == names ? "" : ", ...")
                 else { names = substr(names, 1, 54); sub(/[^ ]*$/, "...", names) }
@@ -89,7 +89,7 @@ people() {
             else if (names != "" && rows > 4) done = done ", " step
             else if (names != "") row("done", substr(names, 3))
         }
-        /^# / { end(substr($0, 3)) }
-        sub(/^Bail out! /, "") { end((/^(STOPPED|INTERRUPTED)/ ? "" : "REFUSED: ") $0) }'
+        TapKind == "remark" { end(TapText) }
+        TapKind == "bail" { end((TapText ~ /^(STOPPED|INTERRUPTED)/ ? "" : "REFUSED: ") TapText) }'
 }
 

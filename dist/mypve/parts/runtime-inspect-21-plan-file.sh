@@ -7,15 +7,14 @@ print_plan() {
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
     # The plan must not depend on where the script is stored.
-    printf '%s' "$tap" | path="sh $again " awk -v short="sh $node.sh " '
+    printf '%s' "$tap" | path="sh $again " awk -v short="sh $node.sh " "$awk_tap"'
         function add(kind, text,    at) {
             if (at = index(text, ENVIRON["path"]))
                 text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))
-            print kind, step ":", text
+            print kind, TapStep ":", text
         }
-        /^# Subtest: / { step = $3 }
-        sub(/^    # also: /, "") { add("note", $0) }
-        / # TODO by hand/ && sub(/^    not ok [0-9]+ - /, "") { sub(/ # TODO by hand/, ""); add("manual", $0) }' |
+        TapKind == "note" && sub(/^also: /, "", TapText) { add("note", TapText) }
+        TapDirective == "TODO" && sub(/^by hand/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
     printf '%s\n' "$planned_changes"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c203b0fcd7e79b76799805f3632708439acc14055765fce4db53ab70fecb39f6'
+digest='6516875935bbafc08427a8c10707650f8e0162a8f255242bc80761a4777f1996'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6c92704c90f4a5eec7cf6bb1a4b04069bcea4ace76607e5ea30e63036253498b'
+digest='95c03f1a56ed96ff7d026551db6f7b611e5a2fc323a8d5ff57ef2030bbe3029d'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e69158b6194565d73f3f61278b21f303c24da759ae30776a4abb2b072c6aafd5'
+digest='ed20235c47e3a7bcb6f66f40312b82823503cd2c06ebfc4ae1baed04c60ec8bc'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

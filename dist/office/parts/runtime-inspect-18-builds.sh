@@ -14,14 +14,13 @@ need_newest() {
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
         echo 'THIS SCRIPT'
         print_check_output
-    } 2>/dev/null | awk '
+    } 2>/dev/null | awk "$awk_tap"'
         /^THIS SCRIPT/ { is_own = 1 }
-        /^# Subtest: / { step = $3 }
         # A change consists of its result line and the details below it.
         !/^      / { change = "" }
-        /^    not ok .* # TODO / && !/ # TODO by hand/ {
-            sub(/^    not ok [0-9]+ - /, "")
-            change = step ": " substr($0, 1, index($0, " # TODO ") - 1)
+        TapKind == "point" && TapDirective == "TODO" && TapReason !~ /^by hand/ {
+            change = TapStep ": " TapText
+            $0 = TapResult
         }
         change == "" { next }
         !is_own { newer[change, $0]; next }

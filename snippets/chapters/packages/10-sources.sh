@@ -131,5 +131,3 @@ process_source_entries() {
         END { if (mode == "test") exit !has_all(offered, suites) }') || return 1
     [ "$1" = test ] || with_planned_file "$2" disable_apt_sources "$2" "$source_others"
 }
-
-{% include "shared/apt_sources.sh" %}

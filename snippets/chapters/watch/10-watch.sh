@@ -69,7 +69,7 @@ expect_others_up() {
     for other in $other_nodes; do
         other=${other%%=*}
         # Skip a node that has not joined yet.
-        if members | grep -q -F -e "\"$other\":{"; then
+        if is_listed_member "$other"; then
             expect {{ check("watch.up", name=v("$other")) }} 0 {{ m("watch.up_do", name=v("$other")) }} is_up "$other"
         fi
     done

@@ -72,11 +72,10 @@ parse_findings() {
         -v others="$(printf '%s\n' "$other_nodes" | sed 's/=[^ ]*//g; s/ /|/g')" \
         -v cluster_steps=" $cluster_steps " \
         -v cut_off={{ m("watch.cut_off_failed") }} "$awk_is_same_failure"'
-        function begin_finding(its_step, its_text) {
+        function begin_finding(its_step, its_text, its_id) {
             end_finding()
             step = its_step; what = its_text; state = "new"; kind = ""
-            id = next_id == "" ? what : next_id
-            next_id = ""
+            id = its_id == "" ? what : its_id
         }
         function end_finding(    diff, since, is_known, i) {
             # Each further dead link is a new fault. Other found values may change with every check.
@@ -105,24 +104,24 @@ parse_findings() {
             next
         }
         { gsub(/\t/, " ") }
-        sub(/^# Subtest: /, "") { subtest = $0; is_complete = 0 }
-        /^1[.][.]/ { is_complete = 1 }
-        /^    ok / { end_finding() }
-        sub(/^    # id: /, "") { gsub(/\\/, ""); next_id = $0; next }
-        sub(/^    not ok [0-9]+ - /, "") {
-            gsub(/\\/, "")
+        '"$awk_tap"'
+        TapKind == "subtest" { is_complete = 0 }
+        TapKind == "plan" { is_complete = 1 }
+        TapKind == "point" && TapIsOk { end_finding() }
+        TapKind == "point" && !TapIsOk {
+            gsub(/\\/, "", TapResult)
+            gsub(/\\/, "", TapId)
             # A requirement begins with the name of its step, and concerns only this node.
-            colon = subtest == "requirements" ? index($0, ": ") : 0
-            if (colon) begin_finding(substr($0, 1, colon - 1), substr($0, colon + 2)); else begin_finding(subtest, $0)
+            colon = TapStep == "requirements" ? index(TapResult, ": ") : 0
+            if (colon) begin_finding(substr(TapResult, 1, colon - 1), substr(TapResult, colon + 2), TapId)
+            else begin_finding(TapStep, TapResult, TapId)
             if (!colon && is_shared()) state = "shared"
         }
-        /^      [a-z]+: / { key = $0; gsub(/[^a-z]/, "", key) }
-        /^        / { text[key] = text[key] (text[key] == "" ? "" : "; ") substr($0, 9) }
-        sub(/^Bail out! /, "") { begin_finding("watch", $0); kind = "aborted"; has_bailed_out = 1 }
+        TapKind == "detail" { text[TapKey] = text[TapKey] (text[TapKey] == "" ? "" : "; ") TapText }
+        TapKind == "bail" { begin_finding("watch", TapText, ""); kind = "aborted"; has_bailed_out = 1 }
         END {
             if (!is_complete && !has_bailed_out) {
-                next_id = "watch.cut_off"
-                begin_finding("watch", cut_off)
+                begin_finding("watch", cut_off, "watch.cut_off")
                 kind = "aborted"
             }
             end_finding()
@@ -159,11 +158,9 @@ assign_shared_findings() {
 # or, if there is none, an earlier node of the description.
 does_peer_report() {
     for other in $other_nodes; do
-        case $(ssh_to "$other" timeout 9 cat /etc/pve/.members 2>/dev/null 7>&- | tr -d ' \t\n') in
-            *'"quorate":1'*) return 0 ;;
-            ?*) if is_word "${other%%=*}" "$watch_before"; then return 0; fi ;;
-            *) ;;
-        esac
+        peer_view=$(ssh_to "$other" timeout 9 cat /etc/pve/.members 2>/dev/null 7>&- | parse_members)
+        if is_quorate_view "$peer_view"; then return 0; fi
+        if [ -n "$peer_view" ] && is_word "${other%%=*}" "$watch_before"; then return 0; fi
     done
     return 1
 }

@@ -4,7 +4,7 @@
 mark_outages() {
     awk -F '\t' -v OFS='\t' -v node_offline={{ m("watch.offline", name="@NODE@") }} \
         -v link_down={{ m("watch.link_down", link="@LINK@", name="@NODE@") }} \
-        -v no_quorum={{ m("watch.no_quorum", node=v("$node")) }} -v no_quorum_help={{ m("watch.no_quorum_do") }} '
+        -v no_quorum={{ m("watch.no_quorum", node=v("$node")) }} -v no_quorum_help={{ m("watch.no_quorum_do") }} "$awk_members"'
         function fill(text, name, link) {
             gsub(/@NODE@/, name, text)
             gsub(/@LINK@/, link, text)
@@ -22,7 +22,10 @@ mark_outages() {
         function mark(fault) { $4 = fault; $6 = ""; $8 = "outage" }
         $9 ~ /^watch[.]up[|]/ { mark(fill(node_offline, substr($9, index($9, "=") + 1))) }
         $9 == "links.work" && $6 ~ /^[^ ]+: link [0-9]/ { mark(describe_links($6)) }
-        $9 ~ /^cluster[.]in_quorum[|]/ && $6 ~ /"quorate":0/ { mark(no_quorum); $7 = no_quorum_help }
+        $9 ~ /^cluster[.]in_quorum[|]/ && format_members($6) ~ /(^|\n)cluster [^ ]+ 0/ {
+            mark(no_quorum)
+            $7 = no_quorum_help
+        }
         NF { print }'
 }
 

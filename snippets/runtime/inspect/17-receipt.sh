@@ -38,14 +38,11 @@ receipt_lines() {
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
         {{ ("pvegen " ~ version) | string }} "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
-    printf '%s' "$tap" | awk '
-        /^    (not )?ok / { sub(/ [0-9]+ - /, " - "); sub(/^ +/, "point ") }
-        /^(not )?ok / {
-            result = $1 == "ok" ? "ok" : / # TODO / ? "waits" : "failed"
-            sub(/:.*/, "")
-            $0 = "step " $NF " " result
-        }
-        !sub(/^Bail out! /, "bail ") && !/^(point|step) / { next }
+    printf '%s' "$tap" | awk "$awk_tap"'
+        TapKind !~ /^(point|summary|bail)$/ { next }
+        TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
+        TapKind == "summary" { $0 = "step " TapStep " " (TapIsOk ? "ok" : TapDirective == "TODO" ? "waits" : "failed") }
+        TapKind == "bail" { $0 = "bail " TapText }
         (bytes += length($0) + 1) > 60000 { print "cut"; exit }
         { print }'
     if [ "$1" -ge 128 ]; then return 0; fi # after a signal, do not contact other nodes
