@@ -156,7 +156,7 @@ run() {
 
 # run_on_all_nodes COMMAND...: runs the command on each online node, and stops at the first failure.
 run_on_all_nodes() {
-    for member in $(list_online_nodes); do
+    for member in $(list_nodes online); do
         run on_node "$member" "$@" || return 1
     done
 }
@@ -246,13 +246,15 @@ evacuate_guests() {
     # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop first.
     carry_out_plan "$1" ha-shutdown
     if [ -z "$off" ] && can_use_maintenance; then
+        # There is no wait in between: HA would return a guest whose rule prefers this node.
+        carry_out_plan "$1" ha-request
         enter_maintenance
     fi
     wait_for_ha
     carry_out_plan "$1" migrate
     carry_out_plan "$1" shutdown
     remaining=$(list_running_guests | cut -d ' ' -f 1,2 | format_guests)
-    [ -z "$remaining" ] || fail "These guests are still running on this node: $remaining" \
+    [ -z "$remaining" ] || fail "These guests have not left this node: $remaining" \
         "See the errors above or in the task log. Migrate or stop them, then run: $(format_command guests)" \
         "To shut them down: $(format_command 'guests off')" "To cancel the update: $(format_command back)"
 }
@@ -263,6 +265,7 @@ carry_out_plan() {
         [ "$method" = "$2" ] || continue
         case $method in
             migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
+            ha-request) request_migration "$here" "$tool" "$id" "${targets%%,*}" ;;
             *) shut_down_guest "$tool" "$id" ;;
         esac || continue # evacuate_guests reports what is left
     done || exit 1
@@ -656,62 +659,26 @@ is_clustered() {
     [ -e /etc/corosync/corosync.conf ]
 }
 
-# read_json FILE: prints the file as flatten_json does, or fails silently.
-read_json() {
-    # One read: in /etc/pve a second one may get the end of a newer version.
-    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
-}
-
 # query_api PATH [OPTION...]: prints the API's answer as flatten_json does.
 query_api() {
     pvesh get "$@" --output-format json </dev/null | flatten_json
 }
 
-# select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
-select_value() {
-    sed -n "s|^$1 ||p"
-}
-
-# read_sections FILE: prints "ID TYPE KEY VALUE" for each line of a file in the format of PVE::SectionConfig.
-read_sections() {
-    [ -r "$1" ] || return 0
-    awk '
-        /^[a-z][a-z-]*:/ {
-            type = id = $0
-            sub(/:.*/, "", type)
-            sub(/^[^:]*: */, "", id)
-            sub(/[ \t]*$/, "", id)
-            print id, type
-        }
-        /^[ \t]+[a-z]/ { print id, type, $1, (NF > 1 ? $2 : 1) }' "$1"
-}
-
-# list_members: prints "NAME ONLINE ADDRESS" for each node, with 1 or 0 for ONLINE. Fails without pve-cluster.
-list_members() {
-    if ! is_clustered; then
-        [ -e /etc/pve/.members ] && say "$here 1"
-        return
-    fi
-    read_json /etc/pve/.members | awk -F '[/ ]' '
-        $2 == "nodelist" && $4 == "online" { online[$3] = $5 }
-        $2 == "nodelist" && $4 == "ip" { address[$3] = $5 }
-        END { for (name in online) print name, online[name], address[name] }' | sort | grep .
-}
-
-list_online_nodes() {
-    list_members | awk '$2 == 1 { print $1 }'
+# list_nodes [online]: prints all nodes, or the online ones; without a cluster this node. Fails without pve-cluster.
+list_nodes() {
+    if is_clustered; then list_member_nodes "$@" | sort | grep .; else [ -e /etc/pve/.members ] && say "$here"; fi
 }
 
 list_offline_nodes() {
-    list_members | awk '$2 == 0 { print $1 }' | join_lines ' '
+    list_member_nodes offline | sort | join_lines ' '
 }
 
 list_other_nodes() {
-    list_members | awk -v here="$here" '$1 "" != here { print $1 }'
+    list_nodes | sed "/^$here\$/d"
 }
 
 is_node_online() {
-    list_online_nodes | grep -q -x -F -e "$1"
+    list_nodes online | grep -q -x -F -e "$1"
 }
 
 are_all_nodes_online() {
@@ -719,16 +686,14 @@ are_all_nodes_online() {
 }
 
 is_quorate() {
-    ! is_clustered || [ "$(read_json /etc/pve/.members | select_value /cluster/quorate)" = 1 ]
+    ! is_clustered || has_quorum "$cluster"
 }
 
 # would_lose_quorum: whether other nodes exist, and have no quorum without this one.
 would_lose_quorum() {
-    [ -n "$(list_other_nodes)" ] && corosync-quorumtool -s | awk '
-        /^Total votes:/ { total = $3 }
-        /^Quorum:/ { quorum = $2 }
-        /\(local\)/ { own = $2 }
-        END { exit !(total - own < quorum) }'
+    [ -n "$(list_other_nodes)" ] && read_votes | awk '
+        { votes[$1] = $2 }
+        END { exit !(votes["total"] - votes["own"] < votes["quorum"]) }'
 }
 
 # has_booted: whether systemd has started all services, including the guests that start at boot.
@@ -744,7 +709,7 @@ on_node() {
         return
     fi
     ssh_node=$1 ssh_known_hosts=/etc/pve/nodes/$1/ssh_known_hosts
-    ssh_address=$(list_members | awk -v name="$1" '$1 "" == name { print $3 }')
+    ssh_address=$(get_member_address "$1")
     [ -r "$ssh_known_hosts" ] || ssh_known_hosts=/root/.ssh/known_hosts
     shift
     ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=20 -o "HostKeyAlias=$ssh_node" \
@@ -790,7 +755,7 @@ require_other_nodes() {
 
 # has_mixed_releases: whether the nodes that answer have different major versions of Proxmox VE.
 has_mixed_releases() {
-    [ "$(list_online_nodes | while read -r member; do
+    [ "$(list_nodes online | while read -r member; do
         on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
     done | sort -u | grep -c -x '[0-9][0-9]*')" -gt 1 ]
 }
@@ -799,8 +764,10 @@ has_mixed_releases() {
 # belongs to another description.
 require_own_cluster() {
     is_clustered || refuse 'this node is not a member of a cluster.'
-    if is_clustered && [ "$(get_cluster_name)" != "$cluster" ]; then
-        refuse_other_cluster "this node belongs to the cluster $(get_cluster_name)"
+    if is_clustered; then
+        # This is corosync's own copy of the file. /etc/pve may be down.
+        load_corosync_conf </etc/corosync/corosync.conf
+        [ "$corosync_cluster" = "$cluster" ] || refuse_other_cluster "this node is in the cluster $corosync_cluster"
     fi
     # Standalone nodes of several descriptions may have the same name.
     if grep -q -s '^cluster=' "$node_script" && ! grep -q -x -F -e "cluster='$cluster'" "$node_script"; then
@@ -810,11 +777,6 @@ require_own_cluster() {
 
 refuse_other_cluster() {
     refuse "this update.sh was built for $cluster, but $1. Use the scripts that were built for this node."
-}
-
-# get_cluster_name: reads corosync's own copy of its configuration, because /etc/pve may be down.
-get_cluster_name() {
-    sed -n 's/^[[:space:]]*cluster_name:[[:space:]]*\([^[:space:]]*\).*/\1/p' /etc/corosync/corosync.conf
 }
 
 holds_update_lock() {
@@ -853,26 +815,24 @@ is_evacuated() {
     holds_update_lock && { has_note evacuated || ! has_note 'format 2'; }
 }
 
-# list_running_guests: prints "qm ID MEMORY" or "pct ID MEMORY" for each guest of this node that is not stopped.
-# If the guests cannot be listed, one may be running: its ID is "?".
+# list_running_guests: prints "qm ID MEMORY" or "pct ID MEMORY" for each guest of this node that is not stopped, or
+# that HA is about to start or migrate. If the guests cannot be listed, one may be running: its ID is "?".
 list_running_guests() {
-    # A VM without a name is called "VM 100", so the columns are counted from the end.
-    { qm list </dev/null || say '' '? ? unknown 0 ? ?'; } |
-        awk 'NR > 1 && $(NF - 3) != "stopped" { print "qm", $1, $(NF - 2) }'
-    { pct list </dev/null || say '' '? running'; } | awk 'NR > 1 && $2 == "running" { print $1 }' | while read -r id; do
-        memory=$(sed -n -e '/^\[/q' -e 's/^memory: *//p' "/etc/pve/nodes/$here/lxc/$id.conf" 2>/dev/null)
-        say "pct $id ${memory:-512}"
+    {
+        # A VM without a name is called "VM 100", so the columns are counted from the end.
+        { qm list </dev/null || say '' '? ? unknown 0 ? ?'; } |
+            awk 'NR > 1 && $(NF - 3) != "stopped" { print "qm", $1, $(NF - 2) }'
+        { pct list </dev/null || say '' '? running'; } | awk 'NR > 1 && $2 == "running" { print "pct", $1 }'
+        list_started_ha_guests
+    } | awk '!seen[$1, $2]++' | while read -r tool id memory; do
+        memory=${memory:-$(get_guest_option "$(format_config_path "$tool" "$id")" memory | tr -c -d 0-9)}
+        say "$tool $id ${memory:-512}"
     done
 }
 
-# find_guest_node ID: prints the node that has the guest's configuration; nothing if the guest was deleted.
-find_guest_node() {
-    for config in /etc/pve/nodes/*/qemu-server/"$1.conf" /etc/pve/nodes/*/lxc/"$1.conf"; do
-        if [ -e "$config" ]; then
-            config=${config%/*/*}
-            say "${config##*/}"
-        fi
-    done
+# format_config_path TOOL ID: prints the configuration file of a guest of this node.
+format_config_path() {
+    case $1 in qm) say "/etc/pve/nodes/$here/qemu-server/$2.conf" ;; *) say "/etc/pve/nodes/$here/lxc/$2.conf" ;; esac
 }
 
 # get_guest_status NODE TOOL ID: prints "stopped", "running", or a state of QEMU such as "paused".
@@ -941,7 +901,7 @@ format_guests() {
 }
 
 # plan_guests: decides how each running guest leaves this node, before any of them moves.
-# It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, shutdown, ha-shutdown or unknown.
+# It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, ha-request, shutdown, ha-shutdown or unknown.
 plan_guests() {
     free_memory=$(list_free_memory)
     has_maintenance=$(can_use_maintenance && say yes)
@@ -954,10 +914,10 @@ plan_guests() {
             say "$tool $id unknown - cannot be checked: $(say "$obstacles" | sed -n 's/^? //p')"
         elif [ -z "$targets" ]; then
             plan_shutdown "$tool" "$id" "$obstacles"
-        elif [ -n "$has_maintenance" ] && is_ha_guest "$id"; then
+        elif migration=$(select_migration_method "$tool" "$id") && [ "$migration" = ha-migrate ]; then
             say "$tool $id ha-migrate - $(describe_migration "$tool") to a node that HA selects"
         else
-            say "$tool $id migrate $targets $(describe_migration "$tool") to ${targets%%,*}"
+            say "$tool $id $migration $targets $(describe_migration "$tool") to ${targets%%,*}"
             free_memory=$(say "$free_memory" | awk -v node="${targets%%,*}" -v memory="$memory" '
                 $1 "" == node { $2 -= memory }
                 { print }')
@@ -965,6 +925,18 @@ plan_guests() {
     done <<END
 $running
 END
+}
+
+# select_migration_method TOOL ID: HA selects a node without regard to storages and mappings (select_service_node in
+# PVE::HA::Manager). So it is told the target if some node cannot take the guest.
+select_migration_method() {
+    if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
+        say migrate
+    elif [ -z "$(list_config_obstacles "$1" "$2")" ]; then
+        say ha-migrate
+    else
+        say ha-request
+    fi
 }
 
 describe_migration() {
@@ -1000,9 +972,8 @@ list_obstacles() {
     elif [ -z "$free_memory" ]; then
         say '* there is no other node'
     else
-        case $1 in qm) list_vm_obstacles "$2" ;; *) list_container_obstacles "$2" ;; esac
-        list_storage_obstacles "$1" "$2"
-        list_ha_obstacles "$2"
+        list_config_obstacles "$1" "$2"
+        list_ha_obstacles "$1" "$2"
         # HA selects the target itself, whatever memory it has.
         if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
             say "$free_memory" |
@@ -1011,80 +982,54 @@ list_obstacles() {
     fi
 }
 
-# list_vm_obstacles ID: asks migrate_vm_precondition in PVE::API2::Qemu.
-list_vm_obstacles() {
-    if ! precondition=$(query_api "/nodes/$here/qemu/$1/migrate"); then
-        say "? \"pvesh get /nodes/$here/qemu/$1/migrate\" fails"
-        return
-    fi
-    replicas=$(list_replication_targets "$1")
-    say "$precondition" | select_value '/local_resources/[0-9]*' | sed 's/.*/* it uses the local resource &/'
-    say "$precondition" | list_disk_obstacles "$1" "$replicas"
-    say "$precondition" | list_rejected_nodes
-    # A replicated VM can be live-migrated only to a replica, except by HA (migrate_vm in PVE::API2::Qemu).
-    if [ -n "$replicas" ] && ! is_ha_guest "$1"; then
-        list_other_nodes | grep -v -x -F -e "$replicas" | sed 's/$/ is not a replication target/'
-    fi
-}
-
-# list_disk_obstacles ID REPLICAS: finds the local volumes that scan_local_volumes in PVE::QemuMigrate rejects.
-list_disk_obstacles() {
-    awk -v id="$1" -v replicated="${2:+1}" '
-        split($1, path, "/") >= 4 && path[2] == "local_disks" { disk[path[3], path[4]] = substr($0, length($1) + 2) }
-        END {
-            for (n = 0; (n, "volid") in disk; n++) {
-                volume = disk[n, "volid"]
-                drive = disk[n, "drivename"] == "" ? "DRIVE" : disk[n, "drivename"]
-                in_snapshot = (n, "referenced_in_snapshot") in disk && disk[n, "is_vmstate"] + 0 == 0
-                is_cdrom = disk[n, "cdrom"] + 0 == 1
-                if (is_cdrom && volume ~ /vm-[0-9]+-cloudinit/) continue
-                if (in_snapshot && (is_cdrom || !replicated))
-                    print "* a snapshot uses the local volume", volume, \
-                        "(to migrate instead: qm delsnapshot", id, "NAME)"
-                else if (is_cdrom)
-                    print "* the local CD-ROM", volume, "is inserted", \
-                        "(to migrate instead: qm set", id, "--" drive, "none,media=cdrom)"
-                else if (volume ~ /^\//)
-                    print "* it uses the local device " volume " (if all nodes have it, add shared=1 to " drive ")"
-                else if (volume ~ /base-[0-9]+-[^\/]*\//)
-                    print "*", volume, "is a local linked clone (to migrate instead: move it to shared storage)"
-            }
-        }'
-}
-
-# list_rejected_nodes: reads a migration precondition. The key has underscores for VMs, and hyphens for containers.
-list_rejected_nodes() {
-    awk '
-        split($1, path, "/") < 5 || path[2] !~ /^not.allowed.nodes$/ { next }
-        path[4] == "unavailable_storages" { print path[3], "lacks the storage " $2 }
-        path[4] == "unavailable-resources" { print path[3], "lacks a mapping for " $2 }
-        path[4] == "blocking-ha-resources" && path[6] == "sid" { print path[3], "is excluded by an HA rule for " $2 }'
-}
-
-# list_container_obstacles ID: finds what prepare in PVE::LXC::Migrate rejects, and devices of this node.
-list_container_obstacles() {
-    sed -n -E -e '/^\[/q' -e '/shared=1/d' -e 's,^(mp|dev)[0-9]+: *(path=)?(/[^\,]*).*,\3,p' \
-        -e 's/^lxc.mount.entry: *([^ ]*).*/\1/p' "/etc/pve/nodes/$here/lxc/$1.conf" |
-        sed 's/^/* it uses the local path /'
-    # This call exists from Proxmox VE 9 on, and knows only the HA rules.
-    if is_ha_guest "$1"; then
-        query_api "/nodes/$here/lxc/$1/migrate" 2>/dev/null | list_rejected_nodes
-    fi
-}
-
-# list_storage_obstacles TOOL ID: the API reports this for no container, and before Proxmox VE 8.4 for no running VM.
-list_storage_obstacles() {
-    case $1 in qm) config=qemu-server/$2.conf ;; *) config=lxc/$2.conf ;; esac
-    read_sections /etc/pve/storage.cfg | awk '$3 == "nodes" { print $1, $4 }' | while read -r storage storage_nodes; do
-        if grep -q -E "^[a-z]+[0-9]*: *(file=|volume=)?$storage:" "/etc/pve/nodes/$here/$config"; then
-            list_other_nodes | grep -v -x -F -e "$(say "$storage_nodes" | tr , '\n')" |
-                sed "s/\$/ lacks the storage $storage/"
-        fi
-    done
-}
-
-list_replication_targets() {
-    read_sections /etc/pve/replication.cfg | awk -v id="$1" 'index($1, id "-") == 1 && $3 == "target" { print $4 }'
+# list_config_obstacles TOOL ID: puts list_migration_obstacles into words, in the format of list_obstacles.
+list_config_obstacles() {
+    for candidate in $(list_other_nodes); do
+        say "$candidate"
+        list_migration_obstacles "$(format_config_path "$1" "$2")" "$candidate" | sed "s/^/$candidate /"
+    done | awk -v tool="$1" -v id="$2" -v is_ha="$(is_ha_guest "$2" && say 1)" '
+    # Reads "NODE" for each other node, followed by "NODE KIND NAME DETAIL" for each obstacle there.
+    function add(reason) {
+        if (!(reason in nodes)) reasons[++reason_count] = reason
+        if (!seen[reason, $1]++) nodes[reason] = nodes[reason] " " $1
+    }
+    function advise(command) { return " (to migrate instead: " command ")" }
+    NF == 1 { node_count++; next }
+    { kind = $2; name = $3; detail = substr($0, length($1 $2 $3) + 4) }
+    # The migration copies these volumes.
+    kind == "local" || kind == "unused" { next }
+    kind == "absent" { print $1, "lacks the storage " name; next }
+    kind == "unmapped" { print $1, "lacks a mapping for " detail; next }
+    kind == "locked" { print "? it is locked (" name "). If no task uses it, run: " tool " unlock " id; next }
+    # Only HA may live-migrate a replicated VM to a node without a replica (migrate_vm in PVE::API2::Qemu).
+    kind == "offline" && name == "replication" { if (!is_ha) print $1, "is not a replication target"; next }
+    kind == "offline" && name == "snapshots" {
+        add("its snapshots on local storage are not replicated" advise("qm delsnapshot " id " NAME"))
+        next
+    }
+    kind == "offline" { add("its setting " name " prevents a live migration"); next }
+    kind == "snapshot" {
+        add("a snapshot uses the local volume " detail advise(tool " delsnapshot " id " " name))
+        next
+    }
+    kind == "cd" {
+        add("the local CD-ROM " detail " is inserted" advise("qm set " id " --" name " none,media=cdrom"))
+        next
+    }
+    kind == "disk" { add("it uses the local device " detail " (if all nodes have it, add shared=1 to " name ")"); next }
+    kind == "clone" { add(detail " is a local linked clone" advise("move it to shared storage")); next }
+    kind == "device" && tool == "qm" { add("it uses the local resource " name); next }
+    kind ~ /^(device|bind|raw)$/ { add("it uses the local path " detail); next }
+    kind == "foreign" { add("the local volume " detail " belongs to another guest"); next }
+    { add("Proxmox VE cannot migrate " name " " detail) }
+    END {
+        for (number = 1; number <= reason_count; number++) {
+            count = split(nodes[reasons[number]], names, " ")
+            if (count == node_count) print "*", reasons[number]
+            else for (; count > 0; count--) print names[count], "cannot take it: " reasons[number]
+        }
+    }
+    '
 }
 
 # list_free_memory: prints "NODE MB" for each other node: 90% of its memory, less what its guests use.
@@ -1133,39 +1078,8 @@ confirm_plan() {
 # HA works asynchronously. Commands wait in /etc/pve/ha/crm_commands, and the manager publishes its state in
 # manager_status after each round, about every ten seconds (manage in PVE::HA::Manager).
 
-has_ha() {
-    [ -n "$(read_sections /etc/pve/ha/resources.cfg)" ]
-}
-
-# get_ha_status PATH: prints a value of the manager's status.
-get_ha_status() {
-    read_json /etc/pve/ha/manager_status | select_value "$1"
-}
-
-# get_requested_ha_state ID: prints the guest's configured state; nothing if it is not an HA resource.
-get_requested_ha_state() {
-    read_sections /etc/pve/ha/resources.cfg | awk -v id="$1" '
-        $1 == id && NF == 2 { state = "started" }
-        $1 == id && $3 == "state" { state = ($4 == "enabled" ? "started" : $4) }
-        END { if (state != "") print state }'
-}
-
-# is_ha_guest ID: whether requests for this guest go through HA (vm_is_ha_managed in PVE::HA::Config).
-is_ha_guest() {
-    case $(get_requested_ha_state "$1") in '' | ignored) false ;; *) [ "$(get_disarm_mode)" != ignore ] ;; esac
-}
-
 format_ha_id() {
     case $1 in qm) say "vm:$2" ;; *) say "ct:$2" ;; esac
-}
-
-# get_disarm_mode: prints "freeze" or "ignore" if HA is disarmed, or about to be.
-get_disarm_mode() {
-    get_ha_status /disarm/mode
-}
-
-is_ha_disarmed() {
-    [ "$(get_ha_status /disarm/state)" = disarmed ]
 }
 
 is_in_maintenance() {
@@ -1188,7 +1102,7 @@ can_use_maintenance() {
 
 # can_disarm_ha: all nodes must support it, since each one releases its own watchdog.
 can_disarm_ha() {
-    for member in $(list_online_nodes); do
+    for member in $(list_nodes online); do
         output_contains disarm-ha on_node "$member" ha-manager help || return 1
     done
 }
@@ -1197,7 +1111,7 @@ can_disarm_ha() {
 require_working_ha() {
     has_ha || return 0
     if is_ha_active; then
-        wait_for 300 'the HA manager' read_json /etc/pve/ha/manager_status ||
+        wait_for 300 'the HA manager' read_ha_status ||
             refuse 'HA has resources, but no manager. See: ha-manager status'
         wait_until_ha_settles || refuse "HA is still working on $(list_busy_ha_guests). See: ha-manager status"
         return
@@ -1213,30 +1127,43 @@ require_working_ha() {
     refuse "HA is not running, so it neither migrates nor stops $ha_guests. Run: systemctl start pve-ha-crm pve-ha-lrm"
 }
 
-# list_ha_obstacles ID: prints "NODE REASON" for the nodes that HA rules out.
+# list_ha_obstacles TOOL ID: prints "NODE REASON" for the nodes that HA rules out.
 list_ha_obstacles() {
     has_ha || return 0
-    read_json /etc/pve/ha/manager_status | sed -n 's|^/node_status/\([^ ]*\) maintenance$|\1 is in maintenance mode|p' |
-        grep -v -e "^$here "
-    allowed=$(is_ha_guest "$1" && list_restricted_nodes "$1")
+    read_ha_nodes | sed -n 's/ maintenance$/ is in maintenance mode/p' | grep -v -e "^$here "
+    is_ha_guest "$2" || return 0
+    allowed=$(list_restricted_nodes "$2")
     if [ -n "$allowed" ]; then
         list_other_nodes | grep -v -x -F -e "$allowed" | sed 's/$/ is outside its strict HA rule or group/'
     fi
+    # Resource affinity rules exist from Proxmox VE 9 on, and so does this call for containers.
+    if [ "$1" = pct ]; then
+        query_api "/nodes/$here/lxc/$2/migrate" 2>/dev/null | list_excluded_nodes
+    elif precondition=$(query_api "/nodes/$here/qemu/$2/migrate"); then
+        say "$precondition" | list_excluded_nodes
+    else
+        say "? \"pvesh get /nodes/$here/qemu/$2/migrate\" fails"
+    fi
 }
 
-# list_restricted_nodes ID: prints the only nodes on which HA may run the guest; nothing if any node will do.
-# Proxmox VE 9 has strict node affinity rules for that, earlier versions have restricted groups.
-list_restricted_nodes() {
-    for file in resources groups rules; do
-        read_sections "/etc/pve/ha/$file.cfg"
-    done | awk -v id="$1" '
-        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
-        $2 == "node-affinity" && $3 == "resources" && $4 ~ "(^|[:,])" id "(,|$)" { applies[$2, $1] = 1 }
-        $3 == "nodes" { nodes[$2, $1] = $4 }
-        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
-        $3 == "disable" { disabled[$2, $1] = $4 }
-        END { for (rule in applies) if (strict[rule] == 1 && disabled[rule] != 1) print nodes[rule] }' |
-        tr , '\n' | sed 's/:.*//'
+# list_excluded_nodes: reads a migration precondition. The key has underscores for VMs, and hyphens for containers.
+list_excluded_nodes() {
+    awk 'split($1, path, "/") == 6 && path[2] ~ /^not.allowed.nodes$/ && path[4] == "blocking-ha-resources" &&
+        path[6] == "sid" { print path[3], "is excluded by an HA rule for " $2 }'
+}
+
+# list_started_ha_guests: prints "TOOL ID" for the guests that HA wants to run, and still has on this node. They need
+# not be running: HA stops a container before each attempt to migrate it (migrate in PVE::HA::Resources::PVECT).
+list_started_ha_guests() {
+    is_ha_active || return 0
+    read_ha_services | while read -r service service_node service_state _; do
+        case "$service_node $service_state" in
+            "$here started" | "$here migrate" | "$here relocate" | "$here request_start"*)
+                [ "$(get_requested_ha_state "${service#*:}")" != started ] || say "$service"
+                ;;
+            *) ;;
+        esac
+    done | sed 's/^vm:/qm /; s/^ct:/pct /'
 }
 
 # wait_for_ha: returns when HA has read all queued commands and carried them out. Exits if it does not.
@@ -1279,17 +1206,10 @@ has_ha_settled() {
 # list_ha_transitions: prints "SERVICE STATE UID" for the busy HA guests that are on this node, coming, or noted.
 # It fails if the status cannot be read, as during a restart of pve-cluster.
 list_ha_transitions() {
-    manager_status=$(read_json /etc/pve/ha/manager_status) || return 1
-    say "$manager_status" | awk -v here="$here" -v noted="$(list_noted_guests | join_lines ' ')" '
-        split($1, path, "/") >= 4 && path[2] == "service_status" { services[path[3]]; value[path[3], path[4]] = $2 "" }
-        END {
-            for (service in services) {
-                is_noted = index(noted " ", " " substr(service, 4) " ")
-                if (!is_noted && value[service, "node"] != here && value[service, "target"] != here) continue
-                if (value[service, "state"] !~ /^(started|stopped|error)$/)
-                    print service, value[service, "state"], value[service, "uid"]
-            }
-        }'
+    ha_services=$(read_ha_services) || return 1
+    say "$ha_services" | awk -v here="$here" -v noted="$(list_noted_guests | join_lines ' ')" '
+        !NF || $3 ~ /^(started|stopped|error)$/ { next }
+        $2 "" == here || $4 "" == here || index(noted " ", " " substr($1, 4) " ") { print $1, $3, $5 }'
 }
 
 list_busy_ha_guests() {
@@ -1396,17 +1316,15 @@ list_verify_failures() {
     fi
     say "Running: sh $node_script verify" >&2
     report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
-    say "$report" | awk '
-        /^# Subtest: / { step = $3 }
-        sub(/^    # id: /, "") { id = $0; sub(/([|]found=|; found: ).*/, "", id); next }
-        /^    not ok / && !/ # TODO/ && sub(/^    not ok [0-9]+ - /, "") {
-            sub(/; found: .*/, "")
+    say "$report" | awk "$awk_tap"'
+        TapKind == "point" && !TapIsOk && TapDirective != "TODO" {
+            sub(/; found: .*/, "", TapText)
+            sub(/([|]found=|; found: ).*/, "", TapId)
             # The text of a requirement begins with the name of its step.
-            prefix = step ": " (step == "requirements" ? substr($0, 1, index($0, ": ") + 1) : "")
-            print step ": " $0 (id == "" ? "" : "\t" prefix id)
+            prefix = TapStep ": " (TapStep == "requirements" ? substr(TapText, 1, index(TapText, ": ") + 1) : "")
+            print TapStep ": " TapText (TapId == "" ? "" : "\t" prefix TapId)
             count++
         }
-        { id = "" }
         END { if (!count) print "verify: " $0 }'
 }
 
@@ -2082,7 +2000,7 @@ query_node() {
 survey_nodes() {
     unreachable_nodes='' outdated_nodes='' older_nodes='' queue=''
     # A partly installed node may not see the others.
-    nodes=$(list_members | cut -d ' ' -f 1 | grep . || say "$here")
+    nodes=$(list_nodes || say "$here")
     answers=$(
         for node in $nodes; do
             say "$node $(query_node "$node")" &
@@ -2216,7 +2134,7 @@ main() {
     fi
     read_package_state
     if [ "$kind" != repair ]; then
-        wait_for 60 'pve-cluster to start' list_members ||
+        wait_for 60 'pve-cluster to start' list_nodes ||
             refuse 'pve-cluster is not running. See: systemctl status pve-cluster'
     fi
     case $action in
@@ -2291,6 +2209,208 @@ disable_apt_sources() {
         NR == last { print "Enabled: no" }' "${3:--}"
 }
 
+# load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):
+#   corosync_cluster  the name of the cluster
+#   corosync_nodes    the names of the nodes, on one line
+#   corosync_votes    the sum of their votes
+#   corosync_qdevice  the address of the QDevice, or nothing
+#   corosync_links    the lines of print_corosync_links
+#   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
+# shellcheck disable=SC2034 # a script may not need all of them
+load_corosync_conf() {
+    corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
+    conf_path='' conf_node='' conf_rings='' conf_newline='
+'
+    while read -r conf_line conf_key conf_value _ || [ -n "$conf_line" ]; do
+        # Join the words of "KEY : VALUE", and remove a comment and a carriage return.
+        conf_line=$conf_line$conf_key$conf_value
+        conf_line=${conf_line%%#*}
+        conf_line=${conf_line%%[!!-~]*}
+        conf_key=${conf_line%%:*} conf_value=${conf_line#*:}
+        case $conf_line in
+            name:*) conf_node=$conf_value corosync_nodes="${corosync_nodes:+$corosync_nodes }$conf_value" ;;
+            ring[0-7]_addr:*) conf_rings="$conf_rings $conf_key=$conf_value" ;;
+            nodeid:* | key:* | quorum_votes: | quorum_votes:*[!0-9]*) ;;
+            quorum_votes:*) corosync_votes=$((corosync_votes + conf_value)) ;;
+            cluster_name:*) corosync_cluster=$conf_value ;;
+            host:*) corosync_qdevice=$conf_value ;;
+            *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
+            *'{') conf_path=$conf_path/${conf_line%?} ;;
+            '}')
+                for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do
+                    case $conf_rings in *" ring${conf_link}_addr="*) ;; *) continue ;; esac
+                    conf_value=${conf_rings#*" ring${conf_link}_addr="}
+                    conf_value=${conf_value%% *}
+                    conf_node=${conf_node:-$conf_value}
+                    corosync_links="$corosync_links$conf_node $conf_link $conf_value$conf_newline"
+                done
+                conf_path=${conf_path%/*} conf_node='' conf_rings=''
+                ;;
+            *) ;;
+        esac
+    done
+}
+
+# awk_guests: reads lines of the form PATH:TEXT, as from grep -H. It sets GuestNode, GuestType (qemu-server or lxc),
+# GuestId, Section and Key for the rules that follow it, leaves the value in $0, and skips all other lines. Section is
+# "-" for the current configuration, else the name in brackets: a snapshot, PENDING and so on (parse_vm_config in
+# PVE::QemuServer, parse_pct_config in PVE::LXC::Config).
+# shellcheck disable=SC2016 # awk text
+awk_guests='
+    !match($0, /^[^:]*\/(qemu-server|lxc)\/[0-9]+[.]conf:/) { next }
+    {
+        if (GuestPath != substr($0, 1, RLENGTH)) Section = "-"
+        GuestPath = substr($0, 1, RLENGTH)
+        $0 = substr($0, RLENGTH + 1)
+        GuestDepth = split(GuestPath, GuestParts, "/")
+        GuestNode = GuestParts[GuestDepth - 2]
+        GuestType = GuestParts[GuestDepth - 1]
+        GuestId = GuestParts[GuestDepth] + 0
+        sub(/[ \t\r]+$/, "")
+    }
+    /^\[[^ \t]+\]$/ { Section = substr($0, 2, length($0) - 2) }
+    !match($0, /^[a-z][a-z0-9_.-]*/) { next }
+    {
+        Key = substr($0, 1, RLENGTH)
+        sub(/^[a-z0-9_.-]*[ \t]*[:=][ \t]*/, "")
+    }
+'
+
+# awk_properties: defines functions for values of the form "SOURCE,NAME=VALUE,...". The source is the property without
+# a name, at any position, or has the name of the default key (parse_property_string in PVE::JSONSchema).
+awk_properties='
+    function get_property(text, name) {
+        if (!match("," text, "," name "=[^,]*")) return ""
+        return substr(text, RSTART + length(name) + 1, RLENGTH - length(name) - 2)
+    }
+    function get_source(text,    count, properties, number) {
+        count = split(text, properties, ",")
+        for (number = 1; number <= count; number++) {
+            text = properties[number]
+            if (sub(/^(file|volume|path|host|dirid)=/, "", text) || text ~ /^(mapping=.*|[^=]+)$/) return text
+        }
+        return ""
+    }
+    function is_true(text) { return tolower(text) ~ /^(1|on|yes|true)$/ }
+    function is_volume_key(key) { return key ~ /^((ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)[0-9]+|rootfs)$/ }
+'
+
+# print_guest_lines FILE...: prints the input of awk_guests for those of the files that exist. It fails if one of them
+# cannot be read.
+print_guest_lines() {
+    for guest_file in "$@"; do
+        shift
+        if [ -e "$guest_file" ]; then set -- "$@" "$guest_file"; fi
+    done
+    # The exit status of grep is 1 if there are no lines.
+    grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
+}
+
+# get_guest_option FILE KEY: prints the value of an option in the guest's current configuration, or nothing.
+get_guest_option() {
+    print_guest_lines "$1" | awk -v key="$2" "$awk_guests"'Section == "-" && Key == key'
+}
+
+# find_guest_node VMID: prints the node that has the guest's configuration; nothing if there is no such guest.
+find_guest_node() {
+    for guest_config in /etc/pve/nodes/*/qemu-server/"$1.conf" /etc/pve/nodes/*/lxc/"$1.conf"; do
+        if [ -e "$guest_config" ]; then
+            guest_config=${guest_config%/*/*}
+            printf '%s\n' "${guest_config##*/}"
+        fi
+    done
+}
+
+# read_ha_resources: prints "SID STATE GROUP" for each resource, as in "vm:100 started -". STATE is the requested one;
+# "enabled" is an alias of the default, "started" (checked_resources_config).
+read_ha_resources() {
+    [ -r /etc/pve/ha/resources.cfg ] || return 0
+    awk "$awk_sections"'
+        { sid = SectionType ":" SectionId }
+        Key == "" { sids[++count] = sid }
+        !((sid, Key) in option) { option[sid, Key] = Value }
+        END {
+            for (number = 1; number <= count; number++) {
+                state = option[sids[number], "state"]
+                group = option[sids[number], "group"]
+                print sids[number], (state ~ /^(enabled)?$/ ? "started" : state), (group == "" ? "-" : group)
+            }
+        }' /etc/pve/ha/resources.cfg
+}
+
+# has_ha: returns whether the cluster has HA resources.
+has_ha() {
+    [ -n "$(read_ha_resources)" ]
+}
+
+# get_requested_ha_state VMID: prints the guest's configured state; nothing if it is not an HA resource.
+get_requested_ha_state() {
+    read_ha_resources | awk -v id="$1" '$1 == "vm:" id || $1 == "ct:" id { print $2 }'
+}
+
+# is_ha_guest VMID: returns whether requests for this guest go through HA (vm_is_ha_managed).
+is_ha_guest() {
+    case $(get_requested_ha_state "$1") in '' | ignored) false ;; *) [ "$(get_disarm_mode)" != ignore ] ;; esac
+}
+
+# list_restricted_nodes VMID: prints the only nodes on which HA may run the guest; nothing if any node will do.
+# Proxmox VE 9 has strict node affinity rules for that, earlier versions have restricted groups.
+list_restricted_nodes() {
+    for ha_file in resources groups rules; do
+        read_sections "/etc/pve/ha/$ha_file.cfg"
+    done | awk -v id="$1" '
+        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
+        $2 == "node-affinity" && $3 == "resources" && $4 ~ "(^|[:,])" id "(,|$)" { applies[$2, $1] = 1 }
+        $3 == "nodes" { nodes[$2, $1] = $4 }
+        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
+        $3 == "disable" { disabled[$2, $1] = $4 }
+        END { for (rule in applies) if (strict[rule] == 1 && disabled[rule] != 1) print nodes[rule] }' |
+        tr , '\n' | sed 's/:.*//'
+}
+
+# read_ha_status: prints the manager's status as flatten_json does. It fails if there is none, or it cannot be read.
+read_ha_status() {
+    read_json /etc/pve/ha/manager_status
+}
+
+# get_ha_status PATH: prints a value of the manager's status.
+get_ha_status() {
+    read_ha_status | select_value "$1"
+}
+
+# read_ha_services: prints "SID NODE STATE TARGET UID" for each resource that the manager tracks, with "-" for a value
+# that is not set. It fails like read_ha_status.
+read_ha_services() {
+    ha_status_lines=$(read_ha_status) || return 1
+    printf '%s\n' "$ha_status_lines" | awk '
+        function get(sid, key) { return (sid, key) in value ? value[sid, key] : "-" }
+        split($1, path, "/") == 4 && path[2] == "service_status" && $2 != "null" {
+            if (!seen[path[3]]++) sids[++count] = path[3]
+            value[path[3], path[4]] = $2
+        }
+        END {
+            for (number = 1; number <= count; number++) {
+                sid = sids[number]
+                print sid, get(sid, "node"), get(sid, "state"), get(sid, "target"), get(sid, "uid")
+            }
+        }'
+}
+
+# read_ha_nodes: prints "NODE STATE" for each node that the manager knows, as in "pve1 maintenance".
+read_ha_nodes() {
+    read_ha_status | sed -n 's|^/node_status/||p'
+}
+
+# get_disarm_mode: prints "freeze" or "ignore" if HA is disarmed, or about to be.
+get_disarm_mode() {
+    get_ha_status /disarm/mode
+}
+
+# is_ha_disarmed: returns whether all nodes have released their watchdogs (handle_disarm in PVE::HA::Manager).
+is_ha_disarmed() {
+    [ "$(get_ha_status /disarm/state)" = disarmed ]
+}
+
 # flatten_json: converts the JSON on standard input to one "PATH VALUE" line for each scalar value.
 # {"a":{"b":["x y",2]}} becomes "/a/b/0 x y" and "/a/b/1 2". Spaces and slashes in keys become underscores. In strings
 # only \", \\ and \/ are unescaped. Text before the first bracket, such as a warning, is ignored. The exit status is 1
@@ -2363,9 +2483,300 @@ flatten_json() {
         END { exit !complete }'
 }
 
+# read_json FILE: prints the file as flatten_json does, or fails silently.
+read_json() {
+    # One read: in /etc/pve a second one may get the end of a newer version.
+    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
+}
+
+# select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
+select_value() {
+    sed -n "s|^$1 ||p"
+}
+
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.
 members() {
     tr -d ' \t\n' 2>/dev/null </etc/pve/.members
 }
+
+# awk_members: defines format_members(TEXT), which returns the records of parse_members. pmxcfs writes one flat object
+# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). They are told apart by their keys,
+# because a node may be named "cluster". A read that overlaps an update can repeat the last nodes.
+awk_members='
+    function get_member_field(object, key) {
+        if (!match(object, "\"" key "\":[^,{}]+")) return "-"
+        object = substr(object, RSTART + length(key) + 3, RLENGTH - length(key) - 3)
+        gsub(/"/, "", object)
+        return object == "" ? "-" : object
+    }
+    function format_members(text,    records, object, name, seen) {
+        gsub(/[ \t\r\n]/, "", text)
+        if (text ~ /^[{][^{]*"version":/) records = "version " get_member_field(text, "version") "\n"
+        while (match(text, /"[^"]*":[{][^{}]*[}]/)) {
+            object = substr(text, RSTART, RLENGTH)
+            text = substr(text, RSTART + RLENGTH)
+            name = substr(object, 2, index(object, "\":") - 2)
+            object = substr(object, length(name) + 4)
+            if (object ~ /"quorate":/)
+                records = records "cluster " get_member_field(object, "name") " " \
+                    get_member_field(object, "quorate") "\n"
+            else if (object ~ /"online":/ && !seen[name]++)
+                records = records "node " name " " get_member_field(object, "id") " " \
+                    get_member_field(object, "online") " " get_member_field(object, "ip") "\n"
+        }
+        return records
+    }
+'
+
+# parse_members <.MEMBERS: prints "version NUMBER", and in a cluster "cluster NAME QUORATE" and, for each member,
+# "node NAME ID ONLINE ADDRESS". QUORATE and ONLINE are 1 or 0. A value that is not known is "-".
+parse_members() {
+    awk "$awk_members"'{ text = text $0 } END { printf "%s", format_members(text) }'
+}
+
+# read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
+read_members() {
+    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+}
+
+# has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
+has_quorum() {
+    is_quorate_view "$(read_members)" "${1:-}"
+}
+
+# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node.
+is_quorate_view() {
+    while read -r view_kind view_name view_quorate; do
+        if [ "$view_kind $view_name $view_quorate" = "cluster ${2:-$view_name} 1" ]; then return 0; fi
+    done <<END
+$1
+END
+    return 1
+}
+
+# list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
+list_member_nodes() {
+    read_members | awk -v wanted="${1:-}" '
+        $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
+}
+
+# get_member_address NODE: prints the address that the member has announced, or nothing.
+get_member_address() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
+}
+
+# parse_votes <STATUS: reads the output of "corosync-quorumtool -s" or "pvecm status". It prints "expected VOTES",
+# "total VOTES", "quorum VOTES", "own VOTES FLAGS" and, if there is one, "qdevice VOTES". FLAGS are those of this node's
+# connection to the QDevice, such as A,V,NMW, or "-" (display_nodes_data in corosync-quorumtool.c).
+parse_votes() {
+    awk '
+        /^Expected votes:/ { print "expected", $3 }
+        /^Total votes:/ { print "total", $3 }
+        /^Quorum:/ { print "quorum", $2 }
+        $NF == "(local)" { print "own", $2, ($3 ~ /^(N?A,N?V,N?MW|NR)$/ ? $3 : "-") }
+        $1 ~ /^0(x0+)?$/ && $3 == "Qdevice" { print "qdevice", $2 }'
+}
+
+# read_votes: prints the records of parse_votes; nothing if corosync is not running. The options are those of pvecm.
+read_votes() {
+    corosync-quorumtool -siH 2>/dev/null | parse_votes
+}
+
+# list_migration_obstacles FILE NODE: prints what affects the move of the VM or container with this configuration file
+# to NODE, one line each:
+#   local KEY VOLUME      an attached disk is on a storage that is not shared with NODE
+#   unused KEY VOLUME     the same for an unused disk
+#   absent STORAGE        NODE does not have this storage, or it is disabled
+#   cd KEY SOURCE         a local ISO image or drive
+#   disk KEY PATH         a VM's raw disk that is not marked as shared
+#   bind KEY PATH         a container's bind or device mount point that is not marked as shared
+#   raw KEY PATH          a path that a container mounts through lxc.mount.entry; Proxmox VE does not check it
+#   device KEY SOURCE     a host device
+#   unmapped KEY MAPPING  the resource mapping has no entry for NODE
+#   clone KEY VOLUME      a linked clone on a local storage
+#   foreign KEY VOLUME    a local volume that belongs to another guest
+#   immobile KEY VOLUME   a local volume on a type of storage that Proxmox VE cannot migrate
+#   locked REASON         the guest is locked, for example by a backup
+#   snapshot NAME VOLUME  a snapshot that cannot be migrated
+#   offline REASON        a VM can be migrated only offline
+# The rules are those of PVE::QemuMigrate (prepare, scan_local_volumes), PVE::QemuMigrate::Helpers
+# (check_local_resources) and PVE::LXC::Migrate (prepare, phase1).
+list_migration_obstacles() {
+    {
+        read_storages | sed 's/^/storage /'
+        read_replication_jobs | sed 's/^/replication /'
+        for mapping_kind in pci usb directory; do
+            read_sections "/etc/pve/mapping/$mapping_kind.cfg" | sed "s/^/$mapping_kind /"
+        done
+        print_guest_lines "$1"
+    } | awk -v node="$2" "$awk_properties"'
+        $1 == "storage" {
+            type[$2] = $3
+            if (!$5 || $6 != "-" && !index("," $6 ",", "," node ",")) absent[$2] = 1; else if ($4) shared[$2] = 1
+        }
+        $1 == "replication" { is_replicated[$3] = has_replica[$3, $4] = 1 }
+        $1 ~ /^(pci|usb|directory)$/ && $4 == "map" && get_property($5, "node") == node { mapped[$1, $2] = 1 }
+        $1 == "pci" && $4 == "live-migration-capable" && $5 == 1 { migrates_live[$1, $2] = 1 }
+    '"$awk_guests$awk_obstacles"
+}
+
+# awk_obstacles: the rules of list_migration_obstacles for each option of the guest.
+# shellcheck disable=SC2016 # awk text
+awk_obstacles='
+    function report(line) { if (!reported[line]++) print line }
+    function report_offline(reason) { if (GuestType != "lxc") report("offline " reason) }
+    function is_medium(volume) {
+        return volume == "cdrom" || get_property($0, "media") == "cdrom" && volume !~ /^\/|cloudinit/
+    }
+    function is_foreign(volume) {
+        if (!match(volume, /[:\/](vm|subvol|base|basevol)-[0-9]+-[^\/]*$/)) return 0
+        return substr(volume, RSTART) !~ ("^.[a-z]+-" GuestId "-")
+    }
+    function check_mapping(kind, name) {
+        if (!mapped[kind, name]) report("unmapped " Key " " name)
+        if (!migrates_live[kind, name]) report_offline(Key)
+    }
+    function check_volume(volume, storage) {
+        if (is_medium(volume)) {
+            report("cd " Key " " volume)
+        } else if (volume ~ /^\//) {
+            if (!is_true(get_property($0, "shared"))) report((GuestType == "lxc" ? "bind " : "disk ") Key " " volume)
+        } else {
+            report((Key ~ /^unused/ ? "unused " : "local ") Key " " volume)
+            if (is_foreign(volume)) report("foreign " Key " " volume)
+            if (type[storage] !~ /^(dir|btrfs|zfspool|lvm|lvmthin)?$/ && !absent[storage])
+                report("immobile " Key " " volume)
+            if (volume ~ /base(vol)?-[0-9]+-[^\/]*\//) report("clone " Key " " volume)
+        }
+    }
+    function check_snapshot(volume, storage) {
+        if (volume ~ /^\//) return
+        if (is_medium(volume) || type[storage] !~ /^(zfspool|btrfs)$/ && volume !~ /[.]qcow2$/)
+            report("snapshot " Section " " volume)
+        else if (!has_replica[GuestId, node]) report_offline("snapshots")
+    }
+
+    { source = get_source($0); storage = substr(source, 1, index(source, ":") - 1) }
+    (is_volume_key(Key) || Key == "vmstate") && absent[storage] && !is_medium(source) { report("absent " storage) }
+    Section ~ /^(PENDING$|pve:|special:)/ { next }
+    is_volume_key(Key) && source !~ /^none$|cloudinit/ && !shared[storage] {
+        if (Section == "-") check_volume(source, storage); else check_snapshot(source, storage)
+    }
+    Section != "-" { next }
+    Key == "lock" { report("locked " $0) }
+    Key ~ /^(usb|hostpci)[0-9]+$/ && sub(/^mapping=/, "", source) {
+        check_mapping(Key ~ /^usb/ ? "usb" : "pci", source)
+        next
+    }
+    Key ~ /^virtiofs[0-9]+$/ { check_mapping("directory", source) }
+    Key ~ /^((usb|hostpci|serial|parallel|dev)[0-9]+|ivshmem)$/ && source !~ /^(spice|socket)$/ {
+        report("device " Key " " (source == "" ? $0 : source))
+    }
+    Key == "lxc.mount.entry" && /^\// { report("raw " Key " " $1) }
+    Key ~ /^(amd-sev|intel-tdx)$/ || Key == "vga" && get_property($0, "clipboard") == "vnc" { report_offline(Key) }
+    END { if (is_replicated[GuestId] && !has_replica[GuestId, node]) report_offline("replication") }
+'
+
+# awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
+# is empty on a header. An option without a value is a boolean that is set, and an empty line ends a section
+# (parse_config and check_value in PVE::SectionConfig). A header is "TYPE: ID". A mapping has only the ID, and gets the
+# type "id"; a metric server may have only "TYPE:" (parse_section_header in PVE::Mapping::PCI and PVE::Status::Plugin).
+# shellcheck disable=SC2016 # awk text
+awk_sections='
+    FNR == 1 || $0 == "" { SectionId = "" }
+    { sub(/[ \t\r]+$/, "") }
+    /^[ \t]*(#|$)/ || /^[ \t]/ && SectionId == "" { next }
+    /^[ \t]/ {
+        Key = Value = $0
+        sub(/^[ \t]+/, "", Key)
+        sub(/[ \t].*/, "", Key)
+        sub(/^[ \t]+[^ \t]+[ \t]*/, "", Value)
+        if (Value == "") Value = "1"
+    }
+    /^[^ \t]/ {
+        if ($0 !~ /^[^ \t:]+(:[ \t]*[^ \t]*)?$/) next
+        Key = Value = ""
+        SectionType = index($0, ":") ? tolower(substr($0, 1, index($0, ":") - 1)) : "id"
+        SectionId = $0 ""
+        sub(/^[^:]*:[ \t]*/, "", SectionId)
+        if (SectionId == "") SectionId = SectionType
+    }
+'
+
+# read_sections FILE: prints "ID TYPE" for each section, followed by "ID TYPE KEY VALUE" for each of its options. A
+# missing file has no sections.
+read_sections() {
+    [ -r "$1" ] || return 0
+    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+}
+
+# read_storages: prints the records of parse_storages for this cluster.
+read_storages() {
+    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+}
+
+# parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
+# NODES has commas, or is "-" for all nodes. Some types are always shared, and every node has the storage "local"
+# (parse_config in PVE::Storage::Plugin).
+parse_storages() {
+    awk "$awk_sections"'
+        Key == "" && !(SectionId in type) { ids[++count] = SectionId }
+        Key == "" { type[SectionId] = SectionType }
+        !((SectionId, Key) in option) { option[SectionId, Key] = Value }
+        END {
+            if (!("local" in type)) type[ids[++count] = "local"] = "dir"
+            for (number = 1; number <= count; number++) {
+                id = ids[number]
+                nodes = id == "local" ? "" : option[id, "nodes"]
+                gsub(/[ \t,;]+/, ",", nodes)
+                is_shared = type[id] ~ /^(iscsi|iscsidirect|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
+                if (option[id, "shared"] == "1") is_shared = 1
+                print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
+            }
+        }'
+}
+
+# read_replication_jobs: prints "JOB VMID TARGET" for each replication job (PVE::ReplicationConfig).
+read_replication_jobs() {
+    read_sections /etc/pve/replication.cfg | awk '$3 == "target" { print $1, substr($1, 1, index($1, "-") - 1), $4 }'
+}
+
+# awk_tap: classifies each line for the rules that follow it, and leaves $0 unchanged. TapKind and TapText are:
+#   version  the first line                       subtest  the start of a step, whose name stays in TapStep
+#   point    a result within a step               summary  the result of a whole step
+#   note     a comment within a step              remark   a comment on the whole run
+#   key      the start of the detail TapKey       detail   one line of that detail
+#   plan     the line that ends a complete run    bail     the reason why a run has ended early
+# For other lines both are empty. A point or summary also sets TapIsOk, TapDirective (TODO, SKIP or empty) and
+# TapReason, and a point sets TapId. In TapText "#" and "\" stay escaped; TapResult has the directive too.
+# shellcheck disable=SC2016 # awk text
+awk_tap='
+    function match_tap(kind, prefix) {
+        if (!match($0, prefix)) return 0
+        TapKind = kind
+        TapText = substr($0, RLENGTH + 1)
+        return 1
+    }
+    { TapKind = TapText = TapDirective = TapReason = TapId = "" }
+    match_tap("point", "^    (not )?ok [0-9]+ - ") || match_tap("summary", "^(not )?ok [0-9]+ - ") {
+        TapIsOk = $0 ~ /^ *ok/
+        TapResult = TapText
+        if (match(TapResult, / # (TODO|SKIP)( |$)/)) {
+            TapText = substr(TapResult, 1, RSTART - 1)
+            TapDirective = substr(TapResult, RSTART + 3, 4)
+            TapReason = substr(TapResult, RSTART + 8)
+        }
+        TapId = TapNextId
+        TapNextId = ""
+    }
+    TapKind == "" {
+        if (match_tap("subtest", "^# Subtest: ")) TapStep = TapText
+        else if (match_tap("note", "^    # ")) { if (TapText ~ /^id: /) TapNextId = substr(TapText, 5) }
+        else if (match_tap("key", "^      [a-z]+: ")) TapKey = substr($0, 7, RLENGTH - 8)
+        else if (match_tap("detail", "^        ") || match_tap("remark", "^# ")) {}
+        else if (match_tap("plan", "^1[.][.]") || match_tap("bail", "^Bail out! ")) {}
+        else match_tap("version", "^TAP version ")
+    }
+'
 
 main "$@"

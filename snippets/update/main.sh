@@ -74,7 +74,7 @@ main() {
     fi
     read_package_state
     if [ "$kind" != repair ]; then
-        wait_for 60 'pve-cluster to start' list_members ||
+        wait_for 60 'pve-cluster to start' list_nodes ||
             refuse 'pve-cluster is not running. See: systemctl status pve-cluster'
     fi
     case $action in

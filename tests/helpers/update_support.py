@@ -97,7 +97,9 @@ class ScriptedNode:
 
     def set_members(self, *, quorate: int = 1, **online: int) -> None:
         nodes = {name: {"id": 1, "online": on, "ip": f"10.0.0.{name[-1]}"} for name, on in online.items()}
-        self.write("etc/pve/.members", json.dumps({"cluster": {"quorate": quorate}, "nodelist": nodes}))
+        self.write(
+            "etc/pve/.members", json.dumps({"cluster": {"name": "small", "quorate": quorate}, "nodelist": nodes})
+        )
 
     def set_memory(self, **gigabytes: int) -> None:
         rows = [

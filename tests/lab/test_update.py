@@ -189,9 +189,7 @@ def test_update_without_a_repository_is_refused_or_can_be_cancelled(lab: MakeLab
     )
     assert running(nodes) == {"pve1": ["100"], "pve2": ["102"], "pve3": ["101"]}
     stays = update(nodes, "pve1", "guests", "off", "/mnt/medium")
-    assert (
-        stays.status == 1 and "still running on this node: VM 100" in stays.stderr and running(nodes)["pve1"] == ["100"]
-    )
+    assert stays.status == 1 and "have not left this node: VM 100" in stays.stderr and running(nodes)["pve1"] == ["100"]
     pve1.run("sed -i /deaf/d /etc/pve/nodes/pve1/qemu-server/100.conf; qm shutdown 100").check()
     output = update(nodes, "pve1", "/mnt/medium").stdout
     assert (

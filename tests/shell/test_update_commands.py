@@ -180,7 +180,7 @@ def test_a_single_node_shuts_its_guests_down_and_starts_them_again(tmp_path: Pat
 
 
 def test_a_small_update_leaves_the_guests_running(node: ScriptedNode) -> None:
-    node.add_guest(100, local_resources=["usb0"])
+    node.add_guest(100, config="usb0: host=1-2\n")
     node.set_updates("Inst pve-docs [1] (2 stable [all])")
     node.mock("systemd-run", f"test -e {node.root}/{LOCK} && : >{node.root}/simulation")
     assert node.call("main").stdout.endswith("Next, on pve1: sh update.sh packages\n")

@@ -31,52 +31,81 @@ def test_guests_are_placed_by_free_memory(node: ScriptedNode) -> None:
 
 
 @pytest.mark.parametrize(
-    ("disk", "reason"),
+    ("config", "reason"),
     [
         (
-            {"volid": "local:iso/a b.iso", "cdrom": 1, "drivename": "ide2"},
+            "ide2: local:iso/a b.iso,media=cdrom",
             "local:iso/a b.iso is inserted (to migrate instead: qm set 100 --ide2 none,media=cdrom)",
         ),
-        (
-            {"volid": "/dev/sdb", "cdrom": 0, "drivename": "scsi1"},
-            "local device /dev/sdb (if all nodes have it, add shared=1 to scsi1)",
-        ),
-        ({"volid": "zfs:vm-100-disk-0", "referenced_in_snapshot": {"before": 1}}, "qm delsnapshot 100"),
-        ({"volid": "zfs:base-900-disk-0/vm-100-disk-0"}, "is a local linked clone"),
-        ({"volid": "zfs:vm-100-disk-0", "cdrom": 0}, ""),
-        ({"volid": "zfs:vm-100-cloudinit", "cdrom": 1}, ""),
-        ({"volid": "zfs:vm-100-state-before", "is_vmstate": 1, "referenced_in_snapshot": {"before": 1}}, ""),
+        ("scsi1: /dev/sdb", "local device /dev/sdb (if all nodes have it, add shared=1 to scsi1)"),
+        ("[before]\nscsi0: zfs:vm-100-disk-0", "qm delsnapshot 100"),
+        ("scsi1: zfs:base-900-disk-0/vm-100-disk-0", "is a local linked clone"),
+        ("usb0: host=1-2", "it uses the local resource usb0"),
+        ("scsi1: zfs:vm-100-disk-0", ""),
+        ("ide2: zfs:vm-100-cloudinit,media=cdrom", ""),
+        ("[before]\nvmstate: zfs:vm-100-state-before", ""),
     ],
 )
-def test_a_local_volume_that_prevents_the_migration_is_named_with_its_fix(
-    node: ScriptedNode, disk: object, reason: str
+def test_a_local_resource_that_prevents_the_migration_is_named_with_its_fix(
+    node: ScriptedNode, config: str, reason: str
 ) -> None:
-    node.add_guest(100, local_disks=[{"volid": "zfs:vm-100-disk-9"}, disk])
+    node.write("etc/pve/storage.cfg", "zfspool: zfs\n\tpool tank\n")
+    node.add_guest(100, config=f"scsi0: zfs:vm-100-disk-9\n{config}\n")
     (line,) = plan_guests(node)
     assert line.split()[2] == ("shutdown" if reason else "migrate") and reason in line
 
 
 def test_a_replicated_vm_goes_to_its_replica_with_its_snapshots(node: ScriptedNode) -> None:
-    node.add_guest(100, local_disks=[{"volid": "zfs:vm-100-disk-0", "referenced_in_snapshot": {"before": 1}}])
+    node.write("etc/pve/storage.cfg", "zfspool: zfs\n\tpool tank\n")
+    node.add_guest(100, config="scsi0: zfs:vm-100-disk-0\n[before]\nscsi0: zfs:vm-100-disk-0\n")
     node.write("etc/pve/replication.cfg", "local: 1000-0\n\ttarget pve2\n\nlocal: 100-0\n\ttarget pve3\n")
     assert plan_guests(node) == ["qm 100 migrate pve3 live migration to pve3"]
 
 
-def test_guests_do_not_migrate_to_nodes_that_proxmox_rules_out(node: ScriptedNode) -> None:
-    node.add_guest(100, not_allowed_nodes={"pve2": {"unavailable_storages": ["san"]}, "pve3": {}})
-    node.add_guest(101, local_resources=["usb0"])
-    assert plan_guests(node) == [
-        "qm 100 migrate pve3 live migration to pve3",
-        "qm 101 shutdown - shutdown: it uses the local resource usb0",
+def test_an_ha_container_with_a_snapshot_on_lvm_thin_is_shut_down(node: ScriptedNode) -> None:
+    node.write("etc/pve/storage.cfg", "lvmthin: thin\n\tvgname pve\n")
+    node.add_guest(100, tool="pct", config="rootfs: thin:vm-100-disk-0\n\n[before]\nrootfs: thin:vm-100-disk-0\n")
+    node.set_ha("ct: 100\n")
+    (line,) = plan_guests(node)
+    assert line.split()[2] == "ha-shutdown" and "pct delsnapshot 100 before" in line
+
+
+def test_ha_is_told_the_target_before_the_maintenance_mode_if_a_node_lacks_the_storage(node: ScriptedNode) -> None:
+    node.write("etc/pve/storage.cfg", "lvm: san\n\tnodes pve1,pve3\n\tshared\n")
+    node.add_guest(100, tool="pct", config="rootfs: san:vm-100-disk-0\n")
+    node.set_ha("ct: 100\n")
+    node.write(LOCK)
+    node.run('evacuate_guests "$(plan_guests)"')
+    assert node.list_calls("^pct migrate .*|node-maintenance enable") == [
+        "pct migrate 100 pve3 --restart",
+        "node-maintenance enable",
     ]
+
+
+def test_a_container_that_ha_has_stopped_but_cannot_move_is_still_on_the_node(node: ScriptedNode) -> None:
+    node.add_guest(100, tool="pct", status="stopped")
+    services = {"ct:100": {"node": "pve1", "state": "started"}, "ct:101": {"node": "pve2", "state": "started"}}
+    node.set_ha("ct: 100\n\nct: 101\n", node_status={"pve1": "maintenance"}, service_status=services)
+    node.write(LOCK, "format 2\nevacuated\n")
+    done = node.call("evacuate_guests", "pct 100 ha-migrate - text")
+    assert done.returncode == 1 and "this node: CT 100\n" in done.stderr
+    assert node.call("select_next_action", "reboot").stdout == "guests\n"
+    node.run('off=yes; evacuate_guests "$(plan_guests)"')
+    assert node.list_calls("^ha-manager set.*") == ["ha-manager set ct:100 --state stopped"]
+    node.write("etc/pve/ha/resources.cfg", "ct: 100\n\tstate stopped\n")
+    assert node.call("select_next_action", "reboot").stdout == "reboot\n"
+
+
+def test_a_locked_guest_is_refused(node: ScriptedNode) -> None:
+    node.add_guest(100, config="lock: backup\n")
+    (line,) = plan_guests(node)
+    assert line.split()[2] == "unknown" and "qm unlock 100" in line
 
 
 @pytest.mark.parametrize(
     ("tool", "config"), [("qm", "scsi0: san:vm-100-disk-0\n"), ("pct", "rootfs: san:vm-100-disk-0,size=8G\n")]
 )
-def test_a_missing_storage_is_found_where_the_api_does_not_report_it(
-    node: ScriptedNode, tool: str, config: str
-) -> None:
+def test_a_guest_does_not_migrate_to_a_node_without_its_storage(node: ScriptedNode, tool: str, config: str) -> None:
     node.write("etc/pve/storage.cfg", "lvm: san\n\tnodes pve1,pve3\n\tshared 1\n\ndir: sa\n\tnodes pve1\n")
     node.add_guest(100, tool=tool, config=config)
     assert plan_guests(node)[0].split()[2:4] == ["migrate", "pve3"]
@@ -118,7 +147,7 @@ def test_ha_moves_its_guests_only_with_a_maintenance_mode(
             "",
             "pve2 is excluded by an HA rule for vm:200",
         ),
-        ({"local_resources": ["hostpci0"]}, "rules", "", "hostpci0"),
+        ({"config": "hostpci0: 0000:01:00\n"}, "rules", "", "hostpci0"),
         (
             {},
             "rules",
@@ -195,6 +224,7 @@ def test_a_paused_vm_counts_as_running_and_is_resumed_for_its_shutdown(node: Scr
 @pytest.mark.parametrize("program", ["qm", "pvesh"])
 def test_guests_that_cannot_be_checked_are_refused(node: ScriptedNode, program: str) -> None:
     node.add_guest(100)
+    node.set_ha("vm: 100\n")
     node.mock(
         program,
         f"case $* in list | */migrate*) exit 1 ;; esac; echo '{json.dumps([{'type': 'node', 'node': 'pve2', 'status': 'online'}])}'",

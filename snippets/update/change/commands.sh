@@ -116,7 +116,7 @@ run() {
 
 # run_on_all_nodes COMMAND...: runs the command on each online node, and stops at the first failure.
 run_on_all_nodes() {
-    for member in $(list_online_nodes); do
+    for member in $(list_nodes online); do
         run on_node "$member" "$@" || return 1
     done
 }

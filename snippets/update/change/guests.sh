@@ -3,13 +3,15 @@ evacuate_guests() {
     # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop first.
     carry_out_plan "$1" ha-shutdown
     if [ -z "$off" ] && can_use_maintenance; then
+        # There is no wait in between: HA would return a guest whose rule prefers this node.
+        carry_out_plan "$1" ha-request
         enter_maintenance
     fi
     wait_for_ha
     carry_out_plan "$1" migrate
     carry_out_plan "$1" shutdown
     remaining=$(list_running_guests | cut -d ' ' -f 1,2 | format_guests)
-    [ -z "$remaining" ] || fail "These guests are still running on this node: $remaining" \
+    [ -z "$remaining" ] || fail "These guests have not left this node: $remaining" \
         "See the errors above or in the task log. Migrate or stop them, then run: $(format_command guests)" \
         "To shut them down: $(format_command 'guests off')" "To cancel the update: $(format_command back)"
 }
@@ -20,6 +22,7 @@ carry_out_plan() {
         [ "$method" = "$2" ] || continue
         case $method in
             migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
+            ha-request) request_migration "$here" "$tool" "$id" "${targets%%,*}" ;;
             *) shut_down_guest "$tool" "$id" ;;
         esac || continue # evacuate_guests reports what is left
     done || exit 1

@@ -2,62 +2,26 @@ is_clustered() {
     [ -e /etc/corosync/corosync.conf ]
 }
 
-# read_json FILE: prints the file as flatten_json does, or fails silently.
-read_json() {
-    # One read: in /etc/pve a second one may get the end of a newer version.
-    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
-}
-
 # query_api PATH [OPTION...]: prints the API's answer as flatten_json does.
 query_api() {
     pvesh get "$@" --output-format json </dev/null | flatten_json
 }
 
-# select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
-select_value() {
-    sed -n "s|^$1 ||p"
-}
-
-# read_sections FILE: prints "ID TYPE KEY VALUE" for each line of a file in the format of PVE::SectionConfig.
-read_sections() {
-    [ -r "$1" ] || return 0
-    awk '
-        /^[a-z][a-z-]*:/ {
-            type = id = $0
-            sub(/:.*/, "", type)
-            sub(/^[^:]*: */, "", id)
-            sub(/[ \t]*$/, "", id)
-            print id, type
-        }
-        /^[ \t]+[a-z]/ { print id, type, $1, (NF > 1 ? $2 : 1) }' "$1"
-}
-
-# list_members: prints "NAME ONLINE ADDRESS" for each node, with 1 or 0 for ONLINE. Fails without pve-cluster.
-list_members() {
-    if ! is_clustered; then
-        [ -e /etc/pve/.members ] && say "$here 1"
-        return
-    fi
-    read_json /etc/pve/.members | awk -F '[/ ]' '
-        $2 == "nodelist" && $4 == "online" { online[$3] = $5 }
-        $2 == "nodelist" && $4 == "ip" { address[$3] = $5 }
-        END { for (name in online) print name, online[name], address[name] }' | sort | grep .
-}
-
-list_online_nodes() {
-    list_members | awk '$2 == 1 { print $1 }'
+# list_nodes [online]: prints all nodes, or the online ones; without a cluster this node. Fails without pve-cluster.
+list_nodes() {
+    if is_clustered; then list_member_nodes "$@" | sort | grep .; else [ -e /etc/pve/.members ] && say "$here"; fi
 }
 
 list_offline_nodes() {
-    list_members | awk '$2 == 0 { print $1 }' | join_lines ' '
+    list_member_nodes offline | sort | join_lines ' '
 }
 
 list_other_nodes() {
-    list_members | awk -v here="$here" '$1 "" != here { print $1 }'
+    list_nodes | sed "/^$here\$/d"
 }
 
 is_node_online() {
-    list_online_nodes | grep -q -x -F -e "$1"
+    list_nodes online | grep -q -x -F -e "$1"
 }
 
 are_all_nodes_online() {
@@ -65,16 +29,14 @@ are_all_nodes_online() {
 }
 
 is_quorate() {
-    ! is_clustered || [ "$(read_json /etc/pve/.members | select_value /cluster/quorate)" = 1 ]
+    ! is_clustered || has_quorum "$cluster"
 }
 
 # would_lose_quorum: whether other nodes exist, and have no quorum without this one.
 would_lose_quorum() {
-    [ -n "$(list_other_nodes)" ] && corosync-quorumtool -s | awk '
-        /^Total votes:/ { total = $3 }
-        /^Quorum:/ { quorum = $2 }
-        /\(local\)/ { own = $2 }
-        END { exit !(total - own < quorum) }'
+    [ -n "$(list_other_nodes)" ] && read_votes | awk '
+        { votes[$1] = $2 }
+        END { exit !(votes["total"] - votes["own"] < votes["quorum"]) }'
 }
 
 # has_booted: whether systemd has started all services, including the guests that start at boot.
@@ -90,7 +52,7 @@ on_node() {
         return
     fi
     ssh_node=$1 ssh_known_hosts=/etc/pve/nodes/$1/ssh_known_hosts
-    ssh_address=$(list_members | awk -v name="$1" '$1 "" == name { print $3 }')
+    ssh_address=$(get_member_address "$1")
     [ -r "$ssh_known_hosts" ] || ssh_known_hosts=/root/.ssh/known_hosts
     shift
     ssh -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=20 -o "HostKeyAlias=$ssh_node" \
@@ -136,7 +98,7 @@ require_other_nodes() {
 
 # has_mixed_releases: whether the nodes that answer have different major versions of Proxmox VE.
 has_mixed_releases() {
-    [ "$(list_online_nodes | while read -r member; do
+    [ "$(list_nodes online | while read -r member; do
         on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
     done | sort -u | grep -c -x '[0-9][0-9]*')" -gt 1 ]
 }

@@ -1,23 +1,21 @@
-# list_running_guests: prints "qm ID MEMORY" or "pct ID MEMORY" for each guest of this node that is not stopped.
-# If the guests cannot be listed, one may be running: its ID is "?".
+# list_running_guests: prints "qm ID MEMORY" or "pct ID MEMORY" for each guest of this node that is not stopped, or
+# that HA is about to start or migrate. If the guests cannot be listed, one may be running: its ID is "?".
 list_running_guests() {
-    # A VM without a name is called "VM 100", so the columns are counted from the end.
-    { qm list </dev/null || say '' '? ? unknown 0 ? ?'; } |
-        awk 'NR > 1 && $(NF - 3) != "stopped" { print "qm", $1, $(NF - 2) }'
-    { pct list </dev/null || say '' '? running'; } | awk 'NR > 1 && $2 == "running" { print $1 }' | while read -r id; do
-        memory=$(sed -n -e '/^\[/q' -e 's/^memory: *//p' "/etc/pve/nodes/$here/lxc/$id.conf" 2>/dev/null)
-        say "pct $id ${memory:-512}"
+    {
+        # A VM without a name is called "VM 100", so the columns are counted from the end.
+        { qm list </dev/null || say '' '? ? unknown 0 ? ?'; } |
+            awk 'NR > 1 && $(NF - 3) != "stopped" { print "qm", $1, $(NF - 2) }'
+        { pct list </dev/null || say '' '? running'; } | awk 'NR > 1 && $2 == "running" { print "pct", $1 }'
+        list_started_ha_guests
+    } | awk '!seen[$1, $2]++' | while read -r tool id memory; do
+        memory=${memory:-$(get_guest_option "$(format_config_path "$tool" "$id")" memory | tr -c -d 0-9)}
+        say "$tool $id ${memory:-512}"
     done
 }
 
-# find_guest_node ID: prints the node that has the guest's configuration; nothing if the guest was deleted.
-find_guest_node() {
-    for config in /etc/pve/nodes/*/qemu-server/"$1.conf" /etc/pve/nodes/*/lxc/"$1.conf"; do
-        if [ -e "$config" ]; then
-            config=${config%/*/*}
-            say "${config##*/}"
-        fi
-    done
+# format_config_path TOOL ID: prints the configuration file of a guest of this node.
+format_config_path() {
+    case $1 in qm) say "/etc/pve/nodes/$here/qemu-server/$2.conf" ;; *) say "/etc/pve/nodes/$here/lxc/$2.conf" ;; esac
 }
 
 # get_guest_status NODE TOOL ID: prints "stopped", "running", or a state of QEMU such as "paused".

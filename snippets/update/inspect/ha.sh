@@ -1,39 +1,8 @@
 # HA works asynchronously. Commands wait in /etc/pve/ha/crm_commands, and the manager publishes its state in
 # manager_status after each round, about every ten seconds (manage in PVE::HA::Manager).
 
-has_ha() {
-    [ -n "$(read_sections /etc/pve/ha/resources.cfg)" ]
-}
-
-# get_ha_status PATH: prints a value of the manager's status.
-get_ha_status() {
-    read_json /etc/pve/ha/manager_status | select_value "$1"
-}
-
-# get_requested_ha_state ID: prints the guest's configured state; nothing if it is not an HA resource.
-get_requested_ha_state() {
-    read_sections /etc/pve/ha/resources.cfg | awk -v id="$1" '
-        $1 == id && NF == 2 { state = "started" }
-        $1 == id && $3 == "state" { state = ($4 == "enabled" ? "started" : $4) }
-        END { if (state != "") print state }'
-}
-
-# is_ha_guest ID: whether requests for this guest go through HA (vm_is_ha_managed in PVE::HA::Config).
-is_ha_guest() {
-    case $(get_requested_ha_state "$1") in '' | ignored) false ;; *) [ "$(get_disarm_mode)" != ignore ] ;; esac
-}
-
 format_ha_id() {
     case $1 in qm) say "vm:$2" ;; *) say "ct:$2" ;; esac
-}
-
-# get_disarm_mode: prints "freeze" or "ignore" if HA is disarmed, or about to be.
-get_disarm_mode() {
-    get_ha_status /disarm/mode
-}
-
-is_ha_disarmed() {
-    [ "$(get_ha_status /disarm/state)" = disarmed ]
 }
 
 is_in_maintenance() {
@@ -56,7 +25,7 @@ can_use_maintenance() {
 
 # can_disarm_ha: all nodes must support it, since each one releases its own watchdog.
 can_disarm_ha() {
-    for member in $(list_online_nodes); do
+    for member in $(list_nodes online); do
         output_contains disarm-ha on_node "$member" ha-manager help || return 1
     done
 }
@@ -65,7 +34,7 @@ can_disarm_ha() {
 require_working_ha() {
     has_ha || return 0
     if is_ha_active; then
-        wait_for 300 'the HA manager' read_json /etc/pve/ha/manager_status ||
+        wait_for 300 'the HA manager' read_ha_status ||
             refuse 'HA has resources, but no manager. See: ha-manager status'
         wait_until_ha_settles || refuse "HA is still working on $(list_busy_ha_guests). See: ha-manager status"
         return
@@ -81,30 +50,43 @@ require_working_ha() {
     refuse "HA is not running, so it neither migrates nor stops $ha_guests. Run: systemctl start pve-ha-crm pve-ha-lrm"
 }
 
-# list_ha_obstacles ID: prints "NODE REASON" for the nodes that HA rules out.
+# list_ha_obstacles TOOL ID: prints "NODE REASON" for the nodes that HA rules out.
 list_ha_obstacles() {
     has_ha || return 0
-    read_json /etc/pve/ha/manager_status | sed -n 's|^/node_status/\([^ ]*\) maintenance$|\1 is in maintenance mode|p' |
-        grep -v -e "^$here "
-    allowed=$(is_ha_guest "$1" && list_restricted_nodes "$1")
+    read_ha_nodes | sed -n 's/ maintenance$/ is in maintenance mode/p' | grep -v -e "^$here "
+    is_ha_guest "$2" || return 0
+    allowed=$(list_restricted_nodes "$2")
     if [ -n "$allowed" ]; then
         list_other_nodes | grep -v -x -F -e "$allowed" | sed 's/$/ is outside its strict HA rule or group/'
     fi
+    # Resource affinity rules exist from Proxmox VE 9 on, and so does this call for containers.
+    if [ "$1" = pct ]; then
+        query_api "/nodes/$here/lxc/$2/migrate" 2>/dev/null | list_excluded_nodes
+    elif precondition=$(query_api "/nodes/$here/qemu/$2/migrate"); then
+        say "$precondition" | list_excluded_nodes
+    else
+        say "? \"pvesh get /nodes/$here/qemu/$2/migrate\" fails"
+    fi
 }
 
-# list_restricted_nodes ID: prints the only nodes on which HA may run the guest; nothing if any node will do.
-# Proxmox VE 9 has strict node affinity rules for that, earlier versions have restricted groups.
-list_restricted_nodes() {
-    for file in resources groups rules; do
-        read_sections "/etc/pve/ha/$file.cfg"
-    done | awk -v id="$1" '
-        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
-        $2 == "node-affinity" && $3 == "resources" && $4 ~ "(^|[:,])" id "(,|$)" { applies[$2, $1] = 1 }
-        $3 == "nodes" { nodes[$2, $1] = $4 }
-        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
-        $3 == "disable" { disabled[$2, $1] = $4 }
-        END { for (rule in applies) if (strict[rule] == 1 && disabled[rule] != 1) print nodes[rule] }' |
-        tr , '\n' | sed 's/:.*//'
+# list_excluded_nodes: reads a migration precondition. The key has underscores for VMs, and hyphens for containers.
+list_excluded_nodes() {
+    awk 'split($1, path, "/") == 6 && path[2] ~ /^not.allowed.nodes$/ && path[4] == "blocking-ha-resources" &&
+        path[6] == "sid" { print path[3], "is excluded by an HA rule for " $2 }'
+}
+
+# list_started_ha_guests: prints "TOOL ID" for the guests that HA wants to run, and still has on this node. They need
+# not be running: HA stops a container before each attempt to migrate it (migrate in PVE::HA::Resources::PVECT).
+list_started_ha_guests() {
+    is_ha_active || return 0
+    read_ha_services | while read -r service service_node service_state _; do
+        case "$service_node $service_state" in
+            "$here started" | "$here migrate" | "$here relocate" | "$here request_start"*)
+                [ "$(get_requested_ha_state "${service#*:}")" != started ] || say "$service"
+                ;;
+            *) ;;
+        esac
+    done | sed 's/^vm:/qm /; s/^ct:/pct /'
 }
 
 # wait_for_ha: returns when HA has read all queued commands and carried them out. Exits if it does not.
@@ -147,17 +129,10 @@ has_ha_settled() {
 # list_ha_transitions: prints "SERVICE STATE UID" for the busy HA guests that are on this node, coming, or noted.
 # It fails if the status cannot be read, as during a restart of pve-cluster.
 list_ha_transitions() {
-    manager_status=$(read_json /etc/pve/ha/manager_status) || return 1
-    say "$manager_status" | awk -v here="$here" -v noted="$(list_noted_guests | join_lines ' ')" '
-        split($1, path, "/") >= 4 && path[2] == "service_status" { services[path[3]]; value[path[3], path[4]] = $2 "" }
-        END {
-            for (service in services) {
-                is_noted = index(noted " ", " " substr(service, 4) " ")
-                if (!is_noted && value[service, "node"] != here && value[service, "target"] != here) continue
-                if (value[service, "state"] !~ /^(started|stopped|error)$/)
-                    print service, value[service, "state"], value[service, "uid"]
-            }
-        }'
+    ha_services=$(read_ha_services) || return 1
+    say "$ha_services" | awk -v here="$here" -v noted="$(list_noted_guests | join_lines ' ')" '
+        !NF || $3 ~ /^(started|stopped|error)$/ { next }
+        $2 "" == here || $4 "" == here || index(noted " ", " " substr($1, 4) " ") { print $1, $3, $5 }'
 }
 
 list_busy_ha_guests() {

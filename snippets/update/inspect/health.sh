@@ -8,17 +8,15 @@ list_verify_failures() {
     fi
     say "Running: sh $node_script verify" >&2
     report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
-    say "$report" | awk '
-        /^# Subtest: / { step = $3 }
-        sub(/^    # id: /, "") { id = $0; sub(/([|]found=|; found: ).*/, "", id); next }
-        /^    not ok / && !/ # TODO/ && sub(/^    not ok [0-9]+ - /, "") {
-            sub(/; found: .*/, "")
+    say "$report" | awk "$awk_tap"'
+        TapKind == "point" && !TapIsOk && TapDirective != "TODO" {
+            sub(/; found: .*/, "", TapText)
+            sub(/([|]found=|; found: ).*/, "", TapId)
             # The text of a requirement begins with the name of its step.
-            prefix = step ": " (step == "requirements" ? substr($0, 1, index($0, ": ") + 1) : "")
-            print step ": " $0 (id == "" ? "" : "\t" prefix id)
+            prefix = TapStep ": " (TapStep == "requirements" ? substr(TapText, 1, index(TapText, ": ") + 1) : "")
+            print TapStep ": " TapText (TapId == "" ? "" : "\t" prefix TapId)
             count++
         }
-        { id = "" }
         END { if (!count) print "verify: " $0 }'
 }
 

@@ -6,8 +6,10 @@ require_own_cluster() {
 {% else %}
     [ "$here" = "$described_node" ] || refuse_other_cluster "this node is $here, not $described_node"
 {% endif %}
-    if is_clustered && [ "$(get_cluster_name)" != "$cluster" ]; then
-        refuse_other_cluster "this node belongs to the cluster $(get_cluster_name)"
+    if is_clustered; then
+        # This is corosync's own copy of the file. /etc/pve may be down.
+        load_corosync_conf </etc/corosync/corosync.conf
+        [ "$corosync_cluster" = "$cluster" ] || refuse_other_cluster "this node is in the cluster $corosync_cluster"
     fi
     # Standalone nodes of several descriptions may have the same name.
     if grep -q -s '^cluster=' "$node_script" && ! grep -q -x -F -e "cluster='$cluster'" "$node_script"; then
@@ -17,9 +19,4 @@ require_own_cluster() {
 
 refuse_other_cluster() {
     refuse "this update.sh was built for $cluster, but $1. Use the scripts that were built for this node."
-}
-
-# get_cluster_name: reads corosync's own copy of its configuration, because /etc/pve may be down.
-get_cluster_name() {
-    sed -n 's/^[[:space:]]*cluster_name:[[:space:]]*\([^[:space:]]*\).*/\1/p' /etc/corosync/corosync.conf
 }

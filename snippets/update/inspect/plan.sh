@@ -1,5 +1,5 @@
 # plan_guests: decides how each running guest leaves this node, before any of them moves.
-# It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, shutdown, ha-shutdown or unknown.
+# It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, ha-request, shutdown, ha-shutdown or unknown.
 plan_guests() {
     free_memory=$(list_free_memory)
     has_maintenance=$(can_use_maintenance && say yes)
@@ -12,10 +12,10 @@ plan_guests() {
             say "$tool $id unknown - cannot be checked: $(say "$obstacles" | sed -n 's/^? //p')"
         elif [ -z "$targets" ]; then
             plan_shutdown "$tool" "$id" "$obstacles"
-        elif [ -n "$has_maintenance" ] && is_ha_guest "$id"; then
+        elif migration=$(select_migration_method "$tool" "$id") && [ "$migration" = ha-migrate ]; then
             say "$tool $id ha-migrate - $(describe_migration "$tool") to a node that HA selects"
         else
-            say "$tool $id migrate $targets $(describe_migration "$tool") to ${targets%%,*}"
+            say "$tool $id $migration $targets $(describe_migration "$tool") to ${targets%%,*}"
             free_memory=$(say "$free_memory" | awk -v node="${targets%%,*}" -v memory="$memory" '
                 $1 "" == node { $2 -= memory }
                 { print }')
@@ -23,6 +23,18 @@ plan_guests() {
     done <<END
 $running
 END
+}
+
+# select_migration_method TOOL ID: HA selects a node without regard to storages and mappings (select_service_node in
+# PVE::HA::Manager). So it is told the target if some node cannot take the guest.
+select_migration_method() {
+    if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
+        say migrate
+    elif [ -z "$(list_config_obstacles "$1" "$2")" ]; then
+        say ha-migrate
+    else
+        say ha-request
+    fi
 }
 
 describe_migration() {
@@ -58,9 +70,8 @@ list_obstacles() {
     elif [ -z "$free_memory" ]; then
         say '* there is no other node'
     else
-        case $1 in qm) list_vm_obstacles "$2" ;; *) list_container_obstacles "$2" ;; esac
-        list_storage_obstacles "$1" "$2"
-        list_ha_obstacles "$2"
+        list_config_obstacles "$1" "$2"
+        list_ha_obstacles "$1" "$2"
         # HA selects the target itself, whatever memory it has.
         if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
             say "$free_memory" |
@@ -69,80 +80,14 @@ list_obstacles() {
     fi
 }
 
-# list_vm_obstacles ID: asks migrate_vm_precondition in PVE::API2::Qemu.
-list_vm_obstacles() {
-    if ! precondition=$(query_api "/nodes/$here/qemu/$1/migrate"); then
-        say "? \"pvesh get /nodes/$here/qemu/$1/migrate\" fails"
-        return
-    fi
-    replicas=$(list_replication_targets "$1")
-    say "$precondition" | select_value '/local_resources/[0-9]*' | sed 's/.*/* it uses the local resource &/'
-    say "$precondition" | list_disk_obstacles "$1" "$replicas"
-    say "$precondition" | list_rejected_nodes
-    # A replicated VM can be live-migrated only to a replica, except by HA (migrate_vm in PVE::API2::Qemu).
-    if [ -n "$replicas" ] && ! is_ha_guest "$1"; then
-        list_other_nodes | grep -v -x -F -e "$replicas" | sed 's/$/ is not a replication target/'
-    fi
-}
-
-# list_disk_obstacles ID REPLICAS: finds the local volumes that scan_local_volumes in PVE::QemuMigrate rejects.
-list_disk_obstacles() {
-    awk -v id="$1" -v replicated="${2:+1}" '
-        split($1, path, "/") >= 4 && path[2] == "local_disks" { disk[path[3], path[4]] = substr($0, length($1) + 2) }
-        END {
-            for (n = 0; (n, "volid") in disk; n++) {
-                volume = disk[n, "volid"]
-                drive = disk[n, "drivename"] == "" ? "DRIVE" : disk[n, "drivename"]
-                in_snapshot = (n, "referenced_in_snapshot") in disk && disk[n, "is_vmstate"] + 0 == 0
-                is_cdrom = disk[n, "cdrom"] + 0 == 1
-                if (is_cdrom && volume ~ /vm-[0-9]+-cloudinit/) continue
-                if (in_snapshot && (is_cdrom || !replicated))
-                    print "* a snapshot uses the local volume", volume, \
-                        "(to migrate instead: qm delsnapshot", id, "NAME)"
-                else if (is_cdrom)
-                    print "* the local CD-ROM", volume, "is inserted", \
-                        "(to migrate instead: qm set", id, "--" drive, "none,media=cdrom)"
-                else if (volume ~ /^\//)
-                    print "* it uses the local device " volume " (if all nodes have it, add shared=1 to " drive ")"
-                else if (volume ~ /base-[0-9]+-[^\/]*\//)
-                    print "*", volume, "is a local linked clone (to migrate instead: move it to shared storage)"
-            }
-        }'
-}
-
-# list_rejected_nodes: reads a migration precondition. The key has underscores for VMs, and hyphens for containers.
-list_rejected_nodes() {
-    awk '
-        split($1, path, "/") < 5 || path[2] !~ /^not.allowed.nodes$/ { next }
-        path[4] == "unavailable_storages" { print path[3], "lacks the storage " $2 }
-        path[4] == "unavailable-resources" { print path[3], "lacks a mapping for " $2 }
-        path[4] == "blocking-ha-resources" && path[6] == "sid" { print path[3], "is excluded by an HA rule for " $2 }'
-}
-
-# list_container_obstacles ID: finds what prepare in PVE::LXC::Migrate rejects, and devices of this node.
-list_container_obstacles() {
-    sed -n -E -e '/^\[/q' -e '/shared=1/d' -e 's,^(mp|dev)[0-9]+: *(path=)?(/[^\,]*).*,\3,p' \
-        -e 's/^lxc.mount.entry: *([^ ]*).*/\1/p' "/etc/pve/nodes/$here/lxc/$1.conf" |
-        sed 's/^/* it uses the local path /'
-    # This call exists from Proxmox VE 9 on, and knows only the HA rules.
-    if is_ha_guest "$1"; then
-        query_api "/nodes/$here/lxc/$1/migrate" 2>/dev/null | list_rejected_nodes
-    fi
-}
-
-# list_storage_obstacles TOOL ID: the API reports this for no container, and before Proxmox VE 8.4 for no running VM.
-list_storage_obstacles() {
-    case $1 in qm) config=qemu-server/$2.conf ;; *) config=lxc/$2.conf ;; esac
-    read_sections /etc/pve/storage.cfg | awk '$3 == "nodes" { print $1, $4 }' | while read -r storage storage_nodes; do
-        if grep -q -E "^[a-z]+[0-9]*: *(file=|volume=)?$storage:" "/etc/pve/nodes/$here/$config"; then
-            list_other_nodes | grep -v -x -F -e "$(say "$storage_nodes" | tr , '\n')" |
-                sed "s/\$/ lacks the storage $storage/"
-        fi
-    done
-}
-
-list_replication_targets() {
-    read_sections /etc/pve/replication.cfg | awk -v id="$1" 'index($1, id "-") == 1 && $3 == "target" { print $4 }'
+# list_config_obstacles TOOL ID: puts list_migration_obstacles into words, in the format of list_obstacles.
+list_config_obstacles() {
+    for candidate in $(list_other_nodes); do
+        say "$candidate"
+        list_migration_obstacles "$(format_config_path "$1" "$2")" "$candidate" | sed "s/^/$candidate /"
+    done | awk -v tool="$1" -v id="$2" -v is_ha="$(is_ha_guest "$2" && say 1)" '
+{% include 'update/inspect/obstacles.awk' %}
+    '
 }
 
 # list_free_memory: prints "NODE MB" for each other node: 90% of its memory, less what its guests use.

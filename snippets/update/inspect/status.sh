@@ -41,7 +41,7 @@ query_node() {
 survey_nodes() {
     unreachable_nodes='' outdated_nodes='' older_nodes='' queue=''
     # A partly installed node may not see the others.
-    nodes=$(list_members | cut -d ' ' -f 1 | grep . || say "$here")
+    nodes=$(list_nodes || say "$here")
     answers=$(
         for node in $nodes; do
             say "$node $(query_node "$node")" &
