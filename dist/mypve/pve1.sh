@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a366005836f6c99911e3bb35ae5d5513abcf3f76ccf3cb1960fd32c5aa9d4650'
+digest='b5e8735acc8d538ff1daf686bfd81e739403ad26a3dc60b2e668cf7bcf975a25'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1099,7 +1099,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 0cd6f6a9357f995625b7234f7adf3da9839a22955ef3864f60129f85ea61e7b9
+# RUNTIME 0.5.0 etcnet ffd658a64354c5cd2cbafb78876b68d91daa6a6464a89bfcf3b7a39cddf216f1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1107,11 +1107,12 @@ list_boot_guests() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS aa59db4f0b4867a59450f0cd2bb390e54d91aca01b5c79a5d2e044eb40ad6be7
+# HANDS 11848c4afd8a849971bdd4389eca9c59e01e8281c345cc11d1d64647ac55cd7c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
-#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to, plan_to, plan_from
+#   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
+#                             plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"
@@ -1399,9 +1400,12 @@ cannot_write() {
     stop "cannot write $1" 'Is the disk full or read-only? Does the file system support all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
 }
 
-# record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh.
+# record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh. An
+# older script that runs only some steps does not become the newest: need_newest has not compared the others.
 record_build() {
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
+    if [ -n "$only$from" ] && [ -z "$take_back" ] && [ "$last_build" != "$digest" ] &&
+        grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
     if [ -f "$script_file" ]; then
         cp "$script_file" "$state_dir/newest.new" || cannot_write
@@ -2406,12 +2410,12 @@ subtest_end() {
 }
 
 # point 'ok'|'not ok' WHAT [DIRECTIVE]: reports one result. The directive "TODO by hand" marks a change that apply
-# leaves to the administrator.
+# leaves to the administrator, and "TODO by plan" one that needs another plan.
 point() {
     if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
     points=$((points + 1))
     case "$1 ${3:-}" in
-        'not ok TODO by hand'*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
+        'not ok TODO by '*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
         'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
         'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
     esac
@@ -2544,7 +2548,7 @@ people() {
             if (form != "all" && TapDirective == "SKIP" && is_common_skip()) next
             if (TapDirective == "SKIP") word = call == "rollback" ? "kept" : "skipped"
             else if (TapDirective == "TODO")
-                word = sub(/^by hand: /, "", how) || call != "check" ? "TO DO" : "CHANGE"
+                word = sub(/^by (hand|plan): /, "", how) || call != "check" ? "TO DO" : "CHANGE"
             else if (!TapIsOk) word = "FAILED"
             else if (sub(/^changed: /, "", what)) word = "done"
             if (sub(/^run /, "", how)) what = how
@@ -3290,7 +3294,7 @@ print_plan() {
             print kind, TapStep ":", text
         }
         TapKind == "note" && sub(/^also: /, "", TapText) { add("note", TapText) }
-        TapDirective == "TODO" && sub(/^by hand/, "", TapReason) { add("manual", TapText TapReason) }' |
+        TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
     printf '%s\n' "$planned_changes"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6516875935bbafc08427a8c10707650f8e0162a8f255242bc80761a4777f1996'
+digest='33bea503f8171be681cde34533f1d4f1b5788bdc1b491fa56ea110d04a20830c'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1021,7 +1021,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 6f728ed93c4e812731ca4e692fc3a443a50636b9030267475e28deb783e0e6b6
+# RUNTIME 0.5.0 ifupdown2 0a45eadb4c222c5e08bb4f7322a13ba7e4ed2b41b3d2ede508af3604a5b45ef7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1029,11 +1029,12 @@ list_boot_guests() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 39976d0e1ff5e7a5955df3146356c66c61bdff873447d877e6aa2ddd2a599438
+# HANDS 0df3ef8b5d613f802f1092625d79c75cfc5ef5b88ac816bd80f3dc0c3a2a3e0c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
-#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to, plan_to, plan_from
+#   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
+#                             plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"
@@ -1321,9 +1322,12 @@ cannot_write() {
     stop "cannot write $1" 'Is the disk full or read-only? Does the file system support all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
 }
 
-# record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh.
+# record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh. An
+# older script that runs only some steps does not become the newest: need_newest has not compared the others.
 record_build() {
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
+    if [ -n "$only$from" ] && [ -z "$take_back" ] && [ "$last_build" != "$digest" ] &&
+        grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
     if [ -f "$script_file" ]; then
         cp "$script_file" "$state_dir/newest.new" || cannot_write
@@ -2329,12 +2333,12 @@ subtest_end() {
 }
 
 # point 'ok'|'not ok' WHAT [DIRECTIVE]: reports one result. The directive "TODO by hand" marks a change that apply
-# leaves to the administrator.
+# leaves to the administrator, and "TODO by plan" one that needs another plan.
 point() {
     if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
     points=$((points + 1))
     case "$1 ${3:-}" in
-        'not ok TODO by hand'*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
+        'not ok TODO by '*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
         'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
         'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
     esac
@@ -2467,7 +2471,7 @@ people() {
             if (form != "all" && TapDirective == "SKIP" && is_common_skip()) next
             if (TapDirective == "SKIP") word = call == "rollback" ? "kept" : "skipped"
             else if (TapDirective == "TODO")
-                word = sub(/^by hand: /, "", how) || call != "check" ? "TO DO" : "CHANGE"
+                word = sub(/^by (hand|plan): /, "", how) || call != "check" ? "TO DO" : "CHANGE"
             else if (!TapIsOk) word = "FAILED"
             else if (sub(/^changed: /, "", what)) word = "done"
             if (sub(/^run /, "", how)) what = how
@@ -3213,7 +3217,7 @@ print_plan() {
             print kind, TapStep ":", text
         }
         TapKind == "note" && sub(/^also: /, "", TapText) { add("note", TapText) }
-        TapDirective == "TODO" && sub(/^by hand/, "", TapReason) { add("manual", TapText TapReason) }' |
+        TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
     printf '%s\n' "$planned_changes"
 }

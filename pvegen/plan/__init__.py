@@ -10,6 +10,7 @@ from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan import acme, certificate, cluster, membership, network, qdevice
 from pvegen.plan import node as own
 from pvegen.plan.disks import plan_disks
+from pvegen.plan.exclusive import has_exclusive_sdn, plan_exclusive_step
 from pvegen.plan.membership import needs_ssh_trust
 from pvegen.plan.packages import plan_apt_repositories
 from pvegen.plan.script import NO_NETWORK, Script, Step, joins_through_api
@@ -76,6 +77,13 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     watches = plan_drift_detection(view, node)
     if watches:
         steps.append(Step("watch", "watch", watches))
+    # Removals follow all additions, so that a renamed object is never missing.
+    if exclusive := plan_exclusive_step(view):
+        steps.append(Step("exclusive", "exclusive", exclusive))
+    # One network reload activates both the new and the removed SDN objects.
+    if has_exclusive_sdn(description):
+        steps = [step for step in steps if step.name != "sdn-running"]
+        steps.append(Step("sdn-running", "sdn_running", {"maker": view.nodes[0].name}))
     limits = description.limits
     object_secrets = list(cluster.list_secret_names(view))
     values = {

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -32,7 +33,7 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
         "users": [
             {
                 "name": escape_non_ascii(one.name),
-                "has": _list_pve_options(one, "needs_password"),
+                "has": _list_user_options(view, one),
                 "secret": get_password_requirement(view, one),
             }
             for one in description.user
@@ -75,6 +76,14 @@ def _list_pve_options(table: Any, *excluded: str) -> list[str]:
         for name, value in stated.items()
         if value is not None
     ]
+
+
+def _list_user_options(view: View, user: User) -> list[str]:
+    """Return a user's options. If groups are exclusive, they only add memberships: a plan removes the others."""
+    options = _list_pve_options(user, "needs_password")
+    if "group" not in view.description.exclusive.tables:
+        return options
+    return [re.sub("^groups=", "groups+=", option) for option in options if option != "groups="]
 
 
 def _plan_realm(realm: Realm, target: Target) -> dict[str, Any]:

@@ -39,6 +39,8 @@ ROLES = {
     + EXAMPLE_CA
     + PLUGIN,
     "disks-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + DISKS,
+    "exclusive-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
+    + '[exclusive]\ntables = ["user"]\n',
     "single-alt-p8": workstation.describe_small_cluster(target="alt-p8", nodes=["pve1"]),
     "single-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]),
     "chain-alt-p8": workstation.describe_small_cluster(target="alt-p8") + CHAIN,

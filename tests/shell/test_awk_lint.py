@@ -19,9 +19,11 @@ STATE = (*COMMON, "running/state_lines")
 HEIRS, MENTIONS = "running/heirs", "running/mentions"
 ETCNET_MODEL = ("etcnet/model", "etcnet/parse")
 ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "edit_comments", "print", "main")
+REMOVAL = ("model", "undescribed", "verdicts", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/filter"),
+    "removals": ("common/harmless", *(f"removal/{name}" for name in REMOVAL)),
     "zpool-vdevs": ("disks/vdevs",),
     "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"etcnet/{name}" for name in ETCNET_EDITS)),
     "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),

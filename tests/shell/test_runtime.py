@@ -75,6 +75,9 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         workstation.describe_small_cluster(target="pve-6").replace("[network]", 'names = "dns"\n[network]') + behind,
         tmp_path,
     )
+    exclusive = workstation.load_view_from_text(
+        workstation.describe_small_cluster() + '[exclusive]\ntables = ["user"]\n', tmp_path
+    )
     by_keys = workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/trust_by_keys.toml")
     tables = '[[sdn.dns]]\ndns = "names"\ntype = "powerdns"\nurl = "http://10.0.0.7"\n[[ha.resource]]\nsid = "vm:100"\n'
     tables += '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
@@ -105,6 +108,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         old_jobs,
         classic,
         by_keys,
+        exclusive,
         workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/existing_network.toml"),
         *(workstation.load_view(path) for path in workstation.EXAMPLES),
     ):

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a366005836f6c99911e3bb35ae5d5513abcf3f76ccf3cb1960fd32c5aa9d4650'
+digest='b5e8735acc8d538ff1daf686bfd81e739403ad26a3dc60b2e668cf7bcf975a25'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='53346656fb6a490cdf2c2be49d17a39224a46735429ce75a0d21d8cc9b04521b'
+digest='2a5d5cbfd2bfe902cb56017ede6b1bf90ba6c30f9d8f0f03315c5b90572349eb'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,11 +1,12 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS aa59db4f0b4867a59450f0cd2bb390e54d91aca01b5c79a5d2e044eb40ad6be7
+# HANDS 11848c4afd8a849971bdd4389eca9c59e01e8281c345cc11d1d64647ac55cd7c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
-#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to, plan_to, plan_from
+#   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
+#                             plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"

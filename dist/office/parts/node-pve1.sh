@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6516875935bbafc08427a8c10707650f8e0162a8f255242bc80761a4777f1996'
+digest='33bea503f8171be681cde34533f1d4f1b5788bdc1b491fa56ea110d04a20830c'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='95c03f1a56ed96ff7d026551db6f7b611e5a2fc323a8d5ff57ef2030bbe3029d'
+digest='ea4b56b4afce1cdfdf1f0fd3d35db57820bbf5e6c79f248b944b98f2f1a34fdb'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

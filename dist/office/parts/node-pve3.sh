@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ed20235c47e3a7bcb6f66f40312b82823503cd2c06ebfc4ae1baed04c60ec8bc'
+digest='07b592a4fbc9bb94e2e6549668c046e5b470aa4c81eed122ec9f001cb73a95a8'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,11 +1,12 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 39976d0e1ff5e7a5955df3146356c66c61bdff873447d877e6aa2ddd2a599438
+# HANDS 0df3ef8b5d613f802f1092625d79c75cfc5ef5b88ac816bd80f3dc0c3a2a3e0c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
-#   from the command line     call, and the options only, overwrite, activate, confirm, receipt_to, plan_to, plan_from
+#   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
+#                             plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"

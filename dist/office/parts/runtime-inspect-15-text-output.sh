@@ -56,7 +56,7 @@ people() {
             if (form != "all" && TapDirective == "SKIP" && is_common_skip()) next
             if (TapDirective == "SKIP") word = call == "rollback" ? "kept" : "skipped"
             else if (TapDirective == "TODO")
-                word = sub(/^by hand: /, "", how) || call != "check" ? "TO DO" : "CHANGE"
+                word = sub(/^by (hand|plan): /, "", how) || call != "check" ? "TO DO" : "CHANGE"
             else if (!TapIsOk) word = "FAILED"
             else if (sub(/^changed: /, "", what)) word = "done"
             if (sub(/^run /, "", how)) what = how

@@ -14,7 +14,7 @@ print_plan() {
             print kind, TapStep ":", text
         }
         TapKind == "note" && sub(/^also: /, "", TapText) { add("note", TapText) }
-        TapDirective == "TODO" && sub(/^by hand/, "", TapReason) { add("manual", TapText TapReason) }' |
+        TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
     printf '%s\n' "$planned_changes"
 }

@@ -102,11 +102,13 @@ want_job() {
     thing_always=''
 }
 
-# tell_others KIND...: makes verify list up to twenty objects of these kinds that are not described.
+# tell_others KIND...: makes verify list up to twenty objects of these kinds that are not described. The step
+# "exclusive" reports those of its own kinds.
 tell_others() {
     if [ "$phase $call" != 'want verify' ] || ! in_its_cluster ''; then return 0; fi
     # The list of described objects may be too long for a command-line argument.
-    others=$({ printf '%s\n' "$described"; for others_kind in "$@"; do cluster_values "$others_kind"; done; } | awk '
+    others=$({ printf '%s\n' "$described"; for others_kind in "$@"; do cluster_values "$others_kind"; done; } |
+        awk -v exclusive=" ${exclusive_kinds:-} " '
         NR == 1 { for (i = 1; i <= NF; i++) described[$i]; next }
         # List each option, and each permission unless its user, group or token is already listed.
         $1 ~ /^acl:/ {
@@ -125,6 +127,11 @@ tell_others() {
         $1 == "options" { $1 = "options/" $2; $2 = "type" }
         $2 != "type" || $1 in described || $1 in strays { next }
         { strays[$1] }
+        {
+            kind = $1
+            if (!sub(/[.]cfg\/.*/, ".cfg", kind)) sub(/\/.*/, "", kind)
+            if (index(exclusive, " " kind " ")) next
+        }
         ++count <= 20 { names = names " " $1 }
         END { print substr(names, 2) (count > 20 ? " (+" count - 20 ")" : "") }')
     if [ -n "$others" ]; then note "also: "{{ m("thing.others", others=v("$others")) }}; fi

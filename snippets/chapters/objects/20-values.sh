@@ -95,7 +95,8 @@ thing_is() {
 
 # cluster_values OBJECT [KEY]: prints "OBJECT KEY VALUE" for each option of an object ("storage/local"), or of all
 # objects of a kind ("storage"). With KEY it prints only that value. Non-ASCII characters are escaped as %XX. An object
-# in any other section file is named by file and ID: "ha/groups.cfg/web".
+# in any other section file is named by file and ID: "ha/groups.cfg/web". Each kind in user.cfg stands for that whole
+# file. Fails if the file exists but cannot be read.
 cluster_values() {
     "${old_jobs:-true}" | perl -e '
         my ($root, $version, $wanted, $only) = @ARGV;
@@ -169,10 +170,14 @@ cluster_values() {
 
         # Jobs from before Proxmox VE 7.1 still run alongside the newer ones (PVE::API2::Backup, index).
         if ($wanted eq "job" && open my $old, "<", "$root/vzdump.cron") {
-            while (<$old>) { tells("job/vzdump.cron:$.", "type", "vzdump") if m{^\d.*[ /]vzdump } }
+            while (<$old>) {
+                next if !m{^\d.*[ /]vzdump };
+                tells("job/vzdump.cron:$.", "type", "vzdump");
+                tells("job/vzdump.cron:$.", "$1", "$2") while /--(storage|pool) \047?([^\s\047]+)/g;
+            }
         }
         # On older versions, $old_jobs provides them on standard input.
-        open my $lines, "<", $kind eq "cron" ? "/dev/stdin" : "$root/$file" or exit;
+        open my $lines, "<", $kind eq "cron" ? "/dev/stdin" : "$root/$file" or exit($! != 2); # ENOENT
         while (<$lines>) {
             chomp;
             # These files store comments verbatim, so "%" starts no escape (PVE::Mapping::*, HA::Resources, HA::Groups).
@@ -188,7 +193,7 @@ cluster_values() {
             if ($file eq "user.cfg") {
                 # The file may have thousands of lines, so skip those that do not contain the name.
                 next if defined $name && index($_, $name) < 0;
-                my ($type, $id, @values) = (split(/:/), ("") x 8);
+                my ($type, $id, @values) = (map({ s/^\s+|\s+$//gr } split /:/), ("") x 8);
                 my $names = $fields{$type} || [];
                 tells("$type/$id", "type", $type) if @$names;
                 tells("$type/$id", $$names[$_], $values[$_]) for 0 .. $#$names;
@@ -214,6 +219,7 @@ cluster_values() {
                 option($section, $1, $2 eq "" ? 1 : $2);
             }
         }
+        close $lines or exit 1;
         tells("user/$_", "groups", substr $groups{$_}, 1) for keys %groups;
         tells("options", "description", substr $notes, 2) if $notes' /etc/pve "${pve_version:-0}" "$@"
 }

@@ -23,6 +23,8 @@ want_rights() {
         make_so has_assigned_role pveum aclmod "$rights_path" "--$rights_of" "$rights_who" \
             --roles "${rights_role%=*}" --propagate "$rights_below"
     done
+    # In an exclusive table, only a plan removes a permission.
+    if is_word acl "${exclusive_kinds:-}"; then return 0; fi
     for rights_role in $(list_assigned_roles); do
         case " $* " in *" $rights_role "* | *" $rights_role="*) continue ;; esac
         thing={{ m("rights.no_role", who=v("$rights_who"), role=v("$rights_role"), path=v("$rights_path")) }}

@@ -7,9 +7,11 @@
 want_sdn_running() {
     if [ "$phase" = need ] || ! in_its_cluster sdn; then return 0; fi
     thing={{ m("sdn.running") }} thing_lacks='' thing_ran=''
-    # SDN objects that wait for another node are applied as soon as they are created.
+    # SDN objects that wait for another node are applied as soon as they are created, and so are planned removals.
     case $planned_changes in
-        *"${line_break}change sdn "*) is_sdn_pending || conditionally change_thing pvesh set /cluster/sdn ;;
+        *"${line_break}change sdn "* | *"${line_break}change exclusive removal sdn/"*)
+            is_sdn_pending || conditionally change_thing pvesh set /cluster/sdn
+            ;;
     esac
     if is_sdn_pending && is_made_here; then
         sdn_unfit=''
@@ -36,10 +38,10 @@ want_sdn_running() {
 }
 
 # is_sdn_pending: returns whether the SDN configuration has pending changes, including those that check has just listed
-# for the step "sdn".
+# for the step "sdn". A file whose last object has been removed is empty.
 is_sdn_pending() {
     { [ "$call" = check ] && printf '%s' "$tap" | grep -e '^not ok [0-9]* - sdn:' >/dev/null; } ||
-        [ -n "$(find /etc/pve/sdn -name '*.cfg' -size +0 -newer /etc/pve/sdn/.running-config 2>/dev/null)" ] ||
+        [ -n "$(find /etc/pve/sdn -name '*.cfg' -newer /etc/pve/sdn/.running-config 2>/dev/null)" ] ||
         { [ ! -e /etc/pve/sdn/.running-config ] && [ -n "$(find /etc/pve/sdn -name '*.cfg' -size +0 2>/dev/null)" ]; }
 }
 

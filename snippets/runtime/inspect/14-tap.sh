@@ -64,12 +64,12 @@ subtest_end() {
 }
 
 # point 'ok'|'not ok' WHAT [DIRECTIVE]: reports one result. The directive "TODO by hand" marks a change that apply
-# leaves to the administrator.
+# leaves to the administrator, and "TODO by plan" one that needs another plan.
 point() {
     if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
     points=$((points + 1))
     case "$1 ${3:-}" in
-        'not ok TODO by hand'*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
+        'not ok TODO by '*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
         'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
         'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
     esac

@@ -33,6 +33,11 @@ def main(call: str, path: str, words: list[str]) -> bool:
         if not found or pve < version(one["since"]) or ("until" in one and pve > (*version(one["until"]), 99)):
             continue
         name = found[found.re.groups]
+        if call == "delete" and name:
+            _delete(
+                one, name, command.options(words, {"keep"} if one["file"] == "replication.cfg" else set(), USAGE)[1]
+            )
+            return True
         if (call == "create" and bool(name) == ("make" in one)) or (call == "set" and name):
             options = _parse_options(one, words, call == "set", pve)
             if "{vnet}" in one["path"] and call == "create":
@@ -92,6 +97,19 @@ def _change(one: dict[str, Any], call: str, name: str | None, found: Values, pve
         objects[name] = before | found
         _check_references(one, objects[name])
         _connect(one, objects[name])
+        command.store(one["file"], "".join(_format_file(one, objects)))
+
+
+def _delete(one: dict[str, Any], name: str, options: dict[str, str]) -> None:
+    """Deletes an object. A replication job is only marked, and its next run deletes it (PVE::API2::ReplicationConfig)."""
+    with command.lock_file(one["file"].replace("/", "_").replace(".", "_")):
+        objects = dict(_read(one))
+        if name not in objects:
+            die(f"no such object '{name}'\n")
+        if one["path"] == "/cluster/replication":
+            objects[name]["remove_job"] = ["local" if options.get("keep") == "1" else "full"]
+        else:
+            del objects[name]
         command.store(one["file"], "".join(_format_file(one, objects)))
 
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import acme, command, datacenter, firewall, localdisks, objects, sections
+from . import acme, command, datacenter, firewall, localdisks, objects, removal, sections
 from .settings import die
 from .usercfg import Users
 
@@ -91,10 +91,11 @@ def _save_pool(name: str, words: list[str], is_new: bool = False) -> None:
             die(f"update pools failed: pool '{name}' does not exist\n")
         pool = users.pools.setdefault(name, {"comment": "", "vms": "", "storage": ""})
         members = list(filter(None, pool["storage"].split(",")))
+        removes = found.pop("delete", "0") == "1"
         for storage in filter(None, found.pop("storage", "").split(",")):
-            if storage in members:
-                die(f"update pools failed: Storage '{storage}' is already a pool member\n")
-            members.append(storage)
+            if (storage in members) != removes:
+                die(f"update pools failed: Storage '{storage}' is {'not' if removes else 'already'} a pool member\n")
+            members = [other for other in members if other != storage] if removes else [*members, storage]
         pool.update(found, storage=",".join(members))
         command.store("user.cfg", str(users))
 
@@ -118,4 +119,9 @@ CALLS: dict[tuple[str, str], Callable[[str, list[str]], None]] = {
     ("create", "/cluster/firewall/"): firewall.new,
     ("set", "/cluster/firewall/"): firewall.change,
     ("delete", "/cluster/firewall/"): firewall.delete,
+    ("delete", "/access/domains/"): removal.delete_realm,
+    ("delete", "/cluster/backup/"): removal.delete_job,
+    ("delete", "/cluster/jobs/realm-sync/"): removal.delete_job,
+    ("delete", "/pools"): removal.delete_pool,
+    ("delete", "/pools/"): removal.delete_pool,
 }

@@ -6,7 +6,7 @@
 import os
 from pathlib import Path
 
-from . import command, nfs, sections
+from . import command, nfs, removal, sections
 from .settings import Failure, complain, die, failing, nodename, say, setting, version
 
 FILE = "storage.cfg"
@@ -140,6 +140,7 @@ def _remove(words: list[str]) -> None:
         if storages.pop(words[0], None) is None:
             die(f"delete storage failed: storage '{words[0]}' does not exist\n")
         _write(storages)
+    removal.remove_storage_access(words[0])
 
 
 def _is_enabled_here(section: sections.Section) -> bool:

@@ -2,7 +2,7 @@
 
 import uuid
 
-from . import command
+from . import command, removal
 from .settings import die, say
 from .usercfg import Users
 
@@ -31,9 +31,13 @@ LONG = {
 def main(words: list[str]) -> None:
     """Runs one pveum command."""
     calls = {
-        "useradd": _user, "usermod": _user, "userdel": _userdel, "groupadd": _group, "groupmod": _group,
+        "useradd": _user, "usermod": _user, "groupadd": _group, "groupmod": _group,
         "roleadd": _role, "rolemod": _role, "aclmod": _acl, "acldel": _acl, "passwd": _passwd,
+        "userdel": removal.delete_user, "groupdel": removal.delete_group, "roledel": removal.delete_role,
     }  # fmt: skip
+    if words[:3] == ["user", "token", "remove"]:
+        removal.delete_token(words[3:])
+        return
     if words[:2] == ["user", "token"]:
         _token(words[2], words[3:])
         return
@@ -71,10 +75,6 @@ def _user(call: str, words: list[str]) -> None:
                 one["users"] = ",".join([*members, name] if group in groups.split(",") else members)
 
     _update_user_cfg("create user" if call == "useradd" else "update user", change)
-
-
-def _userdel(_: str, words: list[str]) -> None:
-    _update_user_cfg("delete user", lambda users: users.users.pop(words[0], None))
 
 
 def _group(call: str, words: list[str]) -> None:

@@ -1,0 +1,106 @@
+# Finds the undescribed objects of the exclusive tables, and marks them in IsUndescribed.
+
+function find_undescribed(    i, name) {
+    for (i = 1; i <= NameCount; i++) {
+        Object[Names[i], "kind"] = find_kind(Names[i])
+        if (is_ignored_permission(Names[i])) delete Exists[Names[i]]
+    }
+    find_directories()
+    find_exceptions()
+    for (i = 1; i <= NameCount; i++) {
+        name = Names[i]
+        if (name in Exists && Object[name, "kind"] in IsExclusive && !is_protected(name)) IsUndescribed[name] = 1
+    }
+}
+
+function is_protected(name) {
+    if (name in IsDescribed || name in IsExcepted || is_in_excepted_group(name)) return 1
+    return is_built_in(name) || find_directory(name) != ""
+}
+
+# root@pam has all privileges, whatever its groups and permissions are (roles in PVE::AccessControl).
+function is_built_in(name) {
+    if (name in IsBuiltIn || Present[name, "origin"] ~ /builtin/) return 1
+    return Object[name, "holder"] == "user/root@pam" || name ~ /^member\// && Object[name, "user"] == "user/root@pam"
+}
+
+# Proxmox VE ignores the permissions of a missing token or role, and drops them with its next change of the file
+# (parse_user_config in PVE::AccessControl).
+function is_ignored_permission(name,    role) {
+    if (name !~ /^acl\//) return 0
+    if (Object[name, "holder"] ~ /^token\// && !(Object[name, "holder"] in Exists)) return 1
+    role = "role/" Object[name, "role"]
+    return !(role in Exists) && role !~ /^role\/(PVE.*|Administrator|NoAccess)$/
+}
+
+# --- Realms that create their own users and groups, by a sync (PVE::API2::Domains) or at login (PVE::API2::OpenId)
+
+function find_directories(    i, name) {
+    for (i = 1; i <= NameCount; i++) {
+        name = Names[i]
+        if (name ~ /^sync\// && name in Exists) IsDirectory[Present[name, "realm"]] = 1
+        if (name ~ /^realm\// && creates_accounts(name)) IsDirectory[substr(name, 7)] = 1
+    }
+}
+
+# A realm that is synced manually has no job, but the default options of a sync.
+function creates_accounts(realm) {
+    if (("\n" Object[realm, "options"]) ~ /\nsync/ || (realm, "sync") in Wanted) return 1
+    return is_enabled(get_value(realm, "autocreate")) || is_enabled(get_value(realm, "groups-autocreate")) ||
+        get_value(realm, "groups-claim") ~ /[^,]/
+}
+
+function is_enabled(values) {
+    return tolower(values) !~ /^(0|no|off|false|,)*$/
+}
+
+# Returns the realm that manages a user, a group or a membership, or "".
+function find_directory(name,    realm) {
+    if (name ~ /^member\//) name = Object[name, "group"]
+    if (name !~ /^(user|group)\//) return ""
+    for (realm in IsDirectory)
+        if (ends_with(name, (name ~ /^user/ ? "@" : "-") realm)) return realm
+    return ""
+}
+
+# --- Exceptions. Each loop depends on the one before it.
+
+function find_exceptions(    i, name) {
+    for (i = 1; i <= NameCount; i++) {
+        name = Names[i]
+        if (matches_exception(name) || matches_exception(Object[name, "user"])) IsExcepted[name] = 1
+    }
+    # A described group is not left to the excepted users in it.
+    for (name in Exists)
+        if (name ~ /^member\// && name in IsExcepted && !(Object[name, "group"] in IsDescribed))
+            IsExcepted[Object[name, "group"]] = 1
+    for (name in Exists)
+        if (name ~ /^acl\// && Object[name, "holder"] in IsExcepted) IsExcepted[name] = 1
+    for (name in Exists)
+        if (name ~ /^acl\// && name in IsExcepted) IsExcepted["role/" Object[name, "role"]] = 1
+}
+
+function matches_exception(name,    i) {
+    for (i = 1; i <= PatternCount && name != ""; i++) if (matches_pattern(name, Patterns[i])) return 1
+    return 0
+}
+
+# "*" matches any text. No other character is special.
+function matches_pattern(text, pattern,    parts, count, i, at) {
+    count = split(pattern, parts, "[*]")
+    if (count == 1) return text == pattern
+    if (!starts_with(text, parts[1])) return 0
+    text = substr(text, length(parts[1]) + 1)
+    for (i = 2; i < count; i++) {
+        if (parts[i] == "") continue
+        at = index(text, parts[i])
+        if (!at) return 0
+        text = substr(text, at + length(parts[i]))
+    }
+    return ends_with(" " text, parts[count])
+}
+
+# The tool that manages an excepted group also manages its members. They leave it only with their user.
+function is_in_excepted_group(name) {
+    return name ~ /^member\// && matches_exception(Object[name, "group"])
+}

@@ -1,0 +1,135 @@
+# ---------------------------------------------------------------------------
+# Exclusive tables. An object that the description does not list is drift, and only "apply --plan" removes it.
+# CHAPTER exclusive {{ digest }}
+
+# want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
+# history of applied scripts keeps an older script from removing what a newer one has added.
+want_exclusive() {
+    if [ "$phase" = need ]; then
+        need_removable_objects
+        return 0
+    fi
+    in_its_cluster {{ m("exclusive.same") }} || return 0
+    if is_cluster_state_unknown; then
+        point ok {{ m("exclusive.same") }} {{ m("exclusive.later") }}
+        return 0
+    fi
+    find_removals || return 0
+    if [ "$call $node" = "apply $maker" ]; then remove_planned_objects || return 0; fi
+    if [ -z "$removals" ]; then same {{ m("exclusive.same") }}; fi
+    for_each_removal report_removal
+    if [ "$call" != verify ] && [ "$node" = "$maker" ] && [ -z "$is_planning$plan_from" ] &&
+        [ -n "$(list_removals remove)$(list_removals unplanned)" ]; then
+        note "also: "{{ m("exclusive.needs_plan", again=v("$again")) }}
+    fi
+}
+
+# need_removable_objects: requires that the cluster's objects can be read, and that no undescribed one is in use.
+need_removable_objects() {
+    if [ "$call" = verify ] || [ "$node" != "$maker" ] || ! pmxcfs_is_up; then return 0; fi
+    if find_removals; then for_each_removal refuse_object_in_use; fi
+}
+
+# refuse_object_in_use: fails a requirement if the current object is in use.
+refuse_object_in_use() {
+    if [ "$removal_verdict" != in-use ]; then return 0; fi
+    need_failed {{ fault("exclusive.in_use", thing=v("$removal_name"), users=v("$removal_cause"), not_in_id="users") }} \
+        {{ m("exclusive.in_use_do", thing=v("$removal_name")) }}
+}
+
+# remove_planned_objects: removes the objects that the plan names. It decides again after each one, so that every guard
+# sees the present state. Fails at the first object that is still there afterwards.
+remove_planned_objects() {
+    while removals_before=$(list_removals remove) && [ -n "$removals_before" ]; do
+        stop_without_quorum
+        next_removal=${removals_before%%"$line_break"*}
+        for_each_removal remove_next_object
+        find_removals || return 1
+        if list_remaining_objects | grep -q -x -F -e "$next_removal"; then
+            failed {{ fault("exclusive.not_removed", thing=v("$next_removal")) }} \
+                said "$run_output" help {{ m("exclusive.not_removed_do") }}
+            return 1
+        fi
+        # A permission may have gone with its user or group.
+        for_each_line report_removed "$(printf '%s\n' "$removals_before" | drop_remaining_objects)"
+    done
+}
+
+# remove_next_object: removes the current object if it is $next_removal.
+remove_next_object() {
+    if [ "$removal_name" = "$next_removal" ]; then request_removal; fi
+}
+
+# request_removal: handles the removal of the current object as a change.
+request_removal() {
+    irreversible differs "$removal_name" {{ m("exclusive.remove") }} "$removal_options$removal_effects" remove_object
+}
+
+# drop_remaining_objects <NAMES: prints the names of the objects that are gone.
+drop_remaining_objects() {
+    { list_remaining_objects | sed 's/^/listed /' && cat; } |
+        awk 'NF == 2 { is_listed[$2]; next } !($0 in is_listed)'
+}
+
+# report_removed NAME: reports a completed removal.
+report_removed() {
+    changed "$1" {{ m("exclusive.remove") }}
+}
+
+# describe_remove_object: describes the removal of the current object, for a plan.
+describe_remove_object() {
+    printf 'removal %s\n' "$removal_name"
+    case $line_break$removal_effects in *"${line_break}grants "*) printf 'mark grants-access\n' ;; esac
+    for_each_line print_removal_command "$removal_commands"
+    printf '%s' "$removal_options$removal_effects"
+}
+
+# print_removal_command COMMAND: prints a command for a plan.
+print_removal_command() {
+    with_words "$1" print_plan_command run
+}
+
+# with_words TEXT COMMAND...: runs the command with the words of TEXT as further arguments.
+with_words() {
+    words_left="$1 "
+    shift
+    while [ -n "$words_left" ]; do
+        set -- "$@" "${words_left%% *}"
+        words_left=${words_left#* }
+    done
+    "$@"
+}
+
+# report_removal: reports the current object, which is still there.
+report_removal() {
+    explain_removal
+    if [ "$removal_verdict" = leaving ]; then
+        point ok "$removal_name" {{ m("exclusive.leaving") }}
+    elif [ "$call" = verify ]; then
+        failed {{ fault("exclusive.undescribed", thing=v("$removal_name")) }} \
+            found "$removal_effects" diff "$removal_options" help "$removal_help"
+    elif [ "$node" != "$maker" ]; then
+        point ok "$removal_name" {{ m("exclusive.of_other", maker=v("$maker")) }}
+        others_changes=$((others_changes + 1))
+    elif [ "$removal_verdict" = remove ]; then
+        request_removal
+    else
+        point 'not ok' "$removal_name" "$removal_todo"
+        detail diff "$removal_options$removal_effects" help "$removal_help"
+    fi
+}
+
+# explain_removal: sets $removal_todo and $removal_help for the current object. Programs recognize "TODO by plan".
+explain_removal() {
+    case $removal_verdict in
+        in-use) set -- hand {{ m("exclusive.used_by", users=v("$removal_cause")) }} ;;
+        irreplaceable) set -- hand {{ m("exclusive.irreplaceable", paths=v("$removal_cause")) }} ;;
+        orphan) set -- hand {{ m("exclusive.orphan", owner=v("$removal_cause")) }} ;;
+        unknown) set -- hand {{ m("exclusive.unknown") }} ;;
+        waits) set -- plan {{ m("exclusive.waits", others=v("$removal_cause")) }} ;;
+        *) set -- plan {{ m("exclusive.remove") }} ;;
+    esac
+    removal_todo="TODO by $1: $2"
+    case $removal_verdict in remove | unplanned) set -- plan {{ m("exclusive.by_plan", maker=v("$maker")) }} ;; esac
+    removal_help={{ m("exclusive.undescribed_do", removal=v("$2")) }}
+}
