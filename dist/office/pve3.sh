@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='07b592a4fbc9bb94e2e6549668c046e5b470aa4c81eed122ec9f001cb73a95a8'
+digest='95d883869b584fc807034c5674af8c6c8fd10a51d525c840b6fcbcd0e5cd6cab'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -158,6 +158,7 @@ step_bridge() {
 }
 
 # Settings for applying the network.
+network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
 network_bridges='vmbr0'
 network_interfaces='vmbr0 nic0 nic1'
 network_nics='nic0'
@@ -1321,7 +1322,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 0a45eadb4c222c5e08bb4f7322a13ba7e4ed2b41b3d2ede508af3604a5b45ef7
+# RUNTIME 0.5.0 ifupdown2 d5703e38896d362a4bb319849fa7d1c4e9e454554d4dc2261108133d0563414f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1329,7 +1330,7 @@ list_boot_guests() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0df3ef8b5d613f802f1092625d79c75cfc5ef5b88ac816bd80f3dc0c3a2a3e0c
+# HANDS c0b2fd3ef8e624c070390b9b069195e3a3a6a7cd6642bff70da69aea1e493eed
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
@@ -2238,7 +2239,9 @@ change_network() {
     if [ -n "${is_classic:-}" ]; then change_by_classic "$1"; else change_by_reload "$1"; fi
     # Neither brings up allow-hotplug interfaces. Classic ifupdown has taken down the undescribed ones, too.
     for hotplug_interface in $(query_interfaces hotplug); do
-        if [ -n "${is_classic:-}" ] || is_word "$hotplug_interface" "$network_interfaces"; then in_own_unit ifup "$hotplug_interface"; fi
+        if [ -n "${is_classic:-}" ] || is_word "$hotplug_interface" "$network_interfaces"; then
+            in_own_unit "${network_ifup:-ifup}" "$hotplug_interface"
+        fi
     done
 }
 
@@ -7491,7 +7494,7 @@ is_made_anew() {
 guests_stay() {
     if [ -n "${is_classic:-}" ] || [ "$call" = rollback ]; then return 1; fi
     case $network_lacks in *vlan_filtering*) return 1 ;; esac
-    grep -q -s -F -e 'tap|veth' /usr/share/ifupdown2/addons/bridge.py
+    grep -q -s -F -e 'tap|veth' "${network_addons:-/usr/share/ifupdown2/addons}/bridge.py"
 }
 
 # can_stay INTERFACE: returns whether apply can skip flushing the interface before the reload. It cannot if the

@@ -422,7 +422,8 @@ call_apt() {
     if [ -n "$sources" ]; then
         set -- -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$sources" -o APT::Get::List-Cleanup=0 "$@"
     fi
-    flock /run/pvegen-apt.lock "$program" -q "$@" </dev/null
+    set -- "$program" -q "$@"
+    flock /run/pvegen-apt.lock "$@" </dev/null
 }
 
 # download_packages: runs while the guests do, since one of them may be this node's router, DNS server or mirror.
@@ -1550,7 +1551,9 @@ is_described_major() {
 needs_evacuation() {
     # The rest of a major upgrade is never small.
     [ ! -e "$upgrade_started" ] || return 0
-    say "$1" | grep -q -E -e 'kernel|^linux-image|microcode|-ucode|dkms|zfs|^(systemd|udev|dbus)$' \
+    # On ALT Linux, firmware-linux has the microcode for AMD.
+    say "$1" | grep -q -E -e 'kernel|^linux-image|dkms|zfs|^(systemd|udev|dbus)$' \
+        -e 'microcode|-ucode$|^firmware-linux$' \
         -e 'corosync|^lib(knet|qb)' -e '^(pve-qemu|qemu-system|lxc|ceph|ifupdown|etcnet|openvswitch|frr)' && return 0
     # A library that is in use would be a reason for a reboot afterwards. /lib and /usr/lib may be one directory.
     libraries=$(list_loaded_libraries | awk '{ sub(/^\/usr/, "", $2); print $2 }' | sort -u)

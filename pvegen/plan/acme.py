@@ -19,6 +19,8 @@ _TRUST_STORES = {
     "dpkg": ("/usr/local/share/ca-certificates", "/etc/ssl/certs/ca-certificates.crt", "update-ca-certificates"),
     "rpm": ("/etc/pki/ca-trust/source/anchors", "/etc/pki/tls/certs/ca-bundle.crt", "update-ca-trust"),
 }
+# The service and the timer that renew certificates on a system without a renewal timer of its own.
+_RENEWAL_UNIT = "pvegen-acme-renew"
 
 
 def plan_acme_steps(view: View, target: Target, node: NodeView) -> Iterator[Step]:
@@ -30,6 +32,8 @@ def plan_acme_steps(view: View, target: Target, node: NodeView) -> Iterator[Step
         yield Step("acme", "acme", _plan_accounts_and_plugins(view, target))
     if list_acme_domains(node.node):
         yield Step("acme-certificate", "acme_certificate", _plan_certificate(view, target, node))
+        if node.node.acme.should_order and not target.services["renewal_timer"]:
+            yield Step("acme-renewal", "acme_renewal", {"unit": _RENEWAL_UNIT})
 
 
 def list_plugin_secrets(view: View) -> list[str]:
@@ -73,6 +77,7 @@ def _plan_certificate(view: View, target: Target, node: NodeView) -> dict[str, A
         "maker": view.nodes[0].name,
         "since": get_min_version_to_check_on_node(target, acme.PLUGINS_SINCE if node.node.acmedomain else acme.SINCE),
         "settings": "".join(f"{line}\n" for line in _format_node_settings(node.node)),
+        "timer": target.services["renewal_timer"] or f"{_RENEWAL_UNIT}.timer",
         "order": stated.should_order,
         "address": node.host_address or node.name,
         "directory": [one.directory for one in accounts if one.name == stated.account_name and one.directory],

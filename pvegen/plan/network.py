@@ -116,6 +116,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
     values["may_be_classic"] = target.may_be_classic
     values["has_ipv6"] = any(address.version == 6 for i in node.interfaces for address in i.all_addresses)
     values["kinds"] = sorted({kind for i in node.interfaces for kind in _list_required_ifupdown_features(i)})
+    values["ifup"], values["addons"] = target.network["ifup"], target.network["addons"]
     values["several_aware"] = sum(bridge.vlan_aware for bridge in bridges) > 1
     return Step("bridge", f"{kind}_ifupdown2", values)
 

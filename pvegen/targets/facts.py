@@ -24,6 +24,8 @@ LATER: dict[tuple[str, str], Any] = {
     ("release", "answers_from"): "", ("release", "answer_keys"): "-", ("release", "pins_nics_from"): "",
     ("packages", "form"): "", ("packages", "suite"): "", ("packages", "security"): "", ("packages", "components"): "",
     ("packages", "key"): "", ("packages", "ceph"): [], ("packages", "ceph_by_key"): False,
+    ("network", "ifup"): "ifup", ("network", "addons"): "/usr/share/ifupdown2/addons",
+    ("services", "renewal_timer"): "pve-daily-update.timer",
 }  # fmt: skip
 
 _MARK = re.compile(rf"\[((?:{'|'.join(CONFIDENCES)})\b[^\]]*)\]")

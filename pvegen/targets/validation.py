@@ -36,6 +36,7 @@ SHAPE: dict[str, dict[str, Any]] = {
         "manager": ("etcnet", "ifupdown2"), "bridge_options": ("", "brctl", "options"),
         "bridge_command": TEXT, "vlan_aware": BOOLEAN, "bond": BOOLEAN, "any_nic": BOOLEAN, "restart_unit": TEXT,
         "boot_units": WORDS, "rivals": WORDS, "mirror_interfaces_before": TEXT, "mirror_package": TEXT,
+        "ifup": TEXT, "addons": TEXT,
     },
     "packages": {
         "form": ("", "list", "sources", "rpm"), "suite": TEXT, "security": TEXT, "components": TEXT, "key": TEXT,
@@ -52,7 +53,9 @@ SHAPE: dict[str, dict[str, Any]] = {
         "link": OPTION, "network": OPTION, "link_always": BOOLEAN, "priority": BOOLEAN, "use_ssh": TEXT,
         "rsync_from": TEXT, "api": BOOLEAN,
     },
-    "services": {"before": WORDS, "cluster": WORDS, "boot": WORDS, "after": WORDS, "onboot": WORDS},
+    "services": {
+        "before": WORDS, "cluster": WORDS, "boot": WORDS, "after": WORDS, "onboot": WORDS, "renewal_timer": TEXT,
+    },
 }  # fmt: skip
 
 

@@ -5,6 +5,7 @@ step_acme_certificate() {
 {% endif %}
     want_acme_domains {{ settings | heredoc }}
 {% if order %}
+    acme_timer={{ timer | string }}
     want_acme_certificate {{ address }}{{ " " | sh if directory }}{{ directory }}
 {% endif %}
 }

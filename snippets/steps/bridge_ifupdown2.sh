@@ -46,6 +46,7 @@ step_bridge() {
 }
 
 # Settings for applying the network.
+network_ifup={{ ifup | string }} network_addons={{ addons | string }}
 {% include 'steps/bridge/state.sh' %}
 
 # The described lines of /etc/network/interfaces. All other lines are kept.

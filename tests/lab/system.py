@@ -15,6 +15,8 @@ from pathlib import Path
 from sandbox import workdir
 from sandbox.systems import MOCKS, Layer, System, build_mock_data, compile_modules, load_system, write_units
 
+from . import rootfs
+
 HERE = Path(__file__).parent
 # Sandbox mocks of programs that are real in the lab.
 REAL = (
@@ -131,6 +133,7 @@ def _write(directory: Path, system: System) -> None:
     made = Layer(str(directory))
     for path in (*OPAQUE, *(path for path in system.opaque if path not in OPAQUE)):
         made.opaque(path)
+    made.copy(system.moved, rootfs.root())
     own = load_units(system)
     for path in (
         *HIDDEN,

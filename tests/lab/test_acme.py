@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from sandbox.waiting import wait_until
+from scripts import support
+from scripts.acme_support import make_certificate
 from scripts.import_cluster_support import PROBE
 from scripts.join_api_support import read_fingerprint
 from scripts.nodes import PASSWORD
@@ -114,6 +117,30 @@ def test_a_cluster_orders_its_certificates_once_and_is_imported(cluster: tuple[L
         for name in nodes.node:
             nodes.call(name, "check").expect(0)
         assert server.count_requests() == requests
+
+
+def test_the_renewal_service_for_alt_linux_renews_only_a_certificate_that_is_due(
+    standalone: tuple[Lab, pebble.Pebble], tmp_path: Path
+) -> None:
+    nodes, server = standalone
+    node = nodes["pve1"]
+    nodes.rebuild(describe([BY_HTTP], ACCOUNT + TERMS + format_ca(server)))
+    script = support.build(description("alt-p10", [BY_HTTP]) + ACCOUNT)["pve1"]
+    chapter = re.findall(r"(?ms)^want_acme_renewal\(\).*?^}", script)[0]
+    runtime = f'on_change() {{ :; }}; settle() {{ shift; "$@"; }}; phase=need web_certificate={CERTIFICATE}'
+    node.run(f'{runtime}\nwant_content() {{ printf %s "${{2%x}}" >"$1"; }}\n{chapter}\nwant_acme_renewal renew').check()
+    node.run("systemctl enable --now renew.timer && systemctl start renew.service").check()
+    with server.serve():
+        server.add_address("pve1.example.org", "10.0.0.11")
+        nodes.apply("pve1", "--from", "acme-ca").expect(0)
+        requests = server.count_requests()
+        node.run("systemctl start renew.service", timeout=300).check()
+        assert server.count_requests() == requests
+        certificate, key = make_certificate(tmp_path, "pve1.example.org", days=29)
+        node.put(CERTIFICATE, certificate)
+        node.put(CERTIFICATE.replace(".pem", ".key"), key)
+        node.run("systemctl start renew.service", timeout=300).check()
+        assert "Pebble" in node.run(f"openssl x509 -noout -issuer -in {CERTIFICATE}").check().stdout
 
 
 def test_acme_failures_are_reported_and_leave_nothing_behind(standalone: tuple[Lab, pebble.Pebble]) -> None:

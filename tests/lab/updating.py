@@ -204,14 +204,11 @@ def _publish_branch(node: Node, name: str) -> None:
 
 @cache
 def _pack_ifupdown2(layer: str) -> bytes:
-    """Returns a tar archive of Debian's real ifupdown2, with the networking unit from LAYER."""
-    root = str(rootfs.root())
-    paths = [
-        "usr/share/ifupdown2",
-        "etc/network/ifupdown2",
-        *(f"usr/sbin/{name}" for name in ("ifup", "ifdown", "ifquery", "ifreload")),
-    ]
-    words = ["tar", "-cf", "-", "-C", root, *paths, "-C", layer, "usr/lib/systemd/system/networking.service"]
+    """Returns a tar archive of real ifupdown2 in ALT's layout, with the networking unit from LAYER."""
+    debian = ["etc/network/ifupdown2", "usr/sbin/ifquery", "usr/sbin/ifreload"]
+    alt = ["usr/share/ifupdown2", *(path[1:] for path in load_system("alt-p11").moved)]
+    unit = "usr/lib/systemd/system/networking.service"
+    words = ["tar", "-cf", "-", "-C", str(rootfs.root()), *debian, "-C", layer, *alt, unit]
     return subprocess.run(words, check=True, capture_output=True).stdout
 
 

@@ -9,6 +9,7 @@ import functools
 import hashlib
 import os
 import re
+import shutil
 import subprocess
 import tempfile
 from collections.abc import Callable, Container, Mapping, Sequence
@@ -47,6 +48,7 @@ class System:
 
     hosts: the template of /etc/hosts, with {name} and {address}, if that file depends on the node.
     borrowed: {path: file of an unpacked Debian package}, for programs that conflict with installed ones.
+    moved: {directory: the one that Debian has instead}, for packages that the system installs elsewhere.
     """
 
     name: str
@@ -62,6 +64,7 @@ class System:
     hosts: str
     own_files: Mapping[str, Path]
     borrowed: Mapping[str, Path]
+    moved: Mapping[str, str]
     units: Mapping[str, Mapping[str, object]]
     packages: str
     owned: Mapping[str, str]
@@ -117,6 +120,7 @@ def load_system(name: str) -> System:
         hosts=changes.get("hosts", data.get("hosts", "")),
         own_files=found.files,
         borrowed={path: UNPACKED / file for path, file in data.get("borrowed", {}).items()},
+        moved=data.get("moved", {}),
         units=found.units,
         owned=found.owned,
         packages="".join(f"{n} {v}\n" for n, v in {**found.packages, **changes.get("packages", {})}.items()),
@@ -198,6 +202,11 @@ class Layer:
         self.mkdir(path)
         os.setxattr(self.directory + path, "trusted.overlay.opaque", b"y")
 
+    def copy(self, moved: Mapping[str, str], root: Path) -> None:
+        """Copies directories of ROOT to other paths. The timestamps keep Python's bytecode valid."""
+        for path, source in moved.items():
+            shutil.copytree(f"{root}{source}", self.path(path), symlinks=True)
+
     def hide(self, path: str) -> None:
         """Hides whatever the base root has at PATH."""
         os.mknod(self.path(path), 0o020000)
@@ -216,6 +225,7 @@ def write_layer(directory: str, system: System, extra: Mapping[str, tuple[bytes,
     for name in os.listdir(get_base_root()):
         if not TOP_LEVEL.fullmatch(name):
             layer.hide(f"/{name}")
+    layer.copy(system.moved, get_base_root())
     files = {**system.files, **extra}
     for path in system.absent:
         if path not in files and path not in system.links and os.path.lexists(f"{get_base_root()}{path}"):

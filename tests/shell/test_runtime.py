@@ -96,7 +96,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         workstation.describe_small_cluster(target="pve-9") + "custom_certificate = true\n", tmp_path
     )
     acme = workstation.load_view_from_text(
-        workstation.describe_small_cluster(target="pve-9") + BY_DNS + ACCOUNT + EXAMPLE_CA + PLUGIN, tmp_path
+        workstation.describe_small_cluster(target="alt-p11") + BY_DNS + ACCOUNT + EXAMPLE_CA + PLUGIN, tmp_path
     )
     for view in (
         acme,

@@ -70,3 +70,21 @@ def test_held_packages_are_named_with_the_file_that_holds_them(tmp_path: Path, h
         node.call("describe_packages").stdout
         == f"- has no installable updates; kept back: pve-qemu zfs ({advice.format(file=file)})\n"
     )
+
+
+def test_rpm_prefers_the_new_branch_from_the_simulation_on_but_only_the_installation_changes_the_node(
+    tmp_path: Path,
+) -> None:
+    node = ScriptedNode(tmp_path, "alt-p11")
+    macro = node.write("etc/rpm/macros.d/priority_distbranch", "%_priority_distbranch p10\n")
+    node.mock("rpm", "[ $2 != --qf ] || echo 7.4.1")
+    node.mock("apt-repo", ":")
+    # rpm reads ~/.rpmmacros last.
+    priority = f"$(cat {macro} $HOME/.rpmmacros 2>/dev/null | tail -n 1)"
+    node.mock("apt-get", f'echo "{priority} $HOME" >>{node.root}/calls')
+    staged = f"p11 {node.root}/etc/apt/p11"
+    node.run("mkdir $staged_sources; stage_sources; call_apt get -s dist-upgrade")
+    assert node.list_calls(r"(?<=distbranch )p1\d /.*") == [staged] and "p10" in macro.read_text()
+    assert node.call("install_packages").returncode == 0
+    # The download, apt and rpm, and the other packages.
+    assert node.list_calls(r"(?<=distbranch )p1\d /.*")[1:] == [staged, "p11 /root", "p11 /root"]

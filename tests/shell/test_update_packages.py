@@ -56,6 +56,8 @@ def test_the_apt_simulation_determines_the_update_state_of_a_node(
         ("pve-qemu-kvm", "packages"),
         ("proxmox-kernel-6.14", "packages"),
         ("intel-microcode", "packages"),
+        ("firmware-intel-ucode", "packages"),
+        ("firmware-linux", "packages"),
     ],
 )
 def test_only_harmless_packages_make_a_small_update(node: ScriptedNode, package: str, kind: str) -> None:

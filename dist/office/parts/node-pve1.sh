@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='33bea503f8171be681cde34533f1d4f1b5788bdc1b491fa56ea110d04a20830c'
+digest='500f397919b8a8911c907ee7a3cd0b5716763cdd72ac97bd36c086398686c986'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -159,6 +159,7 @@ step_bridge() {
 }
 
 # Settings for applying the network.
+network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
 network_bridges='vmbr0'
 network_interfaces='vmbr0 nic0 nic1'
 network_nics='nic0'

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ea4b56b4afce1cdfdf1f0fd3d35db57820bbf5e6c79f248b944b98f2f1a34fdb'
+digest='ecd6fd8af3d9f9ee4ad0697602324df089bbf39cd251c313012d52f8c2636751'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -158,6 +158,7 @@ step_bridge() {
 }
 
 # Settings for applying the network.
+network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
 network_bridges='vmbr0'
 network_interfaces='vmbr0 nic0 nic1'
 network_nics='nic0'

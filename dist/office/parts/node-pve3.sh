@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='07b592a4fbc9bb94e2e6549668c046e5b470aa4c81eed122ec9f001cb73a95a8'
+digest='95d883869b584fc807034c5674af8c6c8fd10a51d525c840b6fcbcd0e5cd6cab'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -158,6 +158,7 @@ step_bridge() {
 }
 
 # Settings for applying the network.
+network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
 network_bridges='vmbr0'
 network_interfaces='vmbr0 nic0 nic1'
 network_nics='nic0'

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0df3ef8b5d613f802f1092625d79c75cfc5ef5b88ac816bd80f3dc0c3a2a3e0c
+# HANDS c0b2fd3ef8e624c070390b9b069195e3a3a6a7cd6642bff70da69aea1e493eed
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic

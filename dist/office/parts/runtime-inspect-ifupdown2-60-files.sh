@@ -52,7 +52,7 @@ is_made_anew() {
 guests_stay() {
     if [ -n "${is_classic:-}" ] || [ "$call" = rollback ]; then return 1; fi
     case $network_lacks in *vlan_filtering*) return 1 ;; esac
-    grep -q -s -F -e 'tap|veth' /usr/share/ifupdown2/addons/bridge.py
+    grep -q -s -F -e 'tap|veth' "${network_addons:-/usr/share/ifupdown2/addons}/bridge.py"
 }
 
 # can_stay INTERFACE: returns whether apply can skip flushing the interface before the reload. It cannot if the

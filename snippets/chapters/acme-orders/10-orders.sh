@@ -1,12 +1,13 @@
 # ---------------------------------------------------------------------------
 # Ordering a node's certificate. ACME servers limit the number of orders, so a valid certificate for the node's domains
-# is always kept. Proxmox VE's daily job renews it (bin/pveupdate in pve-manager).
+# is always kept. The daily job of $acme_timer renews it.
 # CHAPTER acme-orders {{ digest }}
 
 # want_acme_certificate ADDRESS [DIRECTORY]: ensures that the web interface presents a valid certificate for the domains
 # of the preceding want_acme_domains. It is ordered only if their account belongs to DIRECTORY.
 want_acme_certificate() {
     if [ "$phase" = need ]; then return 0; fi
+    renewal_timer=${acme_timer:-pve-daily-update.timer}
     acme_domains=$(list_acme_values domain "$acme_settings" | paste -s -d ' ' -)
     if is_cluster_state_unknown; then
         conditionally change_acme_certificate "$1"
@@ -17,8 +18,10 @@ want_acme_certificate() {
     elif covers_acme_domains; then
         same {{ m("acme.certificate", domains=v("$acme_domains")) }}
         want_web_certificate_served "$1"
-        note_certificate_expiry 21 {{ m("acme.renew_do") }}
-        if [ "$call" = verify ] && ! systemctl is-active --quiet pve-daily-update.timer; then announce {{ m("acme.no_timer") }}; fi
+        note_certificate_expiry 21 {{ m("acme.renew_do", unit=v("${renewal_timer%.timer}")) }}
+        if [ "$call" = verify ] && ! systemctl is-active --quiet "$renewal_timer"; then
+            announce {{ m("acme.no_timer", timer=v("$renewal_timer")) }}
+        fi
     elif [ "$certificate_fault" = early ]; then
         leave_to_people --fault certificate.early "$wrong" "$thing" {{ m("acme.early_todo") }} {{ m("acme.early_do") }} false
     elif has_own_certificate; then
@@ -27,7 +30,7 @@ want_acme_certificate() {
         leave_to_people {{ fault("certificate.key_elsewhere", file=v("$web_key")) }} \
             "$thing" {{ m("acme.key_elsewhere_todo") }} {{ m("certificate.key_elsewhere_do") }} false
     elif [ "$call" = verify ]; then
-        fail_web_certificate {{ m("acme.order_do", again=v("$again")) }}
+        fail_web_certificate {{ m("acme.order_do", again=v("$again"), unit=v("${renewal_timer%.timer}")) }}
     elif [ "$call" = check ] || can_order_certificate "${2:-}"; then
         change_acme_certificate "$1"
     fi

@@ -10,7 +10,14 @@ call_apt() {
     if [ -n "$sources" ]; then
         set -- -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$sources" -o APT::Get::List-Cleanup=0 "$@"
     fi
-    flock /run/pvegen-apt.lock "$program" -q "$@" </dev/null
+    set -- "$program" -q "$@"
+{% if by_rpm %}
+    # An upgrade that can still be cancelled gets its branch priority from ~/.rpmmacros, see stage_sources.
+    if [ -d "$staged_sources" ] && ! grep -q -s -x "$branch_priority" "$priority_file"; then
+        set -- env "HOME=$staged_sources" "$@"
+    fi
+{% endif %}
+    flock /run/pvegen-apt.lock "$@" </dev/null
 }
 
 # download_packages: runs while the guests do, since one of them may be this node's router, DNS server or mirror.

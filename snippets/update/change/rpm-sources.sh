@@ -1,6 +1,13 @@
 # stage_sources: writes the repositories of the next branch, for the simulation and the installation.
 stage_sources() {
     list_next_repositories >"$staged_sources/sources.list"
+    say "$branch_priority" >"$staged_sources/.rpmmacros"
+}
+
+# prefer_new_branch: makes rpm replace the packages that have the same version in both branches. It writes the file
+# that "apt-repo set" writes, without changing the node's repositories.
+prefer_new_branch() {
+    mkdir -p "${priority_file%/*}" && say "$branch_priority" >"$priority_file" && sync "$priority_file"
 }
 
 # activate_staged_sources: switches the node's repositories to the new branch. It can be repeated after an interruption.

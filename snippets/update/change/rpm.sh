@@ -7,7 +7,10 @@ install_packages() {
     fi
     # An upgrade can be cancelled until all its packages are downloaded.
     call_apt get -y --download-only dist-upgrade || is_partly_installed || exit 1
-    [ ! -d "$staged_sources" ] || true >"$upgrade_started"
+    if [ -d "$staged_sources" ]; then
+        true >"$upgrade_started"
+        prefer_new_branch || exit 1
+    fi
     if ! rpm -q rpm >/dev/null; then
         rm -f /var/lib/rpm/__db*
         rpm --rebuilddb

@@ -1,5 +1,7 @@
 # This file exists while activate_staged_sources is changing the node's repositories.
 final_repositories=$staged_sources/final.save
+# At equal versions, rpm prefers the package of this branch.
+branch_priority="%_priority_distbranch $suite" priority_file=/etc/rpm/macros.d/priority_distbranch
 
 # list_next_repositories: prints the node's repositories for the next branch, without those on a medium.
 list_next_repositories() {
@@ -31,7 +33,7 @@ has_stale_repositories() {
     fi
     # After an upgrade from a medium, the only trace is the macro that "apt-repo set" has written.
     [ ! -e "$upgrade_started" ] && [ "$(get_major_version)" -ge "$oldest_major" ] &&
-        grep -q -s -x "%_priority_distbranch $suite" /etc/rpm/macros.d/* &&
+        grep -q -s -x "$branch_priority" /etc/rpm/macros.d/* &&
         apt-repo list | grep -v -e file: -e cdrom: | grep -q -w "$previous_suite" &&
         ! apt-repo list | grep -q -w "$suite"
 }

@@ -63,7 +63,10 @@ def test_the_converted_file_restores_the_network(name: str) -> None:
         assert "MANUAL" not in converted, converted
         box.put("/etc/network/interfaces", converted)
         box.run(CLEAR)
-        box.run(". /root/functions.sh; require_interfaces_syntax; ifup --all && ifreload --all", timeout=600).check()
+        box.run(
+            ". /root/functions.sh; require_interfaces_syntax; /usr/share/ifupdown2/sbin/ifup --all && ifreload --all",
+            timeout=600,
+        ).check()
         after = sorted(box.run(STATE).stdout.splitlines())
         assert after == before, f"lost: {set(before) - set(after)}\nnew: {set(after) - set(before)}\n{converted}"
         compared = box.run('. /root/functions.sh; compare_interfaces_file "$(cat)"', stdin=converted).check()

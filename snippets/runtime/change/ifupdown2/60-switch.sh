@@ -8,7 +8,9 @@ change_network() {
     if [ -n "${is_classic:-}" ]; then change_by_classic "$1"; else change_by_reload "$1"; fi
     # Neither brings up allow-hotplug interfaces. Classic ifupdown has taken down the undescribed ones, too.
     for hotplug_interface in $(query_interfaces hotplug); do
-        if [ -n "${is_classic:-}" ] || is_word "$hotplug_interface" "$network_interfaces"; then in_own_unit ifup "$hotplug_interface"; fi
+        if [ -n "${is_classic:-}" ] || is_word "$hotplug_interface" "$network_interfaces"; then
+            in_own_unit "${network_ifup:-ifup}" "$hotplug_interface"
+        fi
     done
 }
 

@@ -74,6 +74,7 @@ step_bridge() {
 }
 
 # Settings for applying the network.
+network_ifup='/usr/share/ifupdown2/sbin/ifup' network_addons='/usr/lib/python3/site-packages/ifupdown2/addons'
 network_bridges='vmbr0'
 network_interfaces='vmbr0 eth0'
 network_nics='eth0'

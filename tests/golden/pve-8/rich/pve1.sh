@@ -126,6 +126,7 @@ step_bridge() {
 }
 
 # Settings for applying the network.
+network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
 network_bridges='vmbr0 vmbr50 vmbr1 vmbr10'
 network_interfaces='vmbr10 vmbr1 vmbr50 vmbr0 bond0.40 bond0.50 bond0 eno2 eno1 eno3'
 network_nics='eno1 eno2'

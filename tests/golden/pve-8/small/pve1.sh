@@ -73,6 +73,7 @@ step_bridge() {
 }
 
 # Settings for applying the network.
+network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
 network_bridges='vmbr0'
 network_interfaces='vmbr0 eth0'
 network_nics='eth0'

@@ -72,6 +72,8 @@ def main(words: list[str]) -> None:
             _set_plugin_data(name, Path(found["data"]).read_bytes())
         case ["acme", "cert", "order"]:
             _order_certificate(is_forced="force" in found)
+        case ["acme", "cert", "renew"]:
+            _renew_certificate()
         case _:
             die(f"ERROR: unknown command\n{USAGE}\n")
 
@@ -92,6 +94,17 @@ def _set_plugin_data(name: str, data: bytes) -> None:
     line = f"\tdata {base64.urlsafe_b64encode(data).decode().rstrip('=')}\n"
     section = rf"(dns: {name}\n\tapi .*\n)(?:\tdata .*\n)?"
     command.store(PLUGINS, re.sub(section, lambda found: found[1] + line, command.content(PLUGINS)))
+
+
+def _renew_certificate() -> None:
+    """renew_certificate."""
+    path = command.PVE / "local/pveproxy-ssl.pem"
+    if not path.exists():
+        die("No current (custom) certificate found, please order a new certificate!\n")
+    is_valid = ["openssl", "x509", "-noout", "-checkend", str(30 * 86400), "-in", str(path)]
+    if subprocess.run(is_valid, check=False, capture_output=True).returncode == 0:
+        die("400 Parameter verification failed.\nforce: Certificate does not expire within the next 30 days\n")
+    _order_certificate(is_forced=True)
 
 
 def _order_certificate(*, is_forced: bool) -> None:

@@ -1,0 +1,3 @@
+step_acme_renewal() {
+    want_acme_renewal {{ unit }}
+}
