@@ -35,11 +35,6 @@ refuse() {
 
 # --- Diagnosis
 
-# has_quorum: returns whether /etc/pve is mounted and this node has quorum in the cluster.
-has_quorum() {
-    tr -d ' \t\n' 2>/dev/null </etc/pve/.members | grep -q -e "\"cluster\":{\"name\":\"$cluster\".*\"quorate\":1"
-}
-
 # answers ADDRESS: returns whether a machine responds to ping or SSH. A firewall rarely drops both.
 answers() {
     ping -c 1 -W 2 "$1" >/dev/null 2>&1 || ssh-keyscan -T 3 "$1" 2>/dev/null | grep -q .
@@ -52,12 +47,9 @@ get_node_state() {
         # From pve-cluster 8.0.6 on Proxmox VE keeps the host keys there.
         known=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
         [ -r "$known" ] || known=/root/.ssh/known_hosts
-        if ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=${1%%=*}" -o "UserKnownHostsFile=$known" \
-            "root@$address" 'tr -d " \t\n" </etc/pve/.members' 2>/dev/null | grep -q -F '"quorate":1'; then
-            say quorum
-        else
-            say on
-        fi
+        view=$(ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=${1%%=*}" -o "UserKnownHostsFile=$known" \
+            "root@$address" cat /etc/pve/.members 2>/dev/null | parse_members)
+        if is_quorate_view "$view"; then say quorum; else say on; fi
         return 0
     done
     say off
@@ -77,11 +69,6 @@ survey_nodes() {
     done
 }
 
-# get_vote_count LABEL: prints that number from the quorum status of corosync.
-get_vote_count() {
-    corosync-quorumtool -s 2>/dev/null | sed -n "s/^$1: *\([0-9]*\).*/\1/p"
-}
-
 is_among() {
     case " $2 " in *" $1 "*) ;; *) return 1 ;; esac
 }
@@ -89,9 +76,9 @@ is_among() {
 diagnose() {
     survey_nodes
     say "Node $here, cluster $cluster" "  up, with quorum:   ${quorate:- no other node}" "  up, no quorum:     ${on:- no other node}" \
-        "  off or unreachable:${off:- none}" "  votes:              $(get_vote_count 'Total votes') of $(get_vote_count 'Expected votes'); needed: $(get_vote_count Quorum)" \
+        "  off or unreachable:${off:- none}" "  votes:              $(get_votes total) of $(get_votes expected); needed: $(get_votes quorum)" \
         "  /etc/pve backup:    $(list_copies | tail -n 1 | grep . || say none)" ''
-    if has_quorum; then
+    if has_quorum "$cluster"; then
         say "This node has quorum: the cluster is working.${off:+ Start the nodes that are off:$off.}"
         return 0
     elif [ ! -e /etc/corosync/corosync.conf ] && [ -z "$quorate" ]; then
@@ -123,8 +110,8 @@ diagnose() {
 
 give_quorum() {
     survey_nodes
-    ! has_quorum || refuse 'this node has quorum.'
-    [ -n "$(get_vote_count 'Total votes')" ] || refuse 'corosync is not running on this node.' 'systemctl start corosync; journalctl -b -u corosync'
+    ! has_quorum "$cluster" || refuse 'this node has quorum.'
+    [ -n "$(get_votes total)" ] || refuse 'corosync is not running on this node.' 'systemctl start corosync; journalctl -b -u corosync'
     [ -z "$quorate" ] || refuse "the cluster already has quorum on$quorate. With two quorate parts, the same guests could run twice."
     for dead_node in "$@"; do
         is_among "$dead_node" "$off" || refuse "$dead_node is not off." 'A node that is up keeps running its guests, even if it is cut off. Power it off, or reconnect it.'
@@ -139,9 +126,9 @@ give_quorum() {
     done
     say "Continuing without $*. /etc/pve is writable and guests can start, until corosync restarts here. HA recovers its resources" \
         "from those nodes within minutes, unless they are frozen. A node that returns adopts this node's /etc/pve."
-    pvecm expected "$(get_vote_count 'Total votes')" || exit 1
+    pvecm expected "$(get_votes total)" || exit 1
     for _ in 1 2 3 4 5 6 7 8 9 10; do
-        ! has_quorum || { say 'This node has quorum.' "Next, if needed: sh dead_cluster.sh guests $1"; return 0; }
+        ! has_quorum "$cluster" || { say 'This node has quorum.' "Next, if needed: sh dead_cluster.sh guests $1"; return 0; }
         sleep 1
     done
     say 'There is no quorum yet. See: pvecm status' >&2
@@ -155,47 +142,21 @@ get_address_pattern() {
 
 # --- Guests of a node that is off
 
-# list_unreachable_disks CONFIGURATION: prints a guest's disks that this node cannot reach, because their storage is
-# local or restricted to other nodes (PVE/Storage/Plugin.pm, SHARED_STORAGE; PVE/Storage.pm, storage_check_node).
+# list_unreachable_disks CONFIGURATION: prints a guest's disks that this node cannot reach, on one line.
 list_unreachable_disks() {
-    { cat /etc/pve/storage.cfg 2>/dev/null; say '-- guest'; sed '/^\[/,$d' "$1"; } | awk -v node="$here" '
-        /^-- guest/ { is_guest = 1; next }
-        !is_guest && /^[a-z]+:/ { id = $2; if ($1 ~ /^(nfs|cifs|rbd|cephfs|iscsi|iscsidirect|glusterfs|zfs|drbd|pbs):$/) shared[id] }
-        !is_guest && $1 == "shared" && $2 == 1 { shared[id] }
-        !is_guest && $1 == "nodes" { $1 = ""; if (($0 " ") !~ ("[ ,;]" node "[ ,;]")) elsewhere[id] }
-        is_guest && /^(ide|sata|scsi|virtio|efidisk|tpmstate|rootfs|mp|unused)[0-9]*:/ && !/media=cdrom/ {
-            split($2, part, /[:,]/)
-            if (!(part[1] in shared) || part[1] in elsewhere) printf "%s ", part[1] ":" part[2]
-        }'
-}
-
-# get_ha_state vm|ct GUEST: prints the guest's requested HA state; nothing if it is no HA resource.
-get_ha_state() {
-    awk -v kind="$1:" -v id="$2" '
-        /^[^ \t#]/ { is_of = $1 == kind && $2 == id || $1 == kind id; if (is_of) state = "started" }
-        is_of && $1 == "state" { state = $2 }
-        END { if (state != "") print state }' /etc/pve/ha/resources.cfg 2>/dev/null
-}
-
-# read_json FILE PATH: prints one value of a JSON file; nothing if it is missing.
-read_json() {
-    [ ! -r "$1" ] || flatten_json <"$1" | awk -v path="$2" '$1 == path { print $2 }'
-}
-
-read_manager_status() {
-    read_json /etc/pve/ha/manager_status "$1"
+    list_migration_obstacles "$1" "$here" | awk '$1 ~ /^(local|unused|disk|bind)$/ { printf "%s ", $3 }'
 }
 
 # find_ha_blocker RESOURCE NODE: prints why HA will not recover a resource from a node that is off; nothing if it will.
 # PVE/HA/Manager.pm, manage: the resources of a node whose LRM is in mode "restart" are frozen, and they stay frozen
 # until that LRM is active again. A reboot sets this mode (PVE/HA/LRM.pm, shutdown_request).
 find_ha_blocker() {
-    case $(read_manager_status "/service_status/$1/state")-$(read_json "/etc/pve/nodes/$2/lrm_status" /mode) in
+    case $(get_ha_status "/service_status/$1/state")-$(get_lrm_mode "$2") in
         error-*) say 'it is in the error state' ;;
         recovery-*) say 'no node is eligible; see its HA group or rules' ;;
         fence-* | migrate-* | relocate-*) ;;
         *-restart | freeze-disarm | freeze-shutdown | freeze-maintenance) say "it is frozen until $2 returns" ;;
-        *) [ -z "$(read_manager_status /disarm/mode)" ] || say 'HA is disarmed (ha-manager crm-command arm-ha)' ;;
+        *) [ -z "$(get_disarm_mode)" ] || say 'HA is disarmed (ha-manager crm-command arm-ha)' ;;
     esac
 }
 
@@ -209,7 +170,7 @@ release_from_ha() {
 # is_release_pending: returns whether the HA manager still tracks a released resource on its old node.
 is_release_pending() {
     for pending_resource in $released; do
-        [ -z "$(read_manager_status "/service_status/$pending_resource/node")" ] || return 0
+        [ -z "$(get_ha_status "/service_status/$pending_resource/node")" ] || return 0
     done
     return 1
 }
@@ -219,18 +180,13 @@ is_release_pending() {
 # drops none.
 print_return_to_ha() {
     deadline=$(($(date +%s) + 150))
-    [ -z "$(read_manager_status /disarm/mode)" ] || deadline=0
+    [ -z "$(get_disarm_mode)" ] || deadline=0
     while is_release_pending && [ "$(date +%s)" -lt "$deadline" ]; do sleep 2; done
     if is_release_pending; then
         say "The HA manager still lists them on $from. Wait until it is armed and active (ha-manager status), and one more minute."
     fi
     say 'HA ignores these guests now. To return them to HA, which also starts them:'
     for resource in $released; do say "  ha-manager set $resource --state started"; done
-}
-
-# list_replica_nodes GUEST: prints the nodes that storage replication copies its disks to.
-list_replica_nodes() {
-    awk -v job="$1-" '/^local:/ { is_of = index($2, job) == 1 } is_of && $1 == "target" { printf "%s ", $2 }' /etc/pve/replication.cfg 2>/dev/null
 }
 
 # print_ha_recovery: prints what HA will do with guest $id. It does not check storages when it selects a node.
@@ -247,28 +203,27 @@ print_ha_recovery() {
 take_guests() {
     from=$1 released=''
     shift
-    has_quorum || refuse 'there is no quorum: /etc/pve cannot be changed. See: sh dead_cluster.sh'
+    has_quorum "$cluster" || refuse 'there is no quorum: /etc/pve cannot be changed. See: sh dead_cluster.sh'
     is_among "$from" "$(say "$nodes" | sed 's/=[^ ]*//g')" && [ "$from" != "$here" ] || refuse "$from is not one of the other nodes of $cluster."
     [ "$(get_node_state "$(say "$nodes" | tr ' ' '\n' | grep -e "^$from=")")" = off ] ||
         refuse "$from is up, and still runs its guests." 'Migrate them from that node: qm migrate, pct migrate.'
     for id in "$@"; do
-        [ -n "$(find "/etc/pve/nodes/$from" -name "$id.conf")" ] || refuse "$from has no guest $id."
+        [ "$(find_guest_node "$id")" = "$from" ] || refuse "$from has no guest $id."
     done
-    for conf in "/etc/pve/nodes/$from"/qemu-server/*.conf "/etc/pve/nodes/$from"/lxc/*.conf; do
-        [ -e "$conf" ] || continue
+    for conf in $(list_guest_configs "$from"); do
         id=${conf##*/} kind=${conf%/*} tool=qm
         id=${id%.conf} kind=${kind##*/}
         [ "$kind" = qemu-server ] || tool=pct
-        disks=$(list_unreachable_disks "$conf") replicas=$(list_replica_nodes "$id") since=''
+        disks=$(list_unreachable_disks "$conf") replicas=$(list_replication_targets "$id" | tr '\n' ' ') since=''
         if [ -n "$disks" ] && is_among "$here" "$replicas"; then
             disks='' since=', with its disks as they were at the last replication'
         fi
         # PVE/HA/Manager.pm: a disabled or ignored resource stays on its node; a stopped one moves, but is not started.
         guest_kind=vm
         [ "$tool" = qm ] || guest_kind=ct
-        requested=$(get_ha_state "$guest_kind" "$id") blocker=''
+        requested=$(get_requested_ha_state "$id") blocker=''
         case $requested in
-            started | enabled | stopped)
+            started | stopped)
                 blocker=$(find_ha_blocker "$guest_kind:$id" "$from")
                 [ -n "$blocker" ] || { print_ha_recovery && continue; }
                 say "$id  HA does not recover it: $blocker"
@@ -330,7 +285,7 @@ unpack() {
 restore() {
     find_copy "$1"
     list_files "$copy/config.db" | grep -q -x -e "4 nodes/$here" || refuse "the backup $1 has no node $here." 'First give this machine the name and address of the node that it replaces.'
-    ! has_quorum || refuse 'this node has quorum, and the other nodes would discard the backup as outdated.' "To restore single files: sh dead_cluster.sh unpack $1 FOLDER"
+    ! has_quorum "$cluster" || refuse 'this node has quorum, and the other nodes would discard the backup as outdated.' "To restore single files: sh dead_cluster.sh unpack $1 FOLDER"
     survey_nodes
     [ -z "$quorate" ] || refuse "the cluster is working on$quorate, with a complete /etc/pve. See: sh dead_cluster.sh"
     before=/root/dead_cluster.$(date -u +%Y-%m-%dT%H%M%SZ)

@@ -44,7 +44,9 @@ has_address() {
 }
 
 is_outside() {
-    ! grep -s -w "cluster_name: $cluster" /etc/pve/corosync.conf
+    [ -r /etc/pve/corosync.conf ] || return 0
+    load_corosync_conf </etc/pve/corosync.conf
+    [ "$corosync_cluster" != "$cluster" ]
 }
 
 is_installed() {

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b5e8735acc8d538ff1daf686bfd81e739403ad26a3dc60b2e668cf7bcf975a25'
+digest='329ba2aafe21c9379356de07eb37a3fda8ff24081fde48ddf72ec8a5f885a05e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -434,7 +434,7 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating b328fdc3668f12f18e1c3524cf3151e527cddb61e3ef77ce54735e67fc0a1e34
+# CHAPTER creating 4dd4460798de8d77d6e95d7d9e56c8ef0c6013f524a7b6b5bf7dffff230ad4ec
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -472,8 +472,11 @@ ask_others() {
 # "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
 # several certificates belongs to a cluster. So does a described custom or ACME certificate, which follows the join.
 get_remote_cluster_state() {
-    if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
-        case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
+    if by_login=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
+        load_corosync_conf <<END
+$by_login
+END
+        if [ "$corosync_cluster" = "$cluster" ]; then echo in; else echo out; fi
         return 0
     fi
     by_web=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
@@ -1099,7 +1102,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet ffd658a64354c5cd2cbafb78876b68d91daa6a6464a89bfcf3b7a39cddf216f1
+# RUNTIME 0.5.0 etcnet e89c5f9eb1d3ee2577fca87786926446d986dc5e8d4b8ef06c4d11c48fe0161c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8482,7 +8485,7 @@ print_configured_gateways() {
 #   corosync_cluster  the name of the cluster
 #   corosync_nodes    the names of the nodes, on one line
 #   corosync_votes    the sum of their votes
-#   corosync_qdevice  the address of the QDevice, or nothing
+#   corosync_qdevice  the address of the QDevice; "-" if it has none, and nothing without a QDevice
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 # shellcheck disable=SC2034 # a script may not need all of them
@@ -8504,6 +8507,7 @@ load_corosync_conf() {
             cluster_name:*) corosync_cluster=$conf_value ;;
             host:*) corosync_qdevice=$conf_value ;;
             *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
+            'device{') conf_path=$conf_path/device corosync_qdevice=- ;;
             *'{') conf_path=$conf_path/${conf_line%?} ;;
             '}')
                 for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do

@@ -37,11 +37,6 @@ refuse() {
 
 # --- Diagnosis
 
-# has_quorum: returns whether /etc/pve is mounted and this node has quorum in the cluster.
-has_quorum() {
-    tr -d ' \t\n' 2>/dev/null </etc/pve/.members | grep -q -e "\"cluster\":{\"name\":\"$cluster\".*\"quorate\":1"
-}
-
 # answers ADDRESS: returns whether a machine responds to ping or SSH. A firewall rarely drops both.
 answers() {
     ping -c 1 -W 2 "$1" >/dev/null 2>&1 || ssh-keyscan -T 3 "$1" 2>/dev/null | grep -q .
@@ -54,12 +49,9 @@ get_node_state() {
         # From pve-cluster 8.0.6 on Proxmox VE keeps the host keys there.
         known=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
         [ -r "$known" ] || known=/root/.ssh/known_hosts
-        if ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=${1%%=*}" -o "UserKnownHostsFile=$known" \
-            "root@$address" 'tr -d " \t\n" </etc/pve/.members' 2>/dev/null | grep -q -F '"quorate":1'; then
-            say quorum
-        else
-            say on
-        fi
+        view=$(ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=${1%%=*}" -o "UserKnownHostsFile=$known" \
+            "root@$address" cat /etc/pve/.members 2>/dev/null | parse_members)
+        if is_quorate_view "$view"; then say quorum; else say on; fi
         return 0
     done
     say off
@@ -79,11 +71,6 @@ survey_nodes() {
     done
 }
 
-# get_vote_count LABEL: prints that number from the quorum status of corosync.
-get_vote_count() {
-    corosync-quorumtool -s 2>/dev/null | sed -n "s/^$1: *\([0-9]*\).*/\1/p"
-}
-
 is_among() {
     case " $2 " in *" $1 "*) ;; *) return 1 ;; esac
 }
@@ -91,9 +78,9 @@ is_among() {
 diagnose() {
     survey_nodes
     say "Node $here, cluster $cluster" "  up, with quorum:   ${quorate:- no other node}" "  up, no quorum:     ${on:- no other node}" \
-        "  off or unreachable:${off:- none}" "  votes:              $(get_vote_count 'Total votes') of $(get_vote_count 'Expected votes'); needed: $(get_vote_count Quorum)" \
+        "  off or unreachable:${off:- none}" "  votes:              $(get_votes total) of $(get_votes expected); needed: $(get_votes quorum)" \
         "  /etc/pve backup:    $(list_copies | tail -n 1 | grep . || say none)" ''
-    if has_quorum; then
+    if has_quorum "$cluster"; then
         say "This node has quorum: the cluster is working.${off:+ Start the nodes that are off:$off.}"
         return 0
     elif [ ! -e /etc/corosync/corosync.conf ] && [ -z "$quorate" ]; then
@@ -125,8 +112,8 @@ diagnose() {
 
 give_quorum() {
     survey_nodes
-    ! has_quorum || refuse 'this node has quorum.'
-    [ -n "$(get_vote_count 'Total votes')" ] || refuse 'corosync is not running on this node.' 'systemctl start corosync; journalctl -b -u corosync'
+    ! has_quorum "$cluster" || refuse 'this node has quorum.'
+    [ -n "$(get_votes total)" ] || refuse 'corosync is not running on this node.' 'systemctl start corosync; journalctl -b -u corosync'
     [ -z "$quorate" ] || refuse "the cluster already has quorum on$quorate. With two quorate parts, the same guests could run twice."
     for dead_node in "$@"; do
         is_among "$dead_node" "$off" || refuse "$dead_node is not off." 'A node that is up keeps running its guests, even if it is cut off. Power it off, or reconnect it.'
@@ -141,9 +128,9 @@ give_quorum() {
     done
     say "Continuing without $*. /etc/pve is writable and guests can start, until corosync restarts here. HA recovers its resources" \
         "from those nodes within minutes, unless they are frozen. A node that returns adopts this node's /etc/pve."
-    pvecm expected "$(get_vote_count 'Total votes')" || exit 1
+    pvecm expected "$(get_votes total)" || exit 1
     for _ in 1 2 3 4 5 6 7 8 9 10; do
-        ! has_quorum || { say 'This node has quorum.' "Next, if needed: sh dead_cluster.sh guests $1"; return 0; }
+        ! has_quorum "$cluster" || { say 'This node has quorum.' "Next, if needed: sh dead_cluster.sh guests $1"; return 0; }
         sleep 1
     done
     say 'There is no quorum yet. See: pvecm status' >&2
@@ -157,47 +144,21 @@ get_address_pattern() {
 
 # --- Guests of a node that is off
 
-# list_unreachable_disks CONFIGURATION: prints a guest's disks that this node cannot reach, because their storage is
-# local or restricted to other nodes (PVE/Storage/Plugin.pm, SHARED_STORAGE; PVE/Storage.pm, storage_check_node).
+# list_unreachable_disks CONFIGURATION: prints a guest's disks that this node cannot reach, on one line.
 list_unreachable_disks() {
-    { cat /etc/pve/storage.cfg 2>/dev/null; say '-- guest'; sed '/^\[/,$d' "$1"; } | awk -v node="$here" '
-        /^-- guest/ { is_guest = 1; next }
-        !is_guest && /^[a-z]+:/ { id = $2; if ($1 ~ /^(nfs|cifs|rbd|cephfs|iscsi|iscsidirect|glusterfs|zfs|drbd|pbs):$/) shared[id] }
-        !is_guest && $1 == "shared" && $2 == 1 { shared[id] }
-        !is_guest && $1 == "nodes" { $1 = ""; if (($0 " ") !~ ("[ ,;]" node "[ ,;]")) elsewhere[id] }
-        is_guest && /^(ide|sata|scsi|virtio|efidisk|tpmstate|rootfs|mp|unused)[0-9]*:/ && !/media=cdrom/ {
-            split($2, part, /[:,]/)
-            if (!(part[1] in shared) || part[1] in elsewhere) printf "%s ", part[1] ":" part[2]
-        }'
-}
-
-# get_ha_state vm|ct GUEST: prints the guest's requested HA state; nothing if it is no HA resource.
-get_ha_state() {
-    awk -v kind="$1:" -v id="$2" '
-        /^[^ \t#]/ { is_of = $1 == kind && $2 == id || $1 == kind id; if (is_of) state = "started" }
-        is_of && $1 == "state" { state = $2 }
-        END { if (state != "") print state }' /etc/pve/ha/resources.cfg 2>/dev/null
-}
-
-# read_json FILE PATH: prints one value of a JSON file; nothing if it is missing.
-read_json() {
-    [ ! -r "$1" ] || flatten_json <"$1" | awk -v path="$2" '$1 == path { print $2 }'
-}
-
-read_manager_status() {
-    read_json /etc/pve/ha/manager_status "$1"
+    list_migration_obstacles "$1" "$here" | awk '$1 ~ /^(local|unused|disk|bind)$/ { printf "%s ", $3 }'
 }
 
 # find_ha_blocker RESOURCE NODE: prints why HA will not recover a resource from a node that is off; nothing if it will.
 # PVE/HA/Manager.pm, manage: the resources of a node whose LRM is in mode "restart" are frozen, and they stay frozen
 # until that LRM is active again. A reboot sets this mode (PVE/HA/LRM.pm, shutdown_request).
 find_ha_blocker() {
-    case $(read_manager_status "/service_status/$1/state")-$(read_json "/etc/pve/nodes/$2/lrm_status" /mode) in
+    case $(get_ha_status "/service_status/$1/state")-$(get_lrm_mode "$2") in
         error-*) say 'it is in the error state' ;;
         recovery-*) say 'no node is eligible; see its HA group or rules' ;;
         fence-* | migrate-* | relocate-*) ;;
         *-restart | freeze-disarm | freeze-shutdown | freeze-maintenance) say "it is frozen until $2 returns" ;;
-        *) [ -z "$(read_manager_status /disarm/mode)" ] || say 'HA is disarmed (ha-manager crm-command arm-ha)' ;;
+        *) [ -z "$(get_disarm_mode)" ] || say 'HA is disarmed (ha-manager crm-command arm-ha)' ;;
     esac
 }
 
@@ -211,7 +172,7 @@ release_from_ha() {
 # is_release_pending: returns whether the HA manager still tracks a released resource on its old node.
 is_release_pending() {
     for pending_resource in $released; do
-        [ -z "$(read_manager_status "/service_status/$pending_resource/node")" ] || return 0
+        [ -z "$(get_ha_status "/service_status/$pending_resource/node")" ] || return 0
     done
     return 1
 }
@@ -221,18 +182,13 @@ is_release_pending() {
 # drops none.
 print_return_to_ha() {
     deadline=$(($(date +%s) + 150))
-    [ -z "$(read_manager_status /disarm/mode)" ] || deadline=0
+    [ -z "$(get_disarm_mode)" ] || deadline=0
     while is_release_pending && [ "$(date +%s)" -lt "$deadline" ]; do sleep 2; done
     if is_release_pending; then
         say "The HA manager still lists them on $from. Wait until it is armed and active (ha-manager status), and one more minute."
     fi
     say 'HA ignores these guests now. To return them to HA, which also starts them:'
     for resource in $released; do say "  ha-manager set $resource --state started"; done
-}
-
-# list_replica_nodes GUEST: prints the nodes that storage replication copies its disks to.
-list_replica_nodes() {
-    awk -v job="$1-" '/^local:/ { is_of = index($2, job) == 1 } is_of && $1 == "target" { printf "%s ", $2 }' /etc/pve/replication.cfg 2>/dev/null
 }
 
 # print_ha_recovery: prints what HA will do with guest $id. It does not check storages when it selects a node.
@@ -249,28 +205,27 @@ print_ha_recovery() {
 take_guests() {
     from=$1 released=''
     shift
-    has_quorum || refuse 'there is no quorum: /etc/pve cannot be changed. See: sh dead_cluster.sh'
+    has_quorum "$cluster" || refuse 'there is no quorum: /etc/pve cannot be changed. See: sh dead_cluster.sh'
     is_among "$from" "$(say "$nodes" | sed 's/=[^ ]*//g')" && [ "$from" != "$here" ] || refuse "$from is not one of the other nodes of $cluster."
     [ "$(get_node_state "$(say "$nodes" | tr ' ' '\n' | grep -e "^$from=")")" = off ] ||
         refuse "$from is up, and still runs its guests." 'Migrate them from that node: qm migrate, pct migrate.'
     for id in "$@"; do
-        [ -n "$(find "/etc/pve/nodes/$from" -name "$id.conf")" ] || refuse "$from has no guest $id."
+        [ "$(find_guest_node "$id")" = "$from" ] || refuse "$from has no guest $id."
     done
-    for conf in "/etc/pve/nodes/$from"/qemu-server/*.conf "/etc/pve/nodes/$from"/lxc/*.conf; do
-        [ -e "$conf" ] || continue
+    for conf in $(list_guest_configs "$from"); do
         id=${conf##*/} kind=${conf%/*} tool=qm
         id=${id%.conf} kind=${kind##*/}
         [ "$kind" = qemu-server ] || tool=pct
-        disks=$(list_unreachable_disks "$conf") replicas=$(list_replica_nodes "$id") since=''
+        disks=$(list_unreachable_disks "$conf") replicas=$(list_replication_targets "$id" | tr '\n' ' ') since=''
         if [ -n "$disks" ] && is_among "$here" "$replicas"; then
             disks='' since=', with its disks as they were at the last replication'
         fi
         # PVE/HA/Manager.pm: a disabled or ignored resource stays on its node; a stopped one moves, but is not started.
         guest_kind=vm
         [ "$tool" = qm ] || guest_kind=ct
-        requested=$(get_ha_state "$guest_kind" "$id") blocker=''
+        requested=$(get_requested_ha_state "$id") blocker=''
         case $requested in
-            started | enabled | stopped)
+            started | stopped)
                 blocker=$(find_ha_blocker "$guest_kind:$id" "$from")
                 [ -n "$blocker" ] || { print_ha_recovery && continue; }
                 say "$id  HA does not recover it: $blocker"
@@ -332,7 +287,7 @@ unpack() {
 restore() {
     find_copy "$1"
     list_files "$copy/config.db" | grep -q -x -e "4 nodes/$here" || refuse "the backup $1 has no node $here." 'First give this machine the name and address of the node that it replaces.'
-    ! has_quorum || refuse 'this node has quorum, and the other nodes would discard the backup as outdated.' "To restore single files: sh dead_cluster.sh unpack $1 FOLDER"
+    ! has_quorum "$cluster" || refuse 'this node has quorum, and the other nodes would discard the backup as outdated.' "To restore single files: sh dead_cluster.sh unpack $1 FOLDER"
     survey_nodes
     [ -z "$quorate" ] || refuse "the cluster is working on$quorate, with a complete /etc/pve. See: sh dead_cluster.sh"
     before=/root/dead_cluster.$(date -u +%Y-%m-%dT%H%M%SZ)
@@ -372,6 +327,118 @@ main() {
 }
 
 # --- Readers that all scripts of pvegen share
+
+# awk_guests: reads lines of the form PATH:TEXT, as from grep -H. It sets GuestNode, GuestType (qemu-server or lxc),
+# GuestId, Section and Key for the rules that follow it, leaves the value in $0, and skips all other lines. Section is
+# "-" for the current configuration, else the name in brackets: a snapshot, PENDING and so on (parse_vm_config in
+# PVE::QemuServer, parse_pct_config in PVE::LXC::Config).
+# shellcheck disable=SC2016 # awk text
+awk_guests='
+    !match($0, /^[^:]*\/(qemu-server|lxc)\/[0-9]+[.]conf:/) { next }
+    {
+        if (GuestPath != substr($0, 1, RLENGTH)) Section = "-"
+        GuestPath = substr($0, 1, RLENGTH)
+        $0 = substr($0, RLENGTH + 1)
+        GuestDepth = split(GuestPath, GuestParts, "/")
+        GuestNode = GuestParts[GuestDepth - 2]
+        GuestType = GuestParts[GuestDepth - 1]
+        GuestId = GuestParts[GuestDepth] + 0
+        sub(/[ \t\r]+$/, "")
+    }
+    /^\[[^ \t]+\]$/ { Section = substr($0, 2, length($0) - 2) }
+    !match($0, /^[a-z][a-z0-9_.-]*/) { next }
+    {
+        Key = substr($0, 1, RLENGTH)
+        sub(/^[a-z0-9_.-]*[ \t]*[:=][ \t]*/, "")
+    }
+'
+
+# awk_properties: defines functions for values of the form "SOURCE,NAME=VALUE,...". The source is the property without
+# a name, at any position, or has the name of the default key (parse_property_string in PVE::JSONSchema).
+awk_properties='
+    function get_property(text, name) {
+        if (!match("," text, "," name "=[^,]*")) return ""
+        return substr(text, RSTART + length(name) + 1, RLENGTH - length(name) - 2)
+    }
+    function get_source(text,    count, properties, number) {
+        count = split(text, properties, ",")
+        for (number = 1; number <= count; number++) {
+            text = properties[number]
+            if (sub(/^(file|volume|path|host|dirid)=/, "", text) || text ~ /^(mapping=.*|[^=]+)$/) return text
+        }
+        return ""
+    }
+    function is_true(text) { return tolower(text) ~ /^(1|on|yes|true)$/ }
+    function is_volume_key(key) { return key ~ /^((ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)[0-9]+|rootfs)$/ }
+'
+
+# print_guest_lines FILE...: prints the input of awk_guests for those of the files that exist. It fails if one of them
+# cannot be read.
+print_guest_lines() {
+    for guest_file in "$@"; do
+        shift
+        if [ -e "$guest_file" ]; then set -- "$@" "$guest_file"; fi
+    done
+    # The exit status of grep is 1 if there are no lines.
+    grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
+}
+
+# list_guest_configs NODE: prints the configuration files of the node's guests.
+list_guest_configs() {
+    find "/etc/pve/nodes/$1/qemu-server" "/etc/pve/nodes/$1/lxc" -name '*.conf' 2>/dev/null | sort
+}
+
+# find_guest_node VMID: prints the node that has the guest's configuration; nothing if there is no such guest.
+find_guest_node() {
+    for guest_config in /etc/pve/nodes/*/qemu-server/"$1.conf" /etc/pve/nodes/*/lxc/"$1.conf"; do
+        if [ -e "$guest_config" ]; then
+            guest_config=${guest_config%/*/*}
+            printf '%s\n' "${guest_config##*/}"
+        fi
+    done
+}
+
+# read_ha_resources: prints "SID STATE GROUP" for each resource, as in "vm:100 started -". STATE is the requested one;
+# "enabled" is an alias of the default, "started" (checked_resources_config).
+read_ha_resources() {
+    [ -r /etc/pve/ha/resources.cfg ] || return 0
+    awk "$awk_sections"'
+        { sid = SectionType ":" SectionId }
+        Key == "" { sids[++count] = sid }
+        !((sid, Key) in option) { option[sid, Key] = Value }
+        END {
+            for (number = 1; number <= count; number++) {
+                state = option[sids[number], "state"]
+                group = option[sids[number], "group"]
+                print sids[number], (state ~ /^(enabled)?$/ ? "started" : state), (group == "" ? "-" : group)
+            }
+        }' /etc/pve/ha/resources.cfg
+}
+
+# get_requested_ha_state VMID: prints the guest's configured state; nothing if it is not an HA resource.
+get_requested_ha_state() {
+    read_ha_resources | awk -v id="$1" '$1 == "vm:" id || $1 == "ct:" id { print $2 }'
+}
+
+# read_ha_status: prints the manager's status as flatten_json does. It fails if there is none, or it cannot be read.
+read_ha_status() {
+    read_json /etc/pve/ha/manager_status
+}
+
+# get_ha_status PATH: prints a value of the manager's status.
+get_ha_status() {
+    read_ha_status | select_value "$1"
+}
+
+# get_disarm_mode: prints "freeze" or "ignore" if HA is disarmed, or about to be.
+get_disarm_mode() {
+    get_ha_status /disarm/mode
+}
+
+# get_lrm_mode NODE: prints the mode of the node's resource manager, such as "active" or "restart", or nothing.
+get_lrm_mode() {
+    read_json "/etc/pve/nodes/$1/lrm_status" | select_value /mode
+}
 
 # flatten_json: converts the JSON on standard input to one "PATH VALUE" line for each scalar value.
 # {"a":{"b":["x y",2]}} becomes "/a/b/0 x y" and "/a/b/1 2". Spaces and slashes in keys become underscores. In strings
@@ -445,9 +512,263 @@ flatten_json() {
         END { exit !complete }'
 }
 
+# read_json FILE: prints the file as flatten_json does, or fails silently.
+read_json() {
+    # One read: in /etc/pve a second one may get the end of a newer version.
+    dd if="$1" bs=1M count=1 2>/dev/null | flatten_json
+}
+
+# select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
+select_value() {
+    sed -n "s|^$1 ||p"
+}
+
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.
 members() {
     tr -d ' \t\n' 2>/dev/null </etc/pve/.members
+}
+
+# awk_members: defines format_members(TEXT), which returns the records of parse_members. pmxcfs writes one flat object
+# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). They are told apart by their keys,
+# because a node may be named "cluster". A read that overlaps an update can repeat the last nodes.
+awk_members='
+    function get_member_field(object, key) {
+        if (!match(object, "\"" key "\":[^,{}]+")) return "-"
+        object = substr(object, RSTART + length(key) + 3, RLENGTH - length(key) - 3)
+        gsub(/"/, "", object)
+        return object == "" ? "-" : object
+    }
+    function format_members(text,    records, object, name, seen) {
+        gsub(/[ \t\r\n]/, "", text)
+        if (text ~ /^[{][^{]*"version":/) records = "version " get_member_field(text, "version") "\n"
+        while (match(text, /"[^"]*":[{][^{}]*[}]/)) {
+            object = substr(text, RSTART, RLENGTH)
+            text = substr(text, RSTART + RLENGTH)
+            name = substr(object, 2, index(object, "\":") - 2)
+            object = substr(object, length(name) + 4)
+            if (object ~ /"quorate":/)
+                records = records "cluster " get_member_field(object, "name") " " \
+                    get_member_field(object, "quorate") "\n"
+            else if (object ~ /"online":/ && !seen[name]++)
+                records = records "node " name " " get_member_field(object, "id") " " \
+                    get_member_field(object, "online") " " get_member_field(object, "ip") "\n"
+        }
+        return records
+    }
+'
+
+# parse_members <.MEMBERS: prints "version NUMBER", and in a cluster "cluster NAME QUORATE" and, for each member,
+# "node NAME ID ONLINE ADDRESS". QUORATE and ONLINE are 1 or 0. A value that is not known is "-".
+parse_members() {
+    awk "$awk_members"'{ text = text $0 } END { printf "%s", format_members(text) }'
+}
+
+# read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
+read_members() {
+    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+}
+
+# has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
+has_quorum() {
+    is_quorate_view "$(read_members)" "${1:-}"
+}
+
+# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node.
+is_quorate_view() {
+    while read -r view_kind view_name view_quorate; do
+        if [ "$view_kind $view_name $view_quorate" = "cluster ${2:-$view_name} 1" ]; then return 0; fi
+    done <<END
+$1
+END
+    return 1
+}
+
+# parse_votes <STATUS: reads the output of "corosync-quorumtool -s" or "pvecm status". It prints "expected VOTES",
+# "total VOTES", "quorum VOTES", "own VOTES FLAGS" and, if there is one, "qdevice VOTES". FLAGS are those of this node's
+# connection to the QDevice, such as A,V,NMW, or "-" (display_nodes_data in corosync-quorumtool.c).
+parse_votes() {
+    awk '
+        /^Expected votes:/ { print "expected", $3 }
+        /^Total votes:/ { print "total", $3 }
+        /^Quorum:/ { print "quorum", $2 }
+        $NF == "(local)" { print "own", $2, ($3 ~ /^(N?A,N?V,N?MW|NR)$/ ? $3 : "-") }
+        $1 ~ /^0(x0+)?$/ && $3 == "Qdevice" { print "qdevice", $2 }'
+}
+
+# read_votes: prints the records of parse_votes; nothing if corosync is not running. The options are those of pvecm.
+read_votes() {
+    corosync-quorumtool -siH 2>/dev/null | parse_votes
+}
+
+# get_votes expected|total|quorum|own: prints that number.
+get_votes() {
+    read_votes | awk -v kind="$1" '$1 == kind { print $2 }'
+}
+
+# list_migration_obstacles FILE NODE: prints what affects the move of the VM or container with this configuration file
+# to NODE, one line each:
+#   local KEY VOLUME      an attached disk is on a storage that is not shared with NODE
+#   unused KEY VOLUME     the same for an unused disk
+#   absent STORAGE        NODE does not have this storage, or it is disabled
+#   cd KEY SOURCE         a local ISO image or drive
+#   disk KEY PATH         a VM's raw disk that is not marked as shared
+#   bind KEY PATH         a container's bind or device mount point that is not marked as shared
+#   raw KEY PATH          a path that a container mounts through lxc.mount.entry; Proxmox VE does not check it
+#   device KEY SOURCE     a host device
+#   unmapped KEY MAPPING  the resource mapping has no entry for NODE
+#   clone KEY VOLUME      a linked clone on a local storage
+#   foreign KEY VOLUME    a local volume that belongs to another guest
+#   immobile KEY VOLUME   a local volume on a type of storage that Proxmox VE cannot migrate
+#   locked REASON         the guest is locked, for example by a backup
+#   snapshot NAME VOLUME  a snapshot that cannot be migrated
+#   offline REASON        a VM can be migrated only offline
+# The rules are those of PVE::QemuMigrate (prepare, scan_local_volumes), PVE::QemuMigrate::Helpers
+# (check_local_resources) and PVE::LXC::Migrate (prepare, phase1).
+list_migration_obstacles() {
+    {
+        read_storages | sed 's/^/storage /'
+        read_replication_jobs | sed 's/^/replication /'
+        for mapping_kind in pci usb directory; do
+            read_sections "/etc/pve/mapping/$mapping_kind.cfg" | sed "s/^/$mapping_kind /"
+        done
+        print_guest_lines "$1"
+    } | awk -v node="$2" "$awk_properties"'
+        $1 == "storage" {
+            type[$2] = $3
+            if (!$5 || $6 != "-" && !index("," $6 ",", "," node ",")) absent[$2] = 1; else if ($4) shared[$2] = 1
+        }
+        $1 == "replication" { is_replicated[$3] = has_replica[$3, $4] = 1 }
+        $1 ~ /^(pci|usb|directory)$/ && $4 == "map" && get_property($5, "node") == node { mapped[$1, $2] = 1 }
+        $1 == "pci" && $4 == "live-migration-capable" && $5 == 1 { migrates_live[$1, $2] = 1 }
+    '"$awk_guests$awk_obstacles"
+}
+
+# awk_obstacles: the rules of list_migration_obstacles for each option of the guest.
+# shellcheck disable=SC2016 # awk text
+awk_obstacles='
+    function report(line) { if (!reported[line]++) print line }
+    function report_offline(reason) { if (GuestType != "lxc") report("offline " reason) }
+    function is_medium(volume) {
+        return volume == "cdrom" || get_property($0, "media") == "cdrom" && volume !~ /^\/|cloudinit/
+    }
+    function is_foreign(volume) {
+        if (!match(volume, /[:\/](vm|subvol|base|basevol)-[0-9]+-[^\/]*$/)) return 0
+        return substr(volume, RSTART) !~ ("^.[a-z]+-" GuestId "-")
+    }
+    function check_mapping(kind, name) {
+        if (!mapped[kind, name]) report("unmapped " Key " " name)
+        if (!migrates_live[kind, name]) report_offline(Key)
+    }
+    function check_volume(volume, storage) {
+        if (is_medium(volume)) {
+            report("cd " Key " " volume)
+        } else if (volume ~ /^\//) {
+            if (!is_true(get_property($0, "shared"))) report((GuestType == "lxc" ? "bind " : "disk ") Key " " volume)
+        } else {
+            report((Key ~ /^unused/ ? "unused " : "local ") Key " " volume)
+            if (is_foreign(volume)) report("foreign " Key " " volume)
+            if (type[storage] !~ /^(dir|btrfs|zfspool|lvm|lvmthin)?$/ && !absent[storage])
+                report("immobile " Key " " volume)
+            if (volume ~ /base(vol)?-[0-9]+-[^\/]*\//) report("clone " Key " " volume)
+        }
+    }
+    function check_snapshot(volume, storage) {
+        if (volume ~ /^\//) return
+        if (is_medium(volume) || type[storage] !~ /^(zfspool|btrfs)$/ && volume !~ /[.]qcow2$/)
+            report("snapshot " Section " " volume)
+        else if (!has_replica[GuestId, node]) report_offline("snapshots")
+    }
+
+    { source = get_source($0); storage = substr(source, 1, index(source, ":") - 1) }
+    (is_volume_key(Key) || Key == "vmstate") && absent[storage] && !is_medium(source) { report("absent " storage) }
+    Section ~ /^(PENDING$|pve:|special:)/ { next }
+    is_volume_key(Key) && source !~ /^none$|cloudinit/ && !shared[storage] {
+        if (Section == "-") check_volume(source, storage); else check_snapshot(source, storage)
+    }
+    Section != "-" { next }
+    Key == "lock" { report("locked " $0) }
+    Key ~ /^(usb|hostpci)[0-9]+$/ && sub(/^mapping=/, "", source) {
+        check_mapping(Key ~ /^usb/ ? "usb" : "pci", source)
+        next
+    }
+    Key ~ /^virtiofs[0-9]+$/ { check_mapping("directory", source) }
+    Key ~ /^((usb|hostpci|serial|parallel|dev)[0-9]+|ivshmem)$/ && source !~ /^(spice|socket)$/ {
+        report("device " Key " " (source == "" ? $0 : source))
+    }
+    Key == "lxc.mount.entry" && /^\// { report("raw " Key " " $1) }
+    Key ~ /^(amd-sev|intel-tdx)$/ || Key == "vga" && get_property($0, "clipboard") == "vnc" { report_offline(Key) }
+    END { if (is_replicated[GuestId] && !has_replica[GuestId, node]) report_offline("replication") }
+'
+
+# awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
+# is empty on a header. An option without a value is a boolean that is set, and an empty line ends a section
+# (parse_config and check_value in PVE::SectionConfig). A header is "TYPE: ID". A mapping has only the ID, and gets the
+# type "id"; a metric server may have only "TYPE:" (parse_section_header in PVE::Mapping::PCI and PVE::Status::Plugin).
+# shellcheck disable=SC2016 # awk text
+awk_sections='
+    FNR == 1 || $0 == "" { SectionId = "" }
+    { sub(/[ \t\r]+$/, "") }
+    /^[ \t]*(#|$)/ || /^[ \t]/ && SectionId == "" { next }
+    /^[ \t]/ {
+        Key = Value = $0
+        sub(/^[ \t]+/, "", Key)
+        sub(/[ \t].*/, "", Key)
+        sub(/^[ \t]+[^ \t]+[ \t]*/, "", Value)
+        if (Value == "") Value = "1"
+    }
+    /^[^ \t]/ {
+        if ($0 !~ /^[^ \t:]+(:[ \t]*[^ \t]*)?$/) next
+        # A single word within a section that has a type is a stray line.
+        if ($0 !~ /:./ && SectionId != "" && SectionType != "id" && SectionType != SectionId) next
+        Key = Value = ""
+        SectionType = index($0, ":") ? tolower(substr($0, 1, index($0, ":") - 1)) : "id"
+        SectionId = $0 ""
+        sub(/^[^:]*:[ \t]*/, "", SectionId)
+        if (SectionId == "") SectionId = SectionType
+    }
+'
+
+# read_sections FILE: prints "ID TYPE" for each section, followed by "ID TYPE KEY VALUE" for each of its options. A
+# missing file has no sections.
+read_sections() {
+    [ -r "$1" ] || return 0
+    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+}
+
+# read_storages: prints the records of parse_storages for this cluster.
+read_storages() {
+    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+}
+
+# parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
+# NODES has commas, or is "-" for all nodes. Some types are always shared, and every node has the storage "local"
+# (parse_config in PVE::Storage::Plugin).
+parse_storages() {
+    awk "$awk_sections"'
+        Key == "" && !(SectionId in type) { ids[++count] = SectionId }
+        Key == "" { type[SectionId] = SectionType }
+        !((SectionId, Key) in option) { option[SectionId, Key] = Value }
+        END {
+            if (!("local" in type)) type[ids[++count] = "local"] = "dir"
+            for (number = 1; number <= count; number++) {
+                id = ids[number]
+                nodes = id == "local" ? "" : option[id, "nodes"]
+                gsub(/[ \t,;]+/, ",", nodes)
+                is_shared = type[id] ~ /^(iscsi|iscsidirect|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
+                if (option[id, "shared"] == "1") is_shared = 1
+                print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
+            }
+        }'
+}
+
+# read_replication_jobs: prints "JOB VMID TARGET" for each replication job (PVE::ReplicationConfig).
+read_replication_jobs() {
+    read_sections /etc/pve/replication.cfg | awk '$3 == "target" { print $1, substr($1, 1, index($1, "-") - 1), $4 }'
+}
+
+# list_replication_targets VMID: prints the nodes that the guest's disks are replicated to.
+list_replication_targets() {
+    read_replication_jobs | awk -v guest="$1" '$2 == guest { print $3 }'
 }
 
 main "$@"

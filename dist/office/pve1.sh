@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='500f397919b8a8911c907ee7a3cd0b5716763cdd72ac97bd36c086398686c986'
+digest='829f5058a5f43b3326eaf8098899c3a61c6b84f112251dfa0a658c3f127a971c'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -366,7 +366,7 @@ has_carrier() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating b328fdc3668f12f18e1c3524cf3151e527cddb61e3ef77ce54735e67fc0a1e34
+# CHAPTER creating 4dd4460798de8d77d6e95d7d9e56c8ef0c6013f524a7b6b5bf7dffff230ad4ec
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -404,8 +404,11 @@ ask_others() {
 # "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
 # several certificates belongs to a cluster. So does a described custom or ACME certificate, which follows the join.
 get_remote_cluster_state() {
-    if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
-        case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
+    if by_login=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
+        load_corosync_conf <<END
+$by_login
+END
+        if [ "$corosync_cluster" = "$cluster" ]; then echo in; else echo out; fi
         return 0
     fi
     by_web=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
@@ -1022,7 +1025,7 @@ list_boot_guests() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 d5703e38896d362a4bb319849fa7d1c4e9e454554d4dc2261108133d0563414f
+# RUNTIME 0.5.0 ifupdown2 fb2af14994d10119d56b3a453a111c09fb04009f6fe2e717e8eac529da37f7bb
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9213,7 +9216,7 @@ function refuse(text) {
 #   corosync_cluster  the name of the cluster
 #   corosync_nodes    the names of the nodes, on one line
 #   corosync_votes    the sum of their votes
-#   corosync_qdevice  the address of the QDevice, or nothing
+#   corosync_qdevice  the address of the QDevice; "-" if it has none, and nothing without a QDevice
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 # shellcheck disable=SC2034 # a script may not need all of them
@@ -9235,6 +9238,7 @@ load_corosync_conf() {
             cluster_name:*) corosync_cluster=$conf_value ;;
             host:*) corosync_qdevice=$conf_value ;;
             *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
+            'device{') conf_path=$conf_path/device corosync_qdevice=- ;;
             *'{') conf_path=$conf_path/${conf_line%?} ;;
             '}')
                 for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='95d883869b584fc807034c5674af8c6c8fd10a51d525c840b6fcbcd0e5cd6cab'
+digest='d016dbbe03a09690cad91ba35cf01269d884b576ca214d71697c340d2069c2f2'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -304,7 +304,7 @@ has_carrier() {
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages f247bbc3350d63397a8cd8571f4ce58eaec3ef69ec2d3856d4badd2892200d73
+# CHAPTER join-storages e900c1fb78ae71121a59743b0c54b77370ab309cb700b26251db30dc417fd4b9
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -331,8 +331,8 @@ warn_of_storage_changes() {
     for storage_id in local-lvm local-zfs local-btrfs; do
         if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
         if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
-        storage_nodes=$(get_member_value members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
-            cut -d '"' -f 2 | paste -s -d , -)
+        storage_nodes=$(get_member_value members |
+            parse_members | awk '$1 == "node" { printf "%s%s", (count++ ? "," : ""), $2 }')
         note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it: pvesm set $storage_id --nodes $storage_nodes"
     done
     show
@@ -341,12 +341,12 @@ warn_of_storage_changes() {
 # list_installer_storages: prints the IDs of the installer's storages that this node has, on one line.
 list_installer_storages() {
     if [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
-    awk '/^[a-z]+:/ && $2 ~ /^local-(lvm|zfs|btrfs)$/ { printf "%s ", $2 }' /etc/pve/storage.cfg
+    awk "$awk_sections"'Key == "" && SectionId ~ /^local-(lvm|zfs|btrfs)$/ { printf "%s ", SectionId }' /etc/pve/storage.cfg
 }
 
 # advise_keeping_storage ID WARNING: prints the warning, and how to define the storage in the cluster.
 advise_keeping_storage() {
-    if ! grep -q -E -e "^(lvmthin|zfspool|btrfs): *$1\$" /etc/pve/storage.cfg; then
+    if ! is_word "$(print_storage_options "$1" | sed -n 's/^type //p')" 'lvmthin zfspool btrfs'; then
         storage_command=$(format_pvesm_add "$1")
         note "also: $2 ""To keep the storage, run after the join: $storage_command"
         return 0
@@ -359,9 +359,8 @@ END
 
 # print_storage_options ID: prints "type TYPE", then "KEY VALUE" for each option of the storage except its nodes.
 print_storage_options() {
-    awk -v id="$1" '
-        /^[a-z]+:/ { is_wanted = $2 == id; if (is_wanted) print "type", substr($1, 1, length($1) - 1); next }
-        is_wanted && /^[ \t]+[a-z]/ && $1 != "nodes" { print $1, (NF > 1 ? $2 : 1) }' /etc/pve/storage.cfg
+    awk -v id="$1" "$awk_sections"'
+        SectionId == id && Key != "nodes" { print (Key == "" ? "type " SectionType : Key " " Value) }' /etc/pve/storage.cfg
 }
 
 # format_storage_table ID: prints the storage as a table of the description, restricted to this node.
@@ -383,7 +382,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 224a259f701d0854c658537bf56e1ccc5ce53f1c83d4327d3b96e805ac8464fd
+# CHAPTER joining 8aaa545d83a919846141d3fe138aa76a711b05256174e3c9784a579f99d59f9d
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -440,8 +439,8 @@ list_data_lost_by_join() {
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')' 2>/dev/null
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
-    grep -s -H -E -e '^[a-z]+:' storage.cfg | grep -v -E -e ': *local(-lvm|-zfs|-btrfs)?$'
-    grep -s -H -E -e '^[a-z]+:' user.cfg | grep -v -e ':user:root@pam:'
+    read_storages | awk '$1 !~ /^local(-lvm|-zfs|-btrfs)?$/ { print "storage.cfg:" $2 ": " $1 }'
+    read_user_entries | sed -e '/^user:root@pam:/d' -e 's/^/user.cfg:/'
     grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
@@ -467,10 +466,15 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
-        # The member's corosync.conf is replaced by one line "ringNUMBER ADDRESS" for each link.
+        # The member's files are replaced by "ringNUMBER ADDRESS", "qdevice yes" and "storage ID NODES".
         member_said=$(
-            printf '%s\n' "$member_said" | grep -v -e '^corosync.conf '
-            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | print_corosync_links | sed 's/^[^ ]* /ring/'
+            printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
+            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | {
+                load_corosync_conf
+                printf '%s' "$corosync_links" | sed 's/^[^ ]* /ring/'
+                if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
+            }
+            get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
         )
         answer=in
         return 0
@@ -500,10 +504,8 @@ date '+time %s'
 dpkg-query -W -f 'version \${Version}\\n' pve-manager 2>/dev/null || rpm -q --qf 'version %{VERSION}\\n' pve-manager
 echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed 's/^/corosync.conf /' /etc/pve/corosync.conf
-sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
-awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 } END {
-    for (id in nodes) if (id ~ /^local-/) print "storage", id, nodes[id] }' /etc/pve/storage.cfg 2>/dev/null
+awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END
@@ -518,14 +520,23 @@ judge_member() {
     seconds=$(get_member_value time)
     seconds=$(($(date +%s) - ${seconds:-0}))
     ids_here=$(grep -h -o -E -e '^[0-9a-f]{32}$|AAAA[^ ]+' /etc/machine-id "$ssh_dir"/ssh_host_*_key.pub)
+    member_facts=$(printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
+        $1 == "members" {
+            for (count = split(format_members($0), records, "\n"); count > 0; count--) {
+                $0 = records[count]
+                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
+                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
+                if ($1 == "node" && $4 == 0) printf "offline-member "
+            }
+        }')
     wrong=''
-    if ! member_state_matches "\"cluster\":{\"name\":\"$cluster\""; then
+    if ! is_word same-cluster "$member_facts"; then
         wrong="$join_member is not in cluster $cluster" wrong_do="Apply the script of $join_member first: it creates or joins the cluster."
-    elif ! member_state_matches '"quorate":1'; then
+    elif ! is_word quorum "$member_facts"; then
         wrong="$join_member has no quorum, so it cannot add a node" wrong_do="See on $join_member: pvecm status. If it is waiting for $node after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode $node; then run apply here again."
-    elif member_state_matches "\"$node\":{[^}]*\"online\":1"; then
+    elif is_word listed-online "$member_facts"; then
         wrong="the cluster already lists $node as online, but this node is not a member" wrong_do="Another machine may have this name. To see its address, run on $join_member: cat /etc/pve/.members. In that case rename one of the two, and remove nothing from the cluster. If $node has only just been powered off, wait until the cluster shows it as offline, then run apply here again."
-    elif member_state_matches "\"$node\":{"; then
+    elif is_word listed "$member_facts"; then
         wrong="the cluster already lists $node, but this node is not a member" wrong_do="If this machine replaces a dead node, save that node's guests first: pvegen diff --runbook DIR --replaced $node. If an earlier join was interrupted, run on $join_member: pvecm delnode $node; then run apply here again. (Ignore \"Could not kill node\": the node is removed anyway.)"
     elif member_state_matches "/etc/pve/nodes/$node/.*conf"; then
         wrong="$join_member still has guests of an earlier $node" wrong_do="This node would take them over without their disks. On $join_member, move their configuration files to a node that has the disks, or out of /etc/pve: /etc/pve/nodes/$node/*/*.conf. If this machine replaces a dead node: pvegen diff --runbook DIR --replaced $node"
@@ -534,7 +545,7 @@ judge_member() {
     # pvecm detects this only after the member may already have added the node.
     elif [ "${links_there:-$own_links}" != "$own_links" ]; then
         wrong="the cluster of $join_member has the links $links_there, but this node has $own_links" wrong_do='The links of a running cluster must be changed in a separate procedure, for all nodes at once, after every node has its new addresses. To generate its script: pvegen diff --runbook DIR. Alternatively, describe the current links.'
-    elif member_state_matches '"online":0'; then
+    elif is_word offline-member "$member_facts"; then
         wrong='a node of the cluster is offline' wrong_do='Only one node can join at a time: wait until the other join has finished, or start the missing node first. See on the member: pvecm nodes'
     elif member_state_matches 'qdevice yes'; then
         wrong="the cluster of $join_member has a QDevice, which must be removed before a node joins" wrong_do="Run on $join_member: pvecm qdevice remove; then run apply here again. After the last join: pvecm qdevice setup, with the same address as before."
@@ -576,7 +587,12 @@ describe_finish_join() {
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
 holds_join_lock() {
-    grep -q -s -E -e "^($node|group:pvegen-join:[^:]*:$node:.*)\$" /etc/pve/priv/pvegen-join/node /etc/pve/user.cfg
+    lock_owner=''
+    read -r lock_owner 2>/dev/null </etc/pve/priv/pvegen-join/node
+    if [ "$lock_owner" = "$node" ]; then return 0; fi
+    [ -r /etc/pve/user.cfg ] && awk -F : -v node="$node" "$awk_users"'
+        $1 == "group" && $2 == "pvegen-join" && $4 "" == node { found = 1 }
+        END { exit !found }' /etc/pve/user.cfg
 }
 
 # --- State-changing functions of a join, on this node and on the member
@@ -1319,10 +1335,94 @@ list_boot_guests() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-awk_sections 8ab4cce1d01b55ca3fa9a02abd1a201908f4db831310195ff7860b475b5955ae
+
+# awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
+# is empty on a header. An option without a value is a boolean that is set, and an empty line ends a section
+# (parse_config and check_value in PVE::SectionConfig). A header is "TYPE: ID". A mapping has only the ID, and gets the
+# type "id"; a metric server may have only "TYPE:" (parse_section_header in PVE::Mapping::PCI and PVE::Status::Plugin).
+# shellcheck disable=SC2016 # awk text
+awk_sections='
+    FNR == 1 || $0 == "" { SectionId = "" }
+    { sub(/[ \t\r]+$/, "") }
+    /^[ \t]*(#|$)/ || /^[ \t]/ && SectionId == "" { next }
+    /^[ \t]/ {
+        Key = Value = $0
+        sub(/^[ \t]+/, "", Key)
+        sub(/[ \t].*/, "", Key)
+        sub(/^[ \t]+[^ \t]+[ \t]*/, "", Value)
+        if (Value == "") Value = "1"
+    }
+    /^[^ \t]/ {
+        if ($0 !~ /^[^ \t:]+(:[ \t]*[^ \t]*)?$/) next
+        # A single word within a section that has a type is a stray line.
+        if ($0 !~ /:./ && SectionId != "" && SectionType != "id" && SectionType != SectionId) next
+        Key = Value = ""
+        SectionType = index($0, ":") ? tolower(substr($0, 1, index($0, ":") - 1)) : "id"
+        SectionId = $0 ""
+        sub(/^[^:]*:[ \t]*/, "", SectionId)
+        if (SectionId == "") SectionId = SectionType
+    }
+'
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-read_storages 6e4d2f3385911d15dda773765fcfdcd9a483262aea0f2ee22d5de0f57872ba35
+
+# read_storages: prints the records of parse_storages for this cluster.
+read_storages() {
+    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-parse_storages 22c9b2d008f9e84e6c609cd950fc6afcd34c1f4b8bab4d705d5ae3e0431830f9
+
+# parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
+# NODES has commas, or is "-" for all nodes. Some types are always shared, and every node has the storage "local"
+# (parse_config in PVE::Storage::Plugin).
+parse_storages() {
+    awk "$awk_sections"'
+        Key == "" && !(SectionId in type) { ids[++count] = SectionId }
+        Key == "" { type[SectionId] = SectionType }
+        !((SectionId, Key) in option) { option[SectionId, Key] = Value }
+        END {
+            if (!("local" in type)) type[ids[++count] = "local"] = "dir"
+            for (number = 1; number <= count; number++) {
+                id = ids[number]
+                nodes = id == "local" ? "" : option[id, "nodes"]
+                gsub(/[ \t,;]+/, ",", nodes)
+                is_shared = type[id] ~ /^(iscsi|iscsidirect|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
+                if (option[id, "shared"] == "1") is_shared = 1
+                print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
+            }
+        }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-awk_users 3e0b79d7411557b47e3e344d358588d55264047901bc7b1d2caccacf9a89f370
+
+# awk_users: skips all lines that are not entries. For the rules that follow it, $0 is "TYPE:FIELD:FIELD..." without the
+# blanks around the fields, and without a user's second factor (parse_user_config in PVE::AccessControl).
+# shellcheck disable=SC2016 # awk text
+awk_users='
+    /[ \t\r]/ { gsub(/[ \t\r]*:[ \t\r]*/, ":"); gsub(/^[ \t]+|[ \t\r]+$/, "") }
+    !/^(user|token|group|role|pool|acl):/ { next }
+    match($0, /^[^:]*:[^:]*:[^:]*:[^:]*:[^:]*:[^:]*:[^:]*:[^:]*:/) { $0 = substr($0, 1, RLENGTH - 1) }
+'
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-read_user_entries e3b0d1d3c5ffc5059e37edb3b2a24f940408d907f79b3a8851c3245e26dc07f1
+
+# read_user_entries: prints the entries of awk_users for this cluster.
+read_user_entries() {
+    [ -r /etc/pve/user.cfg ] || return 0
+    awk "$awk_users"'{ print }' /etc/pve/user.cfg
+}
+
+# ---------------------------------------------------------------------------
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 d5703e38896d362a4bb319849fa7d1c4e9e454554d4dc2261108133d0563414f
+# RUNTIME 0.5.0 ifupdown2 fb2af14994d10119d56b3a453a111c09fb04009f6fe2e717e8eac529da37f7bb
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9513,7 +9613,7 @@ function refuse(text) {
 #   corosync_cluster  the name of the cluster
 #   corosync_nodes    the names of the nodes, on one line
 #   corosync_votes    the sum of their votes
-#   corosync_qdevice  the address of the QDevice, or nothing
+#   corosync_qdevice  the address of the QDevice; "-" if it has none, and nothing without a QDevice
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 # shellcheck disable=SC2034 # a script may not need all of them
@@ -9535,6 +9635,7 @@ load_corosync_conf() {
             cluster_name:*) corosync_cluster=$conf_value ;;
             host:*) corosync_qdevice=$conf_value ;;
             *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
+            'device{') conf_path=$conf_path/device corosync_qdevice=- ;;
             *'{') conf_path=$conf_path/${conf_line%?} ;;
             '}')
                 for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do

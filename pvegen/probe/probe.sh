@@ -215,9 +215,7 @@ print_cluster_objects() {
     [ ! -r /etc/pve/firewall/cluster.fw ] ||
         sed -e 's/[[:blank:]]*#.*//' -e '/^$/d' -e 's/^/firewall /' /etc/pve/firewall/cluster.fw
     print_options option datacenter /etc/pve/datacenter.cfg
-    # The field after a user's comment holds a second factor.
-    [ ! -r /etc/pve/user.cfg ] ||
-        cut -d : -f 1-8 /etc/pve/user.cfg | sed -n -E 's/^(user|token|group|role|pool|acl):/account &/p'
+    read_user_entries | sed 's/^/account /'
     # High availability, notifications and so on.
     for file in ha/resources.cfg ha/groups.cfg ha/rules.cfg status.cfg notifications.cfg replication.cfg mapping/pci.cfg \
         mapping/usb.cfg mapping/directory.cfg sdn/controllers.cfg sdn/ipams.cfg sdn/dns.cfg sdn/zones.cfg sdn/vnets.cfg \
@@ -233,14 +231,18 @@ print_other_files() {
         case ${file#/etc/pve/} in
             storage.cfg | domains.cfg | jobs.cfg | datacenter.cfg | user.cfg | status.cfg | notifications.cfg | replication.cfg | \
                 sdn/[cidvz]*.cfg | sdn/subnets.cfg) continue ;;
-            {{ section_files }}) shown=sections ;;
+            {{ section_files }})
+                read_sections "$file" | awk -v file="$file" '
+                    NF == 2 && $2 != "id" { names = names " " $1 }
+                    END { if (names != "") print "other", file names }'
+                continue
+                ;;
             local/config) shown=options ;;
             *) shown='' ;;
         esac
         [ ! -r "$file" ] || awk -v file="$file" -v shown="$shown" '
             /^acme(domain[0-5])?:/ || !/^[a-z][a-z0-9_-]*: *[^ ]/ { next }
             { found = 1 }
-            shown == "sections" { names = names " " $2 }
             shown == "options" { names = names " " substr($0, 1, index($0, ":") - 1) }
             END { if (found) print "other", file names }' "$file"
     done
@@ -253,7 +255,7 @@ print_acme() {
         name=${file##*/}
         case $name in _deactivated_* | *[!A-Za-z0-9_-]*) continue ;; *) fact acme account "$name" ;; esac
         grep -o -E -e '"(directory|tos)" *: *"[^"]*"' -e '"mailto:[^"]*"' "$file" | tr -d '"' | sed 's/ *: */ /; s/^/ /' |
-            print_options "acme account $name" sections - priv/acme
+            print_options "acme account $name" words - priv/acme
         for folder in /usr/local/share/ca-certificates /etc/pki/ca-trust/source/anchors; do
             sed -n "/BEGIN CERTIFICATE/,/END CERTIFICATE/s/^/acme ca $name /p" "$folder/pvegen-acme-$name.crt" 2>/dev/null
         done
@@ -446,7 +448,9 @@ get_stable_name() {
 # harmless options only. PATH may be "-". FILE is its name in $harmless_options, by default the path below /etc/pve.
 print_options() {
     [ "$3" = - ] || [ -r "$3" ] || return 0
-    HARMLESS=$harmless_options awk -v Prefix="$1" -v Syntax="$2" -v File="${4:-${3#/etc/pve/}}" "$awk_options" "$3"
+    case $2 in sections) syntax_rules=$awk_sections ;; *) syntax_rules='' ;; esac
+    HARMLESS=$harmless_options awk -v Prefix="$1" -v Syntax="$2" -v File="${4:-${3#/etc/pve/}}" \
+        "$syntax_rules$awk_options" "$3"
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text

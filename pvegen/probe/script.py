@@ -8,6 +8,7 @@ from pathlib import Path
 
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell.awk import quote_awk_program
+from pvegen.shell.library import insert_library
 
 _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
 
@@ -23,4 +24,5 @@ def build_probe_script() -> str:
     harmless_options = "\n".join(format_harmless_options(declaration["files"]))
     template = template.replace("{{ harmless_options }}", shlex.quote(harmless_options))
     template = template.replace("{{ section_files }}", " | ".join(declaration["section-files"]))
+    template = insert_library(template, before="main() {")
     return _AWK_FILES.sub(lambda found: quote_awk_program(*re.findall(r'"([^"]+)"', found[1])), template)

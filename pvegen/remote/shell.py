@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
 
+from pvegen.shell.library import link_library
 from pvegen.shell.quote import quote_word, remove_internal_markers
 
 _PROGRAMS = Path(__file__).parent / "programs"
@@ -19,7 +20,8 @@ def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables
     # Output from .bashrc may not end with a newline.
     lines = ["echo", *(f"{name}={remove_internal_markers(quote_word(value))}" for name, value in variables.items())]
     lines += [f"set -- {remove_internal_markers(quote_word(list(arguments)))}"] if arguments else []
-    return "\n".join([*lines, *map(_read_remote_shell_file, names)])
+    programs = "\n".join(map(_read_remote_shell_file, names))
+    return "\n".join([*lines, link_library(programs) + programs])
 
 
 @cache

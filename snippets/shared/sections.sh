@@ -18,6 +18,8 @@ awk_sections='
     }
     /^[^ \t]/ {
         if ($0 !~ /^[^ \t:]+(:[ \t]*[^ \t]*)?$/) next
+        # A single word within a section that has a type is a stray line.
+        if ($0 !~ /:./ && SectionId != "" && SectionType != "id" && SectionType != SectionId) next
         Key = Value = ""
         SectionType = index($0, ":") ? tolower(substr($0, 1, index($0, ":") - 1)) : "id"
         SectionId = $0 ""

@@ -52,4 +52,4 @@ def test_joining_node_reads_the_links_of_the_member(tmp_path: Path) -> None:
 ssh_to() {{ printf '%s\\n' "$2" | grep corosync.conf | sh; }}
 ask_member && echo "$member_said"
 """
-    assert run_runtime(commands).splitlines() == ["ring0 10.0.0.1", "ring1 fd00::1"]
+    assert run_runtime(commands).splitlines() == ["ring0 10.0.0.1", "ring1 fd00::1", "qdevice yes"]

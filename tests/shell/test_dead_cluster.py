@@ -93,7 +93,7 @@ class MockNode:
         patterns = "|".join(f"10.0.0.{name[-1]}" for name in off) or "none"
         self.mock("ping", f"for to; do :; done; case $to in {patterns}) exit 1 ;; esac")
         self.mock("ssh-keyscan", "exit 1")
-        self.mock("ssh", f"echo '\"quorate\":{int(quorate)}'")
+        self.mock("ssh", f"echo '{self._format_members(int(quorate))}'")
 
     def create_database(self, path: str, files: dict[str, bytes]) -> None:
         """Creates a pmxcfs database with these files (sql_create_db in database.c)."""

@@ -123,8 +123,8 @@ FORMS = [
 
 @pytest.mark.parametrize("awk", AWKS)
 def test_the_probe_and_the_import_agree_on_the_forms_of_values(tmp_path: Path, awk: str) -> None:
-    files = {name: "".join(f"\t{o} {v}\n" for file, o, v, _ in FORMS if file == name) for name, *_ in FORMS}
-    values = [line.split()[-1] for line in run_probe(tmp_path, files, awk).splitlines()]
+    files = {name: "a: b\n" + "".join(f"\t{o} {v}\n" for file, o, v, _ in FORMS if file == name) for name, *_ in FORMS}
+    values = [line.split()[-1] for line in run_probe(tmp_path, files, awk).splitlines() if line[-5:] != " a: b"]
     assert values == [value if harmless else HIDDEN for _, _, value, harmless in FORMS]
     assert [is_harmless(*case[:3]) for case in FORMS] == [case[3] for case in FORMS]
 

@@ -24,7 +24,9 @@ def generate_sections(dice: random.Random) -> tuple[str, list[str]]:
         records.append(f"{name} {kind}")
         for key in dice.sample(["shared", "nodes", "comment", "prune-backups"], dice.randrange(5)):
             value = dice.choice(["", "0", "a,b", "dir: x", "two  words # \\t 'q'"])
-            lines += dice.choice([[], [], ["# dir: no"], ["\t#shared 1"], [" \t"]])
+            lines += dice.choice(
+                [[], [], ["# dir: no"], ["\t#shared 1"], [" \t"], ["stray words"], ["stray"] * (kind != "id")]
+            )
             lines.append(dice.choice(["\t", "   "]) + key + dice.choice([" ", "\t "]) + value)
             records.append(f"{name} {kind} {key} {value or 1}")
         lines += dice.choice([[""], ["", ""], ["", "\tshared 1", ""]])

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages f247bbc3350d63397a8cd8571f4ce58eaec3ef69ec2d3856d4badd2892200d73
+# CHAPTER join-storages e900c1fb78ae71121a59743b0c54b77370ab309cb700b26251db30dc417fd4b9
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -28,8 +28,8 @@ warn_of_storage_changes() {
     for storage_id in local-lvm local-zfs local-btrfs; do
         if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
         if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
-        storage_nodes=$(get_member_value members | grep -o -E -e '"[^"]*":[{]"(id|online)"' |
-            cut -d '"' -f 2 | paste -s -d , -)
+        storage_nodes=$(get_member_value members |
+            parse_members | awk '$1 == "node" { printf "%s%s", (count++ ? "," : ""), $2 }')
         note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it: pvesm set $storage_id --nodes $storage_nodes"
     done
     show
@@ -38,12 +38,12 @@ warn_of_storage_changes() {
 # list_installer_storages: prints the IDs of the installer's storages that this node has, on one line.
 list_installer_storages() {
     if [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
-    awk '/^[a-z]+:/ && $2 ~ /^local-(lvm|zfs|btrfs)$/ { printf "%s ", $2 }' /etc/pve/storage.cfg
+    awk "$awk_sections"'Key == "" && SectionId ~ /^local-(lvm|zfs|btrfs)$/ { printf "%s ", SectionId }' /etc/pve/storage.cfg
 }
 
 # advise_keeping_storage ID WARNING: prints the warning, and how to define the storage in the cluster.
 advise_keeping_storage() {
-    if ! grep -q -E -e "^(lvmthin|zfspool|btrfs): *$1\$" /etc/pve/storage.cfg; then
+    if ! is_word "$(print_storage_options "$1" | sed -n 's/^type //p')" 'lvmthin zfspool btrfs'; then
         storage_command=$(format_pvesm_add "$1")
         note "also: $2 ""To keep the storage, run after the join: $storage_command"
         return 0
@@ -56,9 +56,8 @@ END
 
 # print_storage_options ID: prints "type TYPE", then "KEY VALUE" for each option of the storage except its nodes.
 print_storage_options() {
-    awk -v id="$1" '
-        /^[a-z]+:/ { is_wanted = $2 == id; if (is_wanted) print "type", substr($1, 1, length($1) - 1); next }
-        is_wanted && /^[ \t]+[a-z]/ && $1 != "nodes" { print $1, (NF > 1 ? $2 : 1) }' /etc/pve/storage.cfg
+    awk -v id="$1" "$awk_sections"'
+        SectionId == id && Key != "nodes" { print (Key == "" ? "type " SectionType : Key " " Value) }' /etc/pve/storage.cfg
 }
 
 # format_storage_table ID: prints the storage as a table of the description, restricted to this node.

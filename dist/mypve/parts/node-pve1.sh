@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b5e8735acc8d538ff1daf686bfd81e739403ad26a3dc60b2e668cf7bcf975a25'
+digest='329ba2aafe21c9379356de07eb37a3fda8ff24081fde48ddf72ec8a5f885a05e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2a5d5cbfd2bfe902cb56017ede6b1bf90ba6c30f9d8f0f03315c5b90572349eb'
+digest='7780816af1d6c6a4fa97860b0e1b56a893f2fd96af406c2ba9c5372916db5d6f'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

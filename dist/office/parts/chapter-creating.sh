@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating b328fdc3668f12f18e1c3524cf3151e527cddb61e3ef77ce54735e67fc0a1e34
+# CHAPTER creating 4dd4460798de8d77d6e95d7d9e56c8ef0c6013f524a7b6b5bf7dffff230ad4ec
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -38,8 +38,11 @@ ask_others() {
 # "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
 # several certificates belongs to a cluster. So does a described custom or ACME certificate, which follows the join.
 get_remote_cluster_state() {
-    if by_login=$(ssh_to "$1" 'cat /etc/pve/corosync.conf /etc/corosync/corosync.conf; :' 2>&1); then
-        case $by_login in *"cluster_name: $cluster$line_break"*) echo in ;; *) echo out ;; esac
+    if by_login=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
+        load_corosync_conf <<END
+$by_login
+END
+        if [ "$corosync_cluster" = "$cluster" ]; then echo in; else echo out; fi
         return 0
     fi
     by_web=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 224a259f701d0854c658537bf56e1ccc5ce53f1c83d4327d3b96e805ac8464fd
+# CHAPTER joining 8aaa545d83a919846141d3fe138aa76a711b05256174e3c9784a579f99d59f9d
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -57,8 +57,8 @@ list_data_lost_by_join() {
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')' 2>/dev/null
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
-    grep -s -H -E -e '^[a-z]+:' storage.cfg | grep -v -E -e ': *local(-lvm|-zfs|-btrfs)?$'
-    grep -s -H -E -e '^[a-z]+:' user.cfg | grep -v -e ':user:root@pam:'
+    read_storages | awk '$1 !~ /^local(-lvm|-zfs|-btrfs)?$/ { print "storage.cfg:" $2 ": " $1 }'
+    read_user_entries | sed -e '/^user:root@pam:/d' -e 's/^/user.cfg:/'
     grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
@@ -84,10 +84,15 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
-        # The member's corosync.conf is replaced by one line "ringNUMBER ADDRESS" for each link.
+        # The member's files are replaced by "ringNUMBER ADDRESS", "qdevice yes" and "storage ID NODES".
         member_said=$(
-            printf '%s\n' "$member_said" | grep -v -e '^corosync.conf '
-            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | print_corosync_links | sed 's/^[^ ]* /ring/'
+            printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
+            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | {
+                load_corosync_conf
+                printf '%s' "$corosync_links" | sed 's/^[^ ]* /ring/'
+                if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
+            }
+            get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
         )
         answer=in
         return 0
@@ -117,10 +122,8 @@ date '+time %s'
 dpkg-query -W -f 'version \${Version}\\n' pve-manager 2>/dev/null || rpm -q --qf 'version %{VERSION}\\n' pve-manager
 echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed 's/^/corosync.conf /' /etc/pve/corosync.conf
-sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
-awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 } END {
-    for (id in nodes) if (id ~ /^local-/) print "storage", id, nodes[id] }' /etc/pve/storage.cfg 2>/dev/null
+awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END
@@ -135,14 +138,23 @@ judge_member() {
     seconds=$(get_member_value time)
     seconds=$(($(date +%s) - ${seconds:-0}))
     ids_here=$(grep -h -o -E -e '^[0-9a-f]{32}$|AAAA[^ ]+' /etc/machine-id "$ssh_dir"/ssh_host_*_key.pub)
+    member_facts=$(printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
+        $1 == "members" {
+            for (count = split(format_members($0), records, "\n"); count > 0; count--) {
+                $0 = records[count]
+                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
+                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
+                if ($1 == "node" && $4 == 0) printf "offline-member "
+            }
+        }')
     wrong=''
-    if ! member_state_matches "\"cluster\":{\"name\":\"$cluster\""; then
+    if ! is_word same-cluster "$member_facts"; then
         wrong="$join_member is not in cluster $cluster" wrong_do="Apply the script of $join_member first: it creates or joins the cluster."
-    elif ! member_state_matches '"quorate":1'; then
+    elif ! is_word quorum "$member_facts"; then
         wrong="$join_member has no quorum, so it cannot add a node" wrong_do="See on $join_member: pvecm status. If it is waiting for $node after an interrupted join: pvecm expected 1; sleep 3; pvecm delnode $node; then run apply here again."
-    elif member_state_matches "\"$node\":{[^}]*\"online\":1"; then
+    elif is_word listed-online "$member_facts"; then
         wrong="the cluster already lists $node as online, but this node is not a member" wrong_do="Another machine may have this name. To see its address, run on $join_member: cat /etc/pve/.members. In that case rename one of the two, and remove nothing from the cluster. If $node has only just been powered off, wait until the cluster shows it as offline, then run apply here again."
-    elif member_state_matches "\"$node\":{"; then
+    elif is_word listed "$member_facts"; then
         wrong="the cluster already lists $node, but this node is not a member" wrong_do="If this machine replaces a dead node, save that node's guests first: pvegen diff --runbook DIR --replaced $node. If an earlier join was interrupted, run on $join_member: pvecm delnode $node; then run apply here again. (Ignore \"Could not kill node\": the node is removed anyway.)"
     elif member_state_matches "/etc/pve/nodes/$node/.*conf"; then
         wrong="$join_member still has guests of an earlier $node" wrong_do="This node would take them over without their disks. On $join_member, move their configuration files to a node that has the disks, or out of /etc/pve: /etc/pve/nodes/$node/*/*.conf. If this machine replaces a dead node: pvegen diff --runbook DIR --replaced $node"
@@ -151,7 +163,7 @@ judge_member() {
     # pvecm detects this only after the member may already have added the node.
     elif [ "${links_there:-$own_links}" != "$own_links" ]; then
         wrong="the cluster of $join_member has the links $links_there, but this node has $own_links" wrong_do='The links of a running cluster must be changed in a separate procedure, for all nodes at once, after every node has its new addresses. To generate its script: pvegen diff --runbook DIR. Alternatively, describe the current links.'
-    elif member_state_matches '"online":0'; then
+    elif is_word offline-member "$member_facts"; then
         wrong='a node of the cluster is offline' wrong_do='Only one node can join at a time: wait until the other join has finished, or start the missing node first. See on the member: pvecm nodes'
     elif member_state_matches 'qdevice yes'; then
         wrong="the cluster of $join_member has a QDevice, which must be removed before a node joins" wrong_do="Run on $join_member: pvecm qdevice remove; then run apply here again. After the last join: pvecm qdevice setup, with the same address as before."
@@ -193,7 +205,12 @@ describe_finish_join() {
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
 holds_join_lock() {
-    grep -q -s -E -e "^($node|group:pvegen-join:[^:]*:$node:.*)\$" /etc/pve/priv/pvegen-join/node /etc/pve/user.cfg
+    lock_owner=''
+    read -r lock_owner 2>/dev/null </etc/pve/priv/pvegen-join/node
+    if [ "$lock_owner" = "$node" ]; then return 0; fi
+    [ -r /etc/pve/user.cfg ] && awk -F : -v node="$node" "$awk_users"'
+        $1 == "group" && $2 == "pvegen-join" && $4 "" == node { found = 1 }
+        END { exit !found }' /etc/pve/user.cfg
 }
 
 # --- State-changing functions of a join, on this node and on the member

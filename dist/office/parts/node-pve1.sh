@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='500f397919b8a8911c907ee7a3cd0b5716763cdd72ac97bd36c086398686c986'
+digest='829f5058a5f43b3326eaf8098899c3a61c6b84f112251dfa0a658c3f127a971c'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

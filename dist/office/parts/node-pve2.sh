@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ecd6fd8af3d9f9ee4ad0697602324df089bbf39cd251c313012d52f8c2636751'
+digest='e9649ef17e974d933d3ce50afb0e08e4081b39b894ff00722fd00a1f062893f4'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='95d883869b584fc807034c5674af8c6c8fd10a51d525c840b6fcbcd0e5cd6cab'
+digest='d016dbbe03a09690cad91ba35cf01269d884b576ca214d71697c340d2069c2f2'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -2,7 +2,7 @@
 #   corosync_cluster  the name of the cluster
 #   corosync_nodes    the names of the nodes, on one line
 #   corosync_votes    the sum of their votes
-#   corosync_qdevice  the address of the QDevice, or nothing
+#   corosync_qdevice  the address of the QDevice; "-" if it has none, and nothing without a QDevice
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 # shellcheck disable=SC2034 # a script may not need all of them
@@ -24,6 +24,7 @@ load_corosync_conf() {
             cluster_name:*) corosync_cluster=$conf_value ;;
             host:*) corosync_qdevice=$conf_value ;;
             *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
+            'device{') conf_path=$conf_path/device corosync_qdevice=- ;;
             *'{') conf_path=$conf_path/${conf_line%?} ;;
             '}')
                 for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do

@@ -26,13 +26,8 @@ revoke_key() {
 # authorizes a new member permanently, and it skips a key that is already there. A node that has joined therefore keeps
 # a permanent line.
 filter_out_key() {
-    awk -v id="$1" -v members="$(tr -d ' \t\n' 2>/dev/null </etc/pve/.members)" '
+    awk -v id="$1" -v online=" $(list_member_nodes online | tr '\n' ' ')" '
         { for (i = 3; i < NF; i++) if ($i == "pvegen" && $(i + 1) == id) { type = $(i - 2); key = $(i - 1); node = $(NF - 1); next } }
         { print; lines = lines " " $0 " " }
-        END {
-            at = index(members, "\"" node "\":{")
-            entry = at ? substr(members, at) : ""
-            entry = substr(entry, 1, index(entry, "}"))
-            if (key != "" && index(entry, "\"online\":1") && !index(lines, " " key " ")) print type, key, "root@" node
-        }'
+        END { if (key != "" && index(online, " " node " ") && !index(lines, " " key " ")) print type, key, "root@" node }'
 }

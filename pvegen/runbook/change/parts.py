@@ -5,7 +5,6 @@ These are upgrades, nodes that leave or join, corosync link changes, QDevice cha
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -41,14 +40,14 @@ class LinkChange(NamedTuple):
 class RemovedObject(NamedTuple):
     """A cluster object, such as a storage, that was dropped from the description and must be deleted manually.
 
-    It holds the command that deletes the object, and the object's line in a file of /etc/pve.
+    It holds the command that deletes the object, and the object's entry in a file of /etc/pve (see `shell/gone.sh`).
     """
 
     table: str
     name: str
     command: tuple[str, ...]
     file: str
-    line: str
+    entry: str
 
 
 def list_manual_change_operations(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
@@ -183,19 +182,14 @@ def _list_removed_objects(old: View, new: View) -> Iterator[RemovedObject]:
     for dropped in list_dropped_objects(old, new):
         if has_removal_step(dropped):
             kind, name = load_removal_kinds()[dropped.kind], dropped.id
-            line = _LINES[kind.name].format(re.sub(r"([\\.*^$\[\]])", r"\\\1", name))
-            yield RemovedObject(kind.table, name, dropped.command, kind.file, line)
+            entry = f"{kind.name}:{name}" if kind.file == "user.cfg" else name
+            yield RemovedObject(kind.table, name, dropped.command, kind.file, entry)
 
 
 def has_removal_step(dropped: DroppedObject) -> bool:
     """Return whether `change.sh` has a step that removes a dropped object."""
-    return dropped.fate == "stays" and dropped.kind in _LINES and bool(dropped.command)
+    return dropped.fate == "stays" and dropped.kind in _KINDS_WITH_STEP and bool(dropped.command)
 
 
-# The kinds of objects that change.sh removes, each with a grep pattern for the object's line in its file.
-_LINES = {
-    **{kind: kind + ":{}:.*" for kind in ("token", "user", "group", "role", "pool")},
-    "backup": "vzdump: {}",
-    "realm": "[a-z]*: {}",
-    "storage": "[a-z]*: {}",
-}
+# The kinds of objects that `change.sh` removes.
+_KINDS_WITH_STEP = ("token", "user", "group", "role", "pool", "backup", "realm", "storage")

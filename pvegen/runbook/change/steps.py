@@ -156,7 +156,7 @@ def _list_qdevice_steps(facts: dict[str, Any], _: int) -> StepRows:
 def _list_object_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
     for thing in facts["things"]:
         what = _change_message("gone", table=thing.table, name=thing.name)
-        yield facts["by"], what, "gone", (thing.file, thing.line, *thing.command)
+        yield facts["by"], what, "gone", (thing.file, thing.entry, *thing.command)
 
 
 _STEP_BUILDERS: dict[str, Callable[[dict[str, Any], int], StepRows]] = {

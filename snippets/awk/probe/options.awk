@@ -2,7 +2,8 @@
 # by "<hidden>", and a line that is neither an option nor a header is left out.
 #
 # Variables: Prefix starts each fact; File is the name of the file in pvegen/pve/harmless.toml; Syntax is "sections",
-# "datacenter", "corosync" or "cron". The environment variable HARMLESS holds the declaration.
+# "words" (NAME VALUE), "datacenter", "corosync" or "cron". The environment variable HARMLESS holds the declaration. For
+# sections, awk_sections of shared/sections.sh precedes this program.
 
 BEGIN { load_harmless_options(ENVIRON["HARMLESS"]) }
 
@@ -10,7 +11,9 @@ BEGIN { load_harmless_options(ENVIRON["HARMLESS"]) }
 # The datacenter notes are stored as comments (PVE::DataCenterConfig).
 Syntax == "datacenter" && /^#/ { print_option("description", ": ", substr($0, 2)) }
 /^[ \t]*(#|$)/ { next }
-Syntax == "sections" { print_section_line($0) }
+Syntax == "sections" && Key == "" && is_header_of_file() { print Prefix, SectionType ":", SectionId }
+Syntax == "sections" && Key != "" { print_option(Key, " ", Value) }
+Syntax == "words" { print_option($1, " ", trim(substr(trim($0), length($1) + 1))) }
 Syntax == "corosync" && /^[ \t]*([a-z_]+[ \t]*[{]|[}])$/ { print Prefix, trim($0) }
 Syntax == "corosync" || Syntax == "datacenter" { print_colon_option(trim($0)) }
 Syntax == "cron" && $3 $4 $6 == "**root" && $7 ~ /vzdump$/ { print_cron_job() }
@@ -26,14 +29,9 @@ function print_option(name, separator, value) {
     print Prefix, name separator (is_harmless(File, name, value) ? value : "<hidden>")
 }
 
-# A header starts in the first column, and an option does not (parse_config in PVE::SectionConfig).
-function print_section_line(line) {
-    if (line ~ /^[ \t]/) print_option($1, " ", trim(substr(trim(line), length($1) + 1)))
-    else if (line ~ /^[^ \t:]+:[ \t]*[^ \t]+$/) print Prefix, line
-    # A metric server without a name is named after its type (parse_section_header in PVE::Status::Plugin).
-    else if (File == "status.cfg" && line ~ /^[^ \t:]+:$/) print Prefix, line, substr(line, 1, length(line) - 1)
-    # A mapping has a name, but no type.
-    else if (File ~ /^mapping/ && line ~ /^[^ \t:]+$/) print Prefix, "id:", line
+# Only mappings have no type, and only metric servers may have no ID. Elsewhere a single word could be anything.
+function is_header_of_file() {
+    return !index($0, ":") ? File ~ /^mapping/ : $0 !~ /^[^:]*:$/ || File == "status.cfg"
 }
 
 function print_colon_option(line,    colon) {

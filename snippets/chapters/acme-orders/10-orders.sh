@@ -93,13 +93,13 @@ with_credentials_hidden() {
     # shellcheck disable=SC2016 # for perl
     "$@" 2>&1 | perl -MMIME::Base64=decode_base64url -e '
         ($SIG{INT}, $|) = ("IGNORE", 1);
-        open my $plugins, "<", "/etc/pve/priv/acme/plugins.cfg";
-        my @lines = map { /^\s+data\s+(\S+)/ ? split /\n/, decode_base64url($1) : () } <$plugins>;
+        open my $plugins, "-|", "awk", splice @ARGV;
+        my @lines = map { chomp; split /\n/, decode_base64url($_) } <$plugins>;
         my @values = sort { length $b <=> length $a } map { /=[\s"\047]*(.{4,}?)[\s"\047]*$/ } @lines;
         while (my $line = <STDIN>) {
             $line =~ s/\Q$_\E/(hidden)/g for @values;
             print $line;
-        }'
+        }' "$awk_sections"'Key == "data" { print Value }' "$(existing /etc/pve/priv/acme/plugins.cfg)"
 }
 
 # describe_order_acme_certificate: describes the order, for a plan.

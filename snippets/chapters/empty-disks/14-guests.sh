@@ -58,11 +58,10 @@ list_disk_names() {
 # A USB mapping without a port has only the device's ID (PVE::Mapping::PCI, PVE::Mapping::USB).
 list_mapped_devices() {
     case $1 in usb*) mapping_file=usb.cfg ;; *) mapping_file=pci.cfg ;; esac
-    awk -v name="$2" -v node="$node" '
-        /^[^ \t]/ { is_wanted = ($1 == name) }
-        is_wanted && $1 == "map" && index("," $2 ",", ",node=" node ",") {
-            if (match("," $2, /,path=[^,]*/) || match("," $2, /,id=[^,]*/)) $0 = substr($2, RSTART, RLENGTH - 1)
-            gsub(/^[a-z]*=|;/, " ")
-            print
+    awk -v name="$2" -v node="$node" "$awk_properties$awk_sections"'
+        SectionId == name && Key == "map" && get_property(Value, "node") == node {
+            addresses = get_property(Value, get_property(Value, "path") == "" ? "id" : "path")
+            gsub(/;/, " ", addresses)
+            print addresses
         }' "$(existing "/etc/pve/mapping/$mapping_file")"
 }

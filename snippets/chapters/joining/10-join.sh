@@ -55,8 +55,8 @@ list_data_lost_by_join() {
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')' 2>/dev/null
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
-    grep -s -H -E -e '^[a-z]+:' storage.cfg | grep -v -E -e ': *local(-lvm|-zfs|-btrfs)?$'
-    grep -s -H -E -e '^[a-z]+:' user.cfg | grep -v -e ':user:root@pam:'
+    read_storages | awk '$1 !~ /^local(-lvm|-zfs|-btrfs)?$/ { print "storage.cfg:" $2 ": " $1 }'
+    read_user_entries | sed -e '/^user:root@pam:/d' -e 's/^/user.cfg:/'
     grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
@@ -82,10 +82,15 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
-        # The member's corosync.conf is replaced by one line "ringNUMBER ADDRESS" for each link.
+        # The member's files are replaced by "ringNUMBER ADDRESS", "qdevice yes" and "storage ID NODES".
         member_said=$(
-            printf '%s\n' "$member_said" | grep -v -e '^corosync.conf '
-            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | print_corosync_links | sed 's/^[^ ]* /ring/'
+            printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
+            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | {
+                load_corosync_conf
+                printf '%s' "$corosync_links" | sed 's/^[^ ]* /ring/'
+                if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
+            }
+            get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
         )
         answer=in
         return 0
@@ -115,10 +120,8 @@ date '+time %s'
 dpkg-query -W -f 'version \${Version}\\n' pve-manager 2>/dev/null || rpm -q --qf 'version %{VERSION}\\n' pve-manager
 echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed 's/^/corosync.conf /' /etc/pve/corosync.conf
-sed -n 's/^[[:blank:]]*device {/qdevice yes/p' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
-awk '/^[a-z]+:/ { id = \$2; nodes[id] = "-" } \$1 == "nodes" { nodes[id] = \$2 } END {
-    for (id in nodes) if (id ~ /^local-/) print "storage", id, nodes[id] }' /etc/pve/storage.cfg 2>/dev/null
+awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END
@@ -133,14 +136,23 @@ judge_member() {
     seconds=$(get_member_value time)
     seconds=$(($(date +%s) - ${seconds:-0}))
     ids_here=$(grep -h -o -E -e '^[0-9a-f]{32}$|AAAA[^ ]+' /etc/machine-id "$ssh_dir"/ssh_host_*_key.pub)
+    member_facts=$(printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
+        $1 == "members" {
+            for (count = split(format_members($0), records, "\n"); count > 0; count--) {
+                $0 = records[count]
+                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
+                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
+                if ($1 == "node" && $4 == 0) printf "offline-member "
+            }
+        }')
     wrong=''
-    if ! member_state_matches "\"cluster\":{\"name\":\"$cluster\""; then
+    if ! is_word same-cluster "$member_facts"; then
         wrong={{ m("join.other_cluster", member=v("$join_member"), cluster=v("$cluster")) }} wrong_do={{ m("join.other_cluster_do", member=v("$join_member")) }}
-    elif ! member_state_matches '"quorate":1'; then
+    elif ! is_word quorum "$member_facts"; then
         wrong={{ m("join.no_quorum", member=v("$join_member")) }} wrong_do={{ m("join.no_quorum_do", member=v("$join_member"), node=v("$node")) }}
-    elif member_state_matches "\"$node\":{[^}]*\"online\":1"; then
+    elif is_word listed-online "$member_facts"; then
         wrong={{ m("join.listed_up", node=v("$node")) }} wrong_do={{ m("join.listed_up_do", node=v("$node"), member=v("$join_member")) }}
-    elif member_state_matches "\"$node\":{"; then
+    elif is_word listed "$member_facts"; then
         wrong={{ m("join.listed", node=v("$node")) }} wrong_do={{ m("join.listed_do", node=v("$node"), member=v("$join_member")) }}
     elif member_state_matches "/etc/pve/nodes/$node/.*conf"; then
         wrong={{ m("join.guests", member=v("$join_member"), node=v("$node")) }} wrong_do={{ m("join.guests_do", member=v("$join_member"), node=v("$node")) }}
@@ -149,7 +161,7 @@ judge_member() {
     # pvecm detects this only after the member may already have added the node.
     elif [ "${links_there:-$own_links}" != "$own_links" ]; then
         wrong={{ m("join.links", member=v("$join_member"), theirs=v("$links_there"), ours=v("$own_links")) }} wrong_do={{ m("links.do") }}
-    elif member_state_matches '"online":0'; then
+    elif is_word offline-member "$member_facts"; then
         wrong={{ m("join.offline") }} wrong_do={{ m("join.offline_do") }}
     elif member_state_matches 'qdevice yes'; then
         wrong={{ m("join.qdevice", member=v("$join_member")) }} wrong_do={{ m("join.qdevice_do", member=v("$join_member")) }}
@@ -191,5 +203,10 @@ describe_finish_join() {
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
 holds_join_lock() {
-    grep -q -s -E -e "^($node|group:pvegen-join:[^:]*:$node:.*)\$" /etc/pve/priv/pvegen-join/node /etc/pve/user.cfg
+    lock_owner=''
+    read -r lock_owner 2>/dev/null </etc/pve/priv/pvegen-join/node
+    if [ "$lock_owner" = "$node" ]; then return 0; fi
+    [ -r /etc/pve/user.cfg ] && awk -F : -v node="$node" "$awk_users"'
+        $1 == "group" && $2 == "pvegen-join" && $4 "" == node { found = 1 }
+        END { exit !found }' /etc/pve/user.cfg
 }

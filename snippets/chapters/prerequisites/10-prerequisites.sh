@@ -15,7 +15,7 @@ need_there() {
 # prerequisite_exists guest/NUMBER|node/NAME|DIRECTORY|OBJECT: returns whether it exists.
 prerequisite_exists() {
     case $1 in
-        guest/*) works ls /etc/pve/nodes/*/*/"${1#*/}.conf" ;;
+        guest/*) [ -n "$(find_guest_node "${1#*/}")" ] ;;
         node/*) look_member && is_word "${1#*/}" "$member_nodes" ;;
         /*) [ -d "$1" ] ;;
         *) value_of "$1" type ;;

@@ -62,13 +62,12 @@ report_qdevice_task() {
 # has_qdevice: returns whether the cluster uses the described QDevice, and sets $device_now to its current one.
 has_qdevice() {
     look_member
-    device_now=$(sed -n 's/^[[:blank:]]*host:[[:blank:]]*//p' "$(existing "$member_file")")
+    device_now=$corosync_qdevice
     [ "$device_now" = "$device" ]
 }
 
 # has_qdevice_vote: returns whether this node is connected to the QDevice ("A", alive) and gets its vote.
 has_qdevice_vote() {
     actual=$(corosync-quorumtool -siH 2>&1 | sed '1,/^Membership/d')
-    printf '%s\n' "$actual" 2>/dev/null | grep -q -E -e ' A,V,[^ ]+ .*[(]local[)]' &&
-        printf '%s\n' "$actual" 2>/dev/null | grep -q -E -e '^0x0+ +[1-9][0-9]* +Qdevice'
+    case $(printf '%s\n' "$actual" | parse_votes) in *' A,V,'*'qdevice '[1-9]*) ;; *) return 1 ;; esac
 }

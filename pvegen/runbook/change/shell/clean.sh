@@ -6,12 +6,11 @@ list_blockers_clean() {
         echo "$1 still has guests. Recover them as follows, but only if it is certainly powered off; otherwise two machines write to their disks."
     list_guest_configs "$1" | while read -r file; do
         kind=${file%/*} kind=${kind##*/} id=${file##*/} id=${id%.conf}
-        own=$(list_obstacles "$file" "$host" | sed -n 's/^local //p' | tr '\n' ' ') own=${own% }
-        copy=$(awk -v id="$id" '/^[^ \t#]/ { ours = index($2, id "-") == 1 } ours && $1 == "target" { print $2; exit }' \
-            /etc/pve/replication.cfg 2>/dev/null)
+        own=$(list_migration_obstacles "$file" "$host" | sed -n 's/^local [^ ]* \([^:]*\).*/\1/p' | sort -u | paste -s -d ' ' -)
+        copy=$(list_replication_targets "$id" | sed -n 1p)
         if [ -z "$own" ]; then
             echo "mv $file /etc/pve/nodes/$host/$kind/"
-        elif [ -n "$copy" ] && is_online "$copy"; then
+        elif [ -n "$copy" ] && is_up "$copy"; then
             echo "mv $file /etc/pve/nodes/$copy/$kind/    # with its disks as of the last replication"
         else
             echo "rm $file    # then restore its backup: its disks were local to $1 ($own)"

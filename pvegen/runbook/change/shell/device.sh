@@ -1,7 +1,7 @@
 # is_done_device ADDRESS [COMMAND...]: succeeds if the QDevice has this address; "" means no QDevice. COMMAND sets it
 # up.
 is_done_device() {
-    [ "$(sed -n 's/^[[:blank:]]*host: *//p' "$conf")" = "$1" ]
+    [ "$(get_qdevice)" = "$1" ]
 }
 list_blockers_device() {
     others=$(list_offline_nodes '')

@@ -71,7 +71,6 @@ do_step() {
     step_blockers=$("list_blockers_$kind" "$@")
     [ -z "$step_blockers" ] || refuse "$step_blockers"
     "do_$kind" "$@"
-    read_members
     "is_done_$kind" "$@" || { echo "Step $number failed. Fix the problem shown above, then run it again." >&2; exit 1; }
     printf '%s\n\n' "Done: $result."
     sh "$0"
@@ -90,11 +89,6 @@ warn_if_script_outdated() {
 
 # --- Cluster state, read from /etc/pve
 
-# read_members: reads the member list, which changes while nodes join and leave.
-read_members() {
-    members=$(tr -d ' \t\n' </etc/pve/.members)
-}
-
 # wait_for SECONDS COMMAND...
 wait_for() {
     left=$1
@@ -103,30 +97,28 @@ wait_for() {
         [ "$left" -gt 0 ] || return 1
         left=$((left - 1))
         sleep 1
-        read_members
     done
 }
 
-is_quorate() {
-    case $members in *'"quorate":1'*) ;; *) return 1 ;; esac
-}
-
-# is_online NODE: succeeds if corosync sees the node.
-is_online() {
-    printf '%s\n' "$members" | grep -q -e "\"$1\":{\"id\":[0-9]*,\"online\":1"
-}
-
+# list_members: prints the nodes in corosync.conf.
 list_members() {
-    sed -n 's/^[[:blank:]]*name: *//p' "$conf"
+    load_corosync_conf <"$conf"
+    for listed_node in $corosync_nodes; do echo "$listed_node"; done
 }
 
 is_member() {
     list_members | grep -q -x -e "$1"
 }
 
+# get_qdevice: prints the address of the QDevice, or nothing.
+get_qdevice() {
+    load_corosync_conf <"$conf"
+    printf '%s' "$corosync_qdevice"
+}
+
 # has_qdevice: succeeds if a QDevice is configured.
 has_qdevice() {
-    grep -q -e '^[[:blank:]]*device *{' "$conf"
+    [ -n "$(get_qdevice)" ]
 }
 
 # remove_qdevice: pvecm removes it from corosync.conf first, and may fail after that.
@@ -145,8 +137,7 @@ has_left() {
 # is_reachable NODE: succeeds if the node answers a ping on any link. A node that corosync does not see may only be
 # isolated, and still run its guests.
 is_reachable() {
-    awk -v node="$1" '$1 == "name:" { name = $2 } $1 ~ /^ring/ { found = found $2 "\n" }
-        /}/ { if (name == node) printf "%s", found; name = found = "" }' "$conf" | {
+    print_corosync_links <"$conf" | awk -v node="$1" '$1 "" == node { print $3 }' | {
         while read -r where; do
             ! ping -c 1 -W 1 "$where" >/dev/null 2>&1 || is_another_machine "$1" "$where" || exit 0
         done
@@ -165,7 +156,7 @@ is_another_machine() {
 # pick_other_node NODE: prints the name of another online node.
 pick_other_node() {
     for other in $(list_members); do
-        [ "$other" = "$1" ] || ! is_online "$other" || { echo "$other"; return; }
+        [ "$other" = "$1" ] || ! is_up "$other" || { echo "$other"; return; }
     done
     echo NODE
 }
@@ -181,7 +172,7 @@ print_join_recovery() {
 # exits on such a node when it comes back.
 list_offline_nodes() {
     for other in $(list_members); do
-        [ "$other" = "$1" ] || is_online "$other" || printf '%s ' "$other"
+        [ "$other" = "$1" ] || is_up "$other" || printf '%s ' "$other"
     done
 }
 
@@ -204,8 +195,7 @@ esac
 if [ -e /etc/corosync/authkey ] && [ -L /etc/pve/local ] && [ ! -e "$conf" ]; then
     refuse "The join of $host was interrupted. $(print_join_recovery "$host")"
 fi
-[ -r "$conf" ] && [ -r /etc/pve/.members ] || refuse 'This node is not in a cluster, or pve-cluster is not running. Run the script on another node.'
-read_members
+[ -r "$conf" ] && [ -n "$(read_members)" ] || refuse 'This node is not in a cluster, or pve-cluster is not running. Run the script on another node.'
 # A first pass finds the last link step that corosync.conf already reflects.
 is_first_pass=yes
 steps

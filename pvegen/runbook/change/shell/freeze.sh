@@ -1,16 +1,14 @@
 # list_lrm_modes: prints the mode of each member's HA resource manager. Nodes that were removed leave their status behind.
 list_lrm_modes() {
     for member in $(list_members); do
-        sed -n 's/.*"mode" *: *"\([a-z]*\)".*/\1/p' "/etc/pve/nodes/$member/lrm_status" 2>/dev/null | grep .
+        get_lrm_mode "$member"
     done
 }
 
 # is_ha_suspended: nodes with HA guests are fenced when they lose quorum, unless HA is disarmed or all HA services were
 # stopped cleanly (PVE/HA/Manager.pm, handle_disarm; PVE/HA/LRM.pm, shutdown_request).
 is_ha_suspended() {
-    ! grep -q -s -e '^[a-z]*: ' /etc/pve/ha/resources.cfg ||
-        grep -q -s -e '"disarm" *: *{[^}]*"disarmed"' /etc/pve/ha/manager_status ||
-        ! list_lrm_modes | grep -q -v -x restart
+    ! has_ha || is_ha_disarmed || ! list_lrm_modes | grep -q -v -x restart
 }
 
 # is_done_freeze LAST: succeeds if HA is suspended, or if LAST, the last link step, is done.

@@ -1,6 +1,10 @@
-# is_done_gone FILE LINE COMMAND...: succeeds if FILE in /etc/pve no longer has the line.
+# is_done_gone FILE ENTRY COMMAND...: succeeds if FILE in /etc/pve no longer has the entry. That is TYPE:ID in user.cfg,
+# and the ID of a section in the other files.
 is_done_gone() {
-    ! grep -q -s -x -e "$2" "/etc/pve/$1"
+    ! case $1 in
+        user.cfg) read_user_entries | cut -d : -f 1,2 ;;
+        *) read_sections "/etc/pve/$1" | cut -d ' ' -f 1 ;;
+    esac | grep -x -F -e "$2" >/dev/null
 }
 list_blockers_gone() {
     [ "$1" = storage.cfg ] || return 0

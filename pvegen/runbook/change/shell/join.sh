@@ -1,10 +1,10 @@
 is_done_join() {
-    is_member "$1" && is_online "$1"
+    is_member "$1" && is_up "$1"
 }
 list_blockers_join() {
     others=$(list_offline_nodes "$1")
     [ -z "$others" ] || echo "Offline: ${others% }. Start them first, because a join changes corosync.conf on all nodes."
-    is_quorate || echo 'There is no quorum. See: pvecm status'
+    has_quorum || echo 'There is no quorum. See: pvecm status'
     if is_member "$1"; then
         echo "$1 is listed as a member, but is not online yet. If its join is still running, wait. If it was interrupted:"
         print_join_recovery "$1"

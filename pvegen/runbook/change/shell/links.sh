@@ -4,7 +4,7 @@ list_links() {
     print_corosync_links <"$1" | awk '
         { links[$1] = links[$1] " " $2 "=" $3 }
         END { for (name in links) print name links[name] }' | while read -r name links; do
-        address=$(printf '%s' "$members" | sed -n "s/.*\"$name\":{[^}]*\"ip\":\"\([^\"]*\)\".*/\1/p")
+        address=$(get_member_address "$name")
         printf '%s\n' "$name $links" | sed "s/=$name\( \|\$\)/=$address\1/"
     done | sort
 }
@@ -21,8 +21,8 @@ has_links() {
 # are_connected: succeeds if this node reaches every other node on every link. Its own entry is ignored, because
 # corosync reports only one link for it.
 are_connected() {
-    id=$(printf '%s' "$members" | sed -n "s/.*\"$host\":{\"id\":\([0-9]*\).*/\1/p")
-    up=$(corosync-cmapctl -m stats 2>/dev/null | grep '^stats.knet.node[0-9]*.link[0-9]*.connected .* = 1$' | grep -c -v -e "node${id}[.]")
+    id=$(read_members | awk -v host="$host" '$1 == "node" && $2 "" == host { print $3 }')
+    up=$(corosync-cmapctl -m stats 2>/dev/null | parse_link_states | grep -c -v -e "^$id " -e ' 0$')
     [ "$up" -ge "$(list_links "$conf" | grep -v "^$host " | tr ' ' '\n' | grep -c =)" ]
 }
 
@@ -33,7 +33,7 @@ is_done_links() {
 list_blockers_links() {
     others=$(list_offline_nodes '')
     [ -z "$others" ] || echo "Offline: ${others% }. Start them first, because all nodes need the new corosync.conf."
-    is_quorate || echo 'There is no quorum. See: pvecm status'
+    has_quorum || echo 'There is no quorum. See: pvecm status'
     are_connected || echo 'Not all nodes are connected on all links. See: corosync-cfgtool -s'
 }
 do_links() {
@@ -47,10 +47,10 @@ do_links() {
     done
     # Proxmox VE rejects a file that has an interface block for only some links (PVE/Corosync.pm, verify_conf).
     blocks=''
-    if [ -n "$priority" ] || grep -q -e '^[[:blank:]]*interface *{' "$conf"; then
+    if [ -n "$priority" ] || (load_corosync_conf <"$conf" && printf '%s' "$corosync_options") | grep -q '^interface '; then
         blocks=$(printf '%s\n' "${1#* }" | tr ' ' '\n' | sed 's/=.*//' | tr '\n' ' ')
     fi
-    backup=/root/corosync.conf.$(awk '$1 == "config_version:" { print $2 }' "$conf")
+    backup=/root/corosync.conf.$(get_corosync_option totem config_version <"$conf")
     awk -v added="$added" -v gone="$gone" -v priority="$priority" -v ends="$ends" -v blocks="$blocks" '
         BEGIN { count = split(ends, word, " "); for (i = 1; i < count; i += 2) address[word[i]] = word[i + 1] }
         /^[ \t]*#/ { print; next }

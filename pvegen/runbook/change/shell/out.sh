@@ -4,7 +4,7 @@ is_done_out() {
 list_blockers_out() {
     [ "$host" != "$1" ] || echo "$1 cannot remove itself. Run this step on another node."
     others=$(list_offline_nodes "$1")
-    if is_quorate; then
+    if has_quorum; then
         [ -z "$others" ] || [ -n "$anyway" ] || echo "Also offline: ${others% }. Start them first. If they cannot be started: sh $0 $number anyway"
     elif [ -n "$others" ]; then
         echo "There is no quorum. Start these nodes: ${others% }"
@@ -16,7 +16,7 @@ list_blockers_out() {
 }
 do_out() {
     # In a two-node cluster, the remaining node has no quorum.
-    is_quorate || { run pvecm expected 1 && wait_for 30 is_quorate; } || return
+    has_quorum || { run pvecm expected 1 && wait_for 30 has_quorum; } || return
     # "Could not kill node" is expected, because the node is powered off. Only the resulting member list is checked.
     run pvecm delnode "$1"
     wait_for 10 is_done_out "$1"

@@ -1,5 +1,6 @@
+# is_disarmed: succeeds from the request to disarm HA until HA is armed again.
 is_disarmed() {
-    grep -q -s -e '"disarm"' /etc/pve/ha/manager_status
+    [ -n "$(get_ha_status '/disarm/[a-z]*')" ]
 }
 is_done_thaw() {
     ! is_disarmed && ! list_lrm_modes | grep -q -x restart

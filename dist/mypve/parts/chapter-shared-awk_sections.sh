@@ -1,0 +1,31 @@
+# ---------------------------------------------------------------------------
+# CHAPTER shared-awk_sections 8ab4cce1d01b55ca3fa9a02abd1a201908f4db831310195ff7860b475b5955ae
+
+# awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
+# is empty on a header. An option without a value is a boolean that is set, and an empty line ends a section
+# (parse_config and check_value in PVE::SectionConfig). A header is "TYPE: ID". A mapping has only the ID, and gets the
+# type "id"; a metric server may have only "TYPE:" (parse_section_header in PVE::Mapping::PCI and PVE::Status::Plugin).
+# shellcheck disable=SC2016 # awk text
+awk_sections='
+    FNR == 1 || $0 == "" { SectionId = "" }
+    { sub(/[ \t\r]+$/, "") }
+    /^[ \t]*(#|$)/ || /^[ \t]/ && SectionId == "" { next }
+    /^[ \t]/ {
+        Key = Value = $0
+        sub(/^[ \t]+/, "", Key)
+        sub(/[ \t].*/, "", Key)
+        sub(/^[ \t]+[^ \t]+[ \t]*/, "", Value)
+        if (Value == "") Value = "1"
+    }
+    /^[^ \t]/ {
+        if ($0 !~ /^[^ \t:]+(:[ \t]*[^ \t]*)?$/) next
+        # A single word within a section that has a type is a stray line.
+        if ($0 !~ /:./ && SectionId != "" && SectionType != "id" && SectionType != SectionId) next
+        Key = Value = ""
+        SectionType = index($0, ":") ? tolower(substr($0, 1, index($0, ":") - 1)) : "id"
+        SectionId = $0 ""
+        sub(/^[^:]*:[ \t]*/, "", SectionId)
+        if (SectionId == "") SectionId = SectionType
+    }
+'
+
