@@ -1228,9 +1228,9 @@ have_ha_guests_started() {
     done
 }
 
-# has_ceph: "pveceph init" writes the file, but Ceph exists only once it names a monitor.
+# has_ceph: returns whether the cluster has a Ceph of its own.
 has_ceph() {
-    grep -q -s -E '^[[:space:]]*(mon[ _]host|\[mon\.)' /etc/pve/ceph.conf
+    has_ceph_monitor
 }
 
 # call_ceph ARGUMENT...: a member without monitor or OSD has no /etc/ceph/ceph.conf, so the cluster's file is named.
@@ -1238,23 +1238,18 @@ call_ceph() {
     timeout 60 ceph -c /etc/pve/ceph.conf "$@" </dev/null
 }
 
-# query_ceph ARGUMENT...: prints Ceph's answer as flatten_json does.
-query_ceph() {
-    call_ceph "$@" --format json 2>/dev/null | flatten_json
-}
-
 # describe_ceph_problem: prints why Ceph has less than its full redundancy; nothing if it is healthy.
 describe_ceph_problem() {
     has_ceph || return 0
-    if ! ceph_status=$(query_ceph status); then
+    if ! ceph_status=$(list_ceph_status); then
         say 'Ceph does not answer'
         return
     fi
     say "$ceph_status" | awk '
-        $1 == "/health/status" { health = $2 }
-        $1 == "/mgrmap/available" { has_manager = ($2 == "true") }
-        $1 ~ /^\/health\/checks\/((MON|OSD)_DOWN|FS_DEGRADED)\/summary\/message$/ { down = substr($0, length($1) + 2) }
-        $1 ~ /^\/pgmap\/pgs_by_state\/[0-9]+\/state_name$/ && ($2 !~ /active\+clean/ || $2 ~ /stale/) { unclean = $2 }
+        $1 == "health" { health = $2 }
+        $1 == "manager" { has_manager = ($2 == "true") }
+        $1 == "check" && $2 ~ /^((MON|OSD)_DOWN|FS_DEGRADED)$/ { down = substr($0, length($1 $2) + 3) }
+        $1 == "pgs" && $2 != "clean" { unclean = $4 }
         END {
             if (health == "HEALTH_ERR") print "Ceph reports HEALTH_ERR"
             # The manager collects the states of the placement groups. Without it they are out of date.
@@ -1281,16 +1276,16 @@ require_ceph_can_spare_node() {
     require_healthy_ceph
     [ -n "$(list_other_nodes)" ] || return 0
     # The command fails for a node that has never had an OSD.
-    osds=$(query_ceph osd ls-tree "$here" | select_value '/[0-9]*')
+    osds=$(list_host_osds "$here")
     # shellcheck disable=SC2086 # one argument for each OSD
     if [ -n "$osds" ] && ! call_ceph osd ok-to-stop $osds >/dev/null; then
         refuse "some Ceph data would be unavailable without this node. Check size and min_size: ceph osd pool ls detail"
     fi
-    if query_ceph mon dump | select_value '/mons/[0-9]*/name' | grep -q -x -F -e "$here" &&
+    if list_ceph_monitors | cut -d ' ' -f 1 | grep -q -x -F -e "$here" &&
         ! call_ceph mon ok-to-stop "$here" >/dev/null; then
         refuse "the Ceph monitors would lose their quorum without this node. Add monitors: pveceph mon create"
     fi
-    metadata_servers=$(query_ceph node ls | select_value "/mds/$here/[0-9]*")
+    metadata_servers=$(list_ceph_daemons | select_value "mds $here")
     # The node that was updated before this one needs some seconds to provide its standby again.
     if [ -n "$metadata_servers" ] && ! wait_for 30 'a standby metadata server' can_stop_metadata_servers; then
         refuse "CephFS needs this node: no other node has a standby metadata server. Start one, or: pveceph mds create"
@@ -1304,7 +1299,7 @@ can_stop_metadata_servers() {
 }
 
 has_noout_flag() {
-    query_ceph osd dump | select_value /flags | grep -q -w noout
+    list_osd_map | select_value flags | grep -q -w noout
 }
 
 # list_verify_failures: runs the node's own script, if it is beside this one. Prints "STEP: TEXT" for each failure,
@@ -1648,7 +1643,7 @@ describe_ceph_upgrade() {
         if ($3 != $4) print $3, $4
     }')
     [ $# -gt 0 ] || return 0
-    required_ceph=$(query_ceph osd dump | select_value /require_osd_release |
+    required_ceph=$(list_osd_map | select_value release |
         awk '/^[l-z]/ && $0 != "unknown" { print index("abcdefghijklmnopqrstuvwxyz", substr($0, 1, 1)) }')
     if [ "$2" -lt "$1" ]; then
         say "error the update would downgrade Ceph from $1 to $2. Enable a repository with Ceph $1"
@@ -2210,6 +2205,125 @@ disable_apt_sources() {
         !is_deb822 { print "# " $0; next }
         tolower($0) !~ /^enabled:/ { print }
         NR == last { print "Enabled: no" }' "${3:--}"
+}
+
+# ask_ceph WORD...: prints Ceph's answer; fails without one. A node has no /etc/ceph/ceph.conf until pveceph has created
+# a service on it (PVE::Ceph::Tools, setup_pve_symlinks).
+ask_ceph() {
+    [ -e /etc/pve/ceph.conf ] && timeout 30 ceph -c /etc/pve/ceph.conf "$@" --connect-timeout 10 2>/dev/null </dev/null
+}
+
+# query_ceph WORD...: prints Ceph's answer as flatten_json does, or the line "silent".
+query_ceph() {
+    ask_ceph "$@" --format json | flatten_json || echo silent
+}
+
+# awk_ceph_json: splits each line of query_ceph into Path, whose first member is Path[2], and Value. It fails without an
+# answer.
+# shellcheck disable=SC2016 # awk text
+awk_ceph_json='
+    function or_dash(text) { return text == "" ? "-" : text }
+    $0 == "silent" { exit 1 }
+    { split($1, Path, "/"); Value = substr($0, length($1) + 2) }
+'
+
+# list_ceph_status: prints "health RATING", "manager true|false", "check CODE MESSAGE" for each raised health check,
+# muted or not, and "pgs inactive|degraded|unclean|clean COUNT STATE". A stale placement group shows its last known
+# state, but no running OSD has it.
+list_ceph_status() {
+    query_ceph status | awk "$awk_ceph_json"'
+        function classify(words) {
+            if (words !~ /[+]active[+]/ || words ~ /[+]stale[+]/) return "inactive"
+            return words ~ /degraded|undersized/ ? "degraded" : words ~ /[+]clean[+]/ ? "clean" : "unclean"
+        }
+        $1 == "/health/status" { print "health", Value }
+        $1 == "/mgrmap/available" { print "manager", Value }
+        $1 ~ /^\/health\/checks\/[^\/]*\/summary\/message$/ { print "check", Path[4], Value }
+        Path[2] == "pgmap" && Path[3] == "pgs_by_state" { field[Path[4], Path[5]] = Value; count = Path[4] + 1 }
+        END {
+            for (row = 0; row < count; row++)
+                print "pgs", classify("+" field[row, "state_name"] "+"), field[row, "count"], field[row, "state_name"]
+        }'
+}
+
+# list_osd_map: prints "flags FLAG,...", "release OLDEST-ALLOWED-NAME", "osd ID up|down in|out new|started UUID", and
+# "pool ID replicated|erasure SIZE MIN-SIZE RULE-ID AUTOSCALE-MODE APPLICATION,... OPTION,... NAME".
+# OPTION names each further setting of the pool. The text is that of OSDMap::print, and of pg_pool_t in osd_types.cc.
+list_osd_map() {
+    { ask_ceph osd dump || echo silent; } | awk -v quote="'" '
+        function get_setting(key, fallback) { return key in setting ? setting[key] : fallback }
+        $0 == "silent" { exit 1 }
+        $1 == "flags" { print "flags", (NF > 1 ? $2 : "-") }
+        $1 == "require_osd_release" { print "release", $2 }
+        $1 ~ /^osd[.][0-9]+$/ {
+            for (i = 4; i < NF && $i !~ /(^|,)exists(,|$)/; i++) continue
+            print "osd", substr($1, 5), $2, $3, ($i ~ /(^|,)new(,|$)/ ? "new" : "started"), (i < NF ? $NF : "-")
+        }
+        $1 == "pool" && match($0, quote " (replicated|erasure) ") {
+            id = $2
+            name = substr($0, index($0, quote) + 1, RSTART - index($0, quote) - 1)
+            $0 = substr($0, RSTART + 2)
+            split("", setting)
+            for (i = 2; i < NF; i++) if (!($i in setting)) setting[$i] = $(i + 1)
+            options = ""
+            for (i = 2; i < NF && $i != "stripe_width"; i++)
+                if ($i ~ /^(max_bytes|max_objects|tier_of)$/) options = options "," $i
+            for (i += 2; i < NF; i += 2) if ($i !~ /^(application|read_balance_score)$/) options = options "," $i
+            # Ceph 14 omits the mode "off".
+            print "pool", id, $1, get_setting("size", "-"), get_setting("min_size", "-"),
+                get_setting("crush_rule", "-"), get_setting("autoscale_mode", "off"), get_setting("application", "-"),
+                (options == "" ? "-" : substr(options, 2)), name
+        }'
+}
+
+# list_host_osds HOST: prints the ID of each OSD below the host in the CRUSH map; fails if the map lacks the host.
+list_host_osds() {
+    ask_ceph osd ls-tree "$1"
+}
+
+# list_ceph_daemons: prints "mon|mgr|mds|osd HOST ID" for each daemon, with the host that ran it last
+# (OSDMonitor::print_nodes, MDSMonitor::print_nodes). An OSD that has never started is missing.
+list_ceph_daemons() {
+    query_ceph node ls | awk "$awk_ceph_json"'{ print Path[2], Path[3], Value }'
+}
+
+# list_ceph_monitors: prints "NAME ADDRESS" for each monitor. The text is that of MonMap::print, as in
+# "1: [v2:10.0.0.12:3300/0,v1:10.0.0.12:6789/0] mon.pve2".
+list_ceph_monitors() {
+    { ask_ceph mon dump || echo silent; } | awk '
+        $0 == "silent" { exit 1 }
+        $1 ~ /^[0-9]+:$/ && sub(/^mon[.]/, "", $3) {
+            sub(/;$/, "", $3)
+            sub(/:[0-9]+\/.*/, "", $2)
+            gsub(/^\[?v[12]:|\[|\]/, "", $2)
+            print $3, $2
+        }'
+}
+
+# read_ceph_conf: prints "SECTION" for each header and "SECTION KEY VALUE" for each option; nothing without the file.
+# Keys are printed with underscores, which Ceph treats like spaces and hyphens.
+read_ceph_conf() {
+    [ -r /etc/pve/ceph.conf ] || return 0
+    awk '
+        { sub(/#.*/, ""); $1 = $1 }
+        /^\[/ {
+            gsub(/^\[| |\].*/, "")
+            section = tolower($0) == "global" ? "global" : $0
+            print section
+        }
+        section != "" && /^[a-z][a-z0-9_ -]*=/ {
+            key = value = $0
+            sub(/ ?=.*/, "", key)
+            gsub(/[ -]/, "_", key)
+            sub(/^[^=]*= ?/, "", value)
+            print section, key, value
+        }' /etc/pve/ceph.conf
+}
+
+# has_ceph_monitor: returns whether any monitor has been created (PVE/API2/Ceph/MON.pm, createmon). "pveceph init"
+# writes the file, but Ceph exists only from then on.
+has_ceph_monitor() {
+    read_ceph_conf | awk '$1 ~ /^mon[.]/ || $2 == "mon_host" && NF > 2 { found = 1 } END { exit !found }'
 }
 
 # load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):

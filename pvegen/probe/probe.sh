@@ -269,25 +269,20 @@ print_acme() {
 # print_ceph: prints Ceph's networks and pools, this node's Ceph services, and its OSD disks by stable names.
 print_ceph() {
     [ -r /etc/pve/ceph.conf ] || return 0
-    sed -n -E 's/^[[:blank:]]*(public|cluster)[ _-]network[[:blank:]]*=[[:blank:]]*/ceph \1 /p' /etc/pve/ceph.conf
+    read_ceph_conf | sed -n -E 's/^[^ ]+ (public|cluster)_network /ceph \1 /p'
     for path in /var/lib/ceph/mon/* /var/lib/ceph/mgr/* /var/lib/ceph/mds/*; do
         [ ! -d "$path" ] || fact ceph "$(basename "${path%/*}")" "${path##*/}"
     done
     volumes=$(print_ceph_disks)
     printf '%s\n' "$volumes"
     # Only names are printed: a value may be a secret.
-    awk -F ' *= *' '/^[ \t]*[a-z][a-z0-9_ -]*=/ {
-        sub(/^[ \t]*/, "")
-        gsub(/[ -]/, "_", $1)
-        print "ceph option", $1 ($1 ~ /^osd_pool_default_(min_)?size$/ ? "=" $2 + 0 : "")
-    }' /etc/pve/ceph.conf | sort -u
-    # Do not wait long for monitors that do not answer.
-    if pools=$(ask_ceph osd pool ls detail); then
+    read_ceph_conf | awk 'NF > 1 { print "ceph option", $2 ($2 ~ /^osd_pool_default_(min_)?size$/ ? "=" $3 + 0 : "") }' | sort -u
+    if pools=$(list_osd_map); then
         print_ceph_pools "$pools"
-        # Several nodes may see an OSD's disk. The metadata names the last one that ran it (OSD::_collect_metadata).
-        for id in $(printf '%s\n' "$volumes" | awk '$3 == "block" && $4 ~ /^[0-9]+$/ && !seen[$4]++ { print $4 }'); do
-            fact ceph osd-host "$id" "$(ask_ceph osd metadata "$id" | sed -n 's/^ *"hostname": "\(.*\)".*/\1/p')"
-        done
+        # Several nodes may see an OSD's disk, so the last one that ran it is named.
+        { printf '%s\n' "$volumes" && list_ceph_daemons; } | awk '
+            $2 == "volume" && $3 == "block" { is_here[$4] }
+            $1 == "osd" && $3 in is_here { print "ceph osd-host", $3, $2 }'
     else
         fact ceph silent yes
     fi
@@ -296,7 +291,7 @@ print_ceph() {
 # print_ceph_disks: prints "ceph volume ROLE ID DEVICE GROUP ENCRYPTED CLASS" for each device of each logical volume of
 # this Ceph, and the disks of the older ceph-disk. The tags are those of ceph_volume/devices/lvm/prepare.py.
 print_ceph_disks() {
-    fsid=$(sed -n 's/^[[:blank:]]*fsid[[:blank:]]*=[[:blank:]]*//p' /etc/pve/ceph.conf)
+    fsid=$(get_ceph_setting fsid)
     lvs --noheadings --separator ';' -o devices,vg_name,lv_tags 2>/dev/null | awk -F ';' -v fsid="$fsid" '
         function get_tag(name) {
             if (!match($3, "ceph[.]" name "=[A-Za-z0-9_-]+")) return "-"
@@ -316,35 +311,24 @@ print_ceph_disks() {
     done | sort -u
 }
 
-# ask_ceph WORD...: prints Ceph's answer.
-ask_ceph() {
-    timeout 10 ceph -c /etc/pve/ceph.conf --connect-timeout 5 "$@" 2>/dev/null
-}
-
-# print_ceph_pools LIST: prints the pools that guests use, the settings of all replicated pools, the steps of the CRUSH
-# rules, each file system with its pools, and the names of the pools' other options and of Ceph's central ones.
+# print_ceph_pools OSD-MAP: prints the pools that guests use, the settings of all replicated pools, the steps of the
+# CRUSH rules, each file system with its pools, and the names of the pools' and of Ceph's other options.
 print_ceph_pools() {
-    printf '%s\n' "$1" | tr -d "'" | awk '
+    printf '%s\n' "$1" | awk '
         $1 != "pool" { next }
-        $4 == "erasure" { print "ceph erasure-pool", $3; next }
+        $3 == "erasure" { print "ceph erasure-pool", $10; next }
         {
-            value["application"] = ""
-            value["autoscale_mode"] = "off"
-            for (i = 5; i < NF; i++) value[$i] = $(i + 1)
-            if (value["application"] ~ /rbd/) print "ceph pool", $3
-            print "ceph pool-settings", $3, value["size"], value["min_size"], value["autoscale_mode"], value["crush_rule"]
-            # The options are pairs of words after stripe_width (pg_pool_t in osd_types.cc).
-            options = value["autoscale_mode"] == "on" ? "" : " pg_num"
-            for (i = 5; i < NF && $i != "stripe_width"; i++) if ($i ~ /^(max_bytes|max_objects|tier_of)$/) options = options " " $i
-            for (i += 2; i < NF; i += 2) if ($i !~ /^(application|read_balance_score)$/) options = options " " $i
-            if (options != "") print "ceph pool-options", $3 options
+            if ($8 ~ /rbd/) print "ceph pool", $10
+            print "ceph pool-settings", $10, $4, $5, $7, $6
+            options = ($7 == "on" ? "" : ",pg_num") ($9 == "-" ? "" : "," $9)
+            if (gsub(/,/, " ", options)) print "ceph pool-options", $10 options
         }'
-    ask_ceph osd crush rule dump | tr -d '",' | awk '
-        $1 == "rule_id:" { printf "%sceph rule %s", (count++ ? "\n" : ""), $2 }
-        $1 ~ /^(rule_name|op|item_name|num):$/ || $1 == "type:" && $2 !~ /^[0-9]+$/ { printf " %s", $2 }
-        END { print "" }'
+    list_crush_rules | cut -d ' ' -f 1,2,5- | sed 's/^/ceph rule /'
     ask_ceph config dump --format json-pretty | sed -n 's/^ *"name": "\([A-Za-z0-9_/]*\)".*/ceph option \1/p' | sort -u
-    ask_ceph fs ls | tr -d '[],' | awk '$1 == "name:" { $1 = "ceph fs"; $3 = $4 = $6 = $7 = ""; print }' | tr -s ' '
+    list_file_system_pools | awk '
+        $2 == "metadata" { printf "%sceph fs %s", (NR > 1 ? "\n" : ""), $1 }
+        { printf " %s", $3 }
+        END { if (NR) print "" }'
 }
 
 # print_custom_certificate: prints whether the web interface's custom certificate is usable, unless ACME renews it. Only

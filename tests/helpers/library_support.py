@@ -27,3 +27,8 @@ def run_library(commands: str, stdin: str = "", *, pve: Path | None = None, awk:
     )
     assert done.stderr == b""
     return done.stdout.decode().split("\n")[:-1]
+
+
+def read_ceph_answer(reader: str, answer: str, awk: str = AWKS[0]) -> list[str]:
+    """Return the records that a reader of snippets/shared/ceph.sh makes of an answer of `ceph`."""
+    return run_library(f"ask_ceph() {{ cat; }}\n{reader}", answer, awk=awk)

@@ -108,6 +108,20 @@ def test_one_run_on_each_node_completes_the_cluster(nodes: Nodes) -> None:
         nodes.verify(name).expect(0)
 
 
+def test_a_run_without_changes_asks_ceph_each_question_once(nodes: Nodes) -> None:
+    box = nodes["pve1"]
+    box.put("/usr/sbin/ceph", '#!/bin/sh\necho "$*" >>/tmp/questions\nexec /usr/bin/ceph "$@"\n', 0o755)
+    try:
+        # apply asks again once it has tested the requirements.
+        for call, count, repeated in (("check", 4, 0), ("verify", 6, 0), ("apply", 6, 1)):
+            box.put("/tmp/questions", "")
+            nodes.call("pve1", call, "--only", "ceph").expect(0)
+            questions = box.read("/tmp/questions").splitlines()
+            assert (len(questions), len(questions) - len(set(questions))) == (count, repeated), questions
+    finally:
+        box.run("rm /usr/sbin/ceph").check()
+
+
 def test_a_change_names_its_risks_and_keeps_what_is_not_described(nodes: Nodes) -> None:
     run_ceph(nodes, *(f"osd pool set guests {words}" for words in ("size 3", "min_size 1", "pg_autoscale_mode warn")))
     run_ceph(nodes, "osd pool set fast crush_rule replicated_rule")

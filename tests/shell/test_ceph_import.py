@@ -12,13 +12,14 @@ from scripts.ceph_support import MockCeph
 
 from pvegen.probe.script import build_probe_script
 from pvegen.shell.call_graph import split_functions
+from pvegen.shell.library import link_library
 
 
 def probe_ceph(ceph: MockCeph, volume: str = "") -> list[str]:
     ceph.conf.write_text("[global]\n\tpublic_network = 10.0.0.0/24\n")
     probe = dict(split_functions(build_probe_script()))
-    functions = "".join(probe[name] for name in ("fact", "ask_ceph", "print_ceph_pools", "print_ceph"))
-    script = f"{functions}print_ceph_disks() {{ echo {volume}; }}\nprint_ceph"
+    functions = "".join(probe[name] for name in ("fact", "print_ceph_pools", "print_ceph"))
+    script = f"{link_library(functions)}{functions}print_ceph_disks() {{ echo {volume}; }}\nprint_ceph"
     script = script.replace("/etc/pve/ceph.conf", str(ceph.conf))
     script = script.replace("/var/lib/ceph", str(ceph.conf.parent))
     done = subprocess.run(

@@ -9,7 +9,7 @@ import pytest
 from helpers.runtime_support import read_chapters, run_runtime
 
 EMPTY, OBJECTS, DATA = (0, 0), (0, 7), (4096, 1)
-RUNNING_OSD = "osd.0 up   in  weight 1 exists,up 1234"
+RUNNING_OSD = "osd 0 up in started 1234"
 
 
 def is_unused(
@@ -35,7 +35,7 @@ def is_unused(
         },
     }
     cases = "".join(f"{word}) echo {shlex.quote(json.dumps(one))} ;;\n" for word, one in answers.items())
-    commands = f"""{read_chapters("json", "ceph", "ceph-pools")}
+    commands = f"""{read_chapters("json", "ceph", "ceph-crush", "ceph-pools")}
         ask_ceph() {{ case $1 in {silent}) return 1 ;; {cases} esac; }}
         call=check osd_map='{osds}' ceph_pool={pool} pool_application={"rbd" if pool == "guests" else "cephfs"}
         is_pool_unused; echo "$? $pool_is_unused"

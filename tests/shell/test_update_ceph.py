@@ -34,9 +34,9 @@ def mock_ceph(
         [ "$1" = -c ] && shift 2 || exit 1
         case $* in
             status*) echo '{json.dumps(status)}' ;;
-            'osd dump'*) echo '{json.dumps({"flags": flags})}' ;;
-            'osd ls-tree pve1'*) {f"echo '{json.dumps(osds)}'" if osds else "exit 2"} ;;
-            'mon dump'*) echo '{json.dumps({"mons": [{"name": "pve1" if osds else "pve2"}]})}' ;;
+            'osd dump'*) echo 'flags {flags}' ;;
+            'osd ls-tree pve1'*) {f"echo {' '.join(map(str, osds))}" if osds else "exit 2"} ;;
+            'mon dump'*) echo '0: v1:10.0.0.1:6789/0 mon.{"pve1" if osds else "pve2"}' ;;
             'node ls'*) echo '{json.dumps({"mds": {"pve1" if osds else "pve10": ["files-a"]}})}' ;;
             '{unsafe} ok-to-stop '*) exit 16 ;;
         esac""",

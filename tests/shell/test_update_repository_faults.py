@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from hashlib import sha256
 from pathlib import Path
 
@@ -69,7 +68,7 @@ def describe_packages(node: ScriptedNode, before: str = "") -> str:
 
 def add_ceph(node: ScriptedNode, required: str = "reef") -> None:
     node.write("etc/pve/ceph.conf", "[global]\nmon_host = 10.0.0.1\n")
-    node.mock("ceph", f"echo '{json.dumps({'require_osd_release': required})}'")
+    node.mock("ceph", f"echo require_osd_release {required}")
 
 
 @pytest.mark.needs("apt-get")

@@ -31,72 +31,51 @@ report_waiting() {
     fi
 }
 
-# get_pool_setting NAME|ID KEY: prints the word after KEY in the pool's line of $osd_map, or the pool's "type". A name
-# is given in single quotes, as Ceph prints it.
-get_pool_setting() {
-    printf '%s\n' "$osd_map" | awk -v pool="$1" -v key="$2" '
-        $1 != "pool" || $2 != pool && $3 != pool { next }
-        key == "type" { print $4; exit }
-        { for (i = 4; i < NF; i++) if ($i == key) { print $(i + 1); exit } }'
+# read_crush_rules: sets $crush_rules to the records of list_crush_rules; fails if Ceph does not answer.
+read_crush_rules() {
+    has_answer crush_rules || { crush_rules=$(list_crush_rules) && remember_answer crush_rules; }
 }
 
-# list_crush_rules: prints "ID NAME standard|custom CLASS" for each CRUSH rule. A standard rule puts each copy on another
-# host of the root "default". CLASS is "-" unless the rule uses exactly one device class.
-list_crush_rules() {
-    ask_ceph osd crush rule dump --format json | flatten_json | awk '
-        { split($1, path, "/"); rule = path[2]; count = rule + 1 }
-        path[3] == "rule_id" { id[rule] = $2 }
-        path[3] == "rule_name" { name[rule] = $2 }
-        path[3] != "steps" || path[5] == "item" { next }
-        path[5] == "item_name" {
-            found = split($2, part, "~") > 1 ? part[2] : "-"
-            if (rule in class && class[rule] != found) found = "-"
-            class[rule] = found
-            $2 = part[1]
-        }
-        { steps[rule] = steps[rule] " " $2 }
-        END {
-            for (rule = 0; rule < count; rule++) {
-                kind = steps[rule] == " take default chooseleaf_firstn 0 host emit" ? "standard" : "custom"
-                print id[rule], name[rule], kind, (rule in class ? class[rule] : "-")
-            }
-        }'
-}
-
-# read_pool_rule NAME|ID: sets $rule_name, $rule_kind and $rule_class for a pool; fails if Ceph does not answer.
+# read_pool_rule NAME: sets $rule_name, $rule_kind and $rule_class for a pool; fails if Ceph does not answer.
 read_pool_rule() {
-    read -r _ rule_name rule_kind rule_class <<END
-$(list_crush_rules | grep -e "^$(get_pool_setting "$1" crush_rule) ")
+    read_crush_rules
+    read -r _ rule_name rule_kind rule_class _ <<END
+$(printf '%s\n' "$crush_rules" | grep -e "^$(get_pool_setting "$1" rule) ")
 END
     [ -n "$rule_name" ]
 }
 
-# list_usable_osds [df]: prints "HOST CLASS up|down" for each OSD of the root "default" that is in and has a weight.
-# With "df", the OSD's size and used space in KiB follow; that needs an active manager.
+# list_usable_osds [df]: prints "HOST CLASS up|down SIZE USED" for each OSD of the root "default" that is in. See
+# list_osd_tree.
 list_usable_osds() {
-    ask_ceph osd ${1:+"$1"} tree --format json | flatten_json | awk '
-        { split($1, path, "/") }
-        path[2] != "nodes" { next }
-        path[4] == "children" { parent[$2] = path[3]; next }
-        { field[path[3], path[4]] = $2; count = path[3] + 1 }
-        END {
-            for (osd = 0; osd < count; osd++) {
-                if (field[osd, "type"] != "osd" || field[osd, "crush_weight"] * field[osd, "reweight"] <= 0) continue
-                host = ""
-                for (bucket = osd; field[bucket, "id"] in parent;) {
-                    bucket = parent[field[bucket, "id"]]
-                    if (field[bucket, "type"] == "host") host = field[bucket, "name"]
-                }
-                class = field[osd, "device_class"] == "" ? "-" : field[osd, "device_class"]
-                if (host != "" && field[bucket, "name"] == "default")
-                    print host, class, field[osd, "status"], field[osd, "kb"], field[osd, "kb_used"]
-            }
-        }'
+    list_osd_tree "$@" | awk '$5 == "in" && $6 == "default" { print $2, $3, $4, $7, $8 }'
 }
 
-# count_osd_hosts CLASS: prints how many hosts have a running OSD of the device class, or of any class for "-".
+# read_usable_osds: sets $usable_osds to the records of list_usable_osds; fails if there are none.
+read_usable_osds() {
+    has_answer usable_osds || usable_osds=$(list_usable_osds)
+    [ -n "$usable_osds" ] && remember_answer usable_osds
+}
+
+# count_osd_hosts CLASS: sets $osd_hosts to the number of hosts with a running OSD of the class, or of any for "-".
 count_osd_hosts() {
-    list_usable_osds | awk -v class="$1" '
+    read_usable_osds
+    osd_hosts=$(printf '%s\n' "$usable_osds" | awk -v class="$1" '
         (class == "-" || $2 == class) && $3 == "up" && !seen[$1]++ { count++ }
-        END { print count + 0 }'
+        END { print count + 0 }')
+}
+
+# read_file_systems: sets $file_system_pools to the records of list_file_system_pools; fails if Ceph does not answer.
+read_file_systems() {
+    has_answer file_systems || { file_system_pools=$(list_file_system_pools) && remember_answer file_systems; }
+}
+
+# read_pool_usage: sets $pool_usage to the records of list_pool_usage; fails if Ceph does not answer.
+read_pool_usage() {
+    has_answer pool_usage || { pool_usage=$(list_pool_usage) && remember_answer pool_usage; }
+}
+
+# get_pool_usage NAME: prints "BYTES OBJECTS" of the pool in $pool_usage.
+get_pool_usage() {
+    printf '%s\n' "$pool_usage" | pool=$1 awk 'substr($0, length($1 $2) + 3) == ENVIRON["pool"] "" { print $1, $2 }'
 }

@@ -25,11 +25,12 @@ want_ceph_pool_settings() {
 # wait_for_manager_pool: waits for the pool .mgr if this run may have added what it needs. A manager creates it within
 # seconds once there are three OSDs (open_db and have_enough_osds in Ceph's mgr_module.py).
 wait_for_manager_pool() {
-    if [ "$call" != apply ] || [ "$changes" = 0 ] || [ "$(list_usable_osds | wc -l)" -lt 3 ]; then return 0; fi
+    if [ "$call" != apply ] || [ "$changes" = 0 ] || ! read_usable_osds; then return 0; fi
+    if [ "$(printf '%s\n' "$usable_osds" | wc -l)" -lt 3 ]; then return 0; fi
     wait_for "$thing" "$limit_unit" has_pool_appeared
 }
 
-# has_pool_appeared: reads $osd_map again, and returns whether $ceph_pool exists.
+# has_pool_appeared: returns whether Ceph now lists $ceph_pool.
 has_pool_appeared() {
     read_osd_map && has_ceph_pool
 }
@@ -55,7 +56,7 @@ plan_unknown_pool() {
 
 # list_possible_pool_commands: prints each command that a pool with unknown values may need to get the described ones.
 list_possible_pool_commands() {
-    crush_rules=$(list_crush_rules)
+    read_crush_rules
     if [ -n "$new_class" ] && [ -z "$(find_class_rule)" ]; then print_rule_command; fi
     if [ "$pool_application" = rbd ]; then printf '%s\n' "pveceph pool create $ceph_pool"; fi
     printf 'ceph -c /etc/pve/ceph.conf osd pool %s\n' "application enable $ceph_pool $pool_application"
@@ -106,9 +107,9 @@ want_new_pool() {
 
 # want_existing_pool: changes the settings that differ, if Ceph is ready for that.
 want_existing_pool() {
-    if [ "$(get_pool_setting "'$ceph_pool'" type)" != replicated ]; then
+    if [ "$(get_pool_setting "$ceph_pool" type)" != replicated ]; then
         report_manual_task {{ fault("ceph.erasure", pool=v("$ceph_pool")) }} {{ m("ceph.erasure_do") }}
-    elif ! read_pool_rule "'$ceph_pool'"; then
+    elif ! read_pool_rule "$ceph_pool"; then
         failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
     elif [ "$rule_kind" = custom ] && [ "${new_class:-$rule_class}" != "$rule_class" ]; then
         report_manual_task {{ fault("ceph.custom_rule", pool=v("$ceph_pool"), rule=v("$rule_name"), class=v("$new_class")) }} \
@@ -140,7 +141,7 @@ want_pool_values() {
     elif is_made_here; then
         report_pool_difference
         if [ "$call" = apply ]; then
-            read_pool_rule "'$ceph_pool'"
+            read_pool_rule "$ceph_pool"
             report_outcome is_pool_as_described
         fi
         if [ -n "$later_min_size" ]; then
@@ -158,12 +159,11 @@ report_pool_difference() {
 
 # is_pool_as_described: returns whether no setting differs. Sets $pool_difference, $pool_risks and the $old_ values.
 is_pool_as_described() {
-    old_size=$(get_pool_setting "'$ceph_pool'" size) old_min_size=$(get_pool_setting "'$ceph_pool'" min_size)
-    old_autoscale=$(get_pool_setting "'$ceph_pool'" autoscale_mode)
-    old_autoscale=${old_autoscale:-off} # Ceph 14 omits this value
+    old_size=$(get_pool_setting "$ceph_pool" size) old_min_size=$(get_pool_setting "$ceph_pool" min_size)
+    old_autoscale=$(get_pool_setting "$ceph_pool" autoscale)
     pool_difference='' pool_risks='' pool_commands=''
     # A pool without an application is left by an interrupted "pveceph pool create".
-    old_application=$(get_pool_setting "'$ceph_pool'" application)
+    old_application=$(get_pool_setting "$ceph_pool" application)
     if [ -z "$old_application" ]; then compare_pool_setting application '' "$pool_application" ''; fi
     if [ "${new_size:-$old_size}" -lt "$old_size" ]; then
         compare_pool_setting size "$old_size" "$new_size" {{ m("ceph.risk_fewer_copies", old=v("$old_size"), new=v("$new_size")) }}
@@ -212,8 +212,7 @@ add_pool_command() {
 # choose_class_rule: sets $pool_rule to a standard rule for $new_class, and adds the command that creates it if there is
 # none. Fails if another rule has its name, because Ceph would report success and keep that rule.
 choose_class_rule() {
-    crush_rules=$(list_crush_rules)
-    if [ -z "$crush_rules" ]; then
+    if ! read_crush_rules; then
         failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
         return 1
     fi

@@ -9,7 +9,7 @@ can_change_pool() {
         return 1
     elif [ "$final_size $final_class" = "$old_size $rule_class" ] && [ "$final_min_size" -le "$old_min_size" ]; then
         return 0
-    elif printf '%s\n' "$osd_map" | grep -E -e '^osd[.][0-9]+ down +in ' | grep -q -v -E -e '[ ,]new[ ,]'; then
+    elif printf '%s\n' "$osd_map" | grep -q -e '^osd [0-9]* down in started '; then
         pool_obstacle={{ m("ceph.osds_must_run") }}
         return 1
     elif [ -z "$pool_is_unused" ] && [ "$final_min_size" -gt "$old_min_size" ] && ! has_all_copies; then
@@ -31,15 +31,8 @@ can_change_pool() {
 
 # has_all_copies: returns whether an active manager reports no inactive or degraded placement group in any pool.
 has_all_copies() {
-    ceph_status=$(ask_ceph status --format json | flatten_json)
-    [ "$(get_ceph_status /mgrmap/available)" = true ] && [ -z "$(list_pgs 'inactive|degraded')" ]
-}
-
-# get_pool_bytes NAME: prints the size of one copy of the pool's data, or nothing if Ceph does not know it.
-get_pool_bytes() {
-    ask_ceph df --format json | flatten_json | awk -v pool="$1" '
-        $1 ~ /^\/pools\/[0-9]+\/name$/ { is_wanted = $2 "" == pool }
-        is_wanted && $1 ~ /\/stats\/stored$/ { print $2 }'
+    read_ceph_status
+    [ "$(get_ceph_status manager)" = true ] && [ -z "$(list_pgs 'inactive|degraded')" ]
 }
 
 # is_pool_unused: returns whether $ceph_pool is known to hold no data, and sets $pool_is_unused if so. The managers'
@@ -49,7 +42,7 @@ is_pool_unused() {
     if [ "$pool_application" != mgr ]; then
         # A new pool or OSD reports its placement groups after some seconds.
         if [ "$call" = apply ] && [ "$changes" -gt 0 ]; then wait_for "$thing" "$limit_unit" has_pool_statistics; fi
-        has_pool_statistics && data_pools=$(list_data_pools) && are_pools_empty "$data_pools" || return 1
+        has_pool_statistics && read_file_systems && are_pools_empty "$(list_data_pools)" || return 1
     fi
     pool_is_unused=yes
 }
@@ -57,22 +50,20 @@ is_pool_unused() {
 # has_pool_statistics: returns whether "ceph df" can be trusted. It shows no data for a placement group that has not
 # reported to the active manager. Without any OSD that has ever started, there is no data.
 has_pool_statistics() {
-    printf '%s\n' "$osd_map" | grep -E -e '^osd[.][0-9]+ ' | grep -q -v -E -e '[ ,]new[ ,]' || return 0
-    ceph_status=$(ask_ceph status --format json | flatten_json)
-    [ "$(get_ceph_status /mgrmap/available)" = true ] &&
-        ! get_ceph_status '/pgmap/pgs_by_state/[0-9]*/state_name' | grep -q -e unknown
+    printf '%s\n' "$osd_map" | grep -q -e '^osd .* started ' || return 0
+    read_ceph_status
+    [ "$(get_ceph_status manager)" = true ] && ! get_ceph_status pgs | grep -q -e unknown
 }
 
 # list_data_pools: prints all data pools of the file system that uses $ceph_pool, or else that pool itself. Even a
 # new metadata pool has objects, so the data pools decide for it ("fs ls" in MDSMonitor::preprocess_command).
 list_data_pools() {
-    file_systems=$(ask_ceph fs ls --format json | flatten_json) || return 1
-    printf '%s\n' "$file_systems" | awk -v pool="$ceph_pool" '
-        { split($1, path, "/"); name = substr($0, length($1) + 2) }
-        path[3] == "data_pools" { pools[path[2]] = pools[path[2]] name "\n" }
-        path[3] ~ /^(metadata_pool|data_pools)$/ && name == pool { uses_pool[path[2]] = is_used = 1 }
+    printf '%s\n' "$file_system_pools" | awk -v pool="$ceph_pool" '
+        { name = substr($0, length($1 $2) + 3) }
+        $2 == "data" { pools[$1] = pools[$1] name "\n" }
+        name == pool "" { uses_pool[$1] = is_used = 1 }
         END {
-            for (number in uses_pool) printf "%s", pools[number]
+            for (file_system in uses_pool) printf "%s", pools[file_system]
             if (!is_used) print pool
         }'
 }
@@ -80,18 +71,15 @@ list_data_pools() {
 # are_pools_empty LINES: returns whether Ceph reports no bytes and no objects for each of these pools. Objects without
 # bytes are in use too: they describe the images or files whose data is in another pool.
 are_pools_empty() {
-    [ -n "$1" ] && ask_ceph df --format json | flatten_json | pools=$1 awk '
-        $1 ~ /^\/pools\/[0-9]+\/name$/ { name = substr($0, length($1) + 2) }
-        $1 ~ /^\/pools\/[0-9]+\/stats\/(stored|objects)$/ && $2 == "0" { zeros[name]++ }
-        END {
-            for (i = split(ENVIRON["pools"], names, "\n"); i > 0; i--)
-                if (zeros[names[i]] != 2) exit 1
-        }'
+    [ -n "$1" ] && read_pool_usage || return 1
+    printf '%s\n' "$1" | while IFS= read -r data_pool; do
+        [ "$(get_pool_usage "$data_pool")" = '0 0' ] || exit 1
+    done
 }
 
 # has_enough_hosts CLASS COUNT: returns whether that many hosts have a running OSD of the class, or of any for "-".
 has_enough_hosts() {
-    osd_hosts=$(count_osd_hosts "$1")
+    count_osd_hosts "$1"
     pool_obstacle={{ m("ceph.few_class_hosts", class=v("$1"), needed=v("$2"), found=v("$osd_hosts"), maker=v("$maker")) }}
     if [ "$1" = - ]; then pool_obstacle={{ m("ceph.few_hosts", needed=v("$2"), found=v("$osd_hosts"), maker=v("$maker")) }}; fi
     [ "$osd_hosts" -ge "$2" ]
@@ -99,16 +87,18 @@ has_enough_hosts() {
 
 # have_osds_reported: sets $osd_usage, and returns whether the manager knows the size of every OSD.
 have_osds_reported() {
-    osd_usage=$(list_usable_osds df)
-    [ -n "$osd_usage" ] && printf '%s\n' "$osd_usage" | awk '$4 + 0 == 0 { exit 1 }'
+    has_answer osd_usage || osd_usage=$(list_usable_osds df)
+    [ -n "$osd_usage" ] && printf '%s\n' "$osd_usage" | awk '$4 + 0 == 0 { exit 1 }' && remember_answer osd_usage
 }
 
 # has_room_for_pool: returns whether all copies fit without filling the OSDs beyond 85%, Ceph's default nearfull ratio.
 # A host holds at most one copy. The present copies count as free space, spread over their OSDs in proportion to size.
 has_room_for_pool() {
-    pool_bytes=$(get_pool_bytes "$ceph_pool")
+    read_pool_usage
+    pool_bytes=$(get_pool_usage "$ceph_pool")
+    pool_bytes=${pool_bytes% *}
     pool_obstacle={{ m("ceph.usage_unknown") }}
-    if [ -z "$pool_bytes" ] || ! have_osds_reported; then return 1; fi
+    if [ "${pool_bytes:--}" = - ] || ! have_osds_reported; then return 1; fi
     pool_obstacle={{ m("ceph.no_room", size=v("$final_size"), maker=v("$maker")) }}
     printf '%s\n' "$osd_usage" | awk -v bytes="$pool_bytes" -v old_size="$old_size" -v size="$final_size" \
         -v old_class="$rule_class" -v class="$final_class" '

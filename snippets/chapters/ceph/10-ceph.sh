@@ -23,13 +23,6 @@ has_ceph() {
     [ -n "$(get_ceph_setting fsid)" ]
 }
 
-# get_ceph_setting NAME: prints a global setting from ceph.conf. Older files have spaces in the names.
-get_ceph_setting() {
-    print_section ceph.conf '[global]' | awk -F ' ?= ?' -v name="$1" '
-        { gsub(/[ -]/, "_", $1) }
-        $1 == name { print $2; exit }'
-}
-
 # want_ceph_network SETTING NETWORK: compares the setting with the network. Moving a running Ceph cluster is a manual
 # task.
 want_ceph_network() {
@@ -88,23 +81,33 @@ want_ceph_pool() {
 
 # has_ceph_pool: returns whether $osd_map lists $ceph_pool.
 has_ceph_pool() {
-    printf '%s\n' "$osd_map" | awk -v name="'$ceph_pool'" '$1 == "pool" && $3 == name { found = 1 } END { exit !found }'
+    [ -n "$(get_pool_setting "$ceph_pool" type)" ]
 }
 
-# ask_ceph WORD...: prints Ceph's answer; fails without one. A node has no /etc/ceph/ceph.conf until pveceph has created
-# a service on it (PVE::Ceph::Tools, setup_pve_symlinks).
-ask_ceph() {
-    has_ceph && timeout 30 ceph -c /etc/pve/ceph.conf --connect-timeout 10 "$@" 2>/dev/null </dev/null
+# get_pool_setting NAME type|size|min_size|rule|autoscale|application: prints that field of the pool in $osd_map, if
+# the pool has it.
+get_pool_setting() {
+    printf '%s\n' "$osd_map" | pool=$1 awk -v key="$2" '
+        $1 == "pool" && substr($0, length($1 $2 $3 $4 $5 $6 $7 $8 $9) + 10) == ENVIRON["pool"] "" {
+            for (i = split("- - type size min_size rule autoscale application", keys, " "); i > 2; i--)
+                if (keys[i] == key && $i != "-") print $i
+        }'
 }
 
-# read_osd_map: sets $osd_map to Ceph's list of pools and OSDs; fails if Ceph does not answer.
+# read_osd_map: sets $osd_map to the records of list_osd_map. It fails, and leaves it empty, if Ceph does not answer.
 read_osd_map() {
-    osd_map=$(ask_ceph osd dump)
+    if has_answer osd_map; then return 0; fi
+    if has_ceph && osd_map=$(list_osd_map); then
+        remember_answer osd_map
+    else
+        osd_map=''
+        return 1
+    fi
 }
 
-# has_ceph_monitor: returns whether any monitor has been created (PVE/API2/Ceph/MON.pm, createmon).
-has_ceph_monitor() {
-    [ -n "$(get_ceph_setting mon_host)" ] || grep -q -s -e '^[[:blank:]]*\[mon[.]' /etc/pve/ceph.conf
+# read_ceph_daemons: sets $ceph_daemons to the records of list_ceph_daemons; fails if Ceph does not answer.
+read_ceph_daemons() {
+    has_answer ceph_daemons || { ceph_daemons=$(list_ceph_daemons) && remember_answer ceph_daemons; }
 }
 
 # can_use_ceph: returns whether $osd_map shows what exists; it is empty for a Ceph without monitors. Otherwise it

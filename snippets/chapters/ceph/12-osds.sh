@@ -90,7 +90,8 @@ advise_on_osd() {
 is_osd_of_other_node() {
     osd_owner=''
     if [ -n "$osd_id" ] && [ -n "$(get_osd_state)" ]; then
-        osd_owner=$(ask_ceph osd metadata "$osd_id" | sed -n 's/^ *"hostname": "\(.*\)".*/\1/p')
+        read_ceph_daemons
+        osd_owner=$(printf '%s\n' "$ceph_daemons" | awk -v id="$osd_id" '$1 == "osd" && $3 == id { print $2 }')
     elif [ -n "$osd_id" ] && works systemctl is-active "ceph-osd@$osd_id"; then
         return 1
     fi
@@ -122,10 +123,9 @@ $1
 END
 }
 
-# get_osd_state: prints "ID up|down in|out" of $osd_uuid in $osd_map, followed by "new" if it has never started.
+# get_osd_state: prints "ID up|down in|out new|started" of $osd_uuid in $osd_map.
 get_osd_state() {
-    printf '%s\n' "$osd_map" | awk -v uuid="$osd_uuid" '
-        $NF == uuid && sub(/^osd[.]/, "", $1) { print $1, $2, $3 ($(NF - 1) ~ /(^|,)new(,|$)/ ? " new" : "") }'
+    printf '%s\n' "$osd_map" | awk -v uuid="$osd_uuid" '$1 == "osd" && $6 == uuid { print $2, $3, $4, $5 }'
 }
 
 # is_osd_formatted: returns whether "ceph-osd --mkfs" has finished. It writes "ready" last (OSD::write_meta).
@@ -149,7 +149,7 @@ has_ceph_data() {
     if has_ceph_partition; then return 0; fi
     for osd_volume in $(list_osd_volumes); do
         parse_osd_volume "$osd_volume"
-        # The OSD may be newer than $osd_map.
+        # A change may have created the OSD since $osd_map was read.
         if [ -n "$(get_osd_state)" ] || { read_osd_map && [ -n "$(get_osd_state)" ]; }; then return 0; fi
     done
     return 1

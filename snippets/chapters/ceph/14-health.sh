@@ -9,7 +9,7 @@ expect_ceph() {
     report_ceph_fault {{ fault("ceph.osds_down") }} {{ m("ceph.osds_down_do") }} "$(get_health_message OSD_DOWN)"
     report_ceph_fault {{ fault("ceph.blocked") }} {{ m("ceph.blocked_do") }} "$(get_health_message OSDMAP_FLAGS | grep -e pause -e noup)"
     report_ceph_fault {{ fault("ceph.pool_full") }} {{ m("ceph.pool_full_do") }} "$(get_health_message POOL_FULL)"
-    if [ "$(get_ceph_status /mgrmap/available)" = false ]; then
+    if [ "$(get_ceph_status manager)" = false ]; then
         failed {{ fault("ceph.no_manager") }} help {{ m("ceph.no_manager_do") }}
     elif have_all_nodes_joined; then
         report_ceph_fault {{ fault("ceph.inactive") }} {{ m("ceph.placement_do") }} "$(list_pgs inactive)"
@@ -17,13 +17,13 @@ expect_ceph() {
     elif ceph_pgs=$(list_pgs 'inactive|degraded') && [ -n "$ceph_pgs" ]; then
         note "also: "{{ m("ceph.placement_later", found=v("$ceph_pgs")) }}
     fi
-    ceph_health=$(get_ceph_status /health/status)
+    ceph_health=$(get_ceph_status health)
     ceph_summary=$ceph_health$(get_health_message '[A-Z_]*' | awk '{ printf "%s%s", NR == 1 ? " " : "; ", $0 }')
     if [ "$bad" = "$ceph_failures" ] || [ "$ceph_health" = HEALTH_ERR ]; then
         expect {{ check("ceph.healthy") }} 0 {{ m("ceph.healthy_do") }} is_ceph_operational
     fi
     if [ "$ceph_health" = HEALTH_WARN ]; then note "also: $ceph_summary"; fi
-    for osd_id in $(printf '%s\n' "$osd_map" | sed -n 's/^osd[.]\([0-9]*\) down .*[ ,]new[ ,].*/\1/p'); do
+    for osd_id in $(printf '%s\n' "$osd_map" | awk '$1 == "osd" && $3 == "down" && $5 == "new" { print $2 }'); do
         note "also: "{{ m("ceph.osd_unused", id=v("$osd_id")) }}
     done
 }
@@ -31,8 +31,13 @@ expect_ceph() {
 # has_ceph_settled: sets $ceph_status, and returns whether it is worth judging. While all daemons run, placement groups
 # are inactive or degraded for some seconds after an OSD starts and whenever the autoscaler splits or merges them.
 has_ceph_settled() {
-    ceph_status=$(ask_ceph status --format json | flatten_json)
+    read_ceph_status
     [ -z "$(list_pgs 'inactive|degraded')" ] || [ -n "$(get_health_message '[A-Z]*_DOWN')" ] || ! have_all_nodes_joined
+}
+
+# read_ceph_status: sets $ceph_status to the records of list_ceph_status; fails if Ceph does not answer.
+read_ceph_status() {
+    has_answer ceph_status || { ceph_status=$(list_ceph_status) && remember_answer ceph_status; }
 }
 
 # is_ceph_operational: returns whether Ceph rates itself better than HEALTH_ERR.
@@ -46,22 +51,20 @@ report_ceph_fault() {
     if [ -n "$5" ]; then failed "$1" "$2" "$3" found "$5" help "$4"; fi
 }
 
-# get_ceph_status PATH: prints the values in $ceph_status whose path matches this basic regular expression.
+# get_ceph_status START: prints the rest of the records in $ceph_status that start with this basic regular expression.
 get_ceph_status() {
     printf '%s\n' "$ceph_status" | sed -n "s|^$1 ||p"
 }
 
 # get_health_message CODE: prints the message of that health check if it is raised, whether it is muted or not.
 get_health_message() {
-    get_ceph_status "/health/checks/$1/summary/message"
+    get_ceph_status "check $1"
 }
 
 # list_pgs KINDS: prints the counts and states of the placement groups that are "inactive", "degraded" or
-# "inactive|degraded", on one line. A stale one shows its last known state, but no running OSD has it.
+# "inactive|degraded", on one line.
 list_pgs() {
-    get_ceph_status '/pgmap/pgs_by_state/[0-9]*/[a-z_]*' | awk -v kinds="^($1)\$" '
-        /^[a-z]/ { state = "+" $0 "+"; name = $0; next }
-        { kind = state !~ /[+]active[+]/ || state ~ /[+]stale[+]/ ? "inactive" : state ~ /degraded|undersized/ ? "degraded" : "" }
-        kind ~ kinds { found = found ", " $0 " " name }
+    printf '%s\n' "$ceph_status" | awk -v kinds="^($1)\$" '
+        $1 == "pgs" && $2 ~ kinds { found = found ", " $3 " " $4 }
         END { if (found != "") print substr(found, 3) }'
 }

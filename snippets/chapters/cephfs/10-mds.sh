@@ -31,30 +31,23 @@ want_local_ceph_conf() {
 # has_unfinished_mds: returns whether this node has a metadata server without its key. "pveceph mds create" writes the
 # section in ceph.conf, the directory and the key, and then changes their owner (PVE::Ceph::Services, create_mds).
 has_unfinished_mds() {
-    { [ -d "/var/lib/ceph/mds/ceph-$node" ] || [ -n "$(print_section ceph.conf "[mds.$node]")" ]; } &&
+    { [ -d "/var/lib/ceph/mds/ceph-$node" ] || [ -n "$(read_ceph_conf | grep -x -F -e "mds.$node")" ]; } &&
         [ -z "$(find "/var/lib/ceph/mds/ceph-$node/keyring" -user ceph -size +0 2>/dev/null)" ] &&
         ! works systemctl is-active "ceph-mds@$node"
 }
 
-# list_mds: prints "NAME STATE [FILE-SYSTEM]" for each metadata server that responds to the monitors.
-list_mds() {
-    ask_ceph fs dump --format json | flatten_json | awk '
-        { split($1, path, "/") }
-        path[2] == "filesystems" && path[5] == "fs_name" { file_system[path[3]] = $2 }
-        path[2] == "standbys" { field[path[3], path[4]] = $2; owner[path[3]] = "none" }
-        path[2] == "filesystems" && path[5] == "info" { field[path[6], path[7]] = $2; owner[path[6]] = path[3] }
-        END {
-            for (mds in owner)
-                if (!((mds, "laggy_since") in field)) print field[mds, "name"], field[mds, "state"], file_system[owner[mds]]
-        }' | sort
+# read_mds_map: sets $mds_map to the records of list_mds; fails if Ceph does not answer.
+read_mds_map() {
+    has_answer mds_map || { mds_map=$(list_mds) && remember_answer mds_map; }
 }
 
 # is_mds_up NODE: returns whether a metadata server on the node responds, whatever its name.
 is_mds_up() {
-    { list_mds && ask_ceph mds metadata --format json | flatten_json; } | awk -v node="$1" '
-        $1 !~ /^\// { responds[$1] }
-        $1 ~ /^\/[0-9]+\/name$/ { name = $2 }
-        $1 ~ /^\/[0-9]+\/hostname$/ && name in responds && index($2 ".", node ".") == 1 { found = 1 }
+    read_mds_map && read_ceph_daemons || return 1
+    printf '%s\n' "$mds_map" '' "$ceph_daemons" | awk -v node="$1" '
+        NF == 0 { is_daemon = 1 }
+        !is_daemon { responds[$1] }
+        is_daemon && $1 == "mds" && $3 in responds && index($2 ".", node ".") == 1 { found = 1 }
         END { exit !found }'
 }
 

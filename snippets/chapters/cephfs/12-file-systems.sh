@@ -17,7 +17,7 @@ want_cephfs() {
         conditionally plan_cephfs
         waiting_file_systems="${waiting_file_systems:-} $1"
         report_waiting {{ fault("ceph.fs_waits", fs=v("$1")) }} {{ m("ceph.fs_waits_do", maker=v("$maker")) }}
-    elif [ -n "$(get_pool_setting "'$1_data'" type)$(get_pool_setting "'$1_metadata'" type)" ]; then
+    elif [ -n "$(get_pool_setting "$1_data" type)$(get_pool_setting "$1_metadata" type)" ]; then
         finish_cephfs
     else
         conditionally plan_cephfs_completion
@@ -61,14 +61,13 @@ plan_cephfs_completion() {
 
 # has_cephfs: returns whether $cephfs exists, and if so adds it to $existing_file_systems.
 has_cephfs() {
-    [ -n "$(get_metadata_pool_id)" ] && existing_file_systems="${existing_file_systems:-} $cephfs"
+    read_file_systems && [ -n "$(get_metadata_pool)" ] && existing_file_systems="${existing_file_systems:-} $cephfs"
 }
 
-# get_metadata_pool_id: prints the ID of the metadata pool of $cephfs, or nothing if there is no such file system.
-get_metadata_pool_id() {
-    ask_ceph fs ls --format json | flatten_json | awk -v name="$cephfs" '
-        $1 ~ /\/name$/ { is_wanted = $2 == name }
-        is_wanted && $1 ~ /\/metadata_pool_id$/ { print $2 }'
+# get_metadata_pool: prints the metadata pool of $cephfs in $file_system_pools, if there is such a file system.
+get_metadata_pool() {
+    printf '%s\n' "$file_system_pools" | awk -v name="$cephfs" '
+        $1 == name "" && $2 == "metadata" { print substr($0, length($1 $2) + 3) }'
 }
 
 # are_cephfs_pools_unused: returns whether each pool of $cephfs is missing or was left by an interrupted creation. Such
@@ -77,10 +76,7 @@ are_cephfs_pools_unused() {
     for ceph_pool in "${cephfs}_data" "${cephfs}_metadata"; do
         has_ceph_pool || continue
         case $(ask_ceph osd pool application get "$ceph_pool" --format json | tr -d ' \n') in '{}' | '{"cephfs":{}}') ;; *) return 1 ;; esac
-        ask_ceph df --format json | flatten_json | awk -v pool="$ceph_pool" '
-            $1 ~ /^\/pools\/[0-9]+\/name$/ { is_wanted = $2 == pool }
-            is_wanted && $1 ~ /\/stats\/objects$/ { is_empty = $2 == 0 }
-            END { exit !is_empty }' || return 1
+        read_pool_usage && [ "$(get_pool_usage "$ceph_pool" | cut -d ' ' -f 2)" = 0 ] || return 1
     done
 }
 
@@ -89,7 +85,7 @@ has_standby_mds() {
     if [ "$call-${has_new_mds:-}" = check-yes ]; then
         has_new_mds=''
     else
-        list_mds | grep -q -e '^[^ ]* up:standby $'
+        read_mds_map && printf '%s\n' "$mds_map" | grep -q -e ' up:standby -$'
     fi
 }
 
@@ -113,13 +109,17 @@ expect_cephfs() {
 
 # has_active_mds: returns whether $cephfs has an active metadata server, and sets $mds_states to the states of its own.
 has_active_mds() {
-    mds_states=$(list_mds | awk -v name="$cephfs" '$3 == name { printf "%s%s", count++ ? " " : "", $2 }')
+    read_mds_map
+    mds_states=$(printf '%s\n' "$mds_map" |
+        awk -v name="$cephfs" '$3 == name { printf "%s%s", count++ ? " " : "", $2 }')
     is_word up:active "$mds_states"
 }
 
 # lacks_hosts_for_metadata: returns whether fewer hosts have running OSDs than the min_size of the metadata pool.
 lacks_hosts_for_metadata() {
-    set -- "$(get_metadata_pool_id)"
-    read_pool_rule "$1" && [ "$rule_kind" = standard ] &&
-        [ "$(count_osd_hosts "$rule_class")" -lt "$(get_pool_setting "$1" min_size)" ]
+    read_file_systems || return 1
+    set -- "$(get_metadata_pool)"
+    read_pool_rule "$1" && [ "$rule_kind" = standard ] || return 1
+    count_osd_hosts "$rule_class"
+    [ "$osd_hosts" -lt "$(get_pool_setting "$1" min_size)" ]
 }

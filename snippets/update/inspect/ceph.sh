@@ -1,6 +1,6 @@
-# has_ceph: "pveceph init" writes the file, but Ceph exists only once it names a monitor.
+# has_ceph: returns whether the cluster has a Ceph of its own.
 has_ceph() {
-    grep -q -s -E '^[[:space:]]*(mon[ _]host|\[mon\.)' /etc/pve/ceph.conf
+    has_ceph_monitor
 }
 
 # call_ceph ARGUMENT...: a member without monitor or OSD has no /etc/ceph/ceph.conf, so the cluster's file is named.
@@ -8,23 +8,18 @@ call_ceph() {
     timeout 60 ceph -c /etc/pve/ceph.conf "$@" </dev/null
 }
 
-# query_ceph ARGUMENT...: prints Ceph's answer as flatten_json does.
-query_ceph() {
-    call_ceph "$@" --format json 2>/dev/null | flatten_json
-}
-
 # describe_ceph_problem: prints why Ceph has less than its full redundancy; nothing if it is healthy.
 describe_ceph_problem() {
     has_ceph || return 0
-    if ! ceph_status=$(query_ceph status); then
+    if ! ceph_status=$(list_ceph_status); then
         say 'Ceph does not answer'
         return
     fi
     say "$ceph_status" | awk '
-        $1 == "/health/status" { health = $2 }
-        $1 == "/mgrmap/available" { has_manager = ($2 == "true") }
-        $1 ~ /^\/health\/checks\/((MON|OSD)_DOWN|FS_DEGRADED)\/summary\/message$/ { down = substr($0, length($1) + 2) }
-        $1 ~ /^\/pgmap\/pgs_by_state\/[0-9]+\/state_name$/ && ($2 !~ /active\+clean/ || $2 ~ /stale/) { unclean = $2 }
+        $1 == "health" { health = $2 }
+        $1 == "manager" { has_manager = ($2 == "true") }
+        $1 == "check" && $2 ~ /^((MON|OSD)_DOWN|FS_DEGRADED)$/ { down = substr($0, length($1 $2) + 3) }
+        $1 == "pgs" && $2 != "clean" { unclean = $4 }
         END {
             if (health == "HEALTH_ERR") print "Ceph reports HEALTH_ERR"
             # The manager collects the states of the placement groups. Without it they are out of date.
@@ -51,16 +46,16 @@ require_ceph_can_spare_node() {
     require_healthy_ceph
     [ -n "$(list_other_nodes)" ] || return 0
     # The command fails for a node that has never had an OSD.
-    osds=$(query_ceph osd ls-tree "$here" | select_value '/[0-9]*')
+    osds=$(list_host_osds "$here")
     # shellcheck disable=SC2086 # one argument for each OSD
     if [ -n "$osds" ] && ! call_ceph osd ok-to-stop $osds >/dev/null; then
         refuse "some Ceph data would be unavailable without this node. Check size and min_size: ceph osd pool ls detail"
     fi
-    if query_ceph mon dump | select_value '/mons/[0-9]*/name' | grep -q -x -F -e "$here" &&
+    if list_ceph_monitors | cut -d ' ' -f 1 | grep -q -x -F -e "$here" &&
         ! call_ceph mon ok-to-stop "$here" >/dev/null; then
         refuse "the Ceph monitors would lose their quorum without this node. Add monitors: pveceph mon create"
     fi
-    metadata_servers=$(query_ceph node ls | select_value "/mds/$here/[0-9]*")
+    metadata_servers=$(list_ceph_daemons | select_value "mds $here")
     # The node that was updated before this one needs some seconds to provide its standby again.
     if [ -n "$metadata_servers" ] && ! wait_for 30 'a standby metadata server' can_stop_metadata_servers; then
         refuse "CephFS needs this node: no other node has a standby metadata server. Start one, or: pveceph mds create"
@@ -74,5 +69,5 @@ can_stop_metadata_servers() {
 }
 
 has_noout_flag() {
-    query_ceph osd dump | select_value /flags | grep -q -w noout
+    list_osd_map | select_value flags | grep -q -w noout
 }

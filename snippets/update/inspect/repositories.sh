@@ -63,7 +63,7 @@ describe_ceph_upgrade() {
         if ($3 != $4) print $3, $4
     }')
     [ $# -gt 0 ] || return 0
-    required_ceph=$(query_ceph osd dump | select_value /require_osd_release |
+    required_ceph=$(list_osd_map | select_value release |
         awk '/^[l-z]/ && $0 != "unknown" { print index("abcdefghijklmnopqrstuvwxyz", substr($0, 1, 1)) }')
     if [ "$2" -lt "$1" ]; then
         say "error the update would downgrade Ceph from $1 to $2. Enable a repository with Ceph $1"

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from helpers.library_support import read_ceph_answer
 from lab.ceph import CEPH, CephLab, describe_ceph, start_ceph_cluster
 from lab.requirements import require_lab
 from sandbox.machine import Result
@@ -111,18 +112,26 @@ def test_json_maps_list_monitors_osds_and_pools(ceph: Cluster) -> None:
     assert (unknown.status, unknown.stdout.strip()) == (2, "")
 
 
-def test_text_maps_have_the_format_that_the_scripts_parse(ceph: Cluster) -> None:
-    dump = ceph.run("osd dump").check().stdout
-    assert re.search(r"(?m)^osd\.1 up +in +weight 1 .* exists,up \S+$", dump), dump
-    pool = r"(?m)^pool \d+ 'guests' replicated size 3 min_size 2 crush_rule 0 .* application rbd\b"
-    assert re.search(pool, dump) and re.search(pool, ceph.run("osd pool ls detail").check().stdout)
-    tree = ceph.run("osd tree").check().stdout
-    assert re.search(
-        r"(?m)^ *-\d+ +[\d.]+ +host pve2 *\n *1 +\w+ +0\.0*[1-9]\d* +osd\.1 +up +1\.00000 +1\.00000 *$", tree
-    ), tree
-    assert re.search(r'(?ms)^ +"rule_id": 0,$.*^ +"type": "host"$', ceph.run("osd crush rule dump").check().stdout)
-    assert "\n1: [v2:10.0.0.12:3300/0,v1:10.0.0.12:6789/0] mon.pve2\n" in ceph.run("mon dump").check().stdout
-    assert ceph.run("osd ls-tree pve2").check().stdout == "1\n"
+def test_the_shared_readers_understand_the_maps(ceph: Cluster) -> None:
+    wanted = {
+        ("list_ceph_status", "status --format json"): (r"health HEALTH_\w+", "manager true", r"pgs clean \d+ active\+clean"),
+        ("list_osd_map", "osd dump"): (
+            r"flags \S*sortbitwise\S*", "release [a-z]+", r"osd 1 up in started \S+",
+            r"pool \d+ replicated 3 2 0 on rbd - guests",
+        ),
+        ("list_osd_tree", "osd tree --format json"): (r"1 pve2 \w+ up in default - -",),
+        ("list_osd_tree df", "osd df tree --format json"): (r"1 pve2 \w+ up in default [1-9]\d* \d+",),
+        ("list_host_osds pve2", "osd ls-tree pve2"): ("1",),
+        ("list_crush_rules", "osd crush rule dump --format json"): (
+            "0 replicated_rule standard - take default chooseleaf_firstn 0 host emit",
+        ),
+        ("list_pool_usage", "df --format json"): ("0 0 guests",),
+        ("list_ceph_daemons", "node ls --format json"): ("osd pve2 1", "mon pve2 pve2", "mgr pve1 pve1"),
+        ("list_ceph_monitors", "mon dump"): (r"pve2 10\.0\.0\.12",),
+    }  # fmt: skip
+    for (reader, command), patterns in wanted.items():
+        records = read_ceph_answer(reader, ceph.run(f"{command} --connect-timeout 10").check().stdout)
+        assert all(any(re.fullmatch(pattern, line) for line in records) for pattern in patterns), records
 
 
 def test_changing_the_pool_size_resets_min_size(ceph: Cluster) -> None:

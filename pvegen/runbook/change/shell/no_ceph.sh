@@ -1,47 +1,50 @@
-# A node without a monitor or OSD has no /etc/ceph/ceph.conf.
+# For the commands that change Ceph: a node without a monitor or OSD has no /etc/ceph/ceph.conf.
 export CEPH_CONF=/etc/pve/ceph.conf
 
-# list_osd_hosts: prints "HOST CLASS" for each OSD that may store data, and "HOST CLASS out" for the others. CLASS is
-# "-" for an OSD without one.
-list_osd_hosts() {
-    timeout 20 ceph osd tree 2>/dev/null | awk '
-        $3 == "host" { host = $4 }
-        NF > 5 && $(NF - 3) ~ /^osd[.]/ { print host, (NF > 6 ? $2 : "-") ($(NF - 4) > 0 && $(NF - 1) > 0 ? "" : " out") }'
+# list_ceph_layout: prints the records of the OSD tree after "tree", of the CRUSH rules after "rule", and of the OSD map.
+list_ceph_layout() {
+    list_osd_tree | sed 's/^/tree /'
+    list_crush_rules | sed 's/^/rule /'
+    list_osd_map
 }
 
-# count_other_osd_hosts NODE: prints how many other hosts have an OSD that may store data.
+# count_other_osd_hosts NODE: prints how many other hosts in $ceph_layout have an OSD that may store data.
 count_other_osd_hosts() {
-    list_osd_hosts | awk -v node="$1" 'NF == 2 && $1 != node && !seen[$1]++ { count++ } END { print count + 0 }'
+    printf '%s\n' "$ceph_layout" | awk -v node="$1" '
+        $1 == "tree" && $6 == "in" && $3 != node && !seen[$3]++ { count++ }
+        END { print count + 0 }'
 }
 
 # list_pools_over NODE size|min_size: prints the pools that put each copy on another host, and need more hosts than are
 # left without the node. For a pool with a device class, only the OSDs of that class count.
 list_pools_over() {
-    { list_osd_hosts | sed 's/^/osd /' && timeout 20 ceph osd crush rule dump && timeout 20 ceph osd pool ls detail; } 2>/dev/null |
-        tr -d "\",'" | awk -v node="$1" -v key="$2" '
-            $1 == "osd" && $2 == node { is_on_node[$3]; is_on_node[""] }
-            $1 == "osd" && $2 != node && NF == 3 {
-                if (!seen[$2, $3]++) hosts[$3]++
-                if (!seen[$2]++) hosts[""]++
+    printf '%s\n' "$ceph_layout" | awk -v node="$1" -v key="$2" '
+        $1 == "tree" && $3 == node { is_on_node[$4]; is_on_node[""] }
+        $1 == "tree" && $3 != node && $6 == "in" {
+            if (!seen[$3, $4]++) hosts[$4]++
+            if (!seen[$3]++) hosts[""]++
+        }
+        $1 == "rule" {
+            for (i = 6; i <= NF; i++) {
+                if (split($i, part, "~") > 1) class_of[$2] = part[2]
+                if ($i == "host") by_host[$2]
             }
-            $1 == "rule_id:" { rule = $2 }
-            $1 == "item_name:" && split($2, part, "~") > 1 { class_of[rule] = part[2] }
-            $1 == "type:" && $2 == "host" { by_host[rule] }
-            $1 == "pool" {
-                for (i = 4; i < NF; i++) value[$i] = $(i + 1)
-                class = class_of[value["crush_rule"]]
-                if (value["crush_rule"] in by_host && class in is_on_node && value[key] > hosts[class] + 0)
-                    pools = pools " " $3 (class == "" ? "" : " (class " class ", on " hosts[class] + 0 " other hosts)")
-            }
-            END { print substr(pools, 2) }'
+        }
+        $1 == "pool" && $6 in by_host {
+            class = class_of[$6]
+            if (!(class in is_on_node) || (key == "size" ? $4 : $5) <= hosts[class] + 0) next
+            pools = pools " " substr($0, length($1 $2 $3 $4 $5 $6 $7 $8 $9) + 10)
+            if (class != "") pools = pools " (class " class ", on " hosts[class] + 0 " other hosts)"
+        }
+        END { print substr(pools, 2) }'
 }
 
 # find_ceph_shortage NODE: returns whether the node has OSDs whose data the other hosts cannot take over. It sets $osds,
 # $other_hosts, $short_pools (they would lack copies) and $blocked_pools (they would be inactive).
 find_ceph_shortage() {
-    [ -e /etc/pve/ceph.conf ] || return 1
-    osds=$(timeout 20 ceph osd ls-tree "$1" 2>/dev/null | tr '\n' ' ') && osds=${osds% }
+    osds=$(list_host_osds "$1" | tr '\n' ' ') && osds=${osds% }
     [ -n "$osds" ] || return 1
+    ceph_layout=$(list_ceph_layout)
     other_hosts=$(count_other_osd_hosts "$1")
     short_pools=$(list_pools_over "$1" size)
     blocked_pools=$(list_pools_over "$1" min_size)
@@ -66,7 +69,7 @@ explain_ceph_shortage() {
 # pveceph destroys one OSD at a time, and none that is in or up (PVE/API2/Ceph/OSD.pm, destroyosd).
 list_ceph_removals() {
     [ -e /etc/pve/ceph.conf ] || return 0
-    services=$(timeout 20 ceph node ls 2>/dev/null) || { echo 'Ceph does not answer: ceph -s'; return; }
+    services=$(list_ceph_daemons) || { echo 'Ceph does not answer: ceph -s'; return; }
     if ! find_ceph_shortage "$1"; then
         for id in $(list_ceph_services osd "$1"); do
             echo "Ceph, one after the other: ceph osd out $id; until ceph osd safe-to-destroy osd.$id; do sleep 60; done;" \
@@ -79,7 +82,7 @@ list_ceph_removals() {
     fi
     metadata_servers=$(list_ceph_services mds "$1")
     # shellcheck disable=SC2086 # one argument for each server
-    if [ -n "$metadata_servers" ] && ! timeout 20 ceph mds ok-to-stop $metadata_servers >/dev/null 2>&1; then
+    if [ -n "$metadata_servers" ] && ! ask_ceph mds ok-to-stop $metadata_servers >/dev/null; then
         echo "Ceph: CephFS would be unavailable without $1. First, on another node: pveceph mds create"
     fi
     for service in mon mds mgr; do
@@ -89,32 +92,29 @@ list_ceph_removals() {
 
 # list_ceph_services osd|mon|mds|mgr NODE: prints the IDs that $services lists for the node.
 list_ceph_services() {
-    printf '%s' "$services" | tr -d ' \t\n' | tr '}' '\n' | sed -n "s/.*\"$1\":{.*\"$2\":\[\([^]]*\)\].*/\1/p" | tr -d '"' | tr , ' '
+    printf '%s\n' "$services" | awk -v kind="$1" -v node="$2" '$1 == kind && $2 == node { print $3 }'
 }
 
 # list_ceph_leftovers NODE: prints Ceph's entries for a removed node, one per line: "mon ADDRESS", "osd NUMBER", "host
 # NODE", "mds NAME".
 list_ceph_leftovers() {
-    timeout 20 ceph mon dump 2>/dev/null | sed -n "s/^[0-9]*: \[\{0,1\}\(v[12]:\)\{0,1\}\(.*\):[0-9]*\/0.* mon[.]$1\$/mon \2/p" | sed 's/:[0-9]*\/.*//'
-    if timeout 20 ceph osd ls-tree "$1" >/dev/null 2>&1; then
-        timeout 20 ceph osd ls-tree "$1" | sed 's/^/osd /'
+    list_ceph_monitors | awk -v node="$1" '$1 == node { print "mon", $2 }'
+    if leftover_osds=$(list_host_osds "$1"); then
+        for leftover_osd in $leftover_osds; do echo "osd $leftover_osd"; done
         echo "host $1"
     fi
-    awk -v node="$1" '
-        { gsub(/[ \t]/, "") }
-        /^\[/ { name = /^\[mds[.]/ ? substr($0, 6, length($0) - 6) : "" }
-        name != "" && $0 == "host=" node { print "mds", name }' /etc/pve/ceph.conf
+    read_ceph_conf | awk -v node="$1" '$2 == "host" && $3 == node && sub(/^mds[.]/, "", $1) { print "mds", $1 }'
 }
 
 # is_done_no_ceph NODE: succeeds if Ceph has no entries for the node. A dead monitor still counts towards the monitor
 # quorum, and blocks a new one.
 is_done_no_ceph() {
-    is_member "$1" || [ ! -e /etc/pve/ceph.conf ] || { timeout 20 ceph -s >/dev/null 2>&1 && [ -z "$(list_ceph_leftovers "$1")" ]; }
+    is_member "$1" || [ ! -e /etc/pve/ceph.conf ] || { list_ceph_status >/dev/null && [ -z "$(list_ceph_leftovers "$1")" ]; }
 }
 list_blockers_no_ceph() {
-    if ! timeout 20 ceph -s >/dev/null 2>&1; then
+    if ! ceph_status=$(list_ceph_status); then
         echo 'Ceph does not answer. See: ceph -s'
-    elif [ -z "$anyway" ] && timeout 20 ceph health detail | grep -q -e PG_AVAILABILITY; then
+    elif [ -z "$anyway" ] && printf '%s\n' "$ceph_status" | grep -q -e '^check PG_AVAILABILITY '; then
         echo "Some Ceph data is unavailable, and may exist only on $1. See: ceph health detail"
         echo "Start $1 to recover it, if possible. To accept the data loss: sh $0 $number anyway"
     fi
@@ -145,7 +145,8 @@ remove_monitor_from_config() {
         /^[ \t]*mon[ _]host[ \t]*=/ {
             count = split(substr($0, index($0, "=") + 1), host, /[ \t,;]+/)
             $0 = substr($0, 1, index($0, "="))
-            for (i = 1; i <= count; i++) if (host[i] != "" && host[i] != address) $0 = $0 " " host[i]
+            for (i = 1; i <= count; i++)
+                if (host[i] != "" && host[i] != address && host[i] != "[" address "]") $0 = $0 " " host[i]
         }
         { print }' /etc/pve/ceph.conf >/etc/pve/ceph.conf.new && run mv /etc/pve/ceph.conf.new /etc/pve/ceph.conf
 }

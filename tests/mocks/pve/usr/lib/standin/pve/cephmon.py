@@ -168,7 +168,7 @@ class Ceph:
 
     def show_osd_map(self) -> tuple[str, Any]:
         flags = ",".join([*self.flags, *PERMANENT_FLAGS])
-        lines = [f"flags {flags}", self.show_pools()[0], f"max_osd {len(self.osds)}"]
+        lines = [f"flags {flags}", "require_osd_release reef", self.show_pools()[0], f"max_osd {len(self.osds)}"]
         for osd in self.osds:
             state = "exists,up" if osd["up"] else "exists" if osd["host"] else "exists,new"
             marks = f"{'up  ' if osd['up'] else 'down'} {'in ' if osd['in'] else 'out'} weight {int(osd['in'])}"
