@@ -14,6 +14,7 @@ from typing import Any
 from pvegen import targets
 from pvegen.describe.load import load_description
 from pvegen.plan import plan_node_scripts
+from pvegen.shell.library import link_library
 from pvegen.shell.render import Renderer
 
 TESTS = Path(__file__).resolve().parents[1]
@@ -21,7 +22,7 @@ sys.path.append(str(TESTS / "mocks" / "pve" / "usr" / "lib" / "standin"))
 
 FUNCTIONS = (
     "list_cron_jobs", "cluster_values", "value_of", "thing_is", "has_assigned_role", "list_assigned_roles", "is_word", "has_job_line",
-    "list_present_values", "list_default_values",
+    "list_present_values", "list_default_values", "print_object_values",
 )  # fmt: skip
 
 
@@ -62,7 +63,8 @@ def extract_functions(text: str) -> str:
     declared = "".join(
         re.findall(r"""^(?:harmless_options=".*?"|awk_present_values='.*?^[^\n]*')\n""", script, re.M | re.S)
     )
-    return old + declared + "".join(one[0] for one in found if one).replace("/etc/pve", "$folder")
+    functions = "".join(one[0] for one in found if one)
+    return old + declared + (link_library(functions) + functions).replace("/etc/pve", "$folder")
 
 
 def format_folder_assignment(folder: Path) -> str:

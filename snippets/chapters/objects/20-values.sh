@@ -98,7 +98,13 @@ thing_is() {
 # in any other section file is named by file and ID: "ha/groups.cfg/web". Each kind in user.cfg stands for that whole
 # file. Fails if the file exists but cannot be read.
 cluster_values() {
-    "${old_jobs:-true}" | perl -e '
+    case $1 in cron*) "${old_jobs:-true}" | print_object_values "$@" ;; *) print_object_values "$@" ;; esac
+}
+
+# print_object_values OBJECT [KEY]: does the work of cluster_values. It normalizes the records of the shared readers.
+print_object_values() {
+    # shellcheck disable=SC2016 # awk text
+    sections=$awk_sections'{ print SectionType, SectionId, Key, Value }' users=$awk_users'{ print }' perl -e '
         my ($root, $version, $wanted, $only) = @ARGV;
         my ($kind, $name) = $wanted =~ m{^(.*?\.cfg|[^/:]+)(?:[/:](.*))?};
         my %files = (storage => "storage.cfg", realm => "domains.cfg", job => "jobs.cfg", sync => "jobs.cfg",
@@ -108,7 +114,7 @@ cluster_values() {
         my %fields = (user => [qw(enable expire firstname lastname email comment)], role => ["privs"],
             token => [qw(expire privsep comment)], group => [qw(members comment)], pool => [qw(comment vms storage)]);
         my @week = qw(mon tue wed thu fri sat sun);
-        my ($section, $path, $notes, $moded, %groups) = ("", "", "", "");
+        my ($path, $notes, $moded, %groups) = ("", "", "");
 
         sub tells {
             my ($thing, $key, $value) = @_;
@@ -177,23 +183,25 @@ cluster_values() {
             }
         }
         # On older versions, $old_jobs provides them on standard input.
-        open my $lines, "<", $kind eq "cron" ? "/dev/stdin" : "$root/$file" or exit($! != 2); # ENOENT
+        my @input = $kind eq "cron" ? () : "$root/$file";
+        for (@input) { -e or exit($! != 2); -f or exit 1 } # 2 is ENOENT
+        my $reader = $ENV{$file eq "user.cfg" ? "users" : "sections"};
+        my $lines;
+        ($file eq "datacenter.cfg" ? open $lines, "<", $input[0] : open $lines, "-|", "awk", $reader, @input) or exit 1;
         while (<$lines>) {
             chomp;
             # These files store comments verbatim, so "%" starts no escape (PVE::Mapping::*, HA::Resources, HA::Groups).
-            s/%/%25/g if $file =~ m{^(mapping/|notifications|ha/(resources|groups))} && /^\s+(comment|description)\s/;
+            s/%/%25/g if $file =~ m{^(mapping/|notifications|ha/(resources|groups))} && /^\S+ \S+ (comment|description) /;
             if (/[^\t -~]/) {
                 # Proxmox VE stores the names of users in Latin-1.
                 utf8::decode($_);
                 utf8::encode($_);
                 s/([^\t -~])/sprintf "%%%02X", ord $1/ge;
             }
-            # A section without an ID is named after its type (parse_section_header in PVE::Status::Plugin).
-            s/^(\w+):\s*$/$1: $1/ if $file eq "status.cfg";
             if ($file eq "user.cfg") {
                 # The file may have thousands of lines, so skip those that do not contain the name.
                 next if defined $name && index($_, $name) < 0;
-                my ($type, $id, @values) = (map({ s/^\s+|\s+$//gr } split /:/), ("") x 8);
+                my ($type, $id, @values) = (split(/:/), ("") x 8);
                 my $names = $fields{$type} || [];
                 tells("$type/$id", "type", $type) if @$names;
                 tells("$type/$id", $$names[$_], $values[$_]) for 0 .. $#$names;
@@ -208,15 +216,11 @@ cluster_values() {
                 # The Proxmox VE 4 form of this option (read in PVE::DataCenterConfig).
                 ($key, $value) = ("migration", $value ? "insecure" : "secure") if $key eq "migration_unsecure";
                 tells("options", $key, $key eq "migration" && $value !~ /^[^,]*=/ ? "type=$value" : $value);
-            } elsif (/^(?:([^\s#:]+):\s*)?([^\s#]\S*)\s*$/) {
-                # A section header: "dir: data", or in some files only the ID. Realm syncs are in jobs.cfg.
-                my ($type, $id) = (lc($1 || "id"), $2);
-                $section = "$kind/$id";
-                $section = "" if defined $name && $name ne $id || ($type eq "realm-sync" xor $kind eq "sync");
-                tells($section, "type", $type) if $section;
-            } elsif ($section && /^\s+(\S+)\s*(.*?)\s*$/) {
-                # An option: "<TAB>path /srv/data". A key without a value is a boolean that is set.
-                option($section, $1, $2 eq "" ? 1 : $2);
+            } else {
+                my ($type, $id, $key, $value) = split / /, $_, 4;
+                # Realm syncs are in jobs.cfg.
+                next if defined $name && $name ne $id || ($type eq "realm-sync" xor $kind eq "sync");
+                $key eq "" ? tells("$kind/$id", "type", $type) : option("$kind/$id", $key, $value);
             }
         }
         close $lines or exit 1;

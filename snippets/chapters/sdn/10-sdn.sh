@@ -40,7 +40,9 @@ want_sdn_running() {
 # is_sdn_pending: returns whether the SDN configuration has pending changes, including those that check has just listed
 # for the step "sdn". A file whose last object has been removed is empty.
 is_sdn_pending() {
-    { [ "$call" = check ] && printf '%s' "$tap" | grep -e '^not ok [0-9]* - sdn:' >/dev/null; } ||
+    { [ "$call" = check ] && printf '%s' "$tap" | awk "$awk_tap"'
+        TapKind == "summary" && TapStep == "sdn" && !TapIsOk { found = 1 }
+        END { exit !found }'; } ||
         [ -n "$(find /etc/pve/sdn -name '*.cfg' -newer /etc/pve/sdn/.running-config 2>/dev/null)" ] ||
         { [ ! -e /etc/pve/sdn/.running-config ] && [ -n "$(find /etc/pve/sdn -name '*.cfg' -size +0 2>/dev/null)" ]; }
 }
