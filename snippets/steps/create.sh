@@ -20,9 +20,9 @@ step_create() {
 {% endif %}
 {% if coefficient_from %}
     if [ "$phase" = want ] && is_member; then
-        actual=$(grep -e token_coefficient: /etc/pve/corosync.conf)
+        actual=$(get_corosync_option totem token_coefficient <"$member_file")
         leave_to_people {{ check("cluster.has_coefficient", value=coefficient) }} {{ m("links.by_hand") }} \
-            {{ m("cluster.has_coefficient_do") }} test "${actual##* }" = {{ coefficient }}
+            {{ m("cluster.has_coefficient_do") }} test "$actual" = {{ coefficient }}
     fi
 {% endif %}
 }

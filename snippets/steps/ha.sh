@@ -3,4 +3,5 @@ step_ha() {
 {% if ha_services %}
     expect_ha_services {{ ha_services }}
 {% endif %}
+    expect_ha_resources
 }

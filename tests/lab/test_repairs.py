@@ -166,4 +166,8 @@ def test_scheduled_check_reports_a_dead_link_an_offline_node_and_lost_quorum() -
 
         run(pve1, "pvecm expected 1")
         nodes.until(lambda: '"quorate": 1' in pve1.read("/etc/pve/.members"), "pve1 has quorum alone")
-        assert nodes.verify("pve1").expect(1).failures == ["corosync expects fewer votes than the cluster has"]
+        assert nodes.verify("pve1").expect(1).failure_ids == [
+            "cluster.votes",
+            "watch.up|name=pve2",
+            "watch.up|name=pve3",
+        ]

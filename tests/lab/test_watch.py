@@ -86,8 +86,8 @@ FAULTS = {
         ("crond is not running", "pve1 cannot send mail: postdrop: warning: mail_queue_enter", "mailq"),
     ),
     "a certificate near its end": Fault(
-        lambda lab: advance_clock(lab["pve1"], count_days_left(lab["pve1"]) - 5), make_action(f"rm {CLOCK}; systemctl daemon-reload"), "not as described: watch",
-        ("/etc/pve/local/pve-ssl.pem has expired or expires within 10 days", "To renew it now: pvecm updatecerts --force"),
+        lambda lab: advance_clock(lab["pve1"], count_days_left(lab["pve1"]) - 5), make_action(f"rm {CLOCK}; systemctl daemon-reload"), "not as described: manager watch",
+        ("the clock differs between this node and: pve2", "/etc/pve/local/pve-ssl.pem has expired or expires within 10 days", "To renew it now: pvecm updatecerts --force"),
     ),
 }  # fmt: skip
 

@@ -135,6 +135,11 @@ class Run:
         return [point.description for point in self.tap.failures()]
 
     @property
+    def failure_ids(self) -> list[str]:
+        """The IDs of the failures, such as "net.carrier|nic=eth1"."""
+        return re.findall(r"^    # id: (.*)", self.stdout, re.MULTILINE)
+
+    @property
     def changes(self) -> int:
         """The number of changes that apply or check reports, or 0 if there is nothing to do."""
         found = re.search(

@@ -189,11 +189,11 @@ def test_a_node_that_has_not_joined_is_not_reported_as_down() -> None:
         assert "log in to pve2" not in nodes.verify("pve1").expect(0).stdout
 
 
-def test_a_node_that_is_down_does_not_fail_verify_on_the_others(formed_cluster: Nodes) -> None:
+def test_a_node_that_is_down_fails_verify_on_the_others_but_not_apply(formed_cluster: Nodes) -> None:
     formed_cluster["pve3"].power_off()
     try:
         wait_for_members(formed_cluster, "pve1", {"pve1": True, "pve2": True, "pve3": False})
-        assert "log in to pve3" not in formed_cluster.verify("pve1").expect(0).stdout
+        assert formed_cluster.verify("pve1").expect(1).failure_ids == ["watch.up|name=pve3"]
         assert formed_cluster.apply("pve1").expect(0).changes == 0
     finally:
         formed_cluster["pve3"].boot()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 import pytest
@@ -38,14 +37,10 @@ def verify_step(nodes: Nodes, step: str) -> support.Run:
     return nodes.call("pve1", "verify", "--only", step)
 
 
-def list_failure_ids(run: support.Run) -> list[str]:
-    return re.findall(r"(?m)^    # id: (.*)", run.expect(1).stdout)
-
-
 def test_a_frozen_pvedaemon_fails_verify(nodes: Nodes) -> None:
     pid = nodes["pve1"].read("/run/standin/pids/pvedaemon.service").strip()
     with inject_drift(nodes["pve1"], f"kill -STOP {pid}", f"kill -CONT {pid}"):
-        assert list_failure_ids(verify_step(nodes, "manager")) == ["manager.daemon"]
+        assert verify_step(nodes, "manager").expect(1).failure_ids == ["manager.daemon"]
 
 
 @pytest.mark.parametrize(
@@ -70,13 +65,13 @@ def test_access_rules_do_not_hide_a_frozen_pveproxy(nodes: Nodes) -> None:
     box.put(SETTINGS, 'DENY_FROM="all"\n')
     pid = "$(cat /run/standin/pids/pveproxy.service)"
     with inject_drift(box, f"{RESTART}; kill -STOP {pid}", f"kill -CONT {pid}; rm {SETTINGS}; {RESTART}"):
-        assert list_failure_ids(verify_step(nodes, "manager")) == ["manager.api|address=10.0.0.251"]
+        assert verify_step(nodes, "manager").expect(1).failure_ids == ["manager.api|address=10.0.0.251"]
 
 
 def test_a_described_nic_without_a_carrier_fails_verify_but_not_apply(nodes: Nodes) -> None:
     nodes.switch.cable("pve1", "eth1", plugged=False)
     try:
-        assert list_failure_ids(verify_step(nodes, "bridge")) == ["net.carrier|nic=eth1"]
+        assert verify_step(nodes, "bridge").expect(1).failure_ids == ["net.carrier|nic=eth1"]
         assert nodes.apply("pve1", "--only", "bridge").expect(0).changes == 0
     finally:
         nodes.switch.cable("pve1", "eth1", plugged=True)
@@ -85,7 +80,7 @@ def test_a_described_nic_without_a_carrier_fails_verify_but_not_apply(nodes: Nod
 def test_a_dead_dns_server_fails_verify(nodes: Nodes) -> None:
     nodes.switch.serve_dns(SERVERS[0])
     try:
-        assert list_failure_ids(verify_step(nodes, "bridge")) == [f"net.nameserver_responds|server={SERVERS[1]}"]
+        assert verify_step(nodes, "bridge").expect(1).failure_ids == [f"net.nameserver_responds|server={SERVERS[1]}"]
     finally:
         nodes.serve_dns()
 
@@ -115,7 +110,7 @@ def verify_pool(nodes: Nodes, *rows: str, errors: str = "No known data errors") 
 
 def test_data_errors_of_an_online_zfs_pool_fail_verify(nodes: Nodes) -> None:
     run = verify_pool(nodes, f"    {B} ONLINE", errors="3 data errors, use '-v' for a list")
-    assert list_failure_ids(run) == ["disks.zfs_data|pool=zfs/tank"]
+    assert run.expect(1).failure_ids == ["disks.zfs_data|pool=zfs/tank"]
 
 
 def test_only_a_zfs_spare_that_is_in_use_fails_verify(nodes: Nodes) -> None:
@@ -128,5 +123,5 @@ def test_only_a_zfs_spare_that_is_in_use_fails_verify(nodes: Nodes) -> None:
         f"  {SPARE} INUSE currently in use",
     )
     run = verify_pool(nodes, *rows)
-    assert list_failure_ids(run) == [f"disks.zfs_spares|pool=zfs/tank|spares={SPARE}"]
+    assert run.expect(1).failure_ids == [f"disks.zfs_spares|pool=zfs/tank|spares={SPARE}"]
     assert "destroy" not in run.stdout

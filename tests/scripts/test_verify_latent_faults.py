@@ -37,13 +37,30 @@ def test_verify_fails_if_pveproxy_has_not_loaded_the_custom_certificate(cluster:
         cluster.verify("pve1").expect(0)
 
 
+def test_verify_fails_if_the_authkey_on_disk_differs(cluster: Nodes) -> None:
+    """A running corosync keeps the key that it has read."""
+    key = "/etc/corosync/authkey"
+    with inject_drift(cluster["pve2"], f"cp -p {key} /root/key; echo other >>{key}", f"mv /root/key {key}"):
+        for name in cluster.node:
+            assert cluster.call(name, "verify", "--only", "manager").expect(1).failure_ids == ["peers.authkey"]
+
+
+def test_access_rules_of_a_member_need_to_admit_only_the_other_members(cluster: Nodes) -> None:
+    box, settings = cluster["pve1"], "/etc/default/pveproxy"
+    restart = "systemctl reset-failed pveproxy; systemctl restart pveproxy"
+    with inject_drift(box, f"echo POLICY=deny >{settings}; {restart}", f"rm {settings}; {restart}"):
+        assert cluster.call("pve1", "verify", "--only", "manager").expect(1).failure_ids == ["peers.api"]
+        box.run(f"echo ALLOW_FROM=10.0.0.252 >>{settings}; {restart}").check()
+        cluster.call("pve1", "verify", "--only", "manager").expect(0)
+
+
 def test_verify_fails_if_quorum_depends_on_lowered_expected_votes(cluster: Nodes) -> None:
     cluster["pve2"].power_off()
     try:
         wait(cluster["pve1"], "grep -q '\"quorate\": 0' /etc/pve/.members")
         cluster["pve1"].run("pvecm expected 1").check()
         wait(cluster["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
-        assert cluster.verify("pve1").expect(1).failures == ["corosync expects fewer votes than the cluster has"]
+        assert cluster.verify("pve1").expect(1).failure_ids == ["cluster.votes", "watch.up|name=pve2"]
         cluster.apply("pve1").expect(0)
     finally:
         cluster["pve2"].boot()

@@ -319,6 +319,13 @@ def test_local_guests_start_at_once_although_another_node_is_offline(node: Scrip
     assert node.list_calls("^sleep|^qm start")[0] == "qm start"
 
 
+def test_a_member_that_was_offline_only_during_verify_is_no_new_failure(node: ScriptedNode) -> None:
+    node.write(LOCK, EVACUATED)
+    report = "# Subtest: join\n    # id: watch.up|name=pve3\n    not ok 1 - pve3 is offline"
+    (node.folder / "pve1.sh").write_text(f"echo '{report}'\nexit 1\n")
+    assert node.call("require_no_new_failures").returncode == 0
+
+
 def test_back_names_the_offline_nodes_if_there_is_no_quorum(node: ScriptedNode) -> None:
     node.set_members(quorate=0, pve1=1, pve2=0, pve3=0)
     node.write(LOCK, EVACUATED)

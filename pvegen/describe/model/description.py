@@ -176,8 +176,8 @@ class Limits(Table):
     )
     clock: int = declare_toml_key(
         kinds.make_integer_value_type(1, 3600, SECONDS),
-        "The maximum clock difference between a joining node and its member.",
-        "the join step",
+        "The maximum clock difference between two nodes.",
+        "the join step, and `verify` in a cluster",
         "30",
         default=30,
     )

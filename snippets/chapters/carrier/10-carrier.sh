@@ -8,6 +8,8 @@ expect_carriers() {
     for carrier_nic in "$@"; do
         # expect_bond_ports reports these.
         if [ -e "/sys/class/net/$carrier_nic/bonding_slave" ]; then continue; fi
+        # A scheduled check sends one mail for one cable.
+        if [ -n "${watching:-}" ] && carries_dead_corosync_link "$carrier_nic"; then continue; fi
         expect {{ check("net.carrier", nic=v("$carrier_nic")) }} 0 {{ m("net.carrier_do", nic=v("$carrier_nic")) }} \
             within 5 has_carrier "$carrier_nic"
     done
@@ -17,4 +19,17 @@ expect_carriers() {
 # is a difference from the described network instead (carrier_show in net-sysfs.c).
 has_carrier() {
     [ "$(cat "/sys/class/net/$1/carrier" 2>/dev/null)" != 0 ]
+}
+
+# carries_dead_corosync_link NIC: returns whether a corosync link that is down has its address on the NIC, or on a
+# bridge or VLAN that has lost its carrier with it.
+carries_dead_corosync_link() {
+    if has_carrier "$1" || ! is_member; then return 1; fi
+    for dead_link in $(corosync-cmapctl -m stats 2>/dev/null | parse_link_states | awk '$3 == 0 { print $2 }'); do
+        link_address=$(printf '%s' "$corosync_links" | sed -n "s/^$node $dead_link //p")
+        link_device=$(ip -o address show to "$link_address" 2>/dev/null | awk '{ print $2; exit }')
+        if [ "$link_device" = "$1" ]; then return 0; fi
+        if [ -e "/sys/class/net/$1/upper_$link_device" ] && ! has_carrier "$link_device"; then return 0; fi
+    done
+    return 1
 }

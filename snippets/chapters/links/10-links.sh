@@ -7,9 +7,8 @@
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
-    member_links=$(print_corosync_links <"$member_file")
     for link in $1; do
-        link_end=$(printf '%s\n' "$member_links" | sed -n "s/^$node ${link%%=*} //p")
+        link_end=$(printf '%s' "$corosync_links" | sed -n "s/^$node ${link%%=*} //p")
         # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"
@@ -22,16 +21,39 @@ want_links() {
 expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
     leave_to_people {{ check("links.work") }} {{ m("links.todo") }} {{ m("links.work_do") }} within 5 are_links_up
+    if [ "$call" != verify ] || ! is_member; then return 0; fi
+    expect {{ check("links.loaded") }} 0 {{ m("links.loaded_do") }} within 5 are_links_loaded
 }
 
 # are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
 # knet).
 are_links_up() {
     actual=$(corosync-cmapctl -m stats 2>&1) || return 1
-    actual=$(printf '%s\n' "$actual" |
-        sed -n 's/^stats.knet.node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = 0$/\1 \2/p' |
-        while read -r id link; do
-            members | sed -n "s/.*\"\([^\"]*\)\":{\"id\":$id,\"online\":1.*/\1: link $link/p" | grep -v -e "^$node:"
-        done)
+    actual=$({ read_members; printf '%s\n' "$actual" | parse_link_states; } | awk -v own="$node" '
+        $1 == "node" && $2 "" != own && $4 == 1 { peer[$3] = $2 }
+        ($1 in peer) && $3 == 0 { print peer[$1] ": link " $2 }')
+    [ -z "$actual" ]
+}
+
+# are_links_loaded: returns whether the running corosync has each link of corosync.conf, with its address. It keeps its
+# old links if a reload fails or never happens, and refuses to change an address (check_things_have_not_changed in
+# totemconfig.c). Corosync 3.0 lists even a refused link, so it must be in knet's statistics too, if knet is used.
+are_links_loaded() {
+    look_member
+    actual=''
+    # are_links_up reports a corosync that is not running.
+    loaded_nodelist=$(corosync-cmapctl nodelist.node. 2>/dev/null) || return 0
+    actual=$({
+        read_members
+        printf '%s\n' "$loaded_nodelist"
+        corosync-cmapctl -m stats 2>/dev/null | parse_link_states
+        printf '%s' "$corosync_links" | sed 's/^/link /'
+    } | awk -v own="$node" '
+        $1 == "node" && $2 "" != own && $4 == 1 { peer_id[$2] = $3 }
+        sub(/^nodelist[.]node[.][0-9]+[.]ring/, "") { is_listed[$1 + 0, $NF] = 1; next }
+        /^[0-9]/ { is_in_knet[$1, $2] = uses_knet = 1 }
+        $1 == "link" && (!is_listed[$3, $4] || uses_knet && ($2 in peer_id) && !is_in_knet[peer_id[$2], $3]) {
+            print $2 ": link " $3 " (" $4 ")"
+        }')
     [ -z "$actual" ]
 }

@@ -65,12 +65,5 @@ expect_lasting_certificates() {
 # expect_others_up: makes a scheduled check detect the members that are offline.
 expect_others_up() {
     if [ -z "${watching:-}" ] || [ "$phase" = need ]; then return 0; fi
-    actual=''
-    for other in $other_nodes; do
-        other=${other%%=*}
-        # Skip a node that has not joined yet.
-        if is_listed_member "$other"; then
-            expect {{ check("watch.up", name=v("$other")) }} 0 {{ m("watch.up_do", name=v("$other")) }} is_up "$other"
-        fi
-    done
+    report_offline_members
 }

@@ -94,7 +94,8 @@ parse_findings() {
         }
         # Other nodes also see a fault of the cluster, and one that names another node.
         function is_shared() {
-            return index(cluster_steps, " " step " ") || id ~ /^(links[.]work$|cluster[.]in_quorum[|])/ ||
+            return index(cluster_steps, " " step " ") || id ~ /^(cluster[.]in_quorum|watch[.]up)[|]/ ||
+                id ~ /^(links[.](work|loaded)|peers[.](authkey|clock))$/ ||
                 step ~ /^(manager|watch)$/ && others != "" && id ~ "(^|[ =])(" others ")([ |]|$)"
         }
         /^[0-9]+-/ {

@@ -25,7 +25,8 @@ def view() -> dict[str, Any] | None:
     online nodes), "votes" (their total), "expected" (expected votes), "quorum" (required votes) and "quorate".
     """
     found = _read_state()
-    return None if found is None else {key: value for key, value in found.items() if key not in ("pid", "links")}
+    internal = ("pid", "links", "nodelist")
+    return None if found is None else {key: value for key, value in found.items() if key not in internal}
 
 
 def reload() -> None:
@@ -72,11 +73,17 @@ def cmapctl(words: list[str]) -> int:
     """Runs `corosync-cmapctl -m stats`, which prints the state of each link (exec/stats.c: cs_knet_stats).
 
     The real program would treat a further argument as a complete key name (tools/corosync-cmapctl.c: ACTION_GET).
+    `corosync-cmapctl nodelist.node.` prints the loaded addresses; the real program also has names, IDs and votes.
     """
     found = _read_state()
     if found is None:
         complain("Failed to initialize the cmap API. Error CS_ERR_LIBRARY")
         return 1
+    if words == ["nodelist.node."]:
+        for position, addresses in enumerate(found["nodelist"]):
+            for link, address in addresses.items():
+                say(f"nodelist.node.{position}.ring{link}_addr (str) = {address}")
+        return 0
     if words != ["-m", "stats"]:
         complain(f"the stand-in of corosync-cmapctl does not know: {' '.join(words)}")
         return 1

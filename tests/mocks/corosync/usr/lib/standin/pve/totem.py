@@ -24,7 +24,7 @@ from pathlib import Path
 from .corosyncconf import Conf, parse
 from .daemon import daemonize, on_signal
 from .settings import RUNNING, complain, seconds
-from .wire import is_local, resolve, seal, unseal
+from .wire import is_local, load_key, resolve, seal, unseal
 
 CONF = Path("/etc/corosync/corosync.conf")
 VIEW = RUNNING / "corosync.json"  # corosync's view of the cluster
@@ -149,6 +149,7 @@ class Corosync:
             "quorum": expected // 2 + 1,
             "quorate": bool(self.conf.nodes) and votes >= expected // 2 + 1,
             "links": [[nodeid, link, works] for (nodeid, link), works in sorted(links.items())],
+            "nodelist": [node.addresses for node in self.conf.nodes.values()],
         }
         text = json.dumps(view)
         if text != self.shown:
@@ -161,6 +162,7 @@ class Corosync:
 def start() -> int:
     """Starts corosync in the background and returns the exit status."""
     corosync = Corosync()
+    load_key()
 
     def set_expected() -> None:
         corosync.expected = int(EXPECTED.read_text())

@@ -1,5 +1,6 @@
 """Messages between nodes: JSON signed with the cluster's authkey, so that nodes with another key are ignored."""
 
+import contextlib
 import hashlib
 import hmac
 import json
@@ -8,13 +9,24 @@ from pathlib import Path
 from typing import Any
 
 AUTHKEY = Path("/etc/corosync/authkey")
+_LOADED_KEY = Path("/run/standin/corosync.key")  # pmxcfs sends its messages through corosync, so with the same key
+
+
+def load_key() -> None:
+    """Reads the authkey, as corosync does only when it starts (exec/totemconfig.c: totem_config_keyread)."""
+    _LOADED_KEY.touch(0o600)
+    _LOADED_KEY.write_bytes(_read_first(AUTHKEY))
 
 
 def _key() -> bytes:
-    try:
-        return AUTHKEY.read_bytes()
-    except OSError:
-        return b""
+    return _read_first(_LOADED_KEY, AUTHKEY)
+
+
+def _read_first(*paths: Path) -> bytes:
+    for path in paths:
+        with contextlib.suppress(OSError):
+            return path.read_bytes()
+    return b""
 
 
 def seal(message: dict[str, Any]) -> bytes:

@@ -1,0 +1,79 @@
+# ---------------------------------------------------------------------------
+# What verify learns from the other members, with one root login to each.
+# CHAPTER peers {{ digest }}
+
+# expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
+# and clocks with this node's, and tests that a restricted web interface is open to them.
+expect_logins() {
+    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    online_members=" $(list_member_nodes online | tr '\n' ' ')"
+    compared_peers='' peers_with_other_key='' peers_with_other_time='' locked_out_peers='' clock_differences=''
+    prepare_peer_commands
+    for other in $other_nodes; do
+        if ! is_word "${other%%=*}" "$online_members"; then continue; fi
+        name_to_ssh "$other"
+        expect {{ check("ssh.reaches", name=v("${other%%=*}")) }} 0 \
+            {{ m("ssh.reaches_do", address=v("${other#*=}"), options=v("$ssh_options")) }} can_log_in "$other"
+    done
+    if [ -z "$compared_peers" ]; then return 0; fi
+    expect {{ check("peers.authkey", names=v("${peers_with_other_key# }"), not_in_id="names") }} 0 \
+        {{ m("peers.authkey_do", copies=v("$state_dir/copies")) }} test -z "$peers_with_other_key"
+    expect {{ check("peers.clock", names=v("${peers_with_other_time# }"), not_in_id="names") }} 0 \
+        {{ m("peers.clock_do", seconds=v("$limit_clock")) }} do_clocks_agree
+    if [ -z "$api_command" ]; then return 0; fi
+    expect {{ check("peers.api", names=v("${locked_out_peers# }"), not_in_id="names") }} 0 \
+        {{ m("peers.api_do", address=v("$cluster_address")) }} test -z "$locked_out_peers"
+}
+
+# prepare_peer_commands: sets the commands that each peer runs. The checksum of the authkey has a new salt in each run,
+# and is never shown. pveproxy forwards requests for another node to the address that pmxcfs has for it (rest_handler
+# in PVE::HTTPServer), so that is where a peer must reach this node.
+prepare_peer_commands() {
+    read -r key_salt </proc/sys/kernel/random/uuid
+    key_command="{ echo $key_salt; cat /etc/corosync/authkey; } 2>/dev/null | sha256sum | cut -c -64"
+    own_key_checksum=$(sh -c "$key_command") api_command=''
+    if [ -z "$(get_pveproxy_setting LISTEN_IP)" ] && ! has_pveproxy_access_rules; then return 0; fi
+    cluster_address=$(get_member_address "$node")
+    case $cluster_address in '') return 0 ;; *:*) cluster_address="[$cluster_address]" ;; esac
+    api_command="printf '$api_request' | timeout 10 openssl s_client -quiet -connect '$cluster_address:8006' 2>/dev/null"
+    api_command="$api_command | head -n 1 | cut -d ' ' -f 2"
+}
+
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations. It passes the peer's facts to compare_peer.
+can_log_in() {
+    login_began=$(date +%s)
+    login_output=$(ssh_to "$1" "printenv LC_PVE_TICKET; echo pvegen-facts \$(date +%s) \$($key_command) \$($api_command)" 2>/dev/null)
+    actual=${login_output%%pvegen-facts *}
+    if [ "$actual" != "$login_output" ]; then compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"; fi
+    actual=${actual%"$line_break"}
+    case $login_output in *pvegen-facts*"$line_break"*) return 1 ;; esac
+    [ "$actual" = pvegen ]
+}
+
+# compare_peer NAME SINCE "TIME KEY-CHECKSUM API-STATUS": adds the peer to the list of each difference that it has. It
+# has read its clock between SINCE and now, so a slow login does not count as a difference.
+compare_peer() {
+    read -r peer_time peer_key_checksum peer_api_status _ <<END
+$3
+END
+    case $peer_time in '' | 0* | *[!0-9]*) return 0 ;; esac
+    compared_peers="$compared_peers $1"
+    if [ "$peer_key_checksum" != "$own_key_checksum" ]; then peers_with_other_key="$peers_with_other_key $1"; fi
+    case $peer_api_status in 200 | 401) ;; *) locked_out_peers="$locked_out_peers $1" ;; esac
+    seconds_ahead=$((peer_time - $(date +%s))) seconds_behind=$(($2 - peer_time))
+    if [ "$seconds_ahead" -gt "$limit_clock" ]; then
+        clock_difference={{ m("peers.ahead", name=v("$1"), seconds=v("$seconds_ahead")) }}
+    elif [ "$seconds_behind" -gt "$limit_clock" ]; then
+        clock_difference={{ m("peers.behind", name=v("$1"), seconds=v("$seconds_behind")) }}
+    else
+        return 0
+    fi
+    peers_with_other_time="$peers_with_other_time $1" clock_differences=$clock_differences$clock_difference$line_break
+}
+
+# do_clocks_agree: returns whether no peer has another time, and sets $actual to the differences.
+do_clocks_agree() {
+    actual=$clock_differences
+    [ -z "$actual" ]
+}

@@ -1,0 +1,188 @@
+"""The verdict of verify on a member, from the texts of its peers, corosync and the HA manager."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.library_support import write_files
+
+from pvegen.shell.runtime import END
+
+KEY = "the key of the cluster"
+# The commands of a login run here, on the files and with the clock of the peer.
+SETUP = r"""
+line_break='
+' call=verify phase=want log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0 state_dir=/state
+within() { shift; "$@"; }
+name_to_ssh() { ssh_options=''; }
+ssh_to() {
+    echo "$2" >>"$T/logins"
+    { echo "$PEER"; echo "$2" | sed "s|/corosync/authkey|/corosync/${1%%=*}|"; echo "$AFTER"; } | LC_PVE_TICKET=pvegen sh
+}
+PEER='' AFTER=''
+"""
+CMAPCTL = '#!/bin/sh\ncase $1 in -m) cat "$T/stats" ;; *) cat "$T/nodelist" ;; esac\n'
+LINKS = {number: [f"10.{link}.0.{number}" for link in (0, 1)] for number in (1, 2, 3)}
+
+
+class Member:
+    """pve1 of a healthy cluster of three, with a folder in place of /etc."""
+
+    def __init__(self, functions: str, folder: Path) -> None:
+        self.functions, self.folder = re.sub(r"/etc/(?=pve|corosync|default)", f"{folder}/", functions), folder
+        nodes = "".join(
+            f"node {{\nname: pve{number}\nquorum_votes: 1\nring0_addr: {first}\nring1_addr: {second}\n}}\n"
+            for number, (first, second) in LINKS.items()
+        )
+        conf = f"nodelist {{\n{nodes}}}\ntotem {{\ncluster_name: small\n}}\n"
+        self.write({f"corosync/{name}": KEY for name in ("authkey", "pve2", "pve3")})
+        self.write(
+            {"pve/corosync.conf": conf, "corosync/corosync.conf": conf, "corosync-cmapctl": CMAPCTL, "pvecm": ""}
+        )
+        for program in ("corosync-cmapctl", "pvecm"):
+            (folder / program).chmod(0o755)
+        self.set_members(pve1=1, pve2=1, pve3=1)
+        self.load_links(LINKS, knet_links=2)
+
+    def write(self, files: dict[str, str]) -> None:
+        write_files(self.folder, files)
+
+    def set_members(self, **online: int) -> None:
+        nodes = {name: {"id": number, "online": state} for number, (name, state) in enumerate(online.items(), 1)}
+        self.write({"pve/.members": json.dumps({"cluster": {"name": "small", "quorate": 1}, "nodelist": nodes})})
+
+    def load_links(self, addresses: dict[int, list[str]], knet_links: int) -> None:
+        """Sets what corosync has loaded. Its statistics have only one link for the node itself."""
+        ends = [(number, link) for number in addresses for link in range(knet_links) if number > 1 or link == 0]
+        stats = "".join(f"stats.knet.node{number}.link{link}.connected (u8) = 1\n" for number, link in ends)
+        nodelist = "".join(
+            f"nodelist.node.{number - 1}.ring{link}_addr (str) = {address}\n"
+            for number, own in addresses.items()
+            for link, address in enumerate(own)
+        )
+        self.write({"stats": stats, "nodelist": nodelist})
+
+    def run(self, code: str) -> str:
+        script = f"set -u; export T={self.folder} LC_ALL=C; PATH=$T:$PATH\n{self.functions}{SETUP}{code}\n"
+        done = subprocess.run(["sh"], input=script, capture_output=True, text=True, check=False)
+        assert done.stderr == ""
+        return done.stdout
+
+    def verify(self, code: str) -> str:
+        return self.run(f"subtest step; {code}")
+
+    def list_failures(self, code: str) -> list[str]:
+        return re.findall(r"# id: (.*)", self.verify(code))
+
+    def list_findings(self, code: str) -> list[tuple[str, str, str]]:
+        """Returns the state, the step and the ID of each finding of a scheduled check."""
+        lines = self.run(f"{{ watching=yes; {code}; subtest_end; out 1..1; }} | parse_findings").splitlines()
+        return [(fields[1], fields[2], fields[8]) for fields in (line.split("\t") for line in lines)]
+
+
+@pytest.fixture(scope="module")
+def functions(tmp_path_factory: pytest.TempPathFactory) -> str:
+    text = workstation.describe_small_cluster(target="pve-9") + '[watch]\n[[ha.resource]]\nsid = "vm:100"\n'
+    view = workstation.load_view_from_text(text, tmp_path_factory.mktemp("verdicts"))
+    return workstation.render_scripts(view)[0].text.partition("\nset -u\n")[2].removesuffix(END)
+
+
+@pytest.fixture
+def member(functions: str, tmp_path: Path) -> Member:
+    return Member(functions, tmp_path)
+
+
+def shift_clock(seconds: int) -> str:
+    """Returns shell code that gives the peers a clock that is this much ahead."""
+    return f"PEER='date() {{ echo $(($(command date +%s) + {seconds})); }}'; "
+
+
+def test_a_healthy_member_passes_with_one_login_to_each_peer(member: Member) -> None:
+    output = member.verify("expect_quorum; expect_links; expect_logins")
+    assert "not ok" not in output and "authkey" in output and "clocks" in output and "has loaded" in output
+    assert len((member.folder / "logins").read_text().splitlines()) == 2
+
+
+def test_each_offline_member_fails_verify_even_if_it_is_not_described(member: Member) -> None:
+    member.set_members(pve1=1, pve2=1, pve3=0, other=0)
+    assert member.list_failures("expect_quorum; expect_logins") == ["watch.up|name=pve3", "watch.up|name=other"]
+    assert "not ok" not in member.verify("call=check; expect_quorum")
+
+
+def test_a_scheduled_check_reports_an_offline_member_once(member: Member) -> None:
+    member.set_members(pve1=1, pve2=1, pve3=1, other=0)
+    found = member.list_findings("subtest create; expect_quorum; subtest watch; expect_others_up")
+    assert found == [("shared", "watch", "watch.up|name=other")]
+
+
+def test_another_authkey_fails_verify_and_no_checksum_is_shown(member: Member) -> None:
+    member.write({"corosync/pve3": "another key"})
+    output = member.verify("expect_logins")
+    assert "# id: peers.authkey\n" in output and "and: pve3\n" in output and not re.search("[0-9a-f]{16}", output)
+    member.verify("expect_logins")
+    logins = (member.folder / "logins").read_text()
+    assert len({*logins.splitlines()}) == 2, "each run has its own salt"
+    assert hashlib.sha256(KEY.encode()).hexdigest() not in logins
+
+
+@pytest.mark.parametrize(("seconds", "found"), [(10800, r"pve2 is 10\d{3} s ahead"), (-100, r"pve2 is \d+ s behind")])
+def test_a_wrong_clock_fails_verify(member: Member, seconds: int, found: str) -> None:
+    output = member.verify(f"{shift_clock(seconds)}expect_logins")
+    assert re.findall("# id: (.*)", output) == ["peers.clock"] and re.search(found, output)
+
+
+def test_a_clock_within_the_limit_passes(member: Member) -> None:
+    assert member.list_failures(f"{shift_clock(20)}expect_logins") == []
+    assert member.list_failures(f"limit_clock=3600; {shift_clock(-3000)}expect_logins") == []
+
+
+def test_all_nodes_give_one_finding_the_same_id(member: Member) -> None:
+    """One node then reports it for all."""
+    member.write({"corosync/pve3": "another key"})
+    member.load_links(LINKS, knet_links=1)
+    found = member.list_findings(f"{shift_clock(100)}subtest create; expect_links; subtest manager; expect_logins")
+    assert [(state, name) for state, _, name in found] == [
+        ("shared", name) for name in ("links.loaded", "peers.authkey", "peers.clock")
+    ]
+
+
+@pytest.mark.parametrize("noise", ["PEER='echo Welcome'", "AFTER='echo Goodbye'", "PEER='unset LC_PVE_TICKET'"])
+def test_a_login_with_other_output_fails_only_as_a_login(member: Member, noise: str) -> None:
+    assert member.list_failures(f"{noise}; expect_logins") == ["ssh.reaches|name=pve2", "ssh.reaches|name=pve3"]
+
+
+def test_nothing_is_compared_without_a_login(member: Member) -> None:
+    assert "    ok" not in member.verify("ssh_to() { false; }; expect_logins")
+
+
+@pytest.mark.parametrize(
+    ("addresses", "knet_links", "missing"),
+    [
+        ({number: own[:1] for number, own in LINKS.items()}, 1, "pve1 pve2 pve3"),
+        (LINKS, 1, "pve2 pve3"),
+        (LINKS | {3: ["10.0.0.3", "10.9.0.3"]}, 2, "pve3"),
+        (LINKS, 0, ""),
+    ],
+    ids=["never reloaded", "listed but refused", "changed address", "without knet"],
+)
+def test_a_link_that_corosync_has_not_loaded_fails_verify(
+    member: Member, addresses: dict[int, list[str]], knet_links: int, missing: str
+) -> None:
+    member.load_links(addresses, knet_links)
+    output = member.verify("expect_links")
+    assert re.findall(r"(pve\d): link 1", output) == missing.split()
+    assert re.findall("# id: (.*)", output) == ["links.loaded"] * bool(missing)
+
+
+def test_an_ha_resource_in_error_fails_verify_if_it_is_described(member: Member) -> None:
+    states = {"vm:100": "error", "vm:101": "started", "ct:102": "error"}
+    services = {sid: {"node": "pve2", "state": state} for sid, state in states.items()}
+    member.write({"pve/ha/manager_status": json.dumps({"service_status": services})})
+    output = member.verify("described=' ha/resources.cfg/100 ha/resources.cfg/101 '; expect_ha_resources")
+    assert re.findall("# id: (.*)", output) == ["ha.error|sid=vm:100"] and "also: HA resource ct:102" in output
