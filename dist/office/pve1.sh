@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='829f5058a5f43b3326eaf8098899c3a61c6b84f112251dfa0a658c3f127a971c'
+digest='e6ae1a81de6ce350f21332f5a556dd8f95880bfe0f7d3c36179b30a06b272b1a'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -344,24 +344,35 @@ end_admission() {
 
 # ---------------------------------------------------------------------------
 # The cables of the described NICs.
-# CHAPTER carrier 95df7fdcde68b95ed7a82a39076ea2885a3356806422f793ab37b01f5f25fe46
+# CHAPTER carrier d4b4536015fdb191d58796865f6929c4a60d7a9898ca80854617210edf8458c4
 
 # expect_carriers NIC...: fails verify for each of these NICs that has no carrier.
 expect_carriers() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     for carrier_nic in "$@"; do
-        # expect_bond_ports reports these.
+        # expect_bond_ports reports a bond port. The kernel cannot tell for a NIC that is down (carrier_show in
+        # net-sysfs.c), which is a difference from the described network instead.
         if [ -e "/sys/class/net/$carrier_nic/bonding_slave" ]; then continue; fi
+        if ! grep -q -s . "/sys/class/net/$carrier_nic/carrier"; then continue; fi
+        # A scheduled check sends one mail for one cable.
+        if [ -n "${watching:-}" ] && carries_dead_corosync_link "$carrier_nic"; then continue; fi
         expect --fault "net.carrier|nic=$carrier_nic" "NIC $carrier_nic has no carrier" \
         "NIC $carrier_nic has a carrier" 0 "Check the cable and the switch port. See: ip link show $carrier_nic. If the NIC is not in use, remove it from the description." \
             within 5 has_carrier "$carrier_nic"
     done
 }
 
-# has_carrier NIC: returns false if the NIC is up without a carrier. The kernel cannot tell for one that is down, which
-# is a difference from the described network instead (carrier_show in net-sysfs.c).
-has_carrier() {
-    [ "$(cat "/sys/class/net/$1/carrier" 2>/dev/null)" != 0 ]
+# carries_dead_corosync_link NIC: returns whether a corosync link that is down has its address on the NIC, or on a
+# bridge or VLAN that has lost its carrier with it.
+carries_dead_corosync_link() {
+    if has_carrier "$1" || ! is_member; then return 1; fi
+    for dead_link in $(corosync-cmapctl -m stats 2>/dev/null | parse_link_states | awk '$3 == 0 { print $2 }'); do
+        link_address=$(printf '%s' "$corosync_links" | sed -n "s/^$node $dead_link //p")
+        link_device=$(ip -o address show to "$link_address" 2>/dev/null | awk '{ print $2; exit }')
+        if [ "$link_device" = "$1" ]; then return 0; fi
+        if [ -e "/sys/class/net/$1/upper_$link_device" ] && ! has_carrier "$link_device"; then return 0; fi
+    done
+    return 1
 }
 
 # ---------------------------------------------------------------------------
@@ -447,16 +458,15 @@ create_cluster() {
 
 # ---------------------------------------------------------------------------
 # Corosync links.
-# CHAPTER links 46f031533adc473bdc65c7f938ebc452704f4ce1fde36f9cc85f82f2546ea7dc
+# CHAPTER links 214cf57b0a5a00c2ee34ba6bd1f149b10dafa9b5eb065a34c2036c858cd8eac4
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
-    member_links=$(print_corosync_links <"$member_file")
     for link in $1; do
-        link_end=$(printf '%s\n' "$member_links" | sed -n "s/^$node ${link%%=*} //p")
+        link_end=$(printf '%s' "$corosync_links" | sed -n "s/^$node ${link%%=*} //p")
         # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"
@@ -471,23 +481,47 @@ expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
     leave_to_people --fault 'links.work' 'a corosync link is down' \
         'every corosync link reaches all online nodes' 'repair the link; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
+    if [ "$call" != verify ] || ! is_member; then return 0; fi
+    expect --fault 'links.loaded' 'corosync has not loaded a link of corosync.conf' \
+        'corosync has loaded the links of corosync.conf' 0 'The cluster cannot use this link, and a node that restarts may not find the others. Reload the file: corosync-cfgtool -R. If that fails, see why: journalctl -b -u corosync. Corosync cannot change the address of a loaded link: restore it in /etc/pve/corosync.conf, and increase config_version.' within 5 are_links_loaded
 }
 
 # are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
 # knet).
 are_links_up() {
     actual=$(corosync-cmapctl -m stats 2>&1) || return 1
-    actual=$(printf '%s\n' "$actual" |
-        sed -n 's/^stats.knet.node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = 0$/\1 \2/p' |
-        while read -r id link; do
-            members | sed -n "s/.*\"\([^\"]*\)\":{\"id\":$id,\"online\":1.*/\1: link $link/p" | grep -v -e "^$node:"
-        done)
+    actual=$({ read_members; printf '%s\n' "$actual" | parse_link_states; } | awk -v own="$node" '
+        $1 == "node" && $2 "" != own && $4 == 1 { peer[$3] = $2 }
+        ($1 in peer) && $3 == 0 { print peer[$1] ": link " $2 }')
+    [ -z "$actual" ]
+}
+
+# are_links_loaded: returns whether the running corosync has each link of corosync.conf, with its address. It keeps its
+# old links if a reload fails or never happens, and refuses to change an address (check_things_have_not_changed in
+# totemconfig.c). Corosync 3.0 lists even a refused link, so it must be in knet's statistics too, if knet is used.
+are_links_loaded() {
+    look_member
+    actual=''
+    # are_links_up reports a corosync that is not running.
+    loaded_nodelist=$(corosync-cmapctl nodelist.node. 2>/dev/null) || return 0
+    actual=$({
+        read_members
+        printf '%s\n' "$loaded_nodelist"
+        corosync-cmapctl -m stats 2>/dev/null | parse_link_states
+        printf '%s' "$corosync_links" | sed 's/^/link /'
+    } | awk -v own="$node" '
+        $1 == "node" && $2 "" != own && $4 == 1 { peer_id[$2] = $3 }
+        sub(/^nodelist[.]node[.][0-9]+[.]ring/, "") { is_listed[$1 + 0, $NF] = 1; next }
+        /^[0-9]/ { is_in_knet[$1, $2] = uses_knet = 1 }
+        $1 == "link" && (!is_listed[$3, $4] || uses_knet && ($2 in peer_id) && !is_in_knet[peer_id[$2], $3]) {
+            print $2 ": link " $3 " (" $4 ")"
+        }')
     [ -z "$actual" ]
 }
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 52f6636a1cae53c0aebf81ef4d9fcdff436b98a57387bdb7338ccebf8579305b
+# CHAPTER membership e558fb4669235c62a648a2d2a8c20fddd55401aea735560cf4c6130243789040
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -521,7 +555,7 @@ predict_membership() {
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
-    case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
+    if ! has_quorum "$cluster" || ! is_listed_member "$node"; then return 1; fi
     actual=''
     if cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf; then
         [ -s /etc/corosync/authkey ]
@@ -534,25 +568,39 @@ in_quorum() {
 # expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
 expect_quorum() {
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
-    if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
+    if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast), and that clocks and MTU match. /etc/corosync needs the cluster'\''s authkey, and the same corosync.conf as /etc/pve: restarting pve-cluster copies it if the config_version in /etc/pve is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
-    if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
-        expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
+    if [ "$call" != verify ] || are_members_online; then return 0; fi
+    expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
         'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
-    fi
+    # A scheduled check reports them in the step "watch". A member that has just started needs a moment to connect.
+    if [ -z "${watching:-}" ] && ! within 3 are_members_online; then report_offline_members; fi
+}
+
+# are_members_online: returns whether this node sees all members of its cluster, described or not.
+are_members_online() {
+    [ -z "$(list_member_nodes offline)" ]
+}
+
+# report_offline_members: reports a failure for each member that is offline.
+report_offline_members() {
+    for offline_member in $(list_member_nodes offline); do
+        expect --fault "watch.up|name=$offline_member" "$offline_member is offline" \
+        "node $offline_member is online" 0 "Is $offline_member powered on? If so, see there: pvecm status; journalctl -b -u corosync -u pve-cluster. If it is permanently gone, remove it from the description, and from the cluster as the Proxmox VE manual describes." false
+    done
 }
 
 # has_configured_votes: returns false after "pvecm expected", whose quorum ends when corosync restarts. The two options
 # let corosync itself expect fewer votes (votequorum(5)).
 has_configured_votes() {
-    if grep -q -E -e '^[[:blank:]]*(expected_votes:|last_man_standing: *1)' "$member_file"; then return 0; fi
-    votes_configured=$(awk '$1 == "quorum_votes:" { sum += $2 } END { print sum + 0 }' "$member_file")
-    actual=$(pvecm status 2>/dev/null | grep -e '^Expected votes:')
-    [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
+    look_member
+    case $corosync_options in *'quorum expected_votes '* | *'quorum last_man_standing 1'*) return 0 ;; esac
+    actual=$(pvecm status 2>/dev/null | parse_votes | sed -n 's/^expected /expected votes: /p')
+    [ -z "$actual" ] || [ "${actual##* }" -ge "$corosync_votes" ]
 }
 
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
@@ -563,25 +611,6 @@ shows_own_certificate() {
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
     tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
-}
-
-# expect_logins: makes verify log in to every online node, as Proxmox VE does.
-expect_logins() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
-    for other in $other_nodes; do
-        if ! members | grep -q -e "\"${other%%=*}\":{[^}]*\"online\":1"; then continue; fi
-        name_to_ssh "$other"
-        expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
-        "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
-    done
-}
-
-# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
-# break migrations.
-can_log_in() {
-    actual=$(ssh_to "$1" printenv LC_PVE_TICKET 2>/dev/null)
-    [ "$actual" = pvegen ]
 }
 
 # call_keys: prints this node's public keys, as lines for its [[node]] table in the description.
@@ -698,6 +727,90 @@ does_nameserver_respond() {
 }
 
 # ---------------------------------------------------------------------------
+# What verify learns from the other members, with one root login to each.
+# CHAPTER peers e0c3c64be2f0ca7162920a58f722a89a33568482a3e2e00e0b480657fcf54097
+
+# expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
+# and clocks with this node's, and tests that a restricted web interface is open to them.
+expect_logins() {
+    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    online_members=" $(list_member_nodes online | tr '\n' ' ')"
+    compared_peers='' peers_with_other_key='' peers_with_other_time='' locked_out_peers='' clock_differences=''
+    prepare_peer_commands
+    for other in $other_nodes; do
+        if ! is_word "${other%%=*}" "$online_members"; then continue; fi
+        name_to_ssh "$other"
+        expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
+        "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
+    done
+    if [ -z "$compared_peers" ]; then return 0; fi
+    expect --fault 'peers.authkey' "/etc/corosync/authkey differs between this node and: ${peers_with_other_key# }" \
+        'the online members have the same corosync authkey' 0 \
+        "A node with another key drops out of the cluster when its corosync restarts, so repair this before any reboot. Find the file that has changed: ls -lc /etc/corosync/authkey, on each node. Replace it with the file of an unchanged node (mode 400). Earlier copies are in $state_dir/copies." test -z "$peers_with_other_key"
+    expect --fault 'peers.clock' "the clock differs between this node and: ${peers_with_other_time# }" \
+        'the clocks of the online members agree' 0 \
+        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl" do_clocks_agree
+    if [ -z "$api_command" ]; then return 0; fi
+    expect --fault 'peers.api' "the API of this node is not reachable from: ${locked_out_peers# }" \
+        'the online members reach the API of this node' 0 \
+        "Their web interfaces cannot manage this node. In /etc/default/pveproxy, remove LISTEN_IP or set it to $cluster_address, and add all members to ALLOW_FROM. Then run: systemctl restart pveproxy spiceproxy" test -z "$locked_out_peers"
+}
+
+# prepare_peer_commands: sets the commands that each peer runs. The checksum of the authkey has a new salt in each run,
+# and is never shown. pveproxy forwards requests for another node to the address that pmxcfs has for it (rest_handler
+# in PVE::HTTPServer), so that is where a peer must reach this node.
+prepare_peer_commands() {
+    read -r key_salt </proc/sys/kernel/random/uuid
+    key_command="{ echo $key_salt; cat /etc/corosync/authkey; } 2>/dev/null | sha256sum | cut -c -64"
+    own_key_checksum=$(sh -c "$key_command") api_command=''
+    if [ -z "$(get_pveproxy_setting LISTEN_IP)" ] && ! has_pveproxy_access_rules; then return 0; fi
+    cluster_address=$(get_member_address "$node")
+    case $cluster_address in '') return 0 ;; *:*) cluster_address="[$cluster_address]" ;; esac
+    api_command="printf '$api_request' | timeout 10 openssl s_client -quiet -connect '$cluster_address:8006' 2>/dev/null"
+    api_command="$api_command | head -n 1 | cut -d ' ' -f 2"
+}
+
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations. It passes the peer's facts to compare_peer.
+can_log_in() {
+    login_began=$(date +%s)
+    login_output=$(ssh_to "$1" "printenv LC_PVE_TICKET; echo pvegen-facts \$(date +%s) \$($key_command) \$($api_command)" 2>/dev/null)
+    actual=${login_output%%pvegen-facts *}
+    if [ "$actual" != "$login_output" ]; then compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"; fi
+    actual=${actual%"$line_break"}
+    case $login_output in *pvegen-facts*"$line_break"*) return 1 ;; esac
+    [ "$actual" = pvegen ]
+}
+
+# compare_peer NAME SINCE "TIME KEY-CHECKSUM API-STATUS": adds the peer to the list of each difference that it has. It
+# has read its clock between SINCE and now, so a slow login does not count as a difference.
+compare_peer() {
+    read -r peer_time peer_key_checksum peer_api_status _ <<END
+$3
+END
+    case $peer_time in '' | 0* | *[!0-9]*) return 0 ;; esac
+    compared_peers="$compared_peers $1"
+    if [ "$peer_key_checksum" != "$own_key_checksum" ]; then peers_with_other_key="$peers_with_other_key $1"; fi
+    case $peer_api_status in 200 | 401) ;; *) locked_out_peers="$locked_out_peers $1" ;; esac
+    seconds_ahead=$((peer_time - $(date +%s))) seconds_behind=$(($2 - peer_time))
+    if [ "$seconds_ahead" -gt "$limit_clock" ]; then
+        clock_difference="$1 is $seconds_ahead s ahead"
+    elif [ "$seconds_behind" -gt "$limit_clock" ]; then
+        clock_difference="$1 is $seconds_behind s behind"
+    else
+        return 0
+    fi
+    peers_with_other_time="$peers_with_other_time $1" clock_differences=$clock_differences$clock_difference$line_break
+}
+
+# do_clocks_agree: returns whether no peer has another time, and sets $actual to the differences.
+do_clocks_agree() {
+    actual=$clock_differences
+    [ -z "$actual" ]
+}
+
+# ---------------------------------------------------------------------------
 # Root login over SSH.
 # CHAPTER root-login bc5c8a7d5e45fbb008a34851672d8fbe025f8a2fa7b831d8bf26cffdea5870be
 
@@ -808,7 +921,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health d508eca01459b9f80c06679e654ad056a1c786e529c4c2e078ffdfe98782610e
+# CHAPTER storage-health 0502fbfa431b2a6e921de7ae27e10584d46817d70dc3036c3fd14a1cc6dfbe37
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -837,7 +950,7 @@ expect_backup_storages() {
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
-        elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
+        elif read_storages | cut -d ' ' -f 1 | grep -q -x -F -e "$storage_id"; then
             # A hook script may enable it for the job, or this node may have no guests.
             note "also: ""a backup job writes to storage $storage_id, which is disabled on this node"
         else
@@ -851,8 +964,8 @@ expect_backup_storages() {
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
-    set -- $(awk -v described=" storage/local ${described:-} " '
-        /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
+    set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
+        !index(described, " storage/" $1 " ") { print $1 }')
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
         if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
@@ -889,9 +1002,8 @@ has_storage_state() {
 # (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
 # purpose and is-written is not given.
 find_written_directory() {
-    awk -v id="$1" -v is_written="${2:-}" '
-        /^[a-z][a-z0-9]*:/ { is_wanted = $2 == id; next }
-        is_wanted && /^[ \t]+[a-z]/ { key = $1; sub(/^[ \t]+[^ \t]+[ \t]*/, ""); option[key] = $0 }
+    awk -v id="$1" -v is_written="${2:-}" "$awk_sections"'
+        SectionId == id && !(Key in option) { option[Key] = Value }
         END {
             if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit
             content = "content" in option ? option["content"] : "images"
@@ -932,16 +1044,6 @@ accepts_writes() {
         print $to_parent $is_writable ? "writable" : "$directory: $!"' "$1" "$node" 7>&- 8>&- 9>&-)
     if [ -z "$actual" ]; then actual="$1 did not respond within 30 s"; fi
     [ "$actual" = writable ]
-}
-
-# ---------------------------------------------------------------------------
-# CHAPTER shared-print_corosync_links 8bdcf4bd0ccb821dbf19da81bf6d10677a0e10cdef5b7a1342e3cc7406f31c6e
-
-# print_corosync_links <COROSYNC.CONF: prints "NODE NUMBER ADDRESS" for each link of each node, by link number. ADDRESS
-# may be a host name. A node without a name is known by its first link.
-print_corosync_links() {
-    load_corosync_conf
-    printf '%s' "$corosync_links"
 }
 
 # ---------------------------------------------------------------------------
@@ -1019,6 +1121,131 @@ list_boot_guests() {
             Key == "onboot" && is_true($0) { starts[GuestId] = 1 }
             Key !~ /^unused/ && (index("," $0, "," storage) || index($0, "=" storage)) { uses[GuestId] = 1 }
             starts[GuestId] && uses[GuestId] && !seen[GuestId]++ { printf "%d ", GuestId }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-has_quorum 0457aa201920ac0f885710cb1ad308fbd9768dfbcbc447b5974a69df86714cd1
+
+# has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
+has_quorum() {
+    is_quorate_view "$(read_members)" "${1:-}"
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-is_quorate_view 34eac470c6fa886e95bef3d2c2bde4dd773aa8466c0d090f999d7e9faafffc2a
+
+# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node.
+is_quorate_view() {
+    while read -r view_kind view_name view_quorate; do
+        if [ "$view_kind $view_name $view_quorate" = "cluster ${2:-$view_name} 1" ]; then return 0; fi
+    done <<END
+$1
+END
+    return 1
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_member_nodes ec048d83e2a1420564e28c1d974d2d20e68393ec5f76f3fef136a8d7c171d918
+
+# list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
+list_member_nodes() {
+    read_members | awk -v wanted="${1:-}" '
+        $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-is_listed_member 92b0f597af7ff4e8749f72f63622b0655352c60a2782d201b02bb69d2442d6b8
+
+# is_listed_member NODE: returns whether the node is a member, online or not.
+is_listed_member() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name { found = 1 } END { exit !found }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-parse_votes 089639fedff5016823a4768a11e673b6876bf2c0a85e2cf891302de1969e3a01
+
+# parse_votes <STATUS: reads the output of "corosync-quorumtool -s" or "pvecm status". It prints "expected VOTES",
+# "total VOTES", "quorum VOTES", "own VOTES FLAGS" and, if there is one, "qdevice VOTES". FLAGS are those of this node's
+# connection to the QDevice, such as A,V,NMW, or "-" (display_nodes_data in corosync-quorumtool.c).
+parse_votes() {
+    awk '
+        /^Expected votes:/ { print "expected", $3 }
+        /^Total votes:/ { print "total", $3 }
+        /^Quorum:/ { print "quorum", $2 }
+        $NF == "(local)" { print "own", $2, ($3 ~ /^(N?A,N?V,N?MW|NR)$/ ? $3 : "-") }
+        $1 ~ /^0(x0+)?$/ && $3 == "Qdevice" { print "qdevice", $2 }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-parse_link_states 6becbc4268c13a74c99f24d1b07a63acb94eb55e8f12c15a2b292eac088ca172
+
+# parse_link_states <STATISTICS: reads the output of "corosync-cmapctl -m stats", and prints "NODEID LINK CONNECTED" for
+# each link that corosync has loaded. It has only one link for this node itself (stats_knet_add_member in stats.c).
+parse_link_states() {
+    sed -n 's/^stats[.]knet[.]node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = \([01]\)$/\1 \2 \3/p'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-awk_sections 8ab4cce1d01b55ca3fa9a02abd1a201908f4db831310195ff7860b475b5955ae
+
+# awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
+# is empty on a header. An option without a value is a boolean that is set, and an empty line ends a section
+# (parse_config and check_value in PVE::SectionConfig). A header is "TYPE: ID". A mapping has only the ID, and gets the
+# type "id"; a metric server may have only "TYPE:" (parse_section_header in PVE::Mapping::PCI and PVE::Status::Plugin).
+# shellcheck disable=SC2016 # awk text
+awk_sections='
+    FNR == 1 || $0 == "" { SectionId = "" }
+    { sub(/[ \t\r]+$/, "") }
+    /^[ \t]*(#|$)/ || /^[ \t]/ && SectionId == "" { next }
+    /^[ \t]/ {
+        Key = Value = $0
+        sub(/^[ \t]+/, "", Key)
+        sub(/[ \t].*/, "", Key)
+        sub(/^[ \t]+[^ \t]+[ \t]*/, "", Value)
+        if (Value == "") Value = "1"
+    }
+    /^[^ \t]/ {
+        if ($0 !~ /^[^ \t:]+(:[ \t]*[^ \t]*)?$/) next
+        # A single word within a section that has a type is a stray line.
+        if ($0 !~ /:./ && SectionId != "" && SectionType != "id" && SectionType != SectionId) next
+        Key = Value = ""
+        SectionType = index($0, ":") ? tolower(substr($0, 1, index($0, ":") - 1)) : "id"
+        SectionId = $0 ""
+        sub(/^[^:]*:[ \t]*/, "", SectionId)
+        if (SectionId == "") SectionId = SectionType
+    }
+'
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-read_storages 6e4d2f3385911d15dda773765fcfdcd9a483262aea0f2ee22d5de0f57872ba35
+
+# read_storages: prints the records of parse_storages for this cluster.
+read_storages() {
+    if [ -r /etc/pve/storage.cfg ]; then parse_storages </etc/pve/storage.cfg; else parse_storages </dev/null; fi
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-parse_storages 22c9b2d008f9e84e6c609cd950fc6afcd34c1f4b8bab4d705d5ae3e0431830f9
+
+# parse_storages <STORAGE.CFG: prints "ID TYPE SHARED ENABLED NODES" for each storage. SHARED and ENABLED are 1 or 0.
+# NODES has commas, or is "-" for all nodes. Some types are always shared, and every node has the storage "local"
+# (parse_config in PVE::Storage::Plugin).
+parse_storages() {
+    awk "$awk_sections"'
+        Key == "" && !(SectionId in type) { ids[++count] = SectionId }
+        Key == "" { type[SectionId] = SectionType }
+        !((SectionId, Key) in option) { option[SectionId, Key] = Value }
+        END {
+            if (!("local" in type)) type[ids[++count] = "local"] = "dir"
+            for (number = 1; number <= count; number++) {
+                id = ids[number]
+                nodes = id == "local" ? "" : option[id, "nodes"]
+                gsub(/[ \t,;]+/, ",", nodes)
+                is_shared = type[id] ~ /^(iscsi|iscsidirect|nfs|cifs|glusterfs|rbd|cephfs|zfs|drbd|pbs)$/
+                if (option[id, "shared"] == "1") is_shared = 1
+                print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
+            }
+        }'
 }
 
 # ---------------------------------------------------------------------------

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 52f6636a1cae53c0aebf81ef4d9fcdff436b98a57387bdb7338ccebf8579305b
+# CHAPTER membership e558fb4669235c62a648a2d2a8c20fddd55401aea735560cf4c6130243789040
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -34,7 +34,7 @@ predict_membership() {
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     actual=$(members)
-    case $actual in *"\"cluster\":{\"name\":\"$cluster\""*'"quorate":1'*"\"$node\":{"*) ;; *) return 1 ;; esac
+    if ! has_quorum "$cluster" || ! is_listed_member "$node"; then return 1; fi
     actual=''
     if cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf; then
         [ -s /etc/corosync/authkey ]
@@ -47,25 +47,39 @@ in_quorum() {
 # expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
 expect_quorum() {
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
-    if [ "$call $phase" = 'verify want' ] && members | grep -q -e '"version":0}'; then within 15 in_quorum; fi
+    if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast), and that clocks and MTU match. /etc/corosync needs the cluster'\''s authkey, and the same corosync.conf as /etc/pve: restarting pve-cluster copies it if the config_version in /etc/pve is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
-    if [ "$call" = verify ] && members | grep -q -F -e '"online":0'; then
-        expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
+    if [ "$call" != verify ] || are_members_online; then return 0; fi
+    expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
         'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
-    fi
+    # A scheduled check reports them in the step "watch". A member that has just started needs a moment to connect.
+    if [ -z "${watching:-}" ] && ! within 3 are_members_online; then report_offline_members; fi
+}
+
+# are_members_online: returns whether this node sees all members of its cluster, described or not.
+are_members_online() {
+    [ -z "$(list_member_nodes offline)" ]
+}
+
+# report_offline_members: reports a failure for each member that is offline.
+report_offline_members() {
+    for offline_member in $(list_member_nodes offline); do
+        expect --fault "watch.up|name=$offline_member" "$offline_member is offline" \
+        "node $offline_member is online" 0 "Is $offline_member powered on? If so, see there: pvecm status; journalctl -b -u corosync -u pve-cluster. If it is permanently gone, remove it from the description, and from the cluster as the Proxmox VE manual describes." false
+    done
 }
 
 # has_configured_votes: returns false after "pvecm expected", whose quorum ends when corosync restarts. The two options
 # let corosync itself expect fewer votes (votequorum(5)).
 has_configured_votes() {
-    if grep -q -E -e '^[[:blank:]]*(expected_votes:|last_man_standing: *1)' "$member_file"; then return 0; fi
-    votes_configured=$(awk '$1 == "quorum_votes:" { sum += $2 } END { print sum + 0 }' "$member_file")
-    actual=$(pvecm status 2>/dev/null | grep -e '^Expected votes:')
-    [ -z "$actual" ] || [ "${actual##* }" -ge "$votes_configured" ]
+    look_member
+    case $corosync_options in *'quorum expected_votes '* | *'quorum last_man_standing 1'*) return 0 ;; esac
+    actual=$(pvecm status 2>/dev/null | parse_votes | sed -n 's/^expected /expected votes: /p')
+    [ -z "$actual" ] || [ "${actual##* }" -ge "$corosync_votes" ]
 }
 
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
@@ -76,25 +90,6 @@ shows_own_certificate() {
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
     tr -d '\r\n' 2>/dev/null <"$certificate" | grep -F -e "$certificate_there" >/dev/null
-}
-
-# expect_logins: makes verify log in to every online node, as Proxmox VE does.
-expect_logins() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
-    for other in $other_nodes; do
-        if ! members | grep -q -e "\"${other%%=*}\":{[^}]*\"online\":1"; then continue; fi
-        name_to_ssh "$other"
-        expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
-        "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
-    done
-}
-
-# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
-# break migrations.
-can_log_in() {
-    actual=$(ssh_to "$1" printenv LC_PVE_TICKET 2>/dev/null)
-    [ "$actual" = pvegen ]
 }
 
 # call_keys: prints this node's public keys, as lines for its [[node]] table in the description.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='329ba2aafe21c9379356de07eb37a3fda8ff24081fde48ddf72ec8a5f885a05e'
+digest='c2e4955708d5f1d5a70946e160061f256f2f67a794931df02ebb07931438de0c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7780816af1d6c6a4fa97860b0e1b56a893f2fd96af406c2ba9c5372916db5d6f'
+digest='7973ae4d4e5c9be4c0aa06762c0188ae1992abde7673c0043489beb3a00a6faf'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,15 +1,14 @@
 # ---------------------------------------------------------------------------
 # Corosync links.
-# CHAPTER links 46f031533adc473bdc65c7f938ebc452704f4ce1fde36f9cc85f82f2546ea7dc
+# CHAPTER links 214cf57b0a5a00c2ee34ba6bd1f149b10dafa9b5eb065a34c2036c858cd8eac4
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
 want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
-    member_links=$(print_corosync_links <"$member_file")
     for link in $1; do
-        link_end=$(printf '%s\n' "$member_links" | sed -n "s/^$node ${link%%=*} //p")
+        link_end=$(printf '%s' "$corosync_links" | sed -n "s/^$node ${link%%=*} //p")
         # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
         if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
             actual="$actual $link"
@@ -24,17 +23,41 @@ expect_links() {
     if [ "$phase" = need ] || [ "$call" = check ]; then return 0; fi
     leave_to_people --fault 'links.work' 'a corosync link is down' \
         'every corosync link reaches all online nodes' 'repair the link; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
+    if [ "$call" != verify ] || ! is_member; then return 0; fi
+    expect --fault 'links.loaded' 'corosync has not loaded a link of corosync.conf' \
+        'corosync has loaded the links of corosync.conf' 0 'The cluster cannot use this link, and a node that restarts may not find the others. Reload the file: corosync-cfgtool -R. If that fails, see why: journalctl -b -u corosync. Corosync cannot change the address of a loaded link: restore it in /etc/pve/corosync.conf, and increase config_version.' within 5 are_links_loaded
 }
 
 # are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
 # knet).
 are_links_up() {
     actual=$(corosync-cmapctl -m stats 2>&1) || return 1
-    actual=$(printf '%s\n' "$actual" |
-        sed -n 's/^stats.knet.node\([0-9]*\)[.]link\([0-9]*\)[.]connected .* = 0$/\1 \2/p' |
-        while read -r id link; do
-            members | sed -n "s/.*\"\([^\"]*\)\":{\"id\":$id,\"online\":1.*/\1: link $link/p" | grep -v -e "^$node:"
-        done)
+    actual=$({ read_members; printf '%s\n' "$actual" | parse_link_states; } | awk -v own="$node" '
+        $1 == "node" && $2 "" != own && $4 == 1 { peer[$3] = $2 }
+        ($1 in peer) && $3 == 0 { print peer[$1] ": link " $2 }')
+    [ -z "$actual" ]
+}
+
+# are_links_loaded: returns whether the running corosync has each link of corosync.conf, with its address. It keeps its
+# old links if a reload fails or never happens, and refuses to change an address (check_things_have_not_changed in
+# totemconfig.c). Corosync 3.0 lists even a refused link, so it must be in knet's statistics too, if knet is used.
+are_links_loaded() {
+    look_member
+    actual=''
+    # are_links_up reports a corosync that is not running.
+    loaded_nodelist=$(corosync-cmapctl nodelist.node. 2>/dev/null) || return 0
+    actual=$({
+        read_members
+        printf '%s\n' "$loaded_nodelist"
+        corosync-cmapctl -m stats 2>/dev/null | parse_link_states
+        printf '%s' "$corosync_links" | sed 's/^/link /'
+    } | awk -v own="$node" '
+        $1 == "node" && $2 "" != own && $4 == 1 { peer_id[$2] = $3 }
+        sub(/^nodelist[.]node[.][0-9]+[.]ring/, "") { is_listed[$1 + 0, $NF] = 1; next }
+        /^[0-9]/ { is_in_knet[$1, $2] = uses_knet = 1 }
+        $1 == "link" && (!is_listed[$3, $4] || uses_knet && ($2 in peer_id) && !is_in_knet[peer_id[$2], $3]) {
+            print $2 ": link " $3 " (" $4 ")"
+        }')
     [ -z "$actual" ]
 }
 

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health d508eca01459b9f80c06679e654ad056a1c786e529c4c2e078ffdfe98782610e
+# CHAPTER storage-health 0502fbfa431b2a6e921de7ae27e10584d46817d70dc3036c3fd14a1cc6dfbe37
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -29,7 +29,7 @@ expect_backup_storages() {
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
             expect_usable_storage "$storage_id" is-written
-        elif grep -q -s -E -e "^[a-z0-9]+: *$storage_id\$" /etc/pve/storage.cfg; then
+        elif read_storages | cut -d ' ' -f 1 | grep -q -x -F -e "$storage_id"; then
             # A hook script may enable it for the job, or this node may have no guests.
             note "also: ""a backup job writes to storage $storage_id, which is disabled on this node"
         else
@@ -43,8 +43,8 @@ expect_backup_storages() {
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
-    set -- $(awk -v described=" storage/local ${described:-} " '
-        /^[a-z][a-z0-9]*:/ && !index(described, " storage/" $2 " ") { print $2 }' /etc/pve/storage.cfg)
+    set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
+        !index(described, " storage/" $1 " ") { print $1 }')
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
         if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
@@ -81,9 +81,8 @@ has_storage_state() {
 # (get_subdir in PVE::Storage::Plugin). It prints nothing if there is none, or if the storage is mounted with "ro" on
 # purpose and is-written is not given.
 find_written_directory() {
-    awk -v id="$1" -v is_written="${2:-}" '
-        /^[a-z][a-z0-9]*:/ { is_wanted = $2 == id; next }
-        is_wanted && /^[ \t]+[a-z]/ { key = $1; sub(/^[ \t]+[^ \t]+[ \t]*/, ""); option[key] = $0 }
+    awk -v id="$1" -v is_written="${2:-}" "$awk_sections"'
+        SectionId == id && !(Key in option) { option[Key] = Value }
         END {
             if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit
             content = "content" in option ? option["content"] : "images"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='829f5058a5f43b3326eaf8098899c3a61c6b84f112251dfa0a658c3f127a971c'
+digest='e6ae1a81de6ce350f21332f5a556dd8f95880bfe0f7d3c36179b30a06b272b1a'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

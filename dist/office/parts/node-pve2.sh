@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e9649ef17e974d933d3ce50afb0e08e4081b39b894ff00722fd00a1f062893f4'
+digest='2c9fb740f8214cc81d9ace20eb945595fb15a928f8552132d7fbbd9d06b7b132'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d016dbbe03a09690cad91ba35cf01269d884b576ca214d71697c340d2069c2f2'
+digest='7a819d7a95caa0dfa6db72ecc2e9b10133b64b5d93fb50f32e6182cc833628a9'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

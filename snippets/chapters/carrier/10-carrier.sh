@@ -6,19 +6,15 @@
 expect_carriers() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     for carrier_nic in "$@"; do
-        # expect_bond_ports reports these.
+        # expect_bond_ports reports a bond port. The kernel cannot tell for a NIC that is down (carrier_show in
+        # net-sysfs.c), which is a difference from the described network instead.
         if [ -e "/sys/class/net/$carrier_nic/bonding_slave" ]; then continue; fi
+        if ! grep -q -s . "/sys/class/net/$carrier_nic/carrier"; then continue; fi
         # A scheduled check sends one mail for one cable.
         if [ -n "${watching:-}" ] && carries_dead_corosync_link "$carrier_nic"; then continue; fi
         expect {{ check("net.carrier", nic=v("$carrier_nic")) }} 0 {{ m("net.carrier_do", nic=v("$carrier_nic")) }} \
             within 5 has_carrier "$carrier_nic"
     done
-}
-
-# has_carrier NIC: returns false if the NIC is up without a carrier. The kernel cannot tell for one that is down, which
-# is a difference from the described network instead (carrier_show in net-sysfs.c).
-has_carrier() {
-    [ "$(cat "/sys/class/net/$1/carrier" 2>/dev/null)" != 0 ]
 }
 
 # carries_dead_corosync_link NIC: returns whether a corosync link that is down has its address on the NIC, or on a

@@ -343,11 +343,11 @@ step_create() {
     want_links '0=10.20.0.11 2=10.30.0.11' # checks that corosync.conf has these links for this node
     expect_links # reports each corosync link that is down
     if [ "$phase" = want ] && is_member; then
-        actual=$(grep -e token_coefficient: /etc/pve/corosync.conf)
+        actual=$(get_corosync_option totem token_coefficient <"$member_file")
         # leave_to_people [--fault ID TEXT] CONDITION TASK ADVICE COMMAND...
         leave_to_people --fault 'cluster.has_coefficient|value=200' 'corosync.conf does not have token_coefficient 200' \
         'corosync.conf has token_coefficient 200' 'change this manually, for all nodes at once' \
-            'pvecm sets token_coefficient only when it creates a cluster. Edit /etc/pve/corosync.conf as the Proxmox VE manual describes (and increase config_version), or put the current value in the description and build again.' test "${actual##* }" = 200
+            'pvecm sets token_coefficient only when it creates a cluster. Edit /etc/pve/corosync.conf as the Proxmox VE manual describes (and increase config_version), or put the current value in the description and build again.' test "$actual" = 200
     fi
 }
 

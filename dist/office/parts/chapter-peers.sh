@@ -1,0 +1,84 @@
+# ---------------------------------------------------------------------------
+# What verify learns from the other members, with one root login to each.
+# CHAPTER peers e0c3c64be2f0ca7162920a58f722a89a33568482a3e2e00e0b480657fcf54097
+
+# expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
+# and clocks with this node's, and tests that a restricted web interface is open to them.
+expect_logins() {
+    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    online_members=" $(list_member_nodes online | tr '\n' ' ')"
+    compared_peers='' peers_with_other_key='' peers_with_other_time='' locked_out_peers='' clock_differences=''
+    prepare_peer_commands
+    for other in $other_nodes; do
+        if ! is_word "${other%%=*}" "$online_members"; then continue; fi
+        name_to_ssh "$other"
+        expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
+        "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
+    done
+    if [ -z "$compared_peers" ]; then return 0; fi
+    expect --fault 'peers.authkey' "/etc/corosync/authkey differs between this node and: ${peers_with_other_key# }" \
+        'the online members have the same corosync authkey' 0 \
+        "A node with another key drops out of the cluster when its corosync restarts, so repair this before any reboot. Find the file that has changed: ls -lc /etc/corosync/authkey, on each node. Replace it with the file of an unchanged node (mode 400). Earlier copies are in $state_dir/copies." test -z "$peers_with_other_key"
+    expect --fault 'peers.clock' "the clock differs between this node and: ${peers_with_other_time# }" \
+        'the clocks of the online members agree' 0 \
+        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl" do_clocks_agree
+    if [ -z "$api_command" ]; then return 0; fi
+    expect --fault 'peers.api' "the API of this node is not reachable from: ${locked_out_peers# }" \
+        'the online members reach the API of this node' 0 \
+        "Their web interfaces cannot manage this node. In /etc/default/pveproxy, remove LISTEN_IP or set it to $cluster_address, and add all members to ALLOW_FROM. Then run: systemctl restart pveproxy spiceproxy" test -z "$locked_out_peers"
+}
+
+# prepare_peer_commands: sets the commands that each peer runs. The checksum of the authkey has a new salt in each run,
+# and is never shown. pveproxy forwards requests for another node to the address that pmxcfs has for it (rest_handler
+# in PVE::HTTPServer), so that is where a peer must reach this node.
+prepare_peer_commands() {
+    read -r key_salt </proc/sys/kernel/random/uuid
+    key_command="{ echo $key_salt; cat /etc/corosync/authkey; } 2>/dev/null | sha256sum | cut -c -64"
+    own_key_checksum=$(sh -c "$key_command") api_command=''
+    if [ -z "$(get_pveproxy_setting LISTEN_IP)" ] && ! has_pveproxy_access_rules; then return 0; fi
+    cluster_address=$(get_member_address "$node")
+    case $cluster_address in '') return 0 ;; *:*) cluster_address="[$cluster_address]" ;; esac
+    api_command="printf '$api_request' | timeout 10 openssl s_client -quiet -connect '$cluster_address:8006' 2>/dev/null"
+    api_command="$api_command | head -n 1 | cut -d ' ' -f 2"
+}
+
+# can_log_in NAME=ADDRESS: returns whether the login forwards the console ticket and prints no other text, which would
+# break migrations. It passes the peer's facts to compare_peer.
+can_log_in() {
+    login_began=$(date +%s)
+    login_output=$(ssh_to "$1" "printenv LC_PVE_TICKET; echo pvegen-facts \$(date +%s) \$($key_command) \$($api_command)" 2>/dev/null)
+    actual=${login_output%%pvegen-facts *}
+    if [ "$actual" != "$login_output" ]; then compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"; fi
+    actual=${actual%"$line_break"}
+    case $login_output in *pvegen-facts*"$line_break"*) return 1 ;; esac
+    [ "$actual" = pvegen ]
+}
+
+# compare_peer NAME SINCE "TIME KEY-CHECKSUM API-STATUS": adds the peer to the list of each difference that it has. It
+# has read its clock between SINCE and now, so a slow login does not count as a difference.
+compare_peer() {
+    read -r peer_time peer_key_checksum peer_api_status _ <<END
+$3
+END
+    case $peer_time in '' | 0* | *[!0-9]*) return 0 ;; esac
+    compared_peers="$compared_peers $1"
+    if [ "$peer_key_checksum" != "$own_key_checksum" ]; then peers_with_other_key="$peers_with_other_key $1"; fi
+    case $peer_api_status in 200 | 401) ;; *) locked_out_peers="$locked_out_peers $1" ;; esac
+    seconds_ahead=$((peer_time - $(date +%s))) seconds_behind=$(($2 - peer_time))
+    if [ "$seconds_ahead" -gt "$limit_clock" ]; then
+        clock_difference="$1 is $seconds_ahead s ahead"
+    elif [ "$seconds_behind" -gt "$limit_clock" ]; then
+        clock_difference="$1 is $seconds_behind s behind"
+    else
+        return 0
+    fi
+    peers_with_other_time="$peers_with_other_time $1" clock_differences=$clock_differences$clock_difference$line_break
+}
+
+# do_clocks_agree: returns whether no peer has another time, and sets $actual to the differences.
+do_clocks_agree() {
+    actual=$clock_differences
+    [ -z "$actual" ]
+}
+
