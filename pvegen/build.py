@@ -20,7 +20,7 @@ from pvegen.plan import plan_node_scripts
 from pvegen.plan.auxiliary import plan_auxiliary_scripts
 from pvegen.plan.update import plan_update_script
 from pvegen.report.dropped import format_dropped_objects_as_text
-from pvegen.review.baseline import load_previous_description
+from pvegen.review.built_folder import load_previous_description
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.targets import Targets, get_builtin_targets

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Sequence
 
 
@@ -11,6 +10,8 @@ def find_closest_match(word: str, known: Sequence[str], likeness: float = 0.6) -
 
     `likeness` is the minimum similarity, from 0 to 1.
     """
+    import difflib
+
     by_fold = {name.casefold(): name for name in known}
     found = difflib.get_close_matches(word.casefold(), by_fold, n=1, cutoff=likeness)
     return by_fold[found[0]] if found else None

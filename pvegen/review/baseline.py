@@ -10,16 +10,13 @@ from typing import NamedTuple
 
 from pvegen import __version__, textfile
 from pvegen.catalogue import escape_unprintable, make_user_error
-from pvegen.describe.derivation.views import View, derive_cluster_settings
-from pvegen.describe.document.source import Source
+from pvegen.describe.derivation.views import View
 from pvegen.describe.load import LoadResult, load_description_text
-from pvegen.describe.parsing.converter import convert_to_description
-from pvegen.errors import UserError
 from pvegen.git import read_committed_folder, run_git
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.output.parts import assemble_script
 from pvegen.plan import Script, plan_node_scripts
-from pvegen.review.built_folder import open_built_folder
+from pvegen.review.built_folder import load_recorded_description, open_built_folder
 from pvegen.review.parts import PartChanges, compare_script_parts
 from pvegen.shell.render import Renderer
 from pvegen.targets import Targets
@@ -59,7 +56,7 @@ def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) ->
     values = {"path": place, "version": manifest.version}
     if manifest.stated is None:
         raise make_user_error("review", "not_stated", **values)
-    view = _load_recorded_description(manifest, targets)
+    view = load_recorded_description(manifest, targets)
     if view is None:
         raise make_user_error("review", "unknown_state", **values)
     if hash_description(view) != manifest.digest and manifest.version == __version__:
@@ -68,14 +65,6 @@ def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) ->
     files = {path.relative_to(place).as_posix(): path.read_bytes() for path in place.rglob("*") if path.is_file()}
     code = _compare_scripts_with_fresh_build(manifest, files, plans, snippets)
     return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans))
-
-
-def load_previous_description(place: Path, targets: Targets) -> View | None:
-    """Returns the description that a cluster's folder was built from, or None if the folder records no usable one."""
-    try:
-        return _load_recorded_description(open_built_folder(place).manifest, targets)
-    except UserError:
-        return None
 
 
 def compare_scripts_with_git_revision(
@@ -97,21 +86,11 @@ def compare_scripts_with_git_revision(
         except (KeyError, ValueError):
             continue
         # The committed build may be older than the committed description.
-        source = _load_recorded_description(manifest, targets) or view
+        source = load_recorded_description(manifest, targets) or view
         return _compare_scripts_with_fresh_build(
             manifest, files, plan_node_scripts(source, targets.load(source.description.cluster.target)), snippets
         )
     return None
-
-
-def _load_recorded_description(manifest: Manifest, targets: Targets) -> View | None:
-    """Returns the description that a manifest records, or None if it has none that this pvegen can use."""
-    if manifest.stated is None:
-        return None
-    converted = convert_to_description(Source(MANIFEST, ""), manifest.stated)
-    if converted.mistakes or converted.description.cluster.target not in targets.list_names():
-        return None
-    return derive_cluster_settings(converted.description)
 
 
 def _compare_scripts_with_fresh_build(

@@ -12,7 +12,11 @@ from typing import NamedTuple
 
 from pvegen import textfile
 from pvegen.catalogue import make_user_error
+from pvegen.describe.derivation.views import View, derive_cluster_settings
+from pvegen.describe.document.source import Source
 from pvegen.describe.load import LoadResult, load_description
+from pvegen.describe.parsing.converter import convert_to_description
+from pvegen.errors import UserError
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.targets import Targets
 
@@ -43,6 +47,24 @@ def open_built_folder(place: Path) -> BuiltFolder:
         raise make_user_error("review", "not_beside", path=path) from error
     except (OSError, ValueError) as error:
         raise make_user_error("review", "no_manifest", path=path, why=error) from error
+
+
+def load_previous_description(place: Path, targets: Targets) -> View | None:
+    """Returns the description that a cluster's folder was built from, or None if the folder records no usable one."""
+    try:
+        return load_recorded_description(open_built_folder(place).manifest, targets)
+    except UserError:
+        return None
+
+
+def load_recorded_description(manifest: Manifest, targets: Targets) -> View | None:
+    """Returns the description that a manifest records, or None if it has none that this pvegen can use."""
+    if manifest.stated is None:
+        return None
+    converted = convert_to_description(Source(MANIFEST, ""), manifest.stated)
+    if converted.mistakes or converted.description.cluster.target not in targets.list_names():
+        return None
+    return derive_cluster_settings(converted.description)
 
 
 def find_source_description(folder: BuiltFolder, stated: str | None, targets: Targets) -> LoadResult:

@@ -21,7 +21,8 @@ class ScriptMessages:
         """Format the named script message with the given placeholder values. Raises KeyError for an unknown name."""
         known = self.known | known
         values = {
-            field: known.get(field, _RUN_TIME_NAMES.get(field, field.upper())) for field in self._messages.fields[name]
+            field: known.get(field, _RUN_TIME_NAMES.get(field, field.upper()))
+            for field in self._messages.list_fields(name)
         }
         # A placeholder directly after a word expects a value that starts with a space.
         return re.sub(r"(?<=[a-z:])(?=[A-Z]{4})", " ", self._messages.format_plain_message(name, **values).strip())

@@ -15,7 +15,6 @@ _NO_CALL = re.compile(
     r"^\s*[\w |*-]+\)|\$\{[^{}]*\}|\$\w+|\b\w+=(?!\$\()|= [\w-]+ \]|^\w+\(\)",
     re.MULTILINE,
 )
-_COMMENT_LINE = re.compile(r"^\s*#.*", re.MULTILINE)
 
 
 def build_call_graph(texts: dict[str, str]) -> dict[str, frozenset[str]]:
@@ -37,12 +36,17 @@ def find_reachable_functions(own: str, calls: dict[str, frozenset[str]]) -> set[
 
 def find_mentioned_names(text: str) -> set[str]:
     """Returns all words of shell code outside comment lines. It misses no call, however that is quoted."""
-    return _find_identifiers(text, _COMMENT_LINE)
+    return _find_names(" ".join(line for line in text.split("\n") if not line.lstrip().startswith("#")))
 
 
 def _find_identifiers(text: str, ignored: re.Pattern[str] = _NO_NAME) -> set[str]:
     """Returns the words in shell code that could be function names, ignoring the matches of a pattern."""
-    return set(_NAME.findall(ignored.sub(lambda found: found.groupdict().get("kept") or "", text)))
+    return _find_names(ignored.sub(r"\g<kept>" if ignored.groupindex else "", text))
+
+
+def _find_names(code: str) -> set[str]:
+    # Most words repeat, and splitting is much faster than the search.
+    return set(_NAME.findall(" ".join(set(code.split()))))
 
 
 def split_functions(text: str) -> list[tuple[str, str]]:

@@ -11,12 +11,17 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import NamedTuple
 
+from pvegen.cache import Cache
 from pvegen.shell.call_graph import find_mentioned_names, find_reachable_functions, split_functions
-from pvegen.shell.snippets import find_snippets_folder, list_folder, read_normalized_bytes
+from pvegen.shell.snippets import find_snippets_folder, list_folder, make_cache_key, read_normalized_bytes
 
 FOLDER = "shared"
-_DEFINED_FUNCTION = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
+# A search for a line break is several times faster than one for "^".
+_DEFINED_NAME = re.compile(r"\n(\w+(?= ?\(\))|awk_\w+(?=='$))", re.MULTILINE)
 _AWK_FRAGMENT = re.compile(r"^(awk_\w+)='$", re.MULTILINE)
+_PARSERS = ("library.py", "call_graph.py")
+# For each name, the fields of its Definition and the names that it uses.
+_Index = dict[str, tuple[tuple[str, int, str], frozenset[str]]]
 
 
 class Definition(NamedTuple):
@@ -36,22 +41,40 @@ def list_library_files() -> list[str]:
 @cache
 def load_definitions() -> dict[str, Definition]:
     """Returns all shared functions and awk fragments by name, in the order of their files."""
-    return dict(found for file in list_library_files() for found in _read_definitions(file))
-
-
-def _read_definitions(file: str) -> Iterator[tuple[str, Definition]]:
-    source = read_normalized_bytes(os.path.join(find_snippets_folder(), file)).decode()
-    for function, text in split_functions(source):
-        fragment = _AWK_FRAGMENT.search(text)
-        if name := function or (fragment[1] if fragment else ""):
-            line = source.count("\n", 0, source.index(text)) + 1
-            yield name, Definition(file, line, text.rstrip("\n") + "\n")
+    return {name: Definition(*fields) for name, (fields, _) in _load_index().items()}
 
 
 @cache
 def build_library_graph() -> dict[str, frozenset[str]]:
     """Maps each shared function or awk fragment to those that it uses."""
-    return {name: find_library_names(one.text) - {name} for name, one in load_definitions().items()}
+    return {name: used for name, (_, used) in _load_index().items()}
+
+
+@cache
+def _load_index() -> _Index:
+    """Returns the library's index, from the user's cache if neither the library nor its parser has changed."""
+    folder = find_snippets_folder()
+    sources = {file: read_normalized_bytes(os.path.join(folder, file)) for file in list_library_files()}
+    parsers = (read_normalized_bytes(os.path.join(os.path.dirname(__file__), name)) for name in _PARSERS)
+    inputs = b"\0".join([*parsers, *map(str.encode, sources), *sources.values()])
+    index: _Index = Cache().get_or_compute(make_cache_key(folder, FOLDER), inputs, lambda: _build_index(sources))
+    return index
+
+
+def _build_index(sources: dict[str, bytes]) -> _Index:
+    found = dict(one for file, source in sources.items() for one in _split_definitions(file, source.decode()))
+    return {
+        name: ((one.file, one.line, one.text), frozenset(find_mentioned_names(one.text) & found.keys()) - {name})
+        for name, one in found.items()
+    }
+
+
+def _split_definitions(file: str, source: str) -> Iterator[tuple[str, Definition]]:
+    for function, text in split_functions(source):
+        fragment = _AWK_FRAGMENT.search(text)
+        if name := function or (fragment[1] if fragment else ""):
+            line = source.count("\n", 0, source.index(text)) + 1
+            yield name, Definition(file, line, text.rstrip("\n") + "\n")
 
 
 def find_library_names(code: str) -> frozenset[str]:
@@ -61,7 +84,7 @@ def find_library_names(code: str) -> frozenset[str]:
 
 def select_definitions(code: str) -> dict[str, Definition]:
     """Returns the shared definitions that shell code needs, directly or indirectly, and does not contain."""
-    own = {*_DEFINED_FUNCTION.findall(code), *_AWK_FRAGMENT.findall(code)}
+    own = set(_DEFINED_NAME.findall(f"\n{code}"))
     graph = {name: used - own for name, used in build_library_graph().items() if name not in own}
     needed = find_reachable_functions(" ".join(find_library_names(code)), graph)
     return {name: one for name, one in load_definitions().items() if name in needed}

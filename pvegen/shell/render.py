@@ -300,7 +300,7 @@ class Renderer:
         Values other than strings and integers are left out.
         """
         found = {}
-        for name in self.messages.fields.get(message, ()):
+        for name in self.messages.list_fields(message):
             value = next((table[name] for table in tables if name in table), None)
             if isinstance(value, (str, int)):
                 found[name] = value

@@ -204,7 +204,7 @@ class Messages:
         """
         if self._site is None:
             return values
-        left = self.fields.get(name, frozenset()) - values.keys()
+        left = self.list_fields(name) - values.keys()
         if name in self._of_site:
             left &= _EARLIER
         return dict.fromkeys(left, "...") | values
@@ -212,10 +212,12 @@ class Messages:
     @cached_property
     def fields(self) -> dict[str, frozenset[str]]:
         """The placeholder names of each message, by message key."""
-        return {
-            name: frozenset(_INNER.sub("", field) for _, field, _, _ in Formatter().parse(text) if field)
-            for name, text in self._texts.items()
-        }
+        return {name: self.list_fields(name) for name in self._texts}
+
+    def list_fields(self, name: str) -> frozenset[str]:
+        """Returns the placeholder names of one message. An unknown message has none."""
+        fields = (field for _, field, _, _ in Formatter().parse(self._texts.get(name, "")))
+        return frozenset(_INNER.sub("", field) for field in fields if field)
 
     def _make_message_format_error(self, name: str, error: Exception) -> Exception:
         """Returns the exception to raise for a formatting error. For a custom message, it names the message file."""

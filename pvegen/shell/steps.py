@@ -10,7 +10,8 @@ import tomllib
 from functools import cache
 from typing import NamedTuple
 
-from pvegen.shell.snippets import find_snippets_folder, list_folder, read_normalized_bytes
+from pvegen.cache import Cache
+from pvegen.shell.snippets import find_snippets_folder, list_folder, make_cache_key, read_normalized_bytes
 
 
 class Risk(NamedTuple):
@@ -52,9 +53,15 @@ class StepMetadata(NamedTuple):
 def load_step_metadata() -> dict[str, StepMetadata]:
     """Returns the metadata of all built-in steps, by step name."""
     folder = os.path.join(find_snippets_folder(), "steps")
+    files = sorted(name for name in list_folder(folder) if name.endswith(".toml"))
+    sources = {file: read_normalized_bytes(os.path.join(folder, file)) for file in files}
+    tables = Cache().get_or_compute(
+        make_cache_key(folder),
+        b"\0".join([*map(str.encode, sources), *sources.values()]),
+        lambda: {file: tomllib.loads(source.decode()) for file, source in sources.items()},
+    )
     found = {}
-    for file in sorted(name for name in list_folder(folder) if name.endswith(".toml")):
-        facts = tomllib.loads(read_normalized_bytes(os.path.join(folder, file)).decode())
+    for file, facts in tables.items():
         snippet = file.removesuffix(".toml")
         name = facts.get("step", snippet.replace("_", "-"))
         found[name] = StepMetadata(

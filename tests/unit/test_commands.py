@@ -10,6 +10,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
+from scripts.support import ONE
 
 from pvegen import errors
 from pvegen.describe.model.lookup import list_tables
@@ -136,6 +137,16 @@ def test_commands_load_only_what_they_need() -> None:
     assert list_imports("--help") == "END"
     assert "jinja2" not in list_imports("check", EXAMPLE)
     assert not {"jinja2", "tomli_w", "tree_sitter"} & set(list_imports("check", CLEAN).split())
+
+
+def test_a_build_loads_no_module_that_only_errors_or_other_commands_need(tmp_path: Path) -> None:
+    description = tmp_path / "cluster.toml"
+    description.write_text(ONE.format(target="pve-9"))
+    program = "import sys; from pvegen.main import run; run(sys.argv[1:]); print(*sys.modules)"
+    words = [sys.executable, "-c", program, "build", "--no-lint", str(description), "-o", str(tmp_path / "dist")]
+    loaded = set(subprocess.run(words, cwd=ROOT, capture_output=True, text=True, check=True).stdout.split())
+    assert "pvegen.build" in loaded
+    assert not loaded & {"subprocess", "pvegen.describe.diagnostics.unknown_keys", "pvegen.review.baseline"}
 
 
 def test_every_command_has_help_and_a_line_on_its_page() -> None:

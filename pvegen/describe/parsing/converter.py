@@ -7,8 +7,8 @@ reporting follow-up errors for it.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import partial
-from typing import Any, NamedTuple
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pvegen.describe.diagnostics import suggestions
 from pvegen.describe.diagnostics.examples import parse_bool, suggest_example_value
@@ -17,7 +17,6 @@ from pvegen.describe.diagnostics.foreign_settings import (
     correct_foreign_settings,
     is_address_assignment_method,
 )
-from pvegen.describe.diagnostics.unknown_keys import UnknownKeyExplainer
 from pvegen.describe.document.source import Path, Source
 from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
 from pvegen.describe.model import characters, kinds
@@ -28,6 +27,9 @@ from pvegen.describe.model.lookup import find_tables_with_key, format_table_name
 from pvegen.describe.model.placeholders import AGAIN, BROKEN, make_placeholder_table, make_placeholder_value
 from pvegen.diagnostic import Diagnostic, GlossaryTerm, VerbatimText
 from pvegen.targets import Targets, get_builtin_targets
+
+if TYPE_CHECKING:
+    from pvegen.describe.diagnostics.unknown_keys import UnknownKeyExplainer
 
 # The codes for a missing required key.
 _MISSING = ("PVE110", "PVE143", "PVE149")
@@ -65,7 +67,6 @@ class _Converter:
         self._data = data
         self.diagnostics: list[Diagnostic] = []
         self.invalid_paths: set[Path] = set()
-        self._unknown = UnknownKeyExplainer(data, self._targets)
         self._new_bonds: set[tuple[Path, str]] = set()
         self.misplaced: set[Path] = set()
         self._excused: set[str] = set()
@@ -120,6 +121,13 @@ class _Converter:
         """Return the bond names that are already taken for the table at `path`."""
         new = {name for where, name in self._new_bonds if where in (("network",), path[:2])}
         return {*new, *suggestions.iter_bond_names(path, self._data)}
+
+    @cached_property
+    def _unknown(self) -> UnknownKeyExplainer:
+        """Explains unknown keys. Its modules are imported only for a description that has one."""
+        from pvegen.describe.diagnostics.unknown_keys import UnknownKeyExplainer
+
+        return UnknownKeyExplainer(self._data, self._targets)
 
     def _report_unknown_keys(self, kind: type[Table], path: Path, data: dict[str, Any]) -> set[str]:
         """Report the unknown keys of a table, and return the keys that were probably meant.
