@@ -45,7 +45,9 @@ can_log_in() {
     login_began=$(date +%s)
     login_output=$(ssh_to "$1" "printenv LC_PVE_TICKET; echo pvegen-facts \$(date +%s) \$($key_command) \$($api_command)" 2>/dev/null)
     actual=${login_output%%pvegen-facts *}
-    if [ "$actual" != "$login_output" ]; then compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"; fi
+    if [ "$actual" != "$login_output" ]; then
+        compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"
+    fi
     actual=${actual%"$line_break"}
     case $login_output in *pvegen-facts*"$line_break"*) return 1 ;; esac
     [ "$actual" = pvegen ]
