@@ -1346,7 +1346,7 @@ list_failure_warnings() {
 drop_expected_failures() {
     awk -v is_older="$(($(get_major_version) < oldest_major))" '
         is_older && /^(requirements|packages): |\t[a-z-]+: (thing[.]differs|ha[.]groups)([|]|$)/ { next }
-        # The update waits for the members itself. One that was offline during verify may be back by now.
+        # This script handles offline members itself. One that was offline during verify may be back by now.
         /\t[a-z]+: watch[.]up[|]/ { next }
         NF'
 }

@@ -78,7 +78,7 @@ def test_another_authkey_on_disk_fails_verify(nodes: Lab) -> None:
 
 
 def test_a_clock_that_is_hours_off_fails_verify(nodes: Lab) -> None:
-    """All nodes share the machine's clock, so only the logins to pve3 and its own script get another time."""
+    """libfaketime puts the logins and the script of one node three hours ahead: verify fails there and on a peer."""
     node = nodes["pve3"]
     node.put("/root/libfaketime.so.1", (rootfs.root() / FAKETIME).read_bytes())
     fake = "LD_PRELOAD=/root/libfaketime.so.1 FAKETIME=+3h NO_FAKE_STAT=1"
@@ -106,7 +106,7 @@ def test_a_nic_without_a_carrier_and_a_dead_dns_server_fail_verify(nodes: Lab) -
 
 
 def test_a_link_that_corosync_has_not_loaded_fails_verify(nodes: Lab) -> None:
-    """A second link is added together with a changed address, so corosync refuses the whole file."""
+    """Corosync refuses a file with a second link and a changed address: verify fails until the address is restored."""
 
     def install(text: str, version: int) -> None:
         text = re.sub(r"config_version: \d+", f"config_version: {version}", text)
@@ -134,7 +134,7 @@ def test_access_rules_that_exclude_only_the_node_itself_pass(nodes: Lab) -> None
 
 
 def test_listen_ip_on_another_address_fails_only_for_the_other_members(nodes: Lab) -> None:
-    """The node's own web interface works, but the others cannot forward requests to it."""
+    """LISTEN_IP has another address: the web interface passes, but the other members cannot forward requests to it."""
     node = nodes["pve1"]
     node.put(SETTINGS, 'LISTEN_IP="10.1.0.11"\n')
     with inject_drift(node, RESTART, f"rm {SETTINGS}; {RESTART}"):
@@ -161,7 +161,7 @@ def test_an_ha_guest_in_error_fails_verify_until_the_advised_repair(nodes: Lab) 
 
 
 def test_an_offline_member_fails_verify_but_not_apply(nodes: Lab) -> None:
-    """This test is the last one, and leaves the member off."""
+    """A member loses its power: verify fails, and apply succeeds. The member stays off, so this test comes last."""
     nodes["pve3"].cut_power()
     nodes.until(lambda: '"online": 0' in nodes["pve1"].read("/etc/pve/.members"), "pve3 is offline")
     assert nodes.verify("pve1").expect(1).failure_ids == ["watch.up|name=pve3"]

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers e0c3c64be2f0ca7162920a58f722a89a33568482a3e2e00e0b480657fcf54097
+# CHAPTER peers 5260eb76cb3de09e5df0528cb8c6d76e9fce270e71c7bfe68dd570683a03001a
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, and tests that a restricted web interface is open to them.
@@ -49,7 +49,9 @@ can_log_in() {
     login_began=$(date +%s)
     login_output=$(ssh_to "$1" "printenv LC_PVE_TICKET; echo pvegen-facts \$(date +%s) \$($key_command) \$($api_command)" 2>/dev/null)
     actual=${login_output%%pvegen-facts *}
-    if [ "$actual" != "$login_output" ]; then compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"; fi
+    if [ "$actual" != "$login_output" ]; then
+        compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"
+    fi
     actual=${actual%"$line_break"}
     case $login_output in *pvegen-facts*"$line_break"*) return 1 ;; esac
     [ "$actual" = pvegen ]

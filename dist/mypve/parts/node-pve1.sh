@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c2e4955708d5f1d5a70946e160061f256f2f67a794931df02ebb07931438de0c'
+digest='93aa0fd11b4500b7e29e190baae625d557e17b0df6ce75c700f9d1dc76adbd10'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7973ae4d4e5c9be4c0aa06762c0188ae1992abde7673c0043489beb3a00a6faf'
+digest='3059491b12a700288a2124eb4bef0cc248efbe8b4c727f74d141fa57ae3e3ad1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e6ae1a81de6ce350f21332f5a556dd8f95880bfe0f7d3c36179b30a06b272b1a'
+digest='274dcacf510a4600f1e475e4e87abe9755c89d204a93b0624e4b5aee40aec1c8'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

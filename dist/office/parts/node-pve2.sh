@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2c9fb740f8214cc81d9ace20eb945595fb15a928f8552132d7fbbd9d06b7b132'
+digest='05475fbdf28568da6e3c26ca9baa9de7a0a8c0c8a3c7e39cee9c8f71b7019eae'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7a819d7a95caa0dfa6db72ecc2e9b10133b64b5d93fb50f32e6182cc833628a9'
+digest='1e6df4954d0e6ad705dab7f160d017b02c5fe91bb0a8b1bbc2a64854501bef30'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
