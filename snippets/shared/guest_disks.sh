@@ -6,7 +6,9 @@ list_guest_disks() {
     # pmxcfs always provides the link. A new node gets the folder only from "pvecm updatecerts".
     [ -L /etc/pve/local ] || [ -d /etc/pve/nodes ] || return 1
     guest_lines=$(print_guest_lines /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf) || return 1
-    printf '%s\n' "$guest_lines" | parse_guest_disks
+    parse_guest_disks <<END
+$guest_lines
+END
 }
 
 # parse_guest_disks <LINES: prints "NODE TYPE VMID SECTION KEY SOURCE" for each disk, mount point, unused volume,

@@ -55,11 +55,6 @@ print_guest_lines() {
     grep -a -H -e '' /dev/null "$@" || [ "$?" = 1 ]
 }
 
-# read_guest_options FILE...: prints "NODE TYPE VMID SECTION KEY VALUE" for each option in these configurations.
-read_guest_options() {
-    print_guest_lines "$@" | awk "$awk_guests"'{ print GuestNode, GuestType, GuestId, Section, Key, $0 }'
-}
-
 # get_guest_option FILE KEY: prints the value of an option in the guest's current configuration, or nothing.
 get_guest_option() {
     print_guest_lines "$1" | awk -v key="$2" "$awk_guests"'Section == "-" && Key == key'

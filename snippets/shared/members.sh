@@ -66,11 +66,6 @@ list_member_nodes() {
         $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
 }
 
-# is_listed_member NODE: returns whether the node is a member, online or not.
-is_listed_member() {
-    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name { found = 1 } END { exit !found }'
-}
-
 # is_up NODE: returns whether this node sees that member online.
 is_up() {
     read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $4 == 1 { found = 1 } END { exit !found }'

@@ -34,9 +34,3 @@ read_sections() {
     [ -r "$1" ] || return 0
     awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
 }
-
-# get_section_value FILE ID KEY: prints the value of an option, or nothing. Proxmox VE ignores a repeated option.
-get_section_value() {
-    [ -r "$1" ] || return 0
-    awk -v id="$2" -v key="$3" "$awk_sections"'SectionId == id && Key == key { print Value; exit }' "$1"
-}

@@ -213,6 +213,13 @@ def test_a_disk_is_available_only_if_this_node_has_its_storage(node: MockNode) -
     assert "101  is here now." in node.run("guests", "pve2", "101")[1]
 
 
+def test_a_storage_with_a_bare_shared_line_is_shared(node: MockNode) -> None:
+    node.set_quorate(1)
+    node.write("etc/pve/storage.cfg", "lvm: san\n\tshared\n")
+    node.write("etc/pve/nodes/pve2/lxc/100.conf", "rootfs: san:vm-100-disk-0\nmp0: /mnt/nas,mp=/nas,shared=1\n")
+    assert "100  can start here: " in node.run("guests", "pve2")[1]
+
+
 def test_recovery_advice_depends_on_the_requested_ha_state(node: MockNode) -> None:
     node.set_quorate(1)
     states = {

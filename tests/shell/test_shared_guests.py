@@ -79,11 +79,11 @@ def test_a_replicated_vm_migrates_live_only_to_a_replica(tmp_path: Path) -> None
     assert "offline replication" in list_obstacles(tmp_path, "qemu-server", text, replication=job.format("pve3"))
 
 
-def test_options_are_read_by_section(tmp_path: Path) -> None:
+def test_a_guest_is_found_by_its_id_and_has_the_options_of_its_current_configuration(tmp_path: Path) -> None:
     write_files(tmp_path, {"nodes/a/lxc/101.conf": "#memory: 1\nmemory:  2 \n[old]\nmemory: 3\n"})
-    commands = "read_guest_options /etc/pve/nodes/*/*/*.conf /etc/pve/none; find_guest_node 101; find_guest_node 10"
+    commands = "find_guest_node 101; find_guest_node 10"
     commands += "; get_guest_option /etc/pve/nodes/a/lxc/101.conf memory"
-    assert run_library(commands, pve=tmp_path) == ["a lxc 101 - memory 2", "a lxc 101 old memory 3", "a", "2"]
+    assert run_library(commands, pve=tmp_path) == ["a", "2"]
 
 
 def test_boot_guests_use_the_storage_in_their_current_configuration(tmp_path: Path) -> None:

@@ -42,8 +42,8 @@ def test_every_spelling_of_a_section_file_gives_the_same_records(tmp_path: Path,
 
 
 def test_a_section_without_an_id_is_named_after_its_type(tmp_path: Path) -> None:
-    pve = write_files(tmp_path, {"status.cfg": "graphite:\n\tport 1\n\tport 2\n"})
-    assert run_library("get_section_value /etc/pve/status.cfg graphite port", pve=pve) == ["1"]
+    pve = write_files(tmp_path, {"status.cfg": "graphite:\n\tport 1\n"})
+    assert run_library("read_sections /etc/pve/status.cfg", pve=pve)[1] == "graphite graphite port 1"
 
 
 def test_missing_files_have_no_records_but_the_local_storage() -> None:

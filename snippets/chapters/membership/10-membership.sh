@@ -33,8 +33,12 @@ predict_membership() {
 
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
-    actual=$(members)
-    if ! has_quorum "$cluster" || ! is_listed_member "$node"; then return 1; fi
+    own_view=$(read_members)
+    case $own_view in *"${line_break}node $node "*) ;; *) own_view='' ;; esac
+    if ! is_quorate_view "$own_view" "$cluster"; then
+        actual=$(members)
+        return 1
+    fi
     actual=''
     if cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf; then
         [ -s /etc/corosync/authkey ]
