@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='93aa0fd11b4500b7e29e190baae625d557e17b0df6ce75c700f9d1dc76adbd10'
+digest='0ee84f6547351e29fb7512de84f0cd8d88a25ea4f5ec64d62f8d6baf61a2ad13'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -571,7 +571,7 @@ remove_file() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership e558fb4669235c62a648a2d2a8c20fddd55401aea735560cf4c6130243789040
+# CHAPTER membership 76008fb6a546403ac818a5fa8d1dfafa9042dc7229831a567743b6c5afa154e7
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -604,8 +604,12 @@ predict_membership() {
 
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
-    actual=$(members)
-    if ! has_quorum "$cluster" || ! is_listed_member "$node"; then return 1; fi
+    own_view=$(read_members)
+    case $own_view in *"${line_break}node $node "*) ;; *) own_view='' ;; esac
+    if ! is_quorate_view "$own_view" "$cluster"; then
+        actual=$(members)
+        return 1
+    fi
     actual=''
     if cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf; then
         [ -s /etc/corosync/authkey ]
@@ -1190,14 +1194,6 @@ list_boot_guests() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-has_quorum 0457aa201920ac0f885710cb1ad308fbd9768dfbcbc447b5974a69df86714cd1
-
-# has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
-has_quorum() {
-    is_quorate_view "$(read_members)" "${1:-}"
-}
-
-# ---------------------------------------------------------------------------
 # CHAPTER shared-is_quorate_view 34eac470c6fa886e95bef3d2c2bde4dd773aa8466c0d090f999d7e9faafffc2a
 
 # is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node.
@@ -1217,14 +1213,6 @@ END
 list_member_nodes() {
     read_members | awk -v wanted="${1:-}" '
         $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
-}
-
-# ---------------------------------------------------------------------------
-# CHAPTER shared-is_listed_member 92b0f597af7ff4e8749f72f63622b0655352c60a2782d201b02bb69d2442d6b8
-
-# is_listed_member NODE: returns whether the node is a member, online or not.
-is_listed_member() {
-    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name { found = 1 } END { exit !found }'
 }
 
 # ---------------------------------------------------------------------------

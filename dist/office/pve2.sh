@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='05475fbdf28568da6e3c26ca9baa9de7a0a8c0c8a3c7e39cee9c8f71b7019eae'
+digest='7127d524435d3bdbbf84dbf5f8738f6179d207404bd2986b0ce23220217e364c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -315,7 +315,7 @@ carries_dead_corosync_link() {
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages e900c1fb78ae71121a59743b0c54b77370ab309cb700b26251db30dc417fd4b9
+# CHAPTER join-storages e61b2509118257dada06361755380cbb8e9788e676553da719f112e6e49127aa
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -371,7 +371,8 @@ END
 # print_storage_options ID: prints "type TYPE", then "KEY VALUE" for each option of the storage except its nodes.
 print_storage_options() {
     awk -v id="$1" "$awk_sections"'
-        SectionId == id && Key != "nodes" { print (Key == "" ? "type " SectionType : Key " " Value) }' /etc/pve/storage.cfg
+        SectionId == id && Key != "nodes" { print (Key == "" ? "type " SectionType : Key " " Value) }
+    ' /etc/pve/storage.cfg
 }
 
 # format_storage_table ID: prints the storage as a table of the description, restricted to this node.
@@ -393,7 +394,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 8aaa545d83a919846141d3fe138aa76a711b05256174e3c9784a579f99d59f9d
+# CHAPTER joining 67daa1ca259a85a82e85af786ceb15e8c5f65bef2040251b929156af65f6aa66
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -450,8 +451,9 @@ list_data_lost_by_join() {
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')' 2>/dev/null
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
-    read_storages | awk '$1 !~ /^local(-lvm|-zfs|-btrfs)?$/ { print "storage.cfg:" $2 ": " $1 }'
-    read_user_entries | sed -e '/^user:root@pam:/d' -e 's/^/user.cfg:/'
+    [ ! -e storage.cfg ] || awk "$awk_sections"'
+        Key == "" && SectionId !~ /^local(-lvm|-zfs|-btrfs)?$/ { print FILENAME ":" $0 }' storage.cfg
+    [ ! -e user.cfg ] || awk "$awk_users"'!/^user:root@pam:/ { print FILENAME ":" $0 }' user.cfg
     grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 
@@ -794,7 +796,7 @@ are_links_loaded() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership e558fb4669235c62a648a2d2a8c20fddd55401aea735560cf4c6130243789040
+# CHAPTER membership 76008fb6a546403ac818a5fa8d1dfafa9042dc7229831a567743b6c5afa154e7
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -827,8 +829,12 @@ predict_membership() {
 
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
-    actual=$(members)
-    if ! has_quorum "$cluster" || ! is_listed_member "$node"; then return 1; fi
+    own_view=$(read_members)
+    case $own_view in *"${line_break}node $node "*) ;; *) own_view='' ;; esac
+    if ! is_quorate_view "$own_view" "$cluster"; then
+        actual=$(members)
+        return 1
+    fi
     actual=''
     if cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf; then
         [ -s /etc/corosync/authkey ]
@@ -1439,14 +1445,6 @@ list_boot_guests() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-has_quorum 0457aa201920ac0f885710cb1ad308fbd9768dfbcbc447b5974a69df86714cd1
-
-# has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
-has_quorum() {
-    is_quorate_view "$(read_members)" "${1:-}"
-}
-
-# ---------------------------------------------------------------------------
 # CHAPTER shared-is_quorate_view 34eac470c6fa886e95bef3d2c2bde4dd773aa8466c0d090f999d7e9faafffc2a
 
 # is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node.
@@ -1466,14 +1464,6 @@ END
 list_member_nodes() {
     read_members | awk -v wanted="${1:-}" '
         $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
-}
-
-# ---------------------------------------------------------------------------
-# CHAPTER shared-is_listed_member 92b0f597af7ff4e8749f72f63622b0655352c60a2782d201b02bb69d2442d6b8
-
-# is_listed_member NODE: returns whether the node is a member, online or not.
-is_listed_member() {
-    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name { found = 1 } END { exit !found }'
 }
 
 # ---------------------------------------------------------------------------
@@ -1574,15 +1564,6 @@ awk_users='
     !/^(user|token|group|role|pool|acl):/ { next }
     match($0, /^[^:]*:[^:]*:[^:]*:[^:]*:[^:]*:[^:]*:[^:]*:[^:]*:/) { $0 = substr($0, 1, RLENGTH - 1) }
 '
-
-# ---------------------------------------------------------------------------
-# CHAPTER shared-read_user_entries e3b0d1d3c5ffc5059e37edb3b2a24f940408d907f79b3a8851c3245e26dc07f1
-
-# read_user_entries: prints the entries of awk_users for this cluster.
-read_user_entries() {
-    [ -r /etc/pve/user.cfg ] || return 0
-    awk "$awk_users"'{ print }' /etc/pve/user.cfg
-}
 
 # ---------------------------------------------------------------------------
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in

@@ -46,7 +46,8 @@ def _split_script_into_sections(script: RenderedScript) -> Iterator[tuple[str, s
     yield f"node-{script.node}", script.head
     yield from ((f"chapter-{chapter.name}", chapter.text) for chapter in script.chapters)
     # One part per source file: nodes with and without a managed network share most of them.
-    yield from ((piece.name.removesuffix(".sh").replace("/", "-"), piece.text) for piece in script.runtime.pieces)
+    for piece in script.runtime.pieces:
+        yield "runtime-" + piece.name.removeprefix("runtime/").removesuffix(".sh").replace("/", "-"), piece.text
     yield "runtime-last-line", END
 
 

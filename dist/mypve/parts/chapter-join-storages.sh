@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages e900c1fb78ae71121a59743b0c54b77370ab309cb700b26251db30dc417fd4b9
+# CHAPTER join-storages e61b2509118257dada06361755380cbb8e9788e676553da719f112e6e49127aa
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member.
@@ -57,7 +57,8 @@ END
 # print_storage_options ID: prints "type TYPE", then "KEY VALUE" for each option of the storage except its nodes.
 print_storage_options() {
     awk -v id="$1" "$awk_sections"'
-        SectionId == id && Key != "nodes" { print (Key == "" ? "type " SectionType : Key " " Value) }' /etc/pve/storage.cfg
+        SectionId == id && Key != "nodes" { print (Key == "" ? "type " SectionType : Key " " Value) }
+    ' /etc/pve/storage.cfg
 }
 
 # format_storage_table ID: prints the storage as a table of the description, restricted to this node.

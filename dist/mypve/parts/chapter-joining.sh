@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 8aaa545d83a919846141d3fe138aa76a711b05256174e3c9784a579f99d59f9d
+# CHAPTER joining 67daa1ca259a85a82e85af786ceb15e8c5f65bef2040251b929156af65f6aa66
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -57,8 +57,9 @@ list_data_lost_by_join() {
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')' 2>/dev/null
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg
-    read_storages | awk '$1 !~ /^local(-lvm|-zfs|-btrfs)?$/ { print "storage.cfg:" $2 ": " $1 }'
-    read_user_entries | sed -e '/^user:root@pam:/d' -e 's/^/user.cfg:/'
+    [ ! -e storage.cfg ] || awk "$awk_sections"'
+        Key == "" && SectionId !~ /^local(-lvm|-zfs|-btrfs)?$/ { print FILENAME ":" $0 }' storage.cfg
+    [ ! -e user.cfg ] || awk "$awk_users"'!/^user:root@pam:/ { print FILENAME ":" $0 }' user.cfg
     grep -s -H -E -e '^[^#[:blank:]=]+[[:blank:]].* root ' vzdump.cron
 }
 

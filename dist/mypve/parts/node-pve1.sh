@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='93aa0fd11b4500b7e29e190baae625d557e17b0df6ce75c700f9d1dc76adbd10'
+digest='0ee84f6547351e29fb7512de84f0cd8d88a25ea4f5ec64d62f8d6baf61a2ad13'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3059491b12a700288a2124eb4bef0cc248efbe8b4c727f74d141fa57ae3e3ad1'
+digest='ad5966ac5eaec75ec0c8b87e91d5742dbfad4d57fa9f38d978b741462f7dd135'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership e558fb4669235c62a648a2d2a8c20fddd55401aea735560cf4c6130243789040
+# CHAPTER membership 76008fb6a546403ac818a5fa8d1dfafa9042dc7229831a567743b6c5afa154e7
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -33,8 +33,12 @@ predict_membership() {
 
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
-    actual=$(members)
-    if ! has_quorum "$cluster" || ! is_listed_member "$node"; then return 1; fi
+    own_view=$(read_members)
+    case $own_view in *"${line_break}node $node "*) ;; *) own_view='' ;; esac
+    if ! is_quorate_view "$own_view" "$cluster"; then
+        actual=$(members)
+        return 1
+    fi
     actual=''
     if cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf; then
         [ -s /etc/corosync/authkey ]

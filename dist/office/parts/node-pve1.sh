@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='274dcacf510a4600f1e475e4e87abe9755c89d204a93b0624e4b5aee40aec1c8'
+digest='e9409a80d3cad723be3981a0caf5c0aee3f33f07cfcd284543aab58e0ff2194f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='05475fbdf28568da6e3c26ca9baa9de7a0a8c0c8a3c7e39cee9c8f71b7019eae'
+digest='7127d524435d3bdbbf84dbf5f8738f6179d207404bd2986b0ce23220217e364c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1e6df4954d0e6ad705dab7f160d017b02c5fe91bb0a8b1bbc2a64854501bef30'
+digest='ad49db8d6d5ffa6e89497cad5b174d576e527fa8e4d60788596a8994950cfb3f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

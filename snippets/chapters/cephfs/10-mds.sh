@@ -31,7 +31,7 @@ want_local_ceph_conf() {
 # has_unfinished_mds: returns whether this node has a metadata server without its key. "pveceph mds create" writes the
 # section in ceph.conf, the directory and the key, and then changes their owner (PVE::Ceph::Services, create_mds).
 has_unfinished_mds() {
-    { [ -d "/var/lib/ceph/mds/ceph-$node" ] || [ -n "$(read_ceph_conf | grep -x -F -e "mds.$node")" ]; } &&
+    { [ -d "/var/lib/ceph/mds/ceph-$node" ] || read_ceph_conf | grep -x -F -e "mds.$node" >/dev/null; } &&
         [ -z "$(find "/var/lib/ceph/mds/ceph-$node/keyring" -user ceph -size +0 2>/dev/null)" ] &&
         ! works systemctl is-active "ceph-mds@$node"
 }

@@ -57,7 +57,8 @@ END
 # print_storage_options ID: prints "type TYPE", then "KEY VALUE" for each option of the storage except its nodes.
 print_storage_options() {
     awk -v id="$1" "$awk_sections"'
-        SectionId == id && Key != "nodes" { print (Key == "" ? "type " SectionType : Key " " Value) }' /etc/pve/storage.cfg
+        SectionId == id && Key != "nodes" { print (Key == "" ? "type " SectionType : Key " " Value) }
+    ' /etc/pve/storage.cfg
 }
 
 # format_storage_table ID: prints the storage as a table of the description, restricted to this node.

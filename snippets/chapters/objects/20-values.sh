@@ -191,7 +191,8 @@ print_object_values() {
         while (<$lines>) {
             chomp;
             # These files store comments verbatim, so "%" starts no escape (PVE::Mapping::*, HA::Resources, HA::Groups).
-            s/%/%25/g if $file =~ m{^(mapping/|notifications|ha/(resources|groups))} && /^\S+ \S+ (comment|description) /;
+            s/%/%25/g if $file =~ m{^(mapping/|notifications|ha/(resources|groups))}
+                && /^\S+ \S+ (comment|description) /;
             if (/[^\t -~]/) {
                 # Proxmox VE stores the names of users in Latin-1.
                 utf8::decode($_);
