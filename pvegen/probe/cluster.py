@@ -7,16 +7,12 @@ from collections.abc import Collection, Sequence
 from fnmatch import fnmatchcase
 from typing import Any
 
-from pvegen.describe.document.source import Path
 from pvegen.errors import UserError
 from pvegen.probe import corosync, import_message
 from pvegen.probe.access import find_directory_realms, import_realm_sync_jobs, import_realms, import_user_config
 from pvegen.probe.acme import import_acme
-from pvegen.probe.ceph import import_ceph
-from pvegen.probe.certificate import import_custom_certificate
 from pvegen.probe.collections import import_section_config_objects
 from pvegen.probe.corosync import CorosyncConfig, Member
-from pvegen.probe.disks import import_local_disks
 from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
 from pvegen.probe.facts import Facts
 from pvegen.probe.firewall import import_firewall
@@ -26,10 +22,10 @@ from pvegen.probe.node import ImportedNode, import_node
 from pvegen.probe.persistence import filter_persistent_network_state
 from pvegen.probe.sections import ImportedTable
 from pvegen.probe.storage import import_storages
+from pvegen.probe.tables import Notes, import_tables
 from pvegen.pve.harmless import load_declaration
 from pvegen.targets import Targets
 
-Notes = dict[Path, list[str]]
 # These node keys move to [network] if all nodes have the same value.
 _COMMON = (
     "gateway", "gateway6", "nic", "ports", "address_on", "address_vlan", "bridge_name", "mtu", "vlan_aware", "vlans",
@@ -88,16 +84,12 @@ def _import_cluster(
             made.notes.setdefault((), [])[:0] = running[facts.node][1]
         _import_ssh_keys(facts, made, data)
         made.table |= _import_node_id_and_votes(configuration, facts.node, number + 1)
-        made.notes.update(import_custom_certificate(facts, made.table))
         data["node"].append(made.table)
         notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
     # The firewall's rules depend on the ACME domains.
     notes |= import_acme(ordered, data)
     _import_cluster_objects(ordered[0], data, notes, targets)
-    for number, facts in enumerate(ordered):
-        disk_notes = import_local_disks(facts, data["node"][number], data.get("storage", []))
-        notes |= {("node", number, *path): lines for path, lines in disk_notes.items()}
-    notes[("ceph",)] = import_ceph(ordered, data)
+    notes |= import_tables(ordered, data)
     for facts, table in zip(ordered, data["node"], strict=True):
         if facts.node in without_nic:
             add_cluster_addresses(facts, table, data)

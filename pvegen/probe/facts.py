@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -21,12 +22,6 @@ _MOST = 1000
 
 
 _ONCE = ("time-server", "host-key")
-LINES = (
-    *_ONCE, "corosync", "storage", "realm", "job", "cron", "firewall", "option", "account", "object", "ceph", "disk",
-    "acme", "other",
-)  # fmt: skip
-"""The facts that repeat, mostly once for each line of a configuration file. The value of `object` is "FILE LINE", that
-of `other` is a file with the names of its sections, and that of `ceph` is "KEY VALUE"."""
 
 
 class BrokenFacts(Exception):
@@ -69,7 +64,8 @@ class Facts:
     - `release`: the first line of each OS release file.
     - `links`: the attributes of each running network interface.
     - `hosts`: the names of each address in /etc/hosts.
-    - `lines`: the items that can repeat, by keyword (see `LINES`).
+    - `lines`: all other items, by keyword. Most repeat for each line of a configuration file. The value of `object`
+      is "FILE LINE", that of `other` is a file with the names of its sections, and that of `ceph` is "KEY VALUE".
     - `configured`: the settings of each interface in the network configuration files.
 
     The settings in `configured` are:
@@ -91,7 +87,7 @@ class Facts:
     addresses: list[Address] = field(default_factory=list)
     routes: list[Route] = field(default_factory=list)
     hosts: dict[str, list[str]] = field(default_factory=dict)
-    lines: dict[str, list[str]] = field(default_factory=lambda: {name: [] for name in LINES})
+    lines: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
 
     def list_addresses(self, link: str, version: int) -> list[Address]:
         """Return the IPv4 or IPv6 addresses of an interface."""
@@ -123,10 +119,10 @@ def parse_facts(source: str, data: bytes) -> Facts:
         key, _, value = line.partition(" ")
         if key in _TAKEN:
             _TAKEN[key](facts, value.strip())
-        elif key in LINES:
-            _add_config_line(facts, key, value.strip())
         elif key in _SINGLE:
             facts.one.setdefault(key, value.strip())
+        else:
+            _add_config_line(facts, key, value.strip())
     facts.node = facts.one.get("node", "").partition(".")[0]
     if not _NAME.fullmatch(facts.node) or "pve" not in facts.one:
         raise BrokenFacts("incomplete")
@@ -154,7 +150,7 @@ def _decode_line(line: bytes) -> str:
 
 _SINGLE = (
     "user", "node", "pve", "timezone", "domain", "trust", "user-key", "known-as", "described-as", "tells",
-    "name-servers", "on-loopback", "custom-certificate",
+    "name-servers", "on-loopback",
 )  # fmt: skip
 
 

@@ -6,6 +6,7 @@ import re
 import shlex
 from pathlib import Path
 
+from pvegen.probe.tables import list_probe_files
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell.awk import quote_awk_program
 from pvegen.shell.library import insert_library
@@ -17,9 +18,12 @@ def build_probe_script() -> str:
     """Return the text of probe.sh, the read-only script that collects a node's configuration.
 
     Each `{{ awk("NAME", ...) }}` in its template is replaced by the named files of snippets/awk. The
-    other placeholders come from pve/harmless.toml.
+    other placeholders come from the folder tables and from pve/harmless.toml.
     """
     template = Path(__file__).with_name("probe.sh").read_text("utf-8")
+    tables = list_probe_files()
+    template = template.replace("{{ table_functions }}\n", "\n".join(file.read_text("utf-8") for file in tables))
+    template = template.replace("{{ table_calls }}", "\n        ".join(f"print_{file.stem}" for file in tables))
     declaration = load_declaration()
     harmless_options = "\n".join(format_harmless_options(declaration["files"]))
     template = template.replace("{{ harmless_options }}", shlex.quote(harmless_options))

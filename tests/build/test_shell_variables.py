@@ -16,7 +16,7 @@ SCRIPT_FILES = {
     "change": ["pvegen/runbook/change/shell/*.sh"],
     "dead_cluster": ["snippets/dead_cluster.sh"],
     "qdevice_host": ["snippets/qdevice_host.sh"],
-    "probe": ["pvegen/probe/probe.sh"],
+    "probe": ["pvegen/probe/**/*.sh"],
 }
 
 

@@ -12,6 +12,7 @@ from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
 from pvegen.probe.osds import import_osds
+from pvegen.probe.tables import Notes
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MANAGER_POOL, CEPH_MIN_COPIES
 
 _NEW_POOL: dict[str, Any] = {"size": CEPH_COPIES, "min_size": CEPH_MIN_COPIES, "pg_autoscale_mode": "on"}
@@ -29,7 +30,12 @@ _STANDARD_OPTION = re.compile(
 _METADATA_OPTIONS = {"pg_autoscale_bias", "pg_num_min", "recovery_priority"}
 
 
-def import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
+def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+    """Add `[ceph]` and the nodes' `ceph_disks` to the description data, and return the comments."""
+    return {("ceph",): _import_ceph(nodes, data)}
+
+
+def _import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
     """Add the cluster's own Ceph to the description data, and return the comments for `[ceph]`."""
     own = {facts.node: _parse_ceph_facts(facts) for facts in ordered}
     if not (first := next((one for one in own.values() if "public" in one), None)):

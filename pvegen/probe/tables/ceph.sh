@@ -1,0 +1,64 @@
+# print_ceph: prints Ceph's networks and pools, this node's Ceph services, and its OSD disks by stable names.
+print_ceph() {
+    [ -r /etc/pve/ceph.conf ] || return 0
+    read_ceph_conf | sed -n -E 's/^[^ ]+ (public|cluster)_network /ceph \1 /p'
+    for path in /var/lib/ceph/mon/* /var/lib/ceph/mgr/* /var/lib/ceph/mds/*; do
+        [ ! -d "$path" ] || fact ceph "$(basename "${path%/*}")" "${path##*/}"
+    done
+    volumes=$(print_ceph_disks)
+    printf '%s\n' "$volumes"
+    # Only names are printed: a value may be a secret.
+    read_ceph_conf | awk 'NF > 1 { print "ceph option", $2 ($2 ~ /^osd_pool_default_(min_)?size$/ ? "=" $3 + 0 : "") }' | sort -u
+    if pools=$(list_osd_map); then
+        print_ceph_pools "$pools"
+        # Several nodes may see an OSD's disk, so the last one that ran it is named.
+        { printf '%s\n' "$volumes" && list_ceph_daemons; } | awk '
+            $2 == "volume" && $3 == "block" { is_here[$4] }
+            $1 == "osd" && $3 in is_here { print "ceph osd-host", $3, $2 }'
+    else
+        fact ceph silent yes
+    fi
+}
+
+# print_ceph_disks: prints "ceph volume ROLE ID DEVICE GROUP ENCRYPTED CLASS" for each device of each logical volume of
+# this Ceph, and the disks of the older ceph-disk. The tags are those of ceph_volume/devices/lvm/prepare.py.
+print_ceph_disks() {
+    fsid=$(get_ceph_setting fsid)
+    lvs --noheadings --separator ';' -o devices,vg_name,lv_tags 2>/dev/null | awk -F ';' -v fsid="$fsid" '
+        function get_tag(name) {
+            if (!match($3, "ceph[.]" name "=[A-Za-z0-9_-]+")) return "-"
+            return substr($3, RSTART + length(name) + 6, RLENGTH - length(name) - 6)
+        }
+        get_tag("cluster_fsid") == fsid {
+            gsub(/ |[(][0-9]+[)]/, "", $1)
+            for (count = split($1, devices, ","); count; count--)
+                print devices[count], get_tag("type"), get_tag("osd_id"), $2, get_tag("encrypted"), get_tag("crush_device_class")
+        }' | sort -u | while read -r device role id rest; do
+        fact ceph volume "$role" "$id" "$(get_stable_name "$device")" "$rest"
+    done
+    for path in /dev/disk/by-id/*-part[0-9]*; do
+        if lsblk -n -d -l -o PARTLABEL "$path" 2>/dev/null | grep -q -e 'ceph data'; then
+            fact ceph partition "$(get_stable_name "$(readlink -f "$path")")"
+        fi
+    done | sort -u
+}
+
+# print_ceph_pools OSD-MAP: prints the pools that guests use, the settings of all replicated pools, the steps of the
+# CRUSH rules, each file system with its pools, and the names of the pools' and of Ceph's other options.
+print_ceph_pools() {
+    printf '%s\n' "$1" | awk '
+        $1 != "pool" { next }
+        $3 == "erasure" { print "ceph erasure-pool", $10; next }
+        {
+            if ($8 ~ /rbd/) print "ceph pool", $10
+            print "ceph pool-settings", $10, $4, $5, $7, $6
+            options = ($7 == "on" ? "" : ",pg_num") ($9 == "-" ? "" : "," $9)
+            if (gsub(/,/, " ", options)) print "ceph pool-options", $10 options
+        }'
+    list_crush_rules | cut -d ' ' -f 1,2,5- | sed 's/^/ceph rule /'
+    ask_ceph config dump --format json-pretty | sed -n 's/^ *"name": "\([A-Za-z0-9_/]*\)".*/ceph option \1/p' | sort -u
+    list_file_system_pools | awk '
+        $2 == "metadata" { printf "%sceph fs %s", (NR > 1 ? "\n" : ""), $1 }
+        { printf " %s", $3 }
+        END { if (NR) print "" }'
+}
