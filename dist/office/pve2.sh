@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7127d524435d3bdbbf84dbf5f8738f6179d207404bd2986b0ce23220217e364c'
+digest='712f4baf71f444d631710c5aa9fded6dd4506d8c0dd55ca35e0c32ee831776eb'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1445,16 +1445,18 @@ list_boot_guests() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-is_quorate_view 34eac470c6fa886e95bef3d2c2bde4dd773aa8466c0d090f999d7e9faafffc2a
+# CHAPTER shared-is_quorate_view 53a62ac8b5f956cdd908aa99f61222723a9879c928c2f6b474fded500251b476
 
-# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node.
+# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node. It uses no
+# here-document, which bash cannot create on a full disk.
 is_quorate_view() {
-    while read -r view_kind view_name view_quorate; do
-        if [ "$view_kind $view_name $view_quorate" = "cluster ${2:-$view_name} 1" ]; then return 0; fi
-    done <<END
-$1
-END
-    return 1
+    view_newline='
+'
+    view_rest=$view_newline$1
+    case $view_rest in *"${view_newline}cluster "*) ;; *) return 1 ;; esac
+    view_rest=${view_rest#*"${view_newline}cluster "}
+    view_rest=${view_rest%%"$view_newline"*}
+    [ "$view_rest" = "${2:-${view_rest% *}} 1" ]
 }
 
 # ---------------------------------------------------------------------------

@@ -2664,14 +2664,16 @@ has_quorum() {
     is_quorate_view "$(read_members)" "${1:-}"
 }
 
-# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node.
+# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node. It uses no
+# here-document, which bash cannot create on a full disk.
 is_quorate_view() {
-    while read -r view_kind view_name view_quorate; do
-        if [ "$view_kind $view_name $view_quorate" = "cluster ${2:-$view_name} 1" ]; then return 0; fi
-    done <<END
-$1
-END
-    return 1
+    view_newline='
+'
+    view_rest=$view_newline$1
+    case $view_rest in *"${view_newline}cluster "*) ;; *) return 1 ;; esac
+    view_rest=${view_rest#*"${view_newline}cluster "}
+    view_rest=${view_rest%%"$view_newline"*}
+    [ "$view_rest" = "${2:-${view_rest% *}} 1" ]
 }
 
 # list_member_nodes [online|offline]: prints the names of all members, or of those in this state.

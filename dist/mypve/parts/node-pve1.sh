@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0ee84f6547351e29fb7512de84f0cd8d88a25ea4f5ec64d62f8d6baf61a2ad13'
+digest='e9244492c6bb492b6d8ab7cf6465a0bb97f49b27f0b54e8e251b21e486d6be41'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

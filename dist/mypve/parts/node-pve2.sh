@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ad5966ac5eaec75ec0c8b87e91d5742dbfad4d57fa9f38d978b741462f7dd135'
+digest='4201a27d2cd2df066506e8c6359f7a8f4c6ae0ea2a2d9fda11a36987c399b447'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

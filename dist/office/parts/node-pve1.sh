@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e9409a80d3cad723be3981a0caf5c0aee3f33f07cfcd284543aab58e0ff2194f'
+digest='7e5d7377020e9d24c1da0c04d9520675d1d5880af75e04b3f3a571d40126492b'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7127d524435d3bdbbf84dbf5f8738f6179d207404bd2986b0ce23220217e364c'
+digest='712f4baf71f444d631710c5aa9fded6dd4506d8c0dd55ca35e0c32ee831776eb'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

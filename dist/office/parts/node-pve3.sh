@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ad49db8d6d5ffa6e89497cad5b174d576e527fa8e4d60788596a8994950cfb3f'
+digest='1342344a30b565e2e1200095a0d20cd18b04a1f9359a6dc7cd812b8341413825'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
