@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e9244492c6bb492b6d8ab7cf6465a0bb97f49b27f0b54e8e251b21e486d6be41'
+digest='054c71b691728b120b363856d761c0168e77d1038015f6f3e21b05c58654fb4a'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet e89c5f9eb1d3ee2577fca87786926446d986dc5e8d4b8ef06c4d11c48fe0161c
+# RUNTIME 0.5.0 etcnet cfb6dc670fd010c3f3f0bab72aa3f73b0965ed92752f14d5d4c8110ff23249e3
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8736,7 +8736,7 @@ members() {
 }
 
 # awk_members: defines format_members(TEXT), which returns the records of parse_members. pmxcfs writes one flat object
-# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). They are told apart by their keys,
+# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). Their keys distinguish them,
 # because a node may be named "cluster". A read that overlaps an update can repeat the last nodes.
 awk_members='
     function get_member_field(object, key) {

@@ -529,7 +529,7 @@ members() {
 }
 
 # awk_members: defines format_members(TEXT), which returns the records of parse_members. pmxcfs writes one flat object
-# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). They are told apart by their keys,
+# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). Their keys distinguish them,
 # because a node may be named "cluster". A read that overlaps an update can repeat the last nodes.
 awk_members='
     function get_member_field(object, key) {

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1342344a30b565e2e1200095a0d20cd18b04a1f9359a6dc7cd812b8341413825'
+digest='42edfafb349cff723c37814f043e9918e17d642e702c1eaa89b2ae93d8276150'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1571,7 +1571,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 fb2af14994d10119d56b3a453a111c09fb04009f6fe2e717e8eac529da37f7bb
+# RUNTIME 0.5.0 ifupdown2 2fe57d5fab7824e165e2a6a66e17d1215b1f949df8dedc301c5f64d6221c7263
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9807,7 +9807,7 @@ members() {
 }
 
 # awk_members: defines format_members(TEXT), which returns the records of parse_members. pmxcfs writes one flat object
-# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). They are told apart by their keys,
+# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). Their keys distinguish them,
 # because a node may be named "cluster". A read that overlaps an update can repeat the last nodes.
 awk_members='
     function get_member_field(object, key) {

@@ -1,4 +1,4 @@
-"""Tests the linking of snippets/shared, and that the library stands on its own."""
+"""Tests the linking of snippets/shared, and that the library is self-contained."""
 
 from __future__ import annotations
 

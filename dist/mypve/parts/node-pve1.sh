@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e9244492c6bb492b6d8ab7cf6465a0bb97f49b27f0b54e8e251b21e486d6be41'
+digest='054c71b691728b120b363856d761c0168e77d1038015f6f3e21b05c58654fb4a'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4201a27d2cd2df066506e8c6359f7a8f4c6ae0ea2a2d9fda11a36987c399b447'
+digest='8fb807ee6ec68358db8dff14576da587e81d8d343b93c5c694b3e0d5b53dc38c'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7e5d7377020e9d24c1da0c04d9520675d1d5880af75e04b3f3a571d40126492b'
+digest='626afdf12bd0da9f13c908a593d8ccdfb0a1ad3afb2816bbb0ad295f45f8bf51'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='712f4baf71f444d631710c5aa9fded6dd4506d8c0dd55ca35e0c32ee831776eb'
+digest='a658f9fb4cba8cfcbf7bacf97a25c32ad0215dd61157593cc9650d4b9fc65cb2'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

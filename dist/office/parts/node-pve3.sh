@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1342344a30b565e2e1200095a0d20cd18b04a1f9359a6dc7cd812b8341413825'
+digest='42edfafb349cff723c37814f043e9918e17d642e702c1eaa89b2ae93d8276150'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
