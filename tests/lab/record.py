@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
 # The mocked and the real programs on the nodes of each target; see docs/lab.md.
 MOCKS = {
-    "alt-p8": "etcnet, pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
-    "alt-p11": "pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
-    "pve-9": "pmxcfs, pvecm, pveproxy; placeholders for the other daemons",
+    "alt-p8": "etcnet, pmxcfs, pvecm, pveproxy, pvedaemon; placeholders for the other daemons",
+    "alt-p11": "pmxcfs, pvecm, pveproxy, pvedaemon; placeholders for the other daemons",
+    "pve-9": "pmxcfs, pvecm, pveproxy, pvedaemon; placeholders for the other daemons",
 }
 REAL = {
     "alt-p8": "systemd, sshd, corosync, rrdcached, rpcbind, cron, Linux bridge",
