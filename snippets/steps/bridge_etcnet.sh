@@ -46,7 +46,13 @@ step_bridge() {
 {% if has_bonds %}
     expect_bond_ports
 {% endif %}
+{% if nics %}
+    expect_carriers {{ nics }}
+{% endif %}
 {% include 'steps/bridge/reached.sh' %}
+{% if nameservers %}
+    expect_nameservers_respond {{ nameservers }}
+{% endif %}
     want_units required boot {{ boot_units }}
 }
 

@@ -41,7 +41,13 @@ step_bridge() {
 {% if has_bonds %}
     expect_bond_ports
 {% endif %}
+{% if nics %}
+    expect_carriers {{ nics }}
+{% endif %}
 {% include 'steps/bridge/reached.sh' %}
+{% if nameservers %}
+    expect_nameservers_respond {{ nameservers }}
+{% endif %}
     want_units {{ ("present" if boot_units | length > 1 else "required") | sh }} boot {{ boot_units }}
 }
 

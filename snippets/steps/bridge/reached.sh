@@ -1,6 +1,3 @@
-{% if nics %}
-    expect_carriers {{ nics }}
-{% endif %}
 {% for gateway in gateways %}
     expect {{ check("net.gateway", gateway=gateway.address) }} "$limit_network" \
         {{ m("net.gateway_do") }} \
@@ -12,6 +9,3 @@
         {{ m("net.nameserver_do") }} \
         uses_nameserver {{ server }}
 {% endfor %}
-{% if nameservers %}
-    expect_nameservers_respond {{ nameservers }}
-{% endif %}
