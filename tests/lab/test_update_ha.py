@@ -128,3 +128,19 @@ def test_a_single_node_gets_a_kernel_and_then_a_small_update(lab: MakeLab, tmp_p
     done = update(nodes, "pve1", "packages", stdin=None).check()
     assert "Setting up lab-docs (2)" in done.stdout and done.stdout.endswith("Nothing is left to do.\n")
     assert running(nodes) == {"pve1": ["100", "101"]} and not pve1.exists(LOCK)
+
+
+def test_an_ha_guest_goes_to_the_node_that_has_its_storage(lab: MakeLab, tmp_path: Path) -> None:
+    """HA itself would select pve2, and repeat that migration forever."""
+    nodes = prepare(lab, tmp_path)
+    pve1 = nodes["pve1"]
+    pve1.run("pvesm add dir san --path /srv/san --content images --shared 1 --nodes pve1,pve3").check()
+    for name in ("pve1", "pve3"):
+        nodes[name].put("/srv/san/images/100/vm-100-disk-0.raw", "\0" * 4096)
+    guest(nodes, "pve1", 100, "unused0: san:100/vm-100-disk-0.raw\n", memory=MEMORY)
+    add_to_ha(nodes, "vm:100")
+    pve1.run("ha-manager rules add node-affinity home --resources vm:100 --nodes pve1").check()
+    assert "VM 100: live migration to pve3" in update(nodes, "pve1", "guests").check().stdout
+    assert running(nodes) == {"pve1": [], "pve2": [], "pve3": ["100"]}
+    update(nodes, "pve1", "back").check()
+    assert running(nodes)["pve1"] == ["100"]
