@@ -25,7 +25,7 @@ nodes = {}
 
 
 def test_a_rule_waits_for_the_conversion_of_its_group_and_for_a_new_node(lab: MakeLab) -> None:
-    """The same cluster also shows that only a scheduled check waits, and that update.sh knows its cluster."""
+    """HA rules wait for their prerequisites, `watch now` does not wait, and update.sh refuses another cluster."""
     nodes = lab(WATCHED)
     pve1 = nodes["pve1"]
     nodes.apply("pve1").expect(0)

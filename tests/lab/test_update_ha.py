@@ -130,8 +130,9 @@ def test_a_single_node_gets_a_kernel_and_then_a_small_update(lab: MakeLab, tmp_p
     assert running(nodes) == {"pve1": ["100", "101"]} and not pve1.exists(LOCK)
 
 
+@pytest.mark.real
 def test_an_ha_guest_goes_to_the_node_that_has_its_storage(lab: MakeLab, tmp_path: Path) -> None:
-    """HA itself would select pve2, and repeat that migration forever."""
+    """`guests` names the target, because HA itself could select pve2, which lacks the storage."""
     nodes = prepare(lab, tmp_path)
     pve1 = nodes["pve1"]
     pve1.run("pvesm add dir san --path /srv/san --content images --shared 1 --nodes pve1,pve3").check()
