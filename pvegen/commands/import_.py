@@ -72,7 +72,7 @@ def import_description(
         raise UserError(import_message("exists", path=output))
     known = Targets(targets)
     found = _parse_probe_outputs([*_read_probe_output_files(paths), *_run_probe_over_ssh(hosts)])
-    data, notes = import_cluster(found, known, with_network=not no_network)
+    data, notes = import_cluster(found, known, with_network=not no_network, with_all_users=exclusive)
     if exclusive:
         add_exclusive_table(found, data, notes, known)
     else:

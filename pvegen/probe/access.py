@@ -66,11 +66,11 @@ def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]
 
 
 def find_directory_realms(realms: Sequence[str], jobs: Sequence[str]) -> dict[str, bool]:
-    """Map each LDAP or Active Directory realm to whether its users are synced."""
+    """Map each LDAP or Active Directory realm to whether it is synced, by the rule of removal/undescribed.awk."""
     sections = parse_config_sections("jobs.cfg", jobs)
     synced = {dict(job.options).get("realm") for job in sections if job.type == "realm-sync"}
     return {
-        realm.id: realm.id in synced or any(option.startswith("sync") for option, _ in realm.options)
+        realm.id: realm.id in synced or "sync-defaults-options" in dict(realm.options)
         for realm in parse_config_sections("domains.cfg", realms)
         if realm.type in ("ad", "ldap")
     }

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Sequence
 from fnmatch import fnmatchcase
+from functools import partial
 from typing import Any
 
 from pvegen.errors import UserError
@@ -37,22 +38,29 @@ _DEFAULTS = {"bridge_name": "vmbr0"}
 
 
 def import_cluster(
-    all_facts: Sequence[Facts], targets: Targets, *, with_network: bool = True
+    all_facts: Sequence[Facts], targets: Targets, *, with_network: bool = True, with_all_users: bool = False
 ) -> tuple[dict[str, Any], Notes]:
     """Build a description from the data collected on a running cluster. Return its TOML data and its comments.
 
     `all_facts` must cover every node of exactly one cluster; otherwise UserError is raised. A node gets no `nic`
-    setting if `with_network` is false, or if its main interface cannot be described.
+    setting if `with_network` is false, or if its main interface cannot be described. `with_all_users` also describes
+    the users of unsynced LDAP and Active Directory realms that nothing refers to.
     """
+    describe = partial(_import_cluster, all_facts, targets, with_all_users=with_all_users)
     if not with_network:
-        return _import_cluster(all_facts, targets, {facts.node for facts in all_facts}, is_fallback=False)
-    data, notes = _import_cluster(all_facts, targets, (), is_fallback=False)
+        return describe({facts.node for facts in all_facts}, is_fallback=False)
+    data, notes = describe((), is_fallback=False)
     without_nic = {table["name"] for table in data["node"] if "nic" not in table | data.get("network", {})}
-    return _import_cluster(all_facts, targets, without_nic, is_fallback=True) if without_nic else (data, notes)
+    return describe(without_nic, is_fallback=True) if without_nic else (data, notes)
 
 
 def _import_cluster(
-    all_facts: Sequence[Facts], targets: Targets, without_nic: Collection[str], *, is_fallback: bool
+    all_facts: Sequence[Facts],
+    targets: Targets,
+    without_nic: Collection[str],
+    *,
+    is_fallback: bool,
+    with_all_users: bool,
 ) -> tuple[dict[str, Any], Notes]:
     """Build a description from a running cluster, omitting the network settings of the nodes in `without_nic`."""
     configuration = corosync.parse_corosync_conf(
@@ -88,7 +96,7 @@ def _import_cluster(
         notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
     # The firewall's rules depend on the ACME domains.
     notes |= import_acme(ordered, data)
-    _import_cluster_objects(ordered[0], data, notes, targets)
+    _import_cluster_objects(ordered[0], data, notes, targets, with_all_users=with_all_users)
     notes |= import_tables(ordered, data)
     for facts, table in zip(ordered, data["node"], strict=True):
         if facts.node in without_nic:
@@ -274,16 +282,19 @@ def _import_node_id_and_votes(configuration: CorosyncConfig, name: str, usual: i
     )
 
 
-def _import_cluster_objects(facts: Facts, data: dict[str, Any], notes: Notes, targets: Targets) -> None:
+def _import_cluster_objects(
+    facts: Facts, data: dict[str, Any], notes: Notes, targets: Targets, *, with_all_users: bool
+) -> None:
     """Add the cluster-wide objects, such as storages, users and jobs, from the data collected on one node."""
     target = targets.load(data["cluster"]["target"])
     _add_imported_tables("storage", import_storages(facts.lines["storage"], target), data, notes)
     found, others = import_realms(facts.lines["realm"])
     synced = import_realm_sync_jobs(facts.lines["job"], found)
     _add_imported_tables("realm", (found, others), data, notes)
-    tables, told = import_user_config(
-        facts.lines["account"], find_directory_realms(facts.lines["realm"], facts.lines["job"])
-    )
+    directories = find_directory_realms(facts.lines["realm"], facts.lines["job"])
+    if with_all_users:
+        directories = {realm: is_synced for realm, is_synced in directories.items() if is_synced}
+    tables, told = import_user_config(facts.lines["account"], directories)
     data |= tables
     notes |= told
     datacenter = import_datacenter_options(facts.lines["option"])

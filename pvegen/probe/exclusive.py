@@ -41,8 +41,8 @@ def add_exclusive_table(
     ]
     has_named_jobs = not target_lacks_feature(targets.load(data["cluster"]["target"]), NAMED_JOBS_SINCE)
     skipped = () if has_named_jobs else ("backup",)
-    # Proxmox VE stores names in Latin-1, so only their ASCII characters are certain.
-    exceptions = [one.kind.prefix + re.sub("[^!-~]+", "*", one.id) for one in missing if one.kind.name not in skipped]
+    # A pattern cannot contain spaces or control characters.
+    exceptions = [re.sub("[^!-~]+", "*", one.name) for one in missing if one.kind.name not in skipped]
     tables = [table for table in _TABLES if table not in skipped]
     _describe_local_groups(facts, data, suffixes["group"])
     data["exclusive"] = {"tables": tables, "except": exceptions}
@@ -53,6 +53,9 @@ def add_exclusive_table(
     notes[("exclusive",)] = [import_message("exclusive_tables")]
     if exceptions:
         notes[("exclusive",)].append(import_message("exclusive_exceptions"))
+    notes[("exclusive",)] += [
+        import_message("exclusive_pattern", pattern=one) for one in sorted(set(exceptions)) if "*" in one
+    ]
 
 
 def _describe_local_groups(facts: Facts, data: dict[str, Any], synced: tuple[str, ...]) -> None:

@@ -56,14 +56,22 @@ def test_objects_that_cannot_be_described_are_excepted(tmp_path: Path) -> None:
     ]  # fmt: skip
 
 
-def test_directory_users_keep_their_local_groups_and_only_unsynced_ones_are_excepted(tmp_path: Path) -> None:
+def test_directory_users_keep_their_local_groups_and_unsynced_ones_are_described(tmp_path: Path) -> None:
     realm = ["domain example.org", "server1 10.0.0.9"]
     found = import_facts(
         tmp_path,
         *(f"realm {line}" for line in ("ad: corp", *realm, "sync-defaults-options scope=both", "ad: lab", *realm)),
+        "realm sync_attributes email=mail",
         *(f"account user:{name}:1:0::::" for name in ("eva@corp", "ivan@corp", "olga@lab")),
         "account group:staff-corp:eva@corp,ivan@corp::",
         "account group:ops:eva@corp::",
     )
-    assert found["user"] == [{"name": "eva@corp", "groups": ["ops"]}]
-    assert found["exclusive"]["except"] == ["user/olga@lab"]
+    assert found["user"] == [{"name": "eva@corp", "groups": ["ops"]}, {"name": "olga@lab"}]
+    assert "except" not in found["exclusive"]
+
+
+def test_exception_is_the_exact_name_or_has_a_warning(tmp_path: Path) -> None:
+    found = import_facts(tmp_path, "account user:иван@pve:1:0::::", "account user:a*@pve:1:0::::")
+    assert found["exclusive"]["except"] == ["user/%D0%B8%D0%B2%D0%B0%D0%BD@pve", "user/a*@pve"]
+    warnings = [line for line in (tmp_path / "cluster.toml").read_text("utf-8").splitlines() if "Warning" in line]
+    assert len(warnings) == 1 and "user/a*@pve" in warnings[0]
