@@ -83,7 +83,8 @@ class Cluster:
                 "export LC_ALL=C",
                 "find_removals && printf '%s\\n' \"$removals\"",
             ]
-        ).replace("/etc/pve", str(self.root))
+        )
+        script = script.replace("/etc/pve", str(self.root)).replace("/etc/vzdump.conf", f"{self.root}/../vzdump.conf")
         done = subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=False, timeout=120)
         if done.returncode:
             return None

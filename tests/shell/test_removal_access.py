@@ -134,6 +134,20 @@ def test_a_synced_realm_keeps_its_users_groups_and_members(cluster: Cluster, fil
     ]
 
 
+@pytest.mark.parametrize(
+    ("realm", "keeps_groups"),
+    [
+        ("openid: corp\n\tgroups-claim groups\n", True),
+        ("openid: corp\n\tgroups-autocreate 1\n", True),
+        (CORP + "\tsync_attributes email=mail\n", False),
+    ],
+)
+def test_a_realm_that_creates_no_users_does_not_protect_them(cluster: Cluster, realm: str, keeps_groups: bool) -> None:
+    cluster.write({"user.cfg": format_users("ivan@corp") + "group:dev-corp:ivan@corp::\n", "domains.cfg": realm})
+    removed = ["user/ivan@corp"] if keeps_groups else ["member/dev-corp:ivan@corp", "user/ivan@corp", "group/dev-corp"]
+    assert list_verdicts(cluster.decide()) == dict.fromkeys(removed, "remove")
+
+
 def test_a_sync_that_is_only_described_protects_users_too(cluster: Cluster) -> None:
     cluster.write({"user.cfg": format_users("ivan@corp"), "domains.cfg": CORP})
     realm = '[[realm]]\nname = "corp"\ntype = "ldap"\nbase_dn = "dc=corp"\nserver1 = "10.0.0.5"\nuser_attr = "uid"\n'

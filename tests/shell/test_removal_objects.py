@@ -89,6 +89,13 @@ def test_what_a_guest_uses_is_refused_even_in_a_snapshot(cluster: Cluster) -> No
     }
 
 
+def test_a_default_storage_of_a_guest_or_of_backups_is_in_use(tmp_path: Path) -> None:
+    storages = "".join(f"dir: {name}\n\tpath /srv/{name}\n\n" for name in "abcd")
+    defaults = "storage: b\nfleecing: enabled=1,storage=c\n#storage: d\n"
+    files = {"storage.cfg": storages, VM: "vmstatestorage: a\n", "../vzdump.conf": defaults}
+    assert list(list_held(Cluster(tmp_path / "pve").write(files))) == ["storage/a", "storage/b", "storage/c"]
+
+
 def test_what_a_remaining_object_uses_is_refused(cluster: Cluster) -> None:
     tables = ("pool", "ha.resource", "notifications.webhook", "sdn.vnet", "sdn.controller", "sdn.ipam", "sdn.dns")
     assert list_held(cluster, tables) == {

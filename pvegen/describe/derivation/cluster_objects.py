@@ -92,7 +92,14 @@ def is_excepted(one: ClusterObject, description: Description) -> bool:
 
 
 def is_from_directory(one: ClusterObject, description: Description) -> bool:
-    """Return whether the object is a user or group of a realm that creates them itself, by a sync or at login."""
+    """Return whether the object is a user or group of a realm that manages them itself, by a sync or at login.
+
+    The node applies the same rule in snippets/awk/removal/undescribed.awk.
+    """
     separator = {"user": "@", "group": "-"}.get(one.kind.name)
-    realms = [realm.name for realm in description.realm if realm.sync_time or realm.autocreate]
+    realms = [
+        realm.name
+        for realm in description.realm
+        if realm.sync_time or realm.autocreate or (realm.groups_claim and one.kind.name == "group")
+    ]
     return separator is not None and any(one.id.endswith(separator + realm) for realm in realms)

@@ -33,7 +33,8 @@ $1 == "exclusive" { IsExclusive[$2] = 1 }
 $1 ~ /^(command|nested|also)$/ { Definition[$2, $1] = substr($0, length($1 $2) + 3) }
 $1 == "refers" { RefersFrom[++RefersCount] = $2; RefersKey[RefersCount] = $3; RefersTo[RefersCount] = $4 }
 $1 == "built-in" { for (Field = 3; Field <= NF; Field++) IsBuiltIn[$2 $Field] = 1 }
-$1 == "except" { Patterns[++PatternCount] = $2 }
+$1 == "except" && $2 ~ /[*]/ { Patterns[++PatternCount] = $2 }
+$1 == "except" && $2 !~ /[*]/ { IsNamedException[$2] = 1 }
 $1 == "described" { IsDescribed[$2] = 1; add_object($2) }
 $1 == "wanted" { Wanted[$2, $3] = $4 }
 $1 == "used" { ExternalUsers[$2] = add_word(ExternalUsers[$2], $3) }
@@ -59,6 +60,8 @@ function add_object(name,    part) {
     if (name in IsListed) return
     IsListed[name] = 1
     Names[++NameCount] = name
+    # gawk 5.2.1 can crash if an unset element is passed to a function.
+    Object[name, "user"] = Object[name, "holder"] = ""
     if (name ~ /^acl\//) {
         split(substr(name, 5), part, ":")
         Object[name, "path"] = part[1]

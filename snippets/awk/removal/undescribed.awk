@@ -38,16 +38,22 @@ function is_ignored_permission(name,    role) {
 function find_directories(    i, name) {
     for (i = 1; i <= NameCount; i++) {
         name = Names[i]
-        if (name ~ /^sync\// && name in Exists) IsDirectory[Present[name, "realm"]] = 1
-        if (name ~ /^realm\// && creates_accounts(name)) IsDirectory[substr(name, 7)] = 1
+        if (name ~ /^sync\// && name in Exists) ManagesUsers[Present[name, "realm"]] = 1
+        if (name ~ /^realm\// && creates_users(name)) ManagesUsers[substr(name, 7)] = 1
+        if (name ~ /^realm\// && assigns_groups(name)) IsDirectory[substr(name, 7)] = 1
     }
+    for (name in ManagesUsers) IsDirectory[name] = 1
 }
 
 # A realm that is synced manually has no job, but the default options of a sync.
-function creates_accounts(realm) {
-    if (("\n" Object[realm, "options"]) ~ /\nsync/ || (realm, "sync") in Wanted) return 1
-    return is_enabled(get_value(realm, "autocreate")) || is_enabled(get_value(realm, "groups-autocreate")) ||
-        get_value(realm, "groups-claim") ~ /[^,]/
+function creates_users(realm) {
+    if (Present[realm, "sync-defaults-options"] != "" || (realm, "sync") in Wanted) return 1
+    return is_enabled(get_value(realm, "autocreate"))
+}
+
+# These options manage the groups of a realm and their members, but create no user.
+function assigns_groups(realm) {
+    return is_enabled(get_value(realm, "groups-autocreate")) || get_value(realm, "groups-claim") ~ /[^,]/
 }
 
 function is_enabled(values) {
@@ -59,7 +65,8 @@ function find_directory(name,    realm) {
     if (name ~ /^member\//) name = Object[name, "group"]
     if (name !~ /^(user|group)\//) return ""
     for (realm in IsDirectory)
-        if (ends_with(name, (name ~ /^user/ ? "@" : "-") realm)) return realm
+        if (ends_with(name, (name ~ /^user/ ? "@" : "-") realm) && (name ~ /^group/ || realm in ManagesUsers))
+            return realm
     return ""
 }
 
@@ -81,6 +88,7 @@ function find_exceptions(    i, name) {
 }
 
 function matches_exception(name,    i) {
+    if (name in IsNamedException) return 1
     for (i = 1; i <= PatternCount && name != ""; i++) if (matches_pattern(name, Patterns[i])) return 1
     return 0
 }
@@ -88,7 +96,6 @@ function matches_exception(name,    i) {
 # "*" matches any text. No other character is special.
 function matches_pattern(text, pattern,    parts, count, i, at) {
     count = split(pattern, parts, "[*]")
-    if (count == 1) return text == pattern
     if (!starts_with(text, parts[1])) return 0
     text = substr(text, length(parts[1]) + 1)
     for (i = 2; i < count; i++) {

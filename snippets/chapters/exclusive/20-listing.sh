@@ -25,7 +25,8 @@ list_removal_facts() {
     for removal_source in $exclusive_sources; do
         cluster_values "$removal_source" || return 1
     done
-    list_guest_references && list_acme_references && list_storage_keys && pmxcfs_is_up && echo complete
+    list_guest_references && list_acme_references && list_backup_defaults && list_storage_keys &&
+        pmxcfs_is_up && echo complete
 }
 
 # list_guest_references: prints "used OBJECT guest/VMID" for the storages, mappings and VNets of all guests. Their
@@ -34,6 +35,7 @@ list_guest_references() {
     guest_texts=$(print_guest_lines /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf) || return 1
     printf '%s\n' "$guest_texts" | awk "$awk_properties$awk_guests"'
         Key ~ /^net[0-9]+$/ { print "used", "sdn/vnets.cfg/" get_property($0, "bridge"), "guest/" GuestId }
+        Key == "vmstatestorage" { print "used", "storage/" $0, "guest/" GuestId }
         Key ~ /^virtiofs[0-9]+$/ { print "used", "mapping/directory.cfg/" get_source($0), "guest/" GuestId }' ||
         return 1
     printf '%s\n' "$guest_texts" | parse_guest_disks | awk '
@@ -50,6 +52,15 @@ list_acme_references() {
         sed -n "s|^acmedomain.*plugin=\([^,[:space:]]*\).*|used priv/acme/plugins.cfg/\1 node/${config_owner##*/}|p" \
             "$node_config" || return 1
     done
+}
+
+# list_backup_defaults: prints "used OBJECT FILE" for the storages that this node's backups use by default
+# (read_vzdump_defaults in PVE::VZDump).
+list_backup_defaults() {
+    if [ ! -e /etc/vzdump.conf ]; then return 0; fi
+    awk -F '[: \t\r]+' "$awk_properties"'
+        $1 == "storage" { print "used", "storage/" $2, FILENAME }
+        $1 == "fleecing" { print "used", "storage/" get_property($2, "storage"), FILENAME }' /etc/vzdump.conf
 }
 
 # list_storage_keys: prints "irreplaceable OBJECT PATH" for the files that "pvesm remove" deletes, and that no server can
