@@ -14,9 +14,11 @@ from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
 from pvegen.plan import Script, plan_node_scripts
 from pvegen.review import variants as vary
+from pvegen.review.dropped import list_dropped_objects
 from pvegen.review.edit import ChangedStep, Edit, Side
 from pvegen.review.key_changes import find_description_changes
 from pvegen.review.main_bridge import correct_network_steps
+from pvegen.review.removals import correct_removal_steps
 from pvegen.review.renames import find_renamed_nodes
 from pvegen.review.risks import get_rank
 from pvegen.review.rules import assess_edit
@@ -112,6 +114,7 @@ def compare_clusters(
         changes.append(
             Change("renamed", f"node[{one.old}]", one.old, one.new, _group_changes_by_step_and_risk(reported))
         )
+    dropped = list_dropped_objects(old, new)
     sides = Side(origin, old_target, before), Side(new.description, new_target, after)
     for kind, key, path, was, now, made in find_description_changes(origin, new.description):
         if kind == "changed" and path == ("cluster", "target"):
@@ -119,7 +122,7 @@ def compare_clusters(
         else:
             steps = _find_changed_steps(basis, _plan_scripts_or_fall_back(made, old_target, after))
         edit = Edit(kind, path, was, now, steps, all_steps, *sides)
-        steps = correct_network_steps(edit, assess_edit(edit))
+        steps = correct_removal_steps(edit, correct_network_steps(edit, assess_edit(edit)), made, dropped)
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same]
         changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported)))

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from pvegen.describe.document.source import Path
-from pvegen.describe.model.access import Acl
+from pvegen.describe.model.access import Acl, Token
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.review import variants as vary
@@ -101,6 +101,10 @@ def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool) -> Iter
 
 def _get_toml_table_identifier(item: Any, number: int) -> str:
     """Returns the name or ID that identifies a table in its array, or else its position from 1."""
+    if isinstance(item, Token):
+        return f"{item.user}!{item.name}"
+    if key := getattr(item, "ID_KEY", ""):
+        return str(getattr(item, key))
     for key in ("name", "id"):
         if isinstance(name := getattr(item, key, None), str):
             return name

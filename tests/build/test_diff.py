@@ -51,6 +51,9 @@ WITH_ACME = (
     + ACCOUNT
     + PLUGIN
 )
+WITH_EXCLUSIVE = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + (
+    '[[user]]\nname = "ci@pve"\nneeds_password = false\n[exclusive]\ntables = ["user"]\nexcept = ["user/a@pve"]\n'
+)
 MYPVE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
@@ -101,7 +104,9 @@ def check_changed_keys_are_reported(
             comparison = compare_views(rich, view)
             report = format_comparison(comparison, rich)
             key = [one for one in comparison.changes if one.key.split(".")[-1] == leaf.path[-1]]
-            if leaf.path[-1] in ("name", "parent", "id", "network", "to", "domain") and table not in ("Cluster",):
+            identifiers = ("name", "parent", "id", "network", "to", "domain", "user", "sid", "rule", "group")
+            is_sdn_id = leaf.path[0] == "sdn" and leaf.path[-1] == leaf.path[1]
+            if (leaf.path[-1] in identifiers or is_sdn_id) and table not in ("Cluster",):
                 # Changing the key that identifies a table makes it a different table.
                 kinds = {one.kind for one in comparison.changes}
                 # A renamed node keeps its address, so it is still the same node.
@@ -133,6 +138,9 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
     )
     seen |= check_changed_keys_are_reported(
         workstation.load_view_from_text(WITH_ACME, tmp_path), only=("AcmeAccount", "NodeAcme", "AcmeDomain")
+    )
+    seen |= check_changed_keys_are_reported(
+        workstation.load_view_from_text(WITH_EXCLUSIVE, tmp_path), own=True, only=("User", "Exclusive")
     )
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in list_model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}

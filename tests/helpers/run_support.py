@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import os
 import subprocess
@@ -92,6 +93,21 @@ def build_receipt(node: str, call: str, script_checksum: str) -> bytes:
     lines += ["step requirements ok", "step all ok", f"members {members % listed}"]
     body = "".join(f"{line}\n" for line in lines).encode()
     return body + f"digest {digest.compute_short_digest(body)}\n".encode()
+
+
+def run_on_terminal(command: list[str], folder: Path, env: dict[str, str], answer: str) -> tuple[int, str]:
+    """Runs a command on a terminal on which the answer is typed, and returns its exit status and output."""
+    terminal, device = os.openpty()
+    os.write(terminal, f"{answer}\n".encode())
+    with subprocess.Popen(command, cwd=folder, env=env, stdin=device, stdout=device, stderr=device) as process:
+        os.close(device)
+        output = b""
+        # Reading fails once the command has closed the terminal.
+        with contextlib.suppress(OSError):
+            while data := os.read(terminal, 4096):
+                output += data
+        os.close(terminal)
+        return process.wait(60 * LONGEST), output.decode()
 
 
 class MockSshWorkstation:

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-import os
-import pty
-import subprocess
 import sys
 from pathlib import Path
 
 import pytest
-from helpers.run_support import MockSshWorkstation
+from helpers.run_support import MockSshWorkstation, run_on_terminal
 from helpers.saved_plan_support import build_plan
-from sandbox.patience import LONGEST
 
 from pvegen.receipts.digest import compute_short_digest
 
@@ -47,21 +43,7 @@ def admin_host(tmp_path: Path) -> MockSshWorkstation:
 
 def apply_on_terminal(host: MockSshWorkstation, answer: str) -> tuple[int, str]:
     """Runs `pvegen run apply` on a terminal on which the answer is typed, and returns its status and output."""
-    terminal, device = pty.openpty()
-    os.write(terminal, f"{answer}\n".encode())
-    command = [sys.executable, "-m", "pvegen", "run", "apply"]
-    with subprocess.Popen(
-        command, cwd=host.folder, env=host.env, stdin=device, stdout=device, stderr=device
-    ) as process:
-        os.close(device)
-        output = b""
-        try:
-            while data := os.read(terminal, 4096):
-                output += data
-        except OSError:  # the command has closed the terminal
-            pass
-        os.close(terminal)
-        return process.wait(60 * LONGEST), output.decode()
+    return run_on_terminal([sys.executable, "-m", "pvegen", "run", "apply"], host.folder, host.env, answer)
 
 
 def list_actions(host: MockSshWorkstation) -> dict[str, list[str]]:

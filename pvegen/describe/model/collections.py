@@ -67,7 +67,12 @@ def _build_cluster_object_table_class(collection: Collection) -> type[Table]:
     return type(
         collection.name.title().replace(".", ""),
         (Table,),
-        {"__doc__": collection.doc, "SECRETS": collection.secret, **_declare_cluster_object_keys(collection)},
+        {
+            "__doc__": collection.doc,
+            "SECRETS": collection.secret,
+            "ID_KEY": collection.id,
+            **_declare_cluster_object_keys(collection),
+        },
     )
 
 

@@ -1,0 +1,94 @@
+"""Corrects the changed steps of an edit that drops objects, or that changes which objects are exclusive.
+
+The steps' values do not show whether a dropped object is removed: that depends on all edits together.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pvegen.describe.derivation.views import derive_cluster_settings
+from pvegen.describe.model.description import Description
+from pvegen.plan.firewall import list_management_networks
+from pvegen.review import variants as vary
+from pvegen.review.dropped import DroppedObject, list_dropped_objects
+from pvegen.review.edit import ChangedStep, Edit
+
+_STEP = "exclusive"
+
+
+def correct_removal_steps(
+    edit: Edit, steps: list[ChangedStep], edited: Description, all_dropped: Sequence[DroppedObject]
+) -> list[ChangedStep]:
+    """Returns the steps with the risk "removes" if a plan removes something, and "left" where an object stays.
+
+    `edited` is the old description with only this edit. `all_dropped` are the objects that all edits together drop.
+    """
+    first = edit.new.description.node[0].name
+    dropped = _list_objects_dropped_by(edit, edited, all_dropped)
+    fates = {one.fate for one in dropped}
+    if dropped and _only_drops(edit):
+        steps = [step._replace(risk="left") if _makes_changes(step, edit) else step for step in steps]
+    # This step's other changes only tell it what is described.
+    steps = [step._replace(risk="harmless") if step.step == _STEP else step for step in steps]
+    if "removed" in fates or _widens_exclusive(edit) or _ends_membership(edit):
+        steps = [step for step in steps if (step.node, step.step) != (first, _STEP)]
+        if fates <= {"removed"}:
+            steps = [step._replace(risk="harmless") if step.risk == "left" else step for step in steps]
+        steps.append(ChangedStep(first, _STEP, "removes"))
+    if any(_loses_last_token(one, edit.new.description) for one in dropped):
+        steps.append(ChangedStep(first, "access", "password"))
+    return steps
+
+
+def _list_objects_dropped_by(
+    edit: Edit, edited: Description, all_dropped: Sequence[DroppedObject]
+) -> list[DroppedObject]:
+    if not all_dropped:
+        return []
+    edited = vary.copy_with_value(edited, ("exclusive",), edit.new.description.exclusive)
+    try:
+        own = list_dropped_objects(derive_cluster_settings(edit.old.description), derive_cluster_settings(edited))
+    except (ValueError, KeyError, StopIteration):  # one edit alone may leave the description invalid
+        return []
+    names = {one.name for one in own}
+    return [one for one in all_dropped if one.name in names]
+
+
+def _only_drops(edit: Edit) -> bool:
+    """Returns whether an edit that drops objects adds and changes nothing. Dropping an [[acl]] may revoke roles."""
+    if edit.path == ("firewall", "management"):
+        old, new = (
+            list_management_networks(derive_cluster_settings(side.description)) for side in (edit.old, edit.new)
+        )
+        return set(new) <= set(old)
+    return edit.kind == "removed" and edit.path[0] != "acl"
+
+
+def _makes_changes(step: ChangedStep, edit: Edit) -> bool:
+    """Returns whether the step has the risk of creating or changing the edited objects."""
+    return step.risk in (("firewall",) if edit.path[0] == "firewall" else ("shared", "guests"))
+
+
+def _widens_exclusive(edit: Edit) -> bool:
+    """Returns whether the edit adds an exclusive table or drops an exception."""
+    if edit.path == ("exclusive", "tables"):
+        return bool(set(edit.now) - set(edit.was))
+    return edit.path == ("exclusive", "except") and bool(
+        edit.new.description.exclusive.tables and set(edit.was) - set(edit.now)
+    )
+
+
+def _ends_membership(edit: Edit) -> bool:
+    """Returns whether the edit takes a user out of an exclusive group."""
+    if edit.path[::2] != ("user", "groups") or "group" not in edit.new.description.exclusive.tables:
+        return False
+    return bool(set(edit.was or ()) - set(edit.now or ()))
+
+
+def _loses_last_token(dropped: DroppedObject, new: Description) -> bool:
+    """Returns whether the object is the last token of a user who therefore needs a password."""
+    name = dropped.id.rpartition("!")[0]
+    if dropped.kind != "token" or not name.endswith("@pve") or any(token.user == name for token in new.token):
+        return False
+    return any(user.name == name and user.needs_password is None for user in new.user)

@@ -1,0 +1,42 @@
+"""`pvegen diff` calls a removal a change only if a script makes it."""
+
+from __future__ import annotations
+
+import pytest
+from helpers.diff_support import compare_views, format_comparison
+from helpers.removal_descriptions import ACL, BEN, FIREWALL, ONE_ROLE, TOKEN, declare_exclusive, load_view
+
+NO_LOGIN = BEN + "needs_password = false\n"
+OTHER_TOKEN = '[[user]]\nname = "anna@pam"\n' + TOKEN.replace("ben@pve", "anna@pam")
+RULE = '[[ha.rule]]\nrule = "{}"\ntype = "node-affinity"\nresources = ["vm:{}"]\nnodes = ["pve1"]\n'
+FIRST_RULE, SECOND_RULE = RULE.format("first", 100), RULE.format("second", 101)
+MEMBER = '[[group]]\nname = "ops"\n' + BEN
+USERS, RULES, GROUPS = declare_exclusive("user", "token"), declare_exclusive("ha.rule"), declare_exclusive("group")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "risks"),
+    [
+        (NO_LOGIN + TOKEN + OTHER_TOKEN, NO_LOGIN + OTHER_TOKEN, {"token[ben@pve!ci]": {"left"}}),
+        (BEN + TOKEN, BEN, {"token[ben@pve!ci]": {"left", "password"}}),
+        (NO_LOGIN + TOKEN + USERS, NO_LOGIN + USERS, {"token[ben@pve!ci]": {"removes"}}),
+        (FIRST_RULE + SECOND_RULE, SECOND_RULE, {"ha.rule[first]": {"left"}}),
+        (FIRST_RULE + SECOND_RULE + RULES, SECOND_RULE + RULES, {"ha.rule[first]": {"removes"}}),
+        (FIRST_RULE + USERS, USERS, {"ha.rule[first]": {"left"}}),
+        (FIREWALL, FIREWALL.replace(', "10.9.0.0/24"', ""), {"firewall.management": {"left"}}),
+        (FIREWALL, FIREWALL.replace("10.9.", "10.8."), {"firewall.management": {"firewall"}}),
+        (BEN + ACL, BEN + ONE_ROLE, {"acl[1].roles": {"shared"}}),
+        (MEMBER + 'groups = ["ops"]\n', MEMBER, {"user[1].groups": {"left"}}),
+        (MEMBER + 'groups = ["ops"]\n' + GROUPS, MEMBER + GROUPS, {"user[1].groups": {"removes"}}),
+        (BEN, USERS, {"user[ben@pve]": {"removes"}, "exclusive.tables": {"removes"}}),
+        (USERS, BEN + USERS, {"user[ben@pve]": {"shared"}}),
+        (USERS, declare_exclusive("user"), {"exclusive.tables": set()}),
+        (USERS, declare_exclusive("user", "token", exceptions=("user/a*",)), {"exclusive.except": set()}),
+        (declare_exclusive("user", "token", exceptions=("user/a*",)), USERS, {"exclusive.except": {"removes"}}),
+    ],
+)
+def test_risks_of_an_edit(old: str, new: str, risks: dict[str, set[str]]) -> None:
+    comparison = compare_views(load_view(old), load_view(new))
+    found = {change.key: {effect.risk for effect in change.effects} - {"harmless"} for change in comparison.changes}
+    assert found == risks, format_comparison(comparison, load_view(old))
+    assert "pve1" in comparison.run or "removes" not in set().union(*risks.values())
