@@ -56,5 +56,5 @@ def _list_references(description: Description) -> Iterator[tuple[Path, str, str]
     for collection in load_cluster_object_kinds().values():
         for key in (key for key, known in collection.keys.items() if known.kind == "many user"):
             for number, one in enumerate(list_described_objects(description, collection.name)):
-                here = (*collection.name.split("."), number, key)
+                here: Path = (*collection.name.split("."), number, key)
                 yield from (((*here, index), "user", name) for index, name in enumerate(getattr(one, key) or ()))
