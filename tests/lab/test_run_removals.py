@@ -72,6 +72,7 @@ def test_dropped_and_undescribed_objects_are_removed(lab: MakeLab, tmp_path: Pat
     source.unlink()
     run(0, "import", "--ssh", "10.0.0.11", "--exclusive", "-o", source.name)
     imported = source.read_text("utf-8").replace('name = "anna@pve"\n', 'name = "anna@pve"\nneeds_password = false\n')
+    imported = imported.replace('name = "pve1"\ntarget', 'name = "mypve"\ntarget')
     source.write_text(imported, "utf-8")
     print(imported)
     run(0, "build", "--no-lint")

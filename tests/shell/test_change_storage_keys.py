@@ -64,3 +64,13 @@ def test_node_removal_advises_pvesm_remove_only_after_the_key_is_saved(tmp_path:
     assert "pvesm remove" not in list_advice()
     run_advised_backup(list_advice())
     assert list_advice() == "pvesm remove vault\n"
+
+
+def test_objects_are_removed_on_a_node_without_a_cluster(tmp_path: Path) -> None:
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, more=VAULT), describe_cluster(1))
+    (pve.pve / "storage.cfg").write_text("pbs: vault\n")
+    (pve.pve / "corosync.conf").unlink(missing_ok=True)
+    (pve.pve / "local").unlink(missing_ok=True)
+    assert pve.call("pve1", "1")[0] == 78
+    (pve.pve / "local").symlink_to("nodes/pve1")
+    assert pve.call("pve1", "1")[0] == 0 and "vault" not in (pve.pve / "storage.cfg").read_text()

@@ -81,7 +81,7 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
             )
     found += plan_qdevice_change(_get_qdevice_address(old), new, members, found)
     if things := list(_list_removed_objects(old, new)):
-        found.append(Part("things", {"by": stay[0], "things": things}))
+        found.append(Part("things", {"by": stay[0], "things": things, "is_standalone": not old.is_cluster}))
     return found
 
 

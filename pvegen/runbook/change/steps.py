@@ -91,11 +91,14 @@ def render_change_script(
     if "gone" in kinds or "named" in kinds:
         files.append("storage_keys")
     functions = [(_SHELL / f"{name}.sh").read_text("utf-8") for name in files]
+    # Of all steps, only the removal of objects needs no cluster.
+    standalone = all_steps[0].node if kinds == ["gone"] and parts[-1].facts["is_standalone"] else ""
     texts = {
         "steps": "".join(["steps() {\n", *lines, "}\n"]),
         "kinds": "\n".join(functions),
         "calls": '    leaving) call_leaving "$anyway" ;;\n' if leaving else "",
         "cluster": f"{shlex.quote(cluster)}\n",
+        "standalone": f"{shlex.quote(standalone)}\n",
         "scripts": "'" + "\n".join(f"{node}={digest[:12]}" for node, digest in (digests or {}).items()) + "'\n",
     }
     frame = re.sub("@([a-z]+)@\n?", lambda found: texts[found[1]], (_SHELL / "frame.sh").read_text("utf-8"))

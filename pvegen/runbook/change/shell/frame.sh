@@ -4,6 +4,8 @@ export PATH LC_ALL
 conf=/etc/pve/corosync.conf cluster=@cluster@
 # The node scripts that belong to this change, as NODE=DIGEST with the first 12 digits of the digest.
 scripts=@scripts@
+# The node without a cluster on which the steps can run, if any.
+standalone_node=@standalone@
 
 @steps@
 
@@ -195,7 +197,11 @@ esac
 if [ -e /etc/corosync/authkey ] && [ -L /etc/pve/local ] && [ ! -e "$conf" ]; then
     refuse "The join of $host was interrupted. $(print_join_recovery "$host")"
 fi
-[ -r "$conf" ] && [ -n "$(read_members)" ] || refuse 'This node is not in a cluster, or pve-cluster is not running. Run the script on another node.'
+if [ "$host" = "$standalone_node" ]; then
+    [ -L /etc/pve/local ] || refuse 'pve-cluster is not running. Start it: systemctl start pve-cluster'
+elif [ ! -r "$conf" ] || [ -z "$(read_members)" ]; then
+    refuse 'This node is not in a cluster, or pve-cluster is not running. Run the script on another node.'
+fi
 # A first pass finds the last link step that corosync.conf already reflects.
 is_first_pass=yes
 steps
