@@ -929,7 +929,7 @@ END
 }
 
 # select_migration_method TOOL ID: HA selects a node without regard to storages and mappings (select_service_node in
-# PVE::HA::Manager). So it is told the target if some node cannot take the guest.
+# PVE::HA::Manager). So the script names the target if some node cannot take the guest.
 select_migration_method() {
     if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
         say migrate
