@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='054c71b691728b120b363856d761c0168e77d1038015f6f3e21b05c58654fb4a'
+digest='f5c52f86491990abc189d7ce6364d6ed4771643bab2a59e0b14bf0e3550ba4be'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet cfb6dc670fd010c3f3f0bab72aa3f73b0965ed92752f14d5d4c8110ff23249e3
+# RUNTIME 0.5.0 etcnet 149bfd3d6c1592e2bd07ad72e9652354af08e7f650b7e819d2636476c9de8344
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1316,10 +1316,10 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 11848c4afd8a849971bdd4389eca9c59e01e8281c345cc11d1d64647ac55cd7c
+# HANDS bc6e05b4ea7a0492adca65555eebc953898c376bb4c6f230201e58775544a84e
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
-#   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
+#   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
@@ -1610,11 +1610,12 @@ cannot_write() {
 }
 
 # record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh. An
-# older script that runs only some steps does not become the newest: need_newest has not compared the others.
+# older script that can remove objects does not become the newest by running only some steps: need_newest has not
+# compared the others.
 record_build() {
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
-    if [ -n "$only$from" ] && [ -z "$take_back" ] && [ "$last_build" != "$digest" ] &&
-        grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
+    if is_word exclusive "$step_names" && [ -n "$only$from" ] && [ -z "$take_back" ] &&
+        [ "$last_build" != "$digest" ] && grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
     if [ -f "$script_file" ]; then
         cp "$script_file" "$state_dir/newest.new" || cannot_write

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='626afdf12bd0da9f13c908a593d8ccdfb0a1ad3afb2816bbb0ad295f45f8bf51'
+digest='e8b10824be8264d994a3065c2c45e9e675768cc2bb453828990713424030ad5a'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1244,7 +1244,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 2fe57d5fab7824e165e2a6a66e17d1215b1f949df8dedc301c5f64d6221c7263
+# RUNTIME 0.5.0 ifupdown2 d39949b164af61fc4ac6bac60905aeadb814cf9ad8096ab000063803ab4603e2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1252,10 +1252,10 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS c0b2fd3ef8e624c070390b9b069195e3a3a6a7cd6642bff70da69aea1e493eed
+# HANDS bc9c3023d745dbc0fc4909b7eaaf8efcaf6b72a2a4139e2bd4569a6145f16493
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
-#   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
+#   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
@@ -1546,11 +1546,12 @@ cannot_write() {
 }
 
 # record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh. An
-# older script that runs only some steps does not become the newest: need_newest has not compared the others.
+# older script that can remove objects does not become the newest by running only some steps: need_newest has not
+# compared the others.
 record_build() {
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
-    if [ -n "$only$from" ] && [ -z "$take_back" ] && [ "$last_build" != "$digest" ] &&
-        grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
+    if is_word exclusive "$step_names" && [ -n "$only$from" ] && [ -z "$take_back" ] &&
+        [ "$last_build" != "$digest" ] && grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
     if [ -f "$script_file" ]; then
         cp "$script_file" "$state_dir/newest.new" || cannot_write

@@ -47,7 +47,7 @@ def plan_exclusive_step(view: View) -> dict[str, Any]:
     if not tables:
         return {}
     kinds = _list_needed_kinds(tables)
-    exclusive = [kind for kind in kinds if kind.table in tables and kind.name != "sync"]
+    exclusive = [kind for kind in kinds if kind.table in tables]
     prefixes = {kind.prefix for kind in exclusive}
     references = [one for one in _list_references() if one[2] in prefixes]
     read = [*sorted(prefixes), *(one[0] for one in references)]

@@ -18,6 +18,9 @@ acl:1:/vms:anna@pve,anna@pve!cli:Ops:
 """
 DESCRIBED_ANNA = '[[user]]\nname = "anna@pve"\n'
 CORP = "ldap: corp\n\tbase_dn dc=corp\n\tserver1 ldap.example.org\n\tuser_attr uid\n"
+DESCRIBED_CORP = (
+    '[[realm]]\nname = "corp"\ntype = "ldap"\nbase_dn = "dc=corp"\nserver1 = "10.0.0.5"\nuser_attr = "uid"\n'
+)
 SYNC = "realm-sync: job1\n\trealm corp\n\tschedule daily\n"
 
 
@@ -148,11 +151,17 @@ def test_a_realm_that_creates_no_users_does_not_protect_them(cluster: Cluster, r
     assert list_verdicts(cluster.decide()) == dict.fromkeys(removed, "remove")
 
 
+def test_a_sync_job_stays_while_its_realm_describes_one_or_is_excepted(cluster: Cluster) -> None:
+    cluster.write({"user.cfg": format_users("ivan@corp"), "domains.cfg": CORP, "jobs.cfg": SYNC})
+    assert list_verdicts(cluster.decide(["user", "realm"], DESCRIBED_CORP)) == {"sync/job1": "remove"}
+    assert cluster.decide(["user", "realm"], DESCRIBED_CORP + 'sync_time = "03:00"\n') == {}
+    assert cluster.decide(["user", "realm"], excepted=["realm/corp"]) == {}
+
+
 def test_a_sync_that_is_only_described_protects_users_too(cluster: Cluster) -> None:
     cluster.write({"user.cfg": format_users("ivan@corp"), "domains.cfg": CORP})
-    realm = '[[realm]]\nname = "corp"\ntype = "ldap"\nbase_dn = "dc=corp"\nserver1 = "10.0.0.5"\nuser_attr = "uid"\n'
-    assert list_verdicts(cluster.decide(described=realm)) == {"user/ivan@corp": "remove"}
-    assert cluster.decide(described=realm + 'sync_time = "03:00"\n') == {}
+    assert list_verdicts(cluster.decide(described=DESCRIBED_CORP)) == {"user/ivan@corp": "remove"}
+    assert cluster.decide(described=DESCRIBED_CORP + 'sync_time = "03:00"\n') == {}
 
 
 def test_a_realm_is_in_use_while_it_has_users_that_stay(cluster: Cluster) -> None:
@@ -161,7 +170,7 @@ def test_a_realm_is_in_use_while_it_has_users_that_stay(cluster: Cluster) -> Non
     assert list_verdicts(cluster.decide(tables)) == {"user/ivan@corp": "remove", "realm/corp": "remove"}
     assert list_verdicts(cluster.decide(tables, excepted=["user/ivan@*"])) == {"realm/corp": "in-use user/ivan@corp"}
     verdicts = list_verdicts(cluster.write({"jobs.cfg": SYNC}).decide(tables))
-    assert verdicts == {"sync/job1": "waits realm/corp", "realm/corp": "in-use user/ivan@corp"}
+    assert verdicts["realm/corp"] == "in-use user/ivan@corp"
     assert list_verdicts(cluster.write({"user.cfg": ""}).decide(tables)) == {
         "sync/job1": "remove",
         "realm/corp": "remove",

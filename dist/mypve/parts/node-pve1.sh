@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='054c71b691728b120b363856d761c0168e77d1038015f6f3e21b05c58654fb4a'
+digest='f5c52f86491990abc189d7ce6364d6ed4771643bab2a59e0b14bf0e3550ba4be'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8fb807ee6ec68358db8dff14576da587e81d8d343b93c5c694b3e0d5b53dc38c'
+digest='04f27814a3fd90ff2b79c1ee81e7cb9aabfc0382ae0f3db65e81ee1cd445da27'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,10 +1,10 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 11848c4afd8a849971bdd4389eca9c59e01e8281c345cc11d1d64647ac55cd7c
+# HANDS bc6e05b4ea7a0492adca65555eebc953898c376bb4c6f230201e58775544a84e
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
-#   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
+#   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)

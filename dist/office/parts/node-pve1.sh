@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='626afdf12bd0da9f13c908a593d8ccdfb0a1ad3afb2816bbb0ad295f45f8bf51'
+digest='e8b10824be8264d994a3065c2c45e9e675768cc2bb453828990713424030ad5a'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

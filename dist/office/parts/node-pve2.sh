@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a658f9fb4cba8cfcbf7bacf97a25c32ad0215dd61157593cc9650d4b9fc65cb2'
+digest='dfee43d4b24ffbee6a4a32d51f5f468bc7d3f089d5d040364d6f7a87910d1cdb'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='42edfafb349cff723c37814f043e9918e17d642e702c1eaa89b2ae93d8276150'
+digest='be9f86010c5de4de53f6b92a6fb4326484c5374d5232648c51e9bdcce7e7c9b8'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

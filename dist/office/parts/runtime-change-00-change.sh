@@ -1,10 +1,10 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS c0b2fd3ef8e624c070390b9b069195e3a3a6a7cd6642bff70da69aea1e493eed
+# HANDS bc9c3023d745dbc0fc4909b7eaaf8efcaf6b72a2a4139e2bd4569a6145f16493
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
-#   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
+#   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)

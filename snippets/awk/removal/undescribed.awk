@@ -15,7 +15,13 @@ function find_undescribed(    i, name) {
 
 function is_protected(name) {
     if (name in IsDescribed || name in IsExcepted || is_in_excepted_group(name)) return 1
+    if (name ~ /^sync\//) return is_sync_kept("realm/" Present[name, "realm"])
     return is_built_in(name) || find_directory(name) != ""
+}
+
+# A sync job is described by its realm, and may have any ID.
+function is_sync_kept(realm) {
+    return (realm, "sync") in Wanted || realm in IsExcepted
 }
 
 # root@pam has all privileges, whatever its groups and permissions are (roles in PVE::AccessControl).

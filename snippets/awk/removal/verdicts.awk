@@ -99,12 +99,12 @@ function is_understood(name,    kind, id) {
 
 # --- Objects that can be removed
 
-# Tokens and sync jobs need commands of their own, even if their table is not exclusive.
+# A token needs a command of its own, even if its table is not exclusive: its secret would outlast its user.
 function take_parts_along(name,    parts, count) {
     for (count = split(Parts[name], parts, " "); count > 0; count--) {
         if (parts[count] in IsDescribed || parts[count] in IsExcepted) continue
         IsTakenAlong[parts[count]] = 1
-        if (parts[count] !~ /^(token|sync)\// || parts[count] in IsUndescribed) continue
+        if (parts[count] !~ /^token\// || parts[count] in IsUndescribed) continue
         if (is_understood(parts[count])) IsUndescribed[parts[count]] = IsDependent[parts[count]] = 1
         else set_verdict(name, "unknown")
         take_parts_along(parts[count])

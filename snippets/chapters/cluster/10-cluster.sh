@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# Cluster-wide settings. One node's script applies them with Proxmox VE's own commands, and deletes no objects.
+# Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
 # CHAPTER cluster {{ digest }}
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.

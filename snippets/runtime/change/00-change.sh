@@ -4,7 +4,7 @@
 # HANDS {{ digest }}
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
-#   from the node's own part  node, cluster, digest, sshd_config, limit_..., network_..., is_classic
+#   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
