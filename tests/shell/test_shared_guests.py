@@ -26,6 +26,10 @@ VM = {
     "sata2: other:vm-100-disk-0": ["local sata2 other:vm-100-disk-0", "immobile sata2 other:vm-100-disk-0"],
     "unused0: off:100/vm-100-disk-3.raw": ["absent off", "unused unused0 off:100/vm-100-disk-3.raw"],
     "ide0: thin:vm-100-cloudinit,media=cdrom": [],
+    "sata3: local:100/vm-100-cloudinit.qcow2,media=cdrom": [],
+    "sata4: local:iso/cloudinit-seed.iso,media=cdrom": ["cd sata4 local:iso/cloudinit-seed.iso"],
+    "sata5: lv-cloudinit:vm-100-disk-0": ["local sata5 lv-cloudinit:vm-100-disk-0"],
+    "scsi5: /dev/vg/cloudinit": ["disk scsi5 /dev/vg/cloudinit"],
     "ide1: none,media=cdrom": [],
     "ide2: local:iso/a b.iso,media=cdrom": ["cd ide2 local:iso/a b.iso"],
     "hostpci0: mapping=gpu": [],
@@ -40,6 +44,7 @@ VM = {
 CONTAINER = {
     "rootfs: volume=san:vm-100-disk-0": [],
     "mp0: mp=/data,/srv/data": ["bind mp0 /srv/data"],
+    "mp2: /srv/cloudinit,mp=/seed": ["bind mp2 /srv/cloudinit"],
     "mp1: /mnt/nas,mp=/nas,shared=1": [],
     "dev0: path=/dev/dri/card0,gid=44": ["device dev0 /dev/dri/card0"],
     "lxc.mount.entry = /dev/net dev/net none bind": ["raw lxc.mount.entry /dev/net"],

@@ -55,6 +55,18 @@ def test_a_local_resource_that_prevents_the_migration_is_named_with_its_fix(
     assert line.split()[2] == ("shutdown" if reason else "migrate") and reason in line
 
 
+@pytest.mark.parametrize(
+    ("precondition", "method"),
+    [({"local_resources": []}, "migrate"), ({"local_resources": ["clipboard=vnc"]}, "shutdown"), ({}, "shutdown")],
+)
+def test_the_api_decides_whether_the_vnc_clipboard_prevents_a_migration(
+    node: ScriptedNode, precondition: dict[str, object], method: str
+) -> None:
+    node.add_guest(100, config="vga: std,clipboard=vnc\n")
+    node.set_api("/nodes/pve1/qemu/100/migrate", precondition)
+    assert [line.split()[2] for line in plan_guests(node)] == [method]
+
+
 def test_a_replicated_vm_goes_to_its_replica_with_its_snapshots(node: ScriptedNode) -> None:
     node.write("etc/pve/storage.cfg", "zfspool: zfs\n\tpool tank\n")
     node.add_guest(100, config="scsi0: zfs:vm-100-disk-0\n[before]\nscsi0: zfs:vm-100-disk-0\n")

@@ -84,7 +84,8 @@ list_obstacles() {
 list_config_obstacles() {
     for candidate in $(list_other_nodes); do
         say "$candidate"
-        list_migration_obstacles "$(format_config_path "$1" "$2")" "$candidate" | sed "s/^/$candidate /"
+        list_migration_obstacles "$(format_config_path "$1" "$2")" "$candidate" | drop_lifted_obstacles "$here" "$2" |
+            sed "s/^/$candidate /"
     done | awk -v tool="$1" -v id="$2" -v is_ha="$(is_ha_guest "$2" && say 1)" '
 {% include 'update/inspect/obstacles.awk' %}
     '

@@ -34,7 +34,7 @@ print_migration() {
         */lxc/*) tool=pct label="container $id:" move='pct move_volume' ;;
         *) tool=qm label="machine $id:  " move='qm move_disk' ;;
     esac
-    obstacles=$(list_migration_obstacles "$1" "$target")
+    obstacles=$(list_migration_obstacles "$1" "$target" | drop_lifted_obstacles "$2" "$id")
     printf '%s\n' "$obstacles" | while read -r obstacle name value; do
         print_preparation "$obstacle" "$name" "$value" "$1"
     done | uniq
