@@ -650,8 +650,13 @@ list_migration_obstacles() {
 awk_obstacles='
     function report(line) { if (!reported[line]++) print line }
     function report_offline(reason) { if (GuestType != "lxc") report("offline " reason) }
+    # The pattern is that of drive_is_cloudinit in PVE::QemuServer::Drive.
+    function is_cloudinit(volume) {
+        return GuestType != "lxc" && volume !~ /^\// &&
+            volume ~ /[:\/](vm-[0-9]+-)?cloudinit([.](raw|qcow|qcow2|qed|vmdk|cloop))?$/
+    }
     function is_medium(volume) {
-        return volume == "cdrom" || get_property($0, "media") == "cdrom" && volume !~ /^\/|cloudinit/
+        return volume == "cdrom" || get_property($0, "media") == "cdrom" && volume !~ /^\// && !is_cloudinit(volume)
     }
     function is_foreign(volume) {
         if (!match(volume, /[:\/](vm|subvol|base|basevol)-[0-9]+-[^\/]*$/)) return 0
@@ -684,7 +689,7 @@ awk_obstacles='
     { source = get_source($0); storage = substr(source, 1, index(source, ":") - 1) }
     (is_volume_key(Key) || Key == "vmstate") && absent[storage] && !is_medium(source) { report("absent " storage) }
     Section ~ /^(PENDING$|pve:|special:)/ { next }
-    is_volume_key(Key) && source !~ /^none$|cloudinit/ && !shared[storage] {
+    is_volume_key(Key) && source != "none" && !is_cloudinit(source) && !shared[storage] {
         if (Section == "-") check_volume(source, storage); else check_snapshot(source, storage)
     }
     Section != "-" { next }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='be9f86010c5de4de53f6b92a6fb4326484c5374d5232648c51e9bdcce7e7c9b8'
+digest='eb005e4415ec68078995b4e27e82a4d2694d0d9374898b5670f1382fae5ef965'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1571,7 +1571,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 d39949b164af61fc4ac6bac60905aeadb814cf9ad8096ab000063803ab4603e2
+# RUNTIME 0.5.0 ifupdown2 032be34886f1d87a5a9bc569231535eadd127a8e3cf4b49e93914127b3fb7e58
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2530,7 +2530,7 @@ main() {
     again=$node.sh # the default, for a script that is read from a pipe
     if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
     phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
-    receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0
+    receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0 deferred_changes=0
     is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
     forget_answers
@@ -2748,6 +2748,9 @@ as_typed() {
 # finish: prints the summary and exits, after all steps have run.
 finish() {
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end 1 "Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
+    if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
+        end 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
+    fi
     case $call-$changes-$changes_left-$others_changes in
         check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
         check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: check --text" ;;
@@ -4618,15 +4621,37 @@ need_no_rival() {
 
 # --- A major upgrade, during which the nodes have different releases
 
-# is_upgrade_under_way: returns whether update.sh has begun an upgrade, and not finished it on all nodes.
+# is_upgrade_under_way: returns whether update.sh has begun an upgrade, and it is not finished on all nodes. The
+# marker alone proves nothing, because the last node may have been reinstalled, removed or upgraded manually.
 is_upgrade_under_way() {
-    [ -e /etc/pve/pvegen-upgrade ]
+    [ -e /etc/pve/pvegen-upgrade ] || return 1
+    if [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ]; then return 0; fi
+    if ! has_answer majors; then
+        member_majors=$(list_member_majors | sort -u)
+        remember_answer majors
+    fi
+    case $member_majors in '' | *[!0-9]*) true ;; *) false ;; esac
+}
+
+# list_member_majors: prints each member's major version of Proxmox VE, or "unknown". pvestatd publishes it
+# (broadcast_version_info in PVE::Service::pvestatd).
+list_member_majors() {
+    # shellcheck disable=SC2016 # Perl text
+    timeout 20 perl -MPVE::Cluster -e '
+        PVE::Cluster::cfs_update(1);
+        my $versions = PVE::Cluster::get_node_kv("version-info");
+        for my $member (@{PVE::Cluster::get_nodelist()}) {
+            print(($versions->{$member} // "") =~ /"version":"(\d+)/ ? "$1\n" : "unknown\n");
+        }' 2>/dev/null 7>&- 8>&- 9>&-
 }
 
 # report_upgrade COMMAND...: reports an upgrade that is under way, and fails if there is none. The command returns
-# whether this script is for the node's present release.
+# whether this script is for the node's present release. An upgrade hides drift, so verify fails after a week.
 report_upgrade() {
     [ "$phase" = need ] && is_upgrade_under_way || return 1
+    if [ "$call" = verify ] && [ -n "$(find /etc/pve/pvegen-upgrade -mmin +10080)" ]; then
+        need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+    fi
     if "$@"; then
         note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
     else

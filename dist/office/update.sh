@@ -209,8 +209,9 @@ add_notes() {
 }
 
 # mark_upgrade: tells the node scripts that the nodes may differ in their release. They then leave the cluster-wide
-# objects alone, which the old and the new description define differently.
+# objects alone, which the old and the new description define differently. The marker's age is that of the upgrade.
 mark_upgrade() {
+    [ ! -e "$upgrade_marker" ] || return 0
     say "update.sh is upgrading the cluster to $suite." >"$upgrade_marker" ||
         fail "$upgrade_marker is not writable. See: pvecm status"
 }
@@ -220,6 +221,13 @@ mark_upgrade() {
 unmark_finished_upgrade() {
     if [ -e "$upgrade_marker" ] && [ ! -e "$upgrade_started" ] && ! has_mixed_releases; then
         run rm "$upgrade_marker" || exit 1
+    fi
+}
+
+# remove_stale_marker: removes the marker if the last node was reinstalled, removed or upgraded without "back".
+remove_stale_marker() {
+    if [ -e "$upgrade_marker" ] && is_upgrade_finished; then
+        run rm -f "$upgrade_marker"
     fi
 }
 
@@ -754,11 +762,28 @@ require_other_nodes() {
     fi
 }
 
+# list_major_versions: prints the major version of Proxmox VE of each node that answers.
+list_major_versions() {
+    list_nodes online | while read -r member; do
+        on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
+    done | grep -x '[0-9][0-9]*'
+}
+
 # has_mixed_releases: whether the nodes that answer have different major versions of Proxmox VE.
 has_mixed_releases() {
-    [ "$(list_nodes online | while read -r member; do
-        on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
-    done | sort -u | grep -c -x '[0-9][0-9]*')" -gt 1 ]
+    [ "$(list_major_versions | sort -u | wc -l)" -gt 1 ]
+}
+
+# is_upgrade_finished: whether all nodes answer with the same major version, and none is being updated.
+is_upgrade_finished() {
+    is_any_node_updating && return 1
+    major_versions=$(list_major_versions)
+    [ "$(say "$major_versions" | grep -c .)" -eq "$(list_nodes | wc -l)" ] &&
+        [ "$(say "$major_versions" | sort -u | wc -l)" -eq 1 ] && ! is_any_node_updating
+}
+
+is_any_node_updating() {
+    holds_update_lock || [ -e "$upgrade_started" ] || [ -n "$(get_other_lock_holder)" ]
 }
 
 # require_own_cluster: refuses a node that this script was not built for. Its target, and so its idea of an upgrade,
@@ -987,7 +1012,8 @@ list_obstacles() {
 list_config_obstacles() {
     for candidate in $(list_other_nodes); do
         say "$candidate"
-        list_migration_obstacles "$(format_config_path "$1" "$2")" "$candidate" | sed "s/^/$candidate /"
+        list_migration_obstacles "$(format_config_path "$1" "$2")" "$candidate" | drop_lifted_obstacles "$here" "$2" |
+            sed "s/^/$candidate /"
     done | awk -v tool="$1" -v id="$2" -v is_ha="$(is_ha_guest "$2" && say 1)" '
     # Reads "NODE" for each other node, followed by "NODE KIND NAME DETAIL" for each obstacle there.
     function add(reason) {
@@ -1348,6 +1374,10 @@ drop_expected_failures() {
         is_older && /^(requirements|packages): |\t[a-z-]+: (thing[.]differs|ha[.]groups)([|]|$)/ { next }
         # This script handles offline members itself. One that was offline during verify may be back by now.
         /\t[a-z]+: watch[.]up[|]/ { next }
+        # The DNS or time server may be a guest that has yet to start. return_guests reports HA guests that stay off.
+        /\t[a-z-]+: (net[.]nameserver_responds|peers[.]clock|ha[.]error)([|]|$)/ { next }
+        # This run is what finishes the upgrade.
+        /\trequirements: [a-z-]+: upgrade[.]overdue$/ { next }
         NF'
 }
 
@@ -2137,6 +2167,7 @@ main() {
         wait_for 60 'pve-cluster to start' list_nodes ||
             refuse 'pve-cluster is not running. See: systemctl status pve-cluster'
     fi
+    [ "$action" = due ] || remove_stale_marker
     case $action in
         due) say "$(select_next_action "$kind") $state" ;;
         status)
@@ -2742,13 +2773,34 @@ list_migration_obstacles() {
     '"$awk_guests$awk_obstacles"
 }
 
+# drop_lifted_obstacles NODE ID <OBSTACLES: prints those that apply to the guest as it now runs on NODE. The VNC
+# clipboard is one only before machine version 10.1 (migrate_vm_precondition in PVE::API2::Qemu). It stays one if the
+# API does not answer.
+drop_lifted_obstacles() {
+    while IFS= read -r listed_obstacle; do
+        if [ "$listed_obstacle" = 'offline vga' ]; then
+            case $(pvesh get "/nodes/$1/qemu/$2/migrate" --output-format json </dev/null 2>/dev/null) in
+                *clipboard=vnc*) ;;
+                *'"local_resources"'*) continue ;;
+                *) ;;
+            esac
+        fi
+        printf '%s\n' "$listed_obstacle"
+    done
+}
+
 # awk_obstacles: the rules of list_migration_obstacles for each option of the guest.
 # shellcheck disable=SC2016 # awk text
 awk_obstacles='
     function report(line) { if (!reported[line]++) print line }
     function report_offline(reason) { if (GuestType != "lxc") report("offline " reason) }
+    # The pattern is that of drive_is_cloudinit in PVE::QemuServer::Drive.
+    function is_cloudinit(volume) {
+        return GuestType != "lxc" && volume !~ /^\// &&
+            volume ~ /[:\/](vm-[0-9]+-)?cloudinit([.](raw|qcow|qcow2|qed|vmdk|cloop))?$/
+    }
     function is_medium(volume) {
-        return volume == "cdrom" || get_property($0, "media") == "cdrom" && volume !~ /^\/|cloudinit/
+        return volume == "cdrom" || get_property($0, "media") == "cdrom" && volume !~ /^\// && !is_cloudinit(volume)
     }
     function is_foreign(volume) {
         if (!match(volume, /[:\/](vm|subvol|base|basevol)-[0-9]+-[^\/]*$/)) return 0
@@ -2781,7 +2833,7 @@ awk_obstacles='
     { source = get_source($0); storage = substr(source, 1, index(source, ":") - 1) }
     (is_volume_key(Key) || Key == "vmstate") && absent[storage] && !is_medium(source) { report("absent " storage) }
     Section ~ /^(PENDING$|pve:|special:)/ { next }
-    is_volume_key(Key) && source !~ /^none$|cloudinit/ && !shared[storage] {
+    is_volume_key(Key) && source != "none" && !is_cloudinit(source) && !shared[storage] {
         if (Section == "-") check_volume(source, storage); else check_snapshot(source, storage)
     }
     Section != "-" { next }

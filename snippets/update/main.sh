@@ -77,6 +77,7 @@ main() {
         wait_for 60 'pve-cluster to start' list_nodes ||
             refuse 'pve-cluster is not running. See: systemctl status pve-cluster'
     fi
+    [ "$action" = due ] || remove_stale_marker
     case $action in
         due) say "$(select_next_action "$kind") $state" ;;
         status)

@@ -95,3 +95,39 @@ def test_the_script_of_another_standalone_node_is_refused(tmp_path: Path) -> Non
 def test_a_missing_node_script_is_reported(node: ScriptedNode) -> None:
     done = node.call("list_verify_failures")
     assert done.stdout == "" and "pve1.sh is missing" in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("third", "lock", "stays"), [("echo 9", "", False), ("echo 8", "", True), (":", "", True), ("echo 9", "pve2", True)]
+)
+def test_a_marker_is_removed_once_all_nodes_answer_with_one_release(
+    node: ScriptedNode, third: str, lock: str, stays: bool
+) -> None:
+    node.write(MARKER)
+    if lock:
+        node.write(f"etc/pve/pvegen-update/{lock}")
+    node.run(f"on_node() {{ if [ $1 = pve3 ]; then {third}; else echo 9; fi; }}; survey_nodes() {{ next=''; }}; main")
+    assert (node.root / MARKER).exists() == stays
+
+
+def test_a_later_node_does_not_renew_the_marker(node: ScriptedNode) -> None:
+    marker = node.write(MARKER, "first")
+    assert node.call("mark_upgrade").returncode == 0 and marker.read_text() == "first"
+
+
+@pytest.mark.parametrize(
+    ("step", "key", "status"),
+    [
+        ("resolver", "net.nameserver_responds|server=10.0.0.53", 0),
+        ("manager", "peers.clock", 0),
+        ("ha", "ha.error|sid=vm:100", 0),
+        ("requirements", "upgrade.overdue", 0),
+        ("network", "net.carrier|nic=eth0", 1),
+    ],
+)
+def test_back_does_not_wait_for_checks_that_depend_on_it(node: ScriptedNode, step: str, key: str, status: int) -> None:
+    node.set_version("9.0.3")
+    node.write(LOCK, "format 2\n")
+    report = node.write("report", f"# Subtest: {step}\n    # id: {key}\n    not ok 1 - host: it fails\n")
+    (node.folder / "pve1.sh").write_text(f"cat {report}; exit 1\n")
+    assert node.call("require_no_new_failures").returncode == status

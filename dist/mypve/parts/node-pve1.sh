@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f5c52f86491990abc189d7ce6364d6ed4771643bab2a59e0b14bf0e3550ba4be'
+digest='dbdfe0f522e8b964e80e4591bd854b477e6c10a831dcd467998a42e52044083d'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

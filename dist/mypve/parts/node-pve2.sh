@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='04f27814a3fd90ff2b79c1ee81e7cb9aabfc0382ae0f3db65e81ee1cd445da27'
+digest='bef7d5452f68f278e3331a1861c820defb44ea48a91b8368973b6a51b19490af'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e8b10824be8264d994a3065c2c45e9e675768cc2bb453828990713424030ad5a'
+digest='6326be877e084a2b073a83b4fde27f24f530d5fc26e8a4d4740712b7aae53d2b'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dfee43d4b24ffbee6a4a32d51f5f468bc7d3f089d5d040364d6f7a87910d1cdb'
+digest='c7b1505b3468c2543a256fdc7008ca0d94f764dfdcb85b4bb50a59b594f79c77'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

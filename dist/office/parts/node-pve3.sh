@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='be9f86010c5de4de53f6b92a6fb4326484c5374d5232648c51e9bdcce7e7c9b8'
+digest='eb005e4415ec68078995b4e27e82a4d2694d0d9374898b5670f1382fae5ef965'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -3,6 +3,9 @@
 # finish: prints the summary and exits, after all steps have run.
 finish() {
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end 1 "Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
+    if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
+        end 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
+    fi
     case $call-$changes-$changes_left-$others_changes in
         check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
         check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: check --text" ;;

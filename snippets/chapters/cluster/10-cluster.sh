@@ -34,10 +34,22 @@ have_all_nodes_joined() {
     done
 }
 
-# defer_for_upgrade OBJECT: skips a difference while an upgrade is under way, and fails at any other time. The old
-# description would undo the preparations, and the new one needs the new release on all nodes. --only overrides this.
+# is_step_deferred: returns whether this step's differences wait for the end of an upgrade. The old description would
+# undo the preparations, and the new one needs the new release on all nodes. --only overrides this.
+is_step_deferred() {
+    is_upgrade_under_way && [ "$only" != "$step" ] && [ -z "${secret:-}" ]
+}
+
+# defer_for_upgrade OBJECT: skips a difference while an upgrade is under way, and fails at any other time. apply
+# reports it as a remaining task.
 defer_for_upgrade() {
-    is_upgrade_under_way && [ "$only" != "$step" ] && [ -z "${secret:-}" ] && point ok "$1" {{ m("upgrade.deferred") }}
+    is_step_deferred || return 1
+    if [ "$call" = apply ]; then
+        point 'not ok' "$1" {{ m("upgrade.not_applied") }}
+    else
+        point ok "$1" {{ m("upgrade.deferred") }}
+        deferred_changes=$((deferred_changes + 1))
+    fi
 }
 
 # is_made_here: returns whether this run handles a difference in $thing. verify reports it on every node.

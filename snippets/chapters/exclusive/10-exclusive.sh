@@ -15,6 +15,10 @@ want_exclusive() {
         return 0
     fi
     find_removals || return 0
+    if [ -n "$removals" ] && is_step_deferred; then
+        for_each_removal defer_removal
+        return 0
+    fi
     if [ "$call $node" = "apply $maker" ]; then remove_planned_objects || return 0; fi
     if [ -z "$removals" ]; then same {{ m("exclusive.same") }}; fi
     for_each_removal report_removal
@@ -24,9 +28,14 @@ want_exclusive() {
     fi
 }
 
+# defer_removal: skips the current object. During an upgrade it may belong to the description of the other release.
+defer_removal() {
+    defer_for_upgrade "$removal_name"
+}
+
 # need_removable_objects: requires that the cluster's objects can be read, and that no undescribed one is in use.
 need_removable_objects() {
-    if [ "$call" = verify ] || [ "$node" != "$maker" ] || ! pmxcfs_is_up; then return 0; fi
+    if [ "$call" = verify ] || [ "$node" != "$maker" ] || ! pmxcfs_is_up || is_step_deferred; then return 0; fi
     if find_removals; then for_each_removal refuse_object_in_use; fi
 }
 

@@ -65,12 +65,13 @@ list_findings() {
 }
 
 # parse_findings <FINDINGS-AND-TAP: prints a finding for each failure in the TAP. An earlier finding keeps its state,
-# unless its diff has changed. A repeated check adds no findings, and an aborted one removes none.
+# unless its diff has changed. A repeated check adds no findings, and an aborted one removes none. Neither does a step
+# that has skipped a difference because of an upgrade.
 parse_findings() {
     old_texts=$texts_without_ids \
         awk -F '\t' -v OFS='\t' -v now="$(date '+%Y-%m-%d %H:%M')" -v is_repeated="${watch_first:+yes}" \
         -v others="$(printf '%s\n' "$other_nodes" | sed 's/=[^ ]*//g; s/ /|/g')" \
-        -v cluster_steps=" $cluster_steps " \
+        -v cluster_steps=" $cluster_steps " -v deferred={{ m("upgrade.deferred") }} \
         -v cut_off={{ m("watch.cut_off_failed") }} "$awk_is_same_failure"'
         function begin_finding(its_step, its_text, its_id) {
             end_finding()
@@ -109,6 +110,7 @@ parse_findings() {
         TapKind == "subtest" { is_complete = 0 }
         TapKind == "plan" { is_complete = 1 }
         TapKind == "point" && TapIsOk { end_finding() }
+        TapKind == "point" && (TapDirective " " TapReason) == deferred { has_deferred[TapStep] = 1 }
         TapKind == "point" && !TapIsOk {
             gsub(/\\/, "", TapResult)
             gsub(/\\/, "", TapId)
@@ -126,9 +128,10 @@ parse_findings() {
                 kind = "aborted"
             }
             end_finding()
-            for (i = count; i > 0 && !is_complete; i--)
-                if (!is_replaced[i] && !seen[old_step[i], old_id[i]]++ && old_state[i] !~ /^(new|shared)$/)
-                    print old_line[i]
+            for (i = count; i > 0; i--) {
+                if (is_replaced[i] || is_complete && !has_deferred[old_step[i]]) continue
+                if (!seen[old_step[i], old_id[i]]++ && old_state[i] !~ /^(new|shared)$/) print old_line[i]
+            }
         }'
 }
 

@@ -33,8 +33,10 @@ is_scheduled_check() {
 }
 
 # pause_during_upgrade: ends the check while update.sh upgrades this node, which then matches neither description.
+# An upgrade that has not written to its lock for a day has stalled.
 pause_during_upgrade() {
-    if pve_answers 10 7>&- && is_upgrade_under_way && [ -e "/etc/pve/pvegen-update/$node" ]; then
+    if pve_answers 10 7>&- && [ -n "$(find "/etc/pve/pvegen-update/$node" -mmin -1440 2>/dev/null)" ] &&
+        is_upgrade_under_way; then
         say {{ m("upgrade.watch_paused") }}
         exit 0
     fi

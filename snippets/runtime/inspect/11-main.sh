@@ -10,7 +10,7 @@ main() {
     again=$node.sh # the default, for a script that is read from a pipe
     if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
     phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
-    receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0
+    receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0 deferred_changes=0
     is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
     forget_answers

@@ -3,6 +3,9 @@
 # finish: prints the summary and exits, after all steps have run.
 finish() {
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end 1 {{ m("text.bad", count=v("$bad"), again=v("$again")) }}; fi
+    if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
+        end 0 {{ m("upgrade.end_deferred", count=v("$deferred_changes")) }}
+    fi
     case $call-$changes-$changes_left-$others_changes in
         check-0-0-0) end 0 {{ m("end.check_same") }} ;;
         check-0-0-*) end 0 {{ m("end.check_others", count=v("$others_changes")) }} ;;

@@ -1,6 +1,7 @@
 # mark_upgrade: tells the node scripts that the nodes may differ in their release. They then leave the cluster-wide
-# objects alone, which the old and the new description define differently.
+# objects alone, which the old and the new description define differently. The marker's age is that of the upgrade.
 mark_upgrade() {
+    [ ! -e "$upgrade_marker" ] || return 0
     say "update.sh is upgrading the cluster to $suite." >"$upgrade_marker" ||
         fail "$upgrade_marker is not writable. See: pvecm status"
 }
@@ -10,6 +11,13 @@ mark_upgrade() {
 unmark_finished_upgrade() {
     if [ -e "$upgrade_marker" ] && [ ! -e "$upgrade_started" ] && ! has_mixed_releases; then
         run rm "$upgrade_marker" || exit 1
+    fi
+}
+
+# remove_stale_marker: removes the marker if the last node was reinstalled, removed or upgraded without "back".
+remove_stale_marker() {
+    if [ -e "$upgrade_marker" ] && is_upgrade_finished; then
+        run rm -f "$upgrade_marker"
     fi
 }
 

@@ -96,9 +96,26 @@ require_other_nodes() {
     fi
 }
 
+# list_major_versions: prints the major version of Proxmox VE of each node that answers.
+list_major_versions() {
+    list_nodes online | while read -r member; do
+        on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
+    done | grep -x '[0-9][0-9]*'
+}
+
 # has_mixed_releases: whether the nodes that answer have different major versions of Proxmox VE.
 has_mixed_releases() {
-    [ "$(list_nodes online | while read -r member; do
-        on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
-    done | sort -u | grep -c -x '[0-9][0-9]*')" -gt 1 ]
+    [ "$(list_major_versions | sort -u | wc -l)" -gt 1 ]
+}
+
+# is_upgrade_finished: whether all nodes answer with the same major version, and none is being updated.
+is_upgrade_finished() {
+    is_any_node_updating && return 1
+    major_versions=$(list_major_versions)
+    [ "$(say "$major_versions" | grep -c .)" -eq "$(list_nodes | wc -l)" ] &&
+        [ "$(say "$major_versions" | sort -u | wc -l)" -eq 1 ] && ! is_any_node_updating
+}
+
+is_any_node_updating() {
+    holds_update_lock || [ -e "$upgrade_started" ] || [ -n "$(get_other_lock_holder)" ]
 }

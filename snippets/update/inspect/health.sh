@@ -44,6 +44,10 @@ drop_expected_failures() {
         is_older && /^(requirements|packages): |\t[a-z-]+: (thing[.]differs|ha[.]groups)([|]|$)/ { next }
         # This script handles offline members itself. One that was offline during verify may be back by now.
         /\t[a-z]+: watch[.]up[|]/ { next }
+        # The DNS or time server may be a guest that has yet to start. return_guests reports HA guests that stay off.
+        /\t[a-z-]+: (net[.]nameserver_responds|peers[.]clock|ha[.]error)([|]|$)/ { next }
+        # This run is what finishes the upgrade.
+        /\trequirements: [a-z-]+: upgrade[.]overdue$/ { next }
         NF'
 }
 
