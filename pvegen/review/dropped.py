@@ -13,6 +13,7 @@ from pvegen.describe.derivation.cluster_objects import (
 )
 from pvegen.describe.derivation.views import View
 from pvegen.plan.firewall import list_management_networks
+from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
 from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
 from pvegen.pve.versions import target_lacks_feature
@@ -50,10 +51,18 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
     dropped = [
         _decide_fate(one, new, names)
         for one in list_cluster_objects(old)
-        if one.name not in names and not one.is_built_in
+        if one.name not in names and not one.is_built_in and not _is_converted_by_upgrade(one, new)
         if one.kind.name != "acl" or one.id.rpartition(":")[0] not in holders
     ]
     return [*dropped, *_list_dropped_management_networks(old, new)]
+
+
+def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
+    """Return whether the new target no longer has this kind of object, such as an HA group, which becomes a rule."""
+    collection = load_cluster_object_kinds().get(one.kind.table)
+    if collection is None or not collection.until[0]:
+        return False
+    return _lacks_feature(new, collection.since, collection.until[0])
 
 
 def _decide_fate(one: ClusterObject, new: View, described: set[str]) -> DroppedObject:
@@ -64,7 +73,7 @@ def _decide_fate(one: ClusterObject, new: View, described: set[str]) -> DroppedO
     undescribed = [other for other in (one, *_list_owners(one)) if other.name not in described]
     if any(is_removed_if_undescribed(other, description) for other in undescribed):
         return found._replace(fate="removed")
-    if one.kind.name == "backup" and _has_nameless_jobs(new):
+    if one.kind.name == "backup" and _lacks_feature(new, NAMED_JOBS_SINCE):
         return found._replace(command=())
     if is_protected(one, description):
         return found
@@ -86,9 +95,9 @@ def _list_owners(one: ClusterObject) -> Iterator[ClusterObject]:
         yield from (owner, *_list_owners(owner))
 
 
-def _has_nameless_jobs(view: View) -> bool:
+def _lacks_feature(view: View, since: str, gone: str = "") -> bool:
     name, targets = view.description.cluster.target, get_builtin_targets()
-    return name in targets.list_names() and target_lacks_feature(targets.load(name), NAMED_JOBS_SINCE)
+    return name in targets.list_names() and target_lacks_feature(targets.load(name), since, gone)
 
 
 def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedObject]:

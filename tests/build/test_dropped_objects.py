@@ -20,6 +20,7 @@ from helpers.removal_descriptions import (
 )
 
 from pvegen import targets
+from pvegen.describe.load import load_description_text
 from pvegen.plan.access import plan_access_control_step
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.runbook.change import render_change_runbook
@@ -52,6 +53,15 @@ from pvegen.runbook.change import render_change_runbook
 )
 def test_fate_of_a_dropped_object(old: str, new: str, fates: dict[str, str]) -> None:
     assert {one.name: one.fate for one in list_dropped_objects(load_view(old), load_view(new))} == fates
+
+
+@pytest.mark.parametrize(("target", "names"), [("pve-8", ["ha/groups.cfg/fast"]), ("pve-9", [])])
+def test_ha_group_that_an_upgrade_converts_is_not_offered_for_removal(target: str, names: list[str]) -> None:
+    group = '[[ha.group]]\ngroup = "fast"\nnodes = ["pve1"]\n'
+    old = load_description_text("x", HEAD.replace("pve-9", "pve-8") + group).view
+    new = load_description_text("x", HEAD.replace("pve-9", target)).view
+    assert old is not None and new is not None
+    assert [one.name for one in list_dropped_objects(old, new)] == names
 
 
 def test_diff_and_build_give_the_command_and_the_line(tmp_path: Path) -> None:
