@@ -1,0 +1,163 @@
+"""Benchmarks node scripts on real Proxmox VE, in the lab. Each result is a ratio of wall times from the same run.
+
+    PVEGEN_ROOT=DIR python tests/bench/on_pve.py [node] [cluster] [ceph]
+
+docs/lab.md describes the root file system, and docs/decisions/speed.md the method.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from history import build_with_release
+from lab import real
+from lab.ceph import CephLab, describe_ceph
+from lab.cluster import Lab
+from lab.descriptions import description
+from lab.node import Node
+from run import print_ratio
+from scripts.workstation import SSHWorkstation
+
+BASELINE = "b67237e8"
+ROUNDS = 3
+OBJECTS = """
+[[storage]]
+id = "scratch"
+type = "dir"
+path = "/srv/scratch"
+content = ["backup"]
+[[group]]
+name = "admins"
+[[user]]
+name = "anna@pam"
+groups = ["admins"]
+"""
+# Prints the median wall time of each script. They run alternately, after one round that is not counted.
+_TIMER = """
+import json, statistics, subprocess, sys, time
+rounds, call, *scripts = sys.argv[1:]
+times = {script: [] for script in scripts}
+for _ in range(int(rounds) + 1):
+    for script in scripts:
+        began = time.monotonic()
+        done = subprocess.run(["sh", script, call], stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        times[script].append(time.monotonic() - began)
+        if done.returncode:
+            sys.exit(done.stdout + done.stderr)
+print(json.dumps([statistics.median(times[script][1:]) for script in scripts]))
+"""
+# Logs the start, end and arguments of a program if a node script calls it. Only node scripts set TMPDIR=/run.
+_WRAPPER = """\
+#!/bin/sh
+real=/opt/timed/${0##*/}
+[ "${TMPDIR:-}${IS_TIMED:-}" = /run ] || exec "$real" "$@"
+read -r began _ </proc/uptime
+IS_TIMED=yes "$real" "$@"
+status=$?
+read -r ended _ </proc/uptime
+echo "$began $ended ${0##*/} $*" >>/var/log/timed
+exit "$status"
+"""
+_QUERIES = {"status", "nodes", "get", "list"}
+
+
+def log_calls(node: Node, *programs: str) -> None:
+    """Replaces programs on a node with wrappers that log the calls of node scripts."""
+    node.run("mkdir -p /opt/timed; : >/var/log/timed").check()
+    for program in programs:
+        path = node.run(f"command -v {program}").check().stdout.strip()
+        node.run(["mv", path, "/opt/timed/"]).check()
+        node.put(path, _WRAPPER, 0o755)
+
+
+def read_calls(node: Node) -> list[tuple[float, list[str]]]:
+    """Returns the seconds and the words of each logged call, and empties the log."""
+    lines = [line.split() for line in node.run("cat /var/log/timed; : >/var/log/timed").check().stdout.splitlines()]
+    return [(float(ended) - float(began), words) for began, ended, *words in lines]
+
+
+def compare_with_baseline(lab: Lab, name: str, what: str, aims: dict[str, float]) -> None:
+    """Prints the ratio of each command, such as verify, to the same command of the baseline's script."""
+    node = lab.node[name]
+    node.put("/root/baseline.sh", build_with_release(BASELINE, lab.text)[name])
+    for call, aim in aims.items():
+        timer = ["python3", "-c", _TIMER, str(ROUNDS), call, f"/root/{name}.sh", "/root/baseline.sh"]
+        now, then = json.loads(node.run(timer, timeout=1200).check().stdout)
+        print_ratio(f"{call} {what}", now, then, aim, f"{now:.2f} s to {then:.2f} s of {BASELINE}")
+
+
+def bench_node() -> None:
+    """Measures check and verify on a standalone node."""
+    with Lab(description(real.get_target(), 1) + OBJECTS) as lab:
+        lab.apply("pve1").expect(0)
+        compare_with_baseline(lab, "pve1", "of a standalone node", {"check": 0.2, "verify": 0.3})
+
+
+def bench_cluster() -> None:
+    """Measures the first `pvegen run apply` of three nodes that have the installer's bridge, and then one member."""
+    text = re.sub(r"(?m)^(nic|gateway) = .*\n", "", description(real.get_target(), 3)) + OBJECTS
+    with Lab(text) as lab, tempfile.TemporaryDirectory() as folder:
+        workstation = SSHWorkstation(lab, Path(folder), lambda number: f"10.0.0.{10 + number}")
+        for node in lab.node.values():
+            log_calls(node, "pvecm", "pvesh", "pvesm", "pveum")
+            node.until_settled(300)
+        lines = time_output_lines(workstation, "run", "apply", "--verbose")
+        calls = [call for node in lab.node.values() for call in read_calls(node)]
+        changes = [(seconds, words) for seconds, words in calls if words[1] not in _QUERIES]
+        total, bare = sum(seconds for seconds, _ in lines), sum(seconds for seconds, _ in changes)
+        note = f"{total:.1f} s to {bare:.1f} s in the {len(changes)} Proxmox commands that make its changes"
+        print_ratio("first run apply of three nodes", total, bare, 1.5, note)
+        print("   Proxmox commands:", *(f"{seconds:8.1f} s  {' '.join(words)}" for seconds, words in calls), sep="\n")
+        slow = [f"{seconds:8.1f} s  {line[:110]}" for seconds, line in lines if seconds > total / 200]
+        print("   The longest waits, each with the line of output that ended it:", *slow, sep="\n", flush=True)
+        lab.until_whole()
+        compare_with_baseline(lab, "pve2", "of a member", {"check": 0.2, "verify": 0.3})
+
+
+def time_output_lines(workstation: SSHWorkstation, *arguments: str) -> list[tuple[float, str]]:
+    """Runs pvegen, and returns each line of its output with the seconds since the previous one."""
+    lines, previous = [], time.monotonic()
+    with workstation.begin(*arguments) as process:
+        for line in process.stdout or ():
+            now = time.monotonic()
+            lines.append((now - previous, line.rstrip()))
+            previous = now
+    if process.returncode:
+        sys.exit("\n".join(line for _, line in lines))
+    return lines
+
+
+def bench_ceph() -> None:
+    """Measures verify on a node with a monitor, a manager and an OSD, and counts its calls of `ceph`."""
+    # One OSD cannot hold the copies of a pool, and verify would fail on that.
+    text = describe_ceph(["pve1"], ["pve1"], 1).replace('pools = ["guests"]\n', "")
+    with CephLab(text) as lab:
+        lab.apply("pve1").expect(0)
+        compare_with_baseline(lab, "pve1", "with Ceph", {"verify": 0.5})
+        log_calls(lab.node["pve1"], "ceph")
+        for script in ("pve1.sh", "baseline.sh"):
+            lab.node["pve1"].run(["sh", f"/root/{script}", "verify"], timeout=400).check()
+            print(f"   calls of ceph by {script}: {len(read_calls(lab.node['pve1']))}")
+
+
+def main() -> None:
+    benches = {"node": bench_node, "cluster": bench_cluster, "ceph": bench_ceph}
+    chosen = sys.argv[1:] or list(benches)
+    if unknown := set(chosen) - set(benches):
+        sys.exit(f"Unknown benchmark: {', '.join(sorted(unknown))}. Choose from: {', '.join(benches)}")
+    if not real.is_real():
+        sys.exit(f'{real.VARIABLE} is not set. See "Real Proxmox VE" in docs/lab.md.')
+    for name in chosen:
+        benches[name]()
+
+
+if __name__ == "__main__":
+    main()
