@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6326be877e084a2b073a83b4fde27f24f530d5fc26e8a4d4740712b7aae53d2b'
+digest='091d04f7a5ecd9d0b57222113437284f61d04bee349fd9cb8910dc88d6c290f3'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1244,7 +1244,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 032be34886f1d87a5a9bc569231535eadd127a8e3cf4b49e93914127b3fb7e58
+# RUNTIME 0.5.0 ifupdown2 2c4b4124c37eff2a0a70b669d624fce74a0f553167c8240d2ab3be5a047fb3d1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4323,7 +4323,7 @@ list_member_majors() {
 report_upgrade() {
     [ "$phase" = need ] && is_upgrade_under_way || return 1
     if [ "$call" = verify ] && [ -n "$(find /etc/pve/pvegen-upgrade -mmin +10080)" ]; then
-        need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+        need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'To see which nodes are left: sh update.sh. Upgrade or remove them, then run apply with the new scripts.'
     fi
     if "$@"; then
         note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'

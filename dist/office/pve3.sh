@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='eb005e4415ec68078995b4e27e82a4d2694d0d9374898b5670f1382fae5ef965'
+digest='9985a019d2ff13878e8749956a97d2f989cdf543bc5b10d63e2758d92b00901a'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1571,7 +1571,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 032be34886f1d87a5a9bc569231535eadd127a8e3cf4b49e93914127b3fb7e58
+# RUNTIME 0.5.0 ifupdown2 2c4b4124c37eff2a0a70b669d624fce74a0f553167c8240d2ab3be5a047fb3d1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4650,7 +4650,7 @@ list_member_majors() {
 report_upgrade() {
     [ "$phase" = need ] && is_upgrade_under_way || return 1
     if [ "$call" = verify ] && [ -n "$(find /etc/pve/pvegen-upgrade -mmin +10080)" ]; then
-        need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+        need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'To see which nodes are left: sh update.sh. Upgrade or remove them, then run apply with the new scripts.'
     fi
     if "$@"; then
         note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'

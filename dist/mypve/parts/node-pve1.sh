@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dbdfe0f522e8b964e80e4591bd854b477e6c10a831dcd467998a42e52044083d'
+digest='2f64aa230d2826572f5c801a2a97b0abf152de9b64dc7640794a101d859194ed'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bef7d5452f68f278e3331a1861c820defb44ea48a91b8368973b6a51b19490af'
+digest='55f60bd3515b73d2c79dbdf32c6a5dc1cfd34ef770d585fdeae1ab30bc5160fa'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6326be877e084a2b073a83b4fde27f24f530d5fc26e8a4d4740712b7aae53d2b'
+digest='091d04f7a5ecd9d0b57222113437284f61d04bee349fd9cb8910dc88d6c290f3'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c7b1505b3468c2543a256fdc7008ca0d94f764dfdcb85b4bb50a59b594f79c77'
+digest='dc6907248b2571b98d49cdf4c72a8aa1fd5c7fb839983f770d42314b5d063a5a'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

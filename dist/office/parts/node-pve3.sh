@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='eb005e4415ec68078995b4e27e82a4d2694d0d9374898b5670f1382fae5ef965'
+digest='9985a019d2ff13878e8749956a97d2f989cdf543bc5b10d63e2758d92b00901a'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

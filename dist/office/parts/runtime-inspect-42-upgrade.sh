@@ -29,7 +29,7 @@ list_member_majors() {
 report_upgrade() {
     [ "$phase" = need ] && is_upgrade_under_way || return 1
     if [ "$call" = verify ] && [ -n "$(find /etc/pve/pvegen-upgrade -mmin +10080)" ]; then
-        need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+        need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'To see which nodes are left: sh update.sh. Upgrade or remove them, then run apply with the new scripts.'
     fi
     if "$@"; then
         note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'

@@ -29,7 +29,7 @@ list_member_majors() {
 report_upgrade() {
     [ "$phase" = need ] && is_upgrade_under_way || return 1
     if [ "$call" = verify ] && [ -n "$(find /etc/pve/pvegen-upgrade -mmin +10080)" ]; then
-        need_failed {{ fault("upgrade.overdue") }} {{ m("upgrade.other_release_do") }}
+        need_failed {{ fault("upgrade.overdue") }} {{ m("upgrade.overdue_do") }}
     fi
     if "$@"; then
         note "also: "{{ m("upgrade.notice") }}' '{{ m("upgrade.other_release_do") }}
