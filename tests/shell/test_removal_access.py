@@ -71,10 +71,7 @@ def test_a_user_without_groups_is_in_none_and_keeps_the_described_ones(cluster: 
     cluster.write({"user.cfg": format_users("anna@pve", "bob@pve") + "group:a:anna@pve,bob@pve::\ngroup:b:bob@pve::\n"})
     groups = '[[group]]\nname = "a"\n[[group]]\nname = "b"\n'
     found = cluster.decide(["group"], groups + DESCRIBED_ANNA + '[[user]]\nname = "bob@pve"\ngroups = ["b"]\n')
-    assert found and {name: one.get("remaining") for name, one in found.items()} == {
-        "member/a:anna@pve": [""],
-        "member/a:bob@pve": ["b"],
-    }
+    assert list(list_verdicts(found)) == ["member/a:anna@pve", "member/a:bob@pve"]
 
 
 def test_built_in_objects_stay_but_the_tokens_of_root_do_not(cluster: Cluster) -> None:
@@ -236,6 +233,25 @@ def test_a_departing_user_is_restricted_until_it_is_gone(cluster: Cluster) -> No
     found = cluster.write({"user.cfg": text}).decide()
     assert found and list(found) == ["acl//:anna@pve:PVEAdmin", "user/anna@pve", "acl//vms:anna@pve:NoAccess"]
     assert not any(one.get("gains", "unblocks") for one in found.values())
+
+
+def test_restrictions_that_grant_access_only_together_outlast_their_user(cluster: Cluster) -> None:
+    text = format_users("anna@pve") + "acl:1:/vms:anna@pve:PVEAuditor,PVEVMUser:\nacl:1:/:anna@pve:PVEAdmin:\n"
+    assert list(list_verdicts(cluster.write({"user.cfg": text}).decide()))[-2:] == [
+        "user/anna@pve",
+        "acl//vms:anna@pve:PVEVMUser",
+    ]
+
+
+def test_members_share_a_result_only_if_their_groups_and_permissions_are_equal(cluster: Cluster) -> None:
+    names = [f"{name}@pve" for name in "abcd"]
+    text = format_users(*names) + f"group:jail:{','.join(names)}::\ngroup:ops:a@pve,b@pve,c@pve::\n"
+    text += "acl:1:/:@ops:PVEAdmin:\nacl:1:/vms:@jail,c@pve:PVEAuditor:\n"
+    found = cluster.write({"user.cfg": text}).decide(["acl"], excepted=["acl//:*", "acl//vms:c@pve:PVEAuditor"])
+    assert found and found["acl//vms:@jail:PVEAuditor"].get("gains") == [
+        "user/a@pve /vms PVEAdmin",
+        "user/b@pve /vms PVEAdmin",
+    ]
 
 
 # --- What is not understood

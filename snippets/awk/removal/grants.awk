@@ -2,7 +2,7 @@
 # those of its groups, and NoAccess cancels all others (roles in PVE::AccessControl).
 #
 # With IsAfterAll, a removal is judged as if it were the last one. That result does not change while a plan is applied.
-# Otherwise it is judged as if it were the next one.
+# Otherwise it is judged as if it followed those that have been printed.
 
 function index_permissions(    i, name, holder) {
     for (i = 1; i <= NameCount; i++) {
@@ -19,38 +19,89 @@ function index_permissions(    i, name, holder) {
     }
 }
 
+# Makes the following removals be judged without this object, because one decision covers a whole batch.
+function assume_removed(name) {
+    IsRemovedEarlier[name] = 1
+    if (name ~ /^member\//) split("", TypicalMembers)
+}
+
 # Returns the lines "gains SUBJECT PATH ROLES" and "unblocks SUBJECT PATH" for the removal of an object.
 function list_grants(name, is_after_all,    names, count, i, found) {
     IsAfterAll = is_after_all
     if (name ~ /^acl\//) return list_permission_grants(name)
-    count = split(name ~ /^member\// ? PermissionsOf[Object[name, "group"]] : Parts[name], names, " ")
-    for (i = 1; i <= count; i++) {
-        if (name ~ /^member\//) found = found compare_roles(Object[name, "user"], names[i], name)
-        else if (name !~ /^storage\// && names[i] ~ /^acl\// && !(names[i] in IsUndescribed))
-            found = found list_permission_grants(names[i])
-    }
+    if (name ~ /^member\//) return list_subject_grants(Object[name, "user"], Object[name, "group"], name)
+    count = name ~ /^storage\// ? 0 : split(Parts[name], names, " ")
+    for (i = 1; i <= count; i++)
+        if (names[i] ~ /^acl\// && !(names[i] in IsUndescribed)) found = found list_permission_grants(names[i])
     return found
 }
 
-function list_permission_grants(permission,    holder, subjects, count, i, found) {
+function list_permission_grants(permission,    holder) {
     holder = Object[permission, "holder"]
-    count = split(holder ~ /^group\// ? Members[holder] : holder, subjects, " ")
-    for (i = 1; i <= count; i++) found = found compare_roles(subjects[i], permission, permission)
+    if (holder !~ /^group\//) return list_subject_grants(holder, permission, permission)
+    if (list_grants_of(list_typical_members(holder), permission) == "") return ""
+    return list_grants_of(Members[holder] "", permission)
+}
+
+function list_grants_of(list, permission,    subjects, count, i, found) {
+    count = split(list, subjects, " ")
+    for (i = 1; i <= count; i++) found = found list_subject_grants(subjects[i], permission, permission)
     return found
 }
 
-# Compares the roles of a user or token with and without a permission, which it loses with the object REMOVED.
-function compare_roles(subject, permission, removed,    path, gained) {
-    if (subject == "user/root@pam" || IsAfterAll && is_going(subject)) return ""
-    Removed = removed
+# Returns one member of the group for each profile.
+function list_typical_members(group,    members, count, i, profile, is_seen, found) {
+    if ((IsAfterAll, group) in TypicalMembers) return TypicalMembers[IsAfterAll, group]
+    count = split(Members[group], members, " ")
+    for (i = 1; i <= count; i++) {
+        if (is_unaffected(members[i])) continue
+        profile = get_profile(members[i])
+        if (!(profile in is_seen)) found = found " " members[i]
+        is_seen[profile] = 1
+    }
+    TypicalMembers[IsAfterAll, group] = found ""
+    return found ""
+}
+
+function is_unaffected(subject) {
+    return subject == "user/root@pam" || IsAfterAll && is_going(subject)
+}
+
+# Returns the lines for a user or token that loses a permission or a group with the object REMOVED. They are computed
+# once for all subjects with the same profile.
+function list_subject_grants(subject, lost, removed,    key, parts, count, i, found) {
+    if (is_unaffected(subject)) return ""
+    key = IsAfterAll SUBSEP lost SUBSEP get_profile(subject)
+    if (!(key in Grants)) {
+        Removed = removed
+        Grants[key] = ""
+        count = split(lost ~ /^group\// ? PermissionsOf[lost] : lost, parts, " ")
+        for (i = 1; i <= count; i++) Grants[key] = Grants[key] compare_roles(subject, parts[i])
+    }
+    count = split(Grants[key], parts, "\t")
+    for (i = 1; i <= count; i++) found = found (i > 1 ? subject : "") parts[i]
+    return found
+}
+
+# Returns a text that is equal for subjects with the same groups and no permissions of their own.
+function get_profile(subject,    memberships, count, i, profile) {
+    Removed = ""
+    profile = PermissionsOf[subject] == "" ? "" : subject
+    count = split(Memberships[subject], memberships, " ")
+    for (i = 1; i <= count; i++) profile = profile " " is_in_effect(memberships[i]) Object[memberships[i], "group"]
+    return profile
+}
+
+# Compares the roles of a user or token with and without a permission. A tab stands for the subject in the result.
+function compare_roles(subject, permission,    path, gained) {
     path = Object[permission, "path"]
-    if (Object[permission, "role"] == "NoAccess") return "unblocks " subject " " path "\n"
+    if (Object[permission, "role"] == "NoAccess") return "unblocks \t " path "\n"
     gained = list_gained_roles(subject, permission, path)
     if (gained == "") {
         sub(/\/?$/, "/*", path)
         gained = list_gained_roles(subject, permission, path)
     }
-    return gained == "" ? "" : "gains " subject " " path " " gained "\n"
+    return gained == "" ? "" : "gains \t " path " " gained "\n"
 }
 
 function list_gained_roles(subject, permission, path,    before, after, roles, count, i, gained) {
@@ -86,7 +137,7 @@ function add_roles(roles, holder, level, path, extra, is_held,    permissions, c
 }
 
 function is_in_effect(name) {
-    return name != Removed && !(IsAfterAll && is_going(name))
+    return name != Removed && !(IsAfterAll ? is_going(name) : name in IsRemovedEarlier)
 }
 
 function get_parent(path) {

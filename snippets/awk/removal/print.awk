@@ -3,7 +3,6 @@
 #   with TEXT                   what is deleted with it
 #   gains, unblocks             see grants.awk
 #   run WORD...                 the commands that remove it
-#   remaining GROUP,GROUP...    the value for the word <GROUPS> in such a command
 #   object VERDICT NAME CAUSE   see verdicts.awk
 # If the input is incomplete or not understood, it prints only the reason, and exits with 1.
 
@@ -44,7 +43,10 @@ function print_object(name) {
     print_options(name)
     print_parts(name)
     printf "%s", list_grants(name, 1)
-    if (Verdict[name] == "remove") print_commands(name)
+    if (Verdict[name] == "remove") {
+        print_commands(name)
+        assume_removed(name)
+    }
     print "object", Verdict[name], name, Cause[name]
 }
 
@@ -99,7 +101,6 @@ function print_commands(name,    kind, command, emptying) {
         print "run", emptying, "--storage", Present[name, "storage"], "--delete 1"
     }
     print "run", command
-    if (kind == "member") print "remaining", list_other_groups(name)
 }
 
 function fill_placeholders(text, name,    done, key) {
@@ -120,11 +121,4 @@ function get_placeholder(name, key,    holder) {
     if (key == "holders") return substr(holder, 1, index(holder, "/") - 1) "s"
     if (key == "holder") return substr(holder, index(holder, "/") + 1)
     return key == "vnet" ? Present[name, key] : Object[name, key]
-}
-
-function list_other_groups(membership,    names, count, i, found) {
-    count = split(Memberships[Object[membership, "user"]], names, " ")
-    for (i = 1; i <= count; i++)
-        if (names[i] != membership && names[i] in Exists) found = found "," substr(Object[names[i], "group"], 7)
-    return substr(found, 2)
 }

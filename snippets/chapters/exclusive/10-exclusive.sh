@@ -46,27 +46,33 @@ refuse_object_in_use() {
         {{ m("exclusive.in_use_do", thing=v("$removal_name")) }}
 }
 
-# remove_planned_objects: removes the objects that the plan names. It decides again after each one, so that every guard
-# sees the present state. Fails at the first object that is still there afterwards.
+# remove_planned_objects: removes the objects that the plan names, in batches. It decides again after each batch, so that
+# the guards see the present state. Fails if an object of a batch is still there afterwards.
 remove_planned_objects() {
     while removals_before=$(list_removals remove) && [ -n "$removals_before" ]; do
-        stop_without_quorum
-        next_removal=${removals_before%%"$line_break"*}
-        for_each_removal remove_next_object
+        removal_batch='' is_batch_over=''
+        for_each_removal remove_in_batch
         find_removals || return 1
-        if list_remaining_objects | grep -q -x -F -e "$next_removal"; then
-            failed {{ fault("exclusive.not_removed", thing=v("$next_removal")) }} \
+        # A permission may have gone with its user or group.
+        for_each_line report_removed "$(printf '%s\n' "$removals_before" | select_objects gone)"
+        not_removed=$(printf '%s' "$removal_batch" | select_objects remaining | tail -n 1)
+        if [ -n "$not_removed" ]; then
+            failed {{ fault("exclusive.not_removed", thing=v("$not_removed")) }} \
                 said "$run_output" help {{ m("exclusive.not_removed_do") }}
             return 1
         fi
-        # A permission may have gone with its user or group.
-        for_each_line report_removed "$(printf '%s\n' "$removals_before" | drop_remaining_objects)"
     done
 }
 
-# remove_next_object: removes the current object if it is $next_removal.
-remove_next_object() {
-    if [ "$removal_name" = "$next_removal" ]; then request_removal; fi
+# remove_in_batch: removes the current object if it belongs to the batch. A batch is one object, or consecutive access
+# objects of one kind: there may be thousands of those, and no guest can start to use them.
+remove_in_batch() {
+    if [ "$removal_verdict" != remove ] || [ -n "$is_batch_over" ]; then return 0; fi
+    case $removal_batch in '' | "${removal_name%%/*}"/*) ;; *) is_batch_over=1 && return 0 ;; esac
+    case ${removal_name%%/*} in acl | member | token | user | group | role) ;; *) is_batch_over=1 ;; esac
+    removal_batch=$removal_batch$removal_name$line_break
+    stop_without_quorum
+    request_removal
 }
 
 # request_removal: handles the removal of the current object as a change.
@@ -74,10 +80,10 @@ request_removal() {
     irreversible differs "$removal_name" {{ m("exclusive.remove") }} "$removal_options$removal_effects" remove_object
 }
 
-# drop_remaining_objects <NAMES: prints the names of the objects that are gone.
-drop_remaining_objects() {
+# select_objects gone|remaining <NAMES: prints the names of the objects that are in this state.
+select_objects() {
     { list_remaining_objects | sed 's/^/listed /' && cat; } |
-        awk 'NF == 2 { is_listed[$2]; next } !($0 in is_listed)'
+        awk -v state="$1" 'NF == 2 { is_listed[$2]; next } ($0 in is_listed) == (state == "remaining")'
 }
 
 # report_removed NAME: reports a completed removal.

@@ -85,18 +85,17 @@ list_remaining_objects() {
 
 # for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
 for_each_removal() {
-    removal_options='' removal_effects='' removal_commands='' removal_groups=''
+    removal_options='' removal_effects='' removal_commands=''
     while read -r removal_field removal_text; do
         case $removal_field in
             option) removal_options=$removal_options-$removal_text$line_break ;;
             with) removal_effects="${removal_effects}with $removal_text$line_break" ;;
             gains | unblocks) with_words "$removal_text" add_grant "$removal_field" ;;
             run) removal_commands=${removal_commands:+$removal_commands$line_break}$removal_text ;;
-            remaining) removal_groups=$removal_text ;;
             object)
                 with_words "$removal_text" set_current_removal
                 "$1" </dev/null
-                removal_options='' removal_effects='' removal_commands='' removal_groups=''
+                removal_options='' removal_effects='' removal_commands=''
                 ;;
         esac
     done <<END

@@ -11,8 +11,25 @@ remove_object() {
     differs_how='' differs_shown=''
 }
 
-# run_removal_command COMMAND: runs one command of a removal. A user's other groups may have changed since the plan.
+# run_removal_command COMMAND: runs one command of a removal. A failure ends the batch, because the later removals may
+# depend on this one.
 run_removal_command() {
-    case $1 in *' <GROUPS>') set -- "${1%<GROUPS>}$removal_groups" ;; esac
-    with_words "$1" run "$removal_name" in_utf8
+    case $1 in *' <GROUPS>')
+        other_groups=$(list_other_groups "${removal_name#member/}") || { is_batch_over=1 && return 0; }
+        set -- "${1%<GROUPS>}$other_groups"
+        ;;
+    esac
+    with_words "$1" run "$removal_name" in_utf8 || is_batch_over=1
+}
+
+# list_other_groups GROUP:USER: prints the user's other groups, separated by commas. They are read now, because an
+# outdated list would restore a membership that has just been removed.
+list_other_groups() {
+    account_values=$(cluster_values user) && pmxcfs_is_up || return 1
+    printf '%s\n' "$account_values" | awk -v group="group/${1%%:*}" -v user="${1#*:}" '
+        $1 ~ /^group\// && $1 != group && $2 == "members" {
+            gsub(/[,;]/, " ")
+            if (index($0 " ", " " user " ")) found = found "," substr($1, 7)
+        }
+        END { print substr(found, 2) }'
 }

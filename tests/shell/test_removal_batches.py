@@ -1,0 +1,61 @@
+"""`apply --plan` decides once for a batch of access objects, and again after each other object."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+from helpers.runtime_support import read_chapters
+
+# The folder "left" has the records of the undescribed objects, and "groups" has one file of members for each group.
+MOCKS = """
+line_break='
+'
+find_removals() { echo decide; removals=$(cat /dev/null $(find left -type f | sort)); }
+cluster_values() { for name in $(ls groups); do echo "group/$name members $(cat "groups/$name")"; done; }
+for_each_line() { for line in $(printf '%s\\n' "$2" | tr ' ' '|'); do "$1" "$(echo "$line" | tr '|' ' ')"; done; }
+request_removal() { for_each_line run_removal_command "$removal_commands"; }
+run() {
+    echo "$1${5:+ }${5:-}"
+    if [ "$1" = "$refused" ]; then return 1; fi
+    rm "left/$4"
+    case $1 in member/*) name=${1#*/} && : >"groups/${name%:*}" ;; esac
+}
+failed() { echo "failed $2"; }
+pmxcfs_is_up() { :; }
+stop_without_quorum() { :; }
+changed() { :; }
+find_removals && remove_planned_objects
+"""
+
+
+def remove(folder: Path, *names: str, refused: str = "") -> list[str]:
+    """Remove the objects, and return the decisions and removals in their order. The user is in the groups a, b and c."""
+    (folder / "left").mkdir()
+    (folder / "groups").mkdir()
+    for group in "abc":
+        (folder / "groups" / group).write_text("x@pve")
+    for number, name in enumerate(names):
+        groups = " <GROUPS>" if name.startswith("member/") else ""
+        (folder / "left" / str(number)).write_text(f"run delete {number}{groups}\nobject remove {name}\n")
+    script = f"{read_chapters('exclusive')}\nrefused={refused}\n{MOCKS}"
+    done = subprocess.run(["sh", "-s"], input=script, cwd=folder, capture_output=True, text=True, check=False)
+    assert done.stderr == ""
+    return done.stdout.splitlines()
+
+
+def test_only_access_objects_of_one_kind_share_a_decision(tmp_path: Path) -> None:
+    assert remove(tmp_path, "acl/a", "acl/b", "user/a", "user/b", "acl/c", "storage/a", "storage/b") == [
+        "decide", "acl/a", "acl/b", "decide", "user/a", "user/b", "decide", "acl/c",
+        "decide", "storage/a", "decide", "storage/b", "decide",
+    ]  # fmt: skip
+
+
+def test_a_batch_does_not_restore_a_membership_that_it_has_removed(tmp_path: Path) -> None:
+    assert remove(tmp_path, "member/a:x@pve", "member/b:x@pve")[1:3] == ["member/a:x@pve b,c", "member/b:x@pve c"]
+
+
+def test_a_failed_command_ends_its_batch(tmp_path: Path) -> None:
+    *steps, failure = remove(tmp_path, "user/a", "user/b", "user/c", refused="user/b")
+    assert steps == ["decide", "user/a", "user/b", "decide"]
+    assert failure.startswith("failed exclusive.not_removed") and "user/b" in failure
