@@ -35,6 +35,8 @@ def _list_lines(dropped: Sequence[DroppedObject], quote: Callable[[str], str]) -
         if names := [one.name for one in dropped if one.fate == fate]:
             yield 0, _format(fate)
             yield from ((1, quote(name)) for name in names)
+        if fate == "removed" and any((one.kind, one.fate) == ("sync", fate) for one in dropped):
+            yield 0, _format("after_sync")
     if staying := [one for one in dropped if one.fate == "stays"]:
         yield 0, _format("stays")
         for one in staying:

@@ -2,31 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
 from pvegen.describe.derivation.cluster_objects import (
     is_excepted,
+    is_from_directory,
     is_protected,
     is_removed_if_undescribed,
     list_cluster_objects,
 )
 from pvegen.describe.derivation.views import View
+from pvegen.describe.model.description import Description
 from pvegen.plan.firewall import list_management_networks
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
 from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
+from pvegen.pve.text import escape_non_ascii
 from pvegen.pve.versions import target_lacks_feature
+from pvegen.review.variants import copy_with_value
 from pvegen.targets import get_builtin_targets
 
 MANAGEMENT = "management"
 """The kind of an entry in the firewall's management IP set. No table can make these entries exclusive."""
+MEMBER = "member"
+"""The kind of a user's membership in a group. It belongs to the table `group`."""
 
 
 class DroppedObject(NamedTuple):
     """An object that only the old description has.
 
-    - `kind`: a name from removal.toml, or MANAGEMENT.
+    - `kind`: a name from removal.toml, MEMBER or MANAGEMENT.
     - `name`: its name in plans.
     - `fate`: "removed" by the next plan; "stays" until it is removed manually; or "excepted", which stays on purpose.
     - `command`: removes it; empty if only the node knows the command.
@@ -48,13 +54,15 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
     # Unless permissions are exclusive, any apply revokes the other roles of a holder that keeps a role on the path.
     needs_plan = "acl" in new.description.exclusive.tables
     holders = {one.id.rpartition(":")[0] for one in kept if one.kind.name == "acl" and not needs_plan}
+    description = _keep_directories(old.description, new.description)
     dropped = [
-        _decide_fate(one, new, names)
+        _decide_fate(one, new, description, names)
         for one in list_cluster_objects(old)
         if one.name not in names and not one.is_built_in and not _is_converted_by_upgrade(one, new)
         if one.kind.name != "acl" or one.id.rpartition(":")[0] not in holders
     ]
-    return [*dropped, *_list_dropped_management_networks(old, new)]
+    memberships = _list_dropped_memberships(old.description, description, dropped)
+    return [*memberships, *dropped, *_list_dropped_management_networks(old, new)]
 
 
 def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
@@ -65,8 +73,42 @@ def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
     return _lacks_feature(new, collection.since, collection.until[0])
 
 
-def _decide_fate(one: ClusterObject, new: View, described: set[str]) -> DroppedObject:
-    description = new.description
+def _keep_directories(old: Description, new: Description) -> Description:
+    """Return the new description with the old realms added, because the next plan still finds their settings.
+
+    A dropped sync job or option protects the realm's accounts while it exists. Only `autocreate = false` ends that.
+    """
+    disabled = {realm.name for realm in new.realm if realm.autocreate is False}
+    realms = [copy_with_value(one, ("autocreate",), False) if one.name in disabled else one for one in old.realm]
+    merged: Description = copy_with_value(new, ("realm",), (*new.realm, *realms))
+    return merged
+
+
+def _list_dropped_memberships(
+    old: Description, new: Description, dropped: Sequence[DroppedObject]
+) -> Iterator[DroppedObject]:
+    """Yield the groups that remaining users no longer list, unless any apply takes them out."""
+    kinds, tables = load_removal_kinds(), new.exclusive.tables
+    old_groups = {user.name: user.groups or () for user in old.user}
+    removed = {one.name for one in dropped if one.fate == "removed"}
+    for user in (user for user in new.user if user.groups is None or "group" in tables):
+        kept = user.groups or ()
+        for name in (name for name in old_groups.get(user.name, ()) if name not in kept):
+            account, group = ClusterObject(kinds["user"], user.name), ClusterObject(kinds["group"], name)
+            member = f"{name}:{user.name}"
+            command = ("pveum", "usermod", user.name, "--groups", ",".join(kept))
+            found = DroppedObject(MEMBER, member, f"{MEMBER}/{escape_non_ascii(member)}", "stays", command)
+            if is_excepted(account, new) or is_excepted(group, new):
+                yield found._replace(fate="excepted")
+            elif group.name not in removed and (account.is_built_in or is_from_directory(group, new)):
+                yield found
+            elif "group" in tables:
+                yield found._replace(fate="removed")
+            else:
+                yield found._replace(exclusive_tables=(*tables, "group"))
+
+
+def _decide_fate(one: ClusterObject, new: View, description: Description, described: set[str]) -> DroppedObject:
     found = DroppedObject(one.kind.name, one.id, one.name, "stays", one.removal_command)
     if is_excepted(one, description):
         return found._replace(fate="excepted")

@@ -31,7 +31,7 @@ def correct_removal_steps(
         steps = [step._replace(risk="left") if _makes_changes(step, edit) else step for step in steps]
     # This step's other changes only tell it what is described.
     steps = [step._replace(risk="harmless") if step.step == _STEP else step for step in steps]
-    if "removed" in fates or _widens_exclusive(edit) or _ends_membership(edit):
+    if "removed" in fates or _widens_exclusive(edit):
         steps = [step for step in steps if (step.node, step.step) != (first, _STEP)]
         if fates <= {"removed"}:
             steps = [step._replace(risk="harmless") if step.risk == "left" else step for step in steps]
@@ -77,13 +77,6 @@ def _widens_exclusive(edit: Edit) -> bool:
     return edit.path == ("exclusive", "except") and bool(
         edit.new.description.exclusive.tables and set(edit.was) - set(edit.now)
     )
-
-
-def _ends_membership(edit: Edit) -> bool:
-    """Returns whether the edit takes a user out of an exclusive group."""
-    if edit.path[::2] != ("user", "groups") or "group" not in edit.new.description.exclusive.tables:
-        return False
-    return bool(set(edit.was or ()) - set(edit.now or ()))
 
 
 def _loses_last_token(dropped: DroppedObject, new: Description) -> bool:

@@ -25,6 +25,12 @@ from pvegen.plan.access import plan_access_control_step
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.runbook.change import render_change_runbook
 
+UNSYNCED = SYNCED.replace('sync_time = "04:00"\n', "")
+CLAIMING = '[[realm]]\nname = "sso"\ntype = "openid"\nissuer_url = "https://sso.example.org"\nclient_id = "pve"\n'
+CLAIMING += 'groups_claim = "groups"\n'
+OPS = '[[group]]\nname = "ops"\n'
+MEMBER = OPS + BEN + 'groups = ["ops"]\n'
+
 
 @pytest.mark.parametrize(
     ("old", "new", "fates"),
@@ -47,6 +53,22 @@ from pvegen.runbook.change import render_change_runbook
         (BEN + ACL, BEN + ONE_ROLE, {}),
         (BEN + ACL, BEN + ONE_ROLE + declare_exclusive("acl"), {"acl//:ben@pve:PVEAdmin": "removed"}),
         (SYNCED + '[[user]]\nname = "eva@corp"\n', SYNCED + declare_exclusive("user"), {"user/eva@corp": "stays"}),
+        # The next plan still finds the sync job, which protects the realm's users.
+        (
+            SYNCED + '[[user]]\nname = "eva@corp"\n',
+            UNSYNCED + declare_exclusive("user", "realm"),
+            {"user/eva@corp": "stays", "sync/sync-corp": "removed"},
+        ),
+        (SYNCED, UNSYNCED + declare_exclusive("realm", exceptions=("realm/corp",)), {"sync/sync-corp": "excepted"}),
+        (
+            CLAIMING + '[[user]]\nname = "eva@sso"\n[[group]]\nname = "dev-sso"\n',
+            CLAIMING + declare_exclusive("user", "group"),
+            {"user/eva@sso": "removed", "group/dev-sso": "stays"},
+        ),
+        (MEMBER, OPS + BEN, {"member/ops:ben@pve": "stays"}),
+        (MEMBER, OPS + BEN + "groups = []\n", {}),
+        (MEMBER, OPS + BEN + "groups = []\n" + declare_exclusive("group"), {"member/ops:ben@pve": "removed"}),
+        (MEMBER, OPS + BEN + declare_exclusive("group", exceptions=("group/ops",)), {"member/ops:ben@pve": "excepted"}),
         ('[[user]]\nname = "root@pam"\n[[storage]]\nid = "local"\ntype = "dir"\n', "", {}),
         (FIREWALL, FIREWALL.replace(', "10.9.0.0/24"', ""), {"ipset/management/10.9.0.0/24": "stays"}),
     ],

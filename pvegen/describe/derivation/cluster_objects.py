@@ -24,6 +24,10 @@ def list_cluster_objects(view: View) -> list[ClusterObject]:
 
 def _list_objects(view: View, kind: RemovalKind) -> Iterator[ClusterObject]:
     collection = load_cluster_object_kinds().get(kind.name)
+    if kind.name == "sync":
+        realms = (realm.name for realm in view.description.realm if realm.sync_time)
+        yield from (ClusterObject(kind, f"sync-{name.replace('.', '-')}", {"realm": name}) for name in realms)
+        return
     if collection is None:
         yield from (ClusterObject(kind, name) for name in _list_ids(view, kind.name))
         return
@@ -47,8 +51,6 @@ def _list_ids(view: View, kind: str) -> list[str]:
         ]
     if kind == "token":
         return [f"{token.user}!{token.name}" for token in description.token]
-    if kind == "sync":
-        return [f"sync-{realm.name.replace('.', '-')}" for realm in description.realm if realm.sync_time]
     if kind == "storage":
         return [*(storage.id for storage in description.storage), *find_pool_storages(view)]
     if kind == "backup":
@@ -81,8 +83,10 @@ def is_protected(one: ClusterObject, description: Description) -> bool:
 
 
 def is_excepted(one: ClusterObject, description: Description) -> bool:
-    """Return whether `except` names the object, or the user to whom a token or permission belongs."""
+    """Return whether `except` names the object, the user of a token or permission, or the realm of a sync job."""
     names = [one.name]
+    if "realm" in one.fields:
+        names.append(ClusterObject(load_removal_kinds()["realm"], one.fields["realm"]).name)
     if one.kind.name in ("token", "acl"):
         holder = one.id.split(":")[1] if one.kind.name == "acl" else one.id
         user, _, realm = holder.rpartition("@")
