@@ -105,9 +105,9 @@ def test_change_script_removes_tokens_and_nested_pools_but_no_permissions() -> N
     files = render_runbook(BEN + TOKEN + ONE_ROLE + POOLS, BEN)
     steps = [line.partition(" gone user.cfg ")[2] for line in files["change.sh"].splitlines() if "    step " in line]
     assert [step for step in steps if step] == [
-        "'token:ben@pve!ci:.*' pveum user token remove ben@pve ci",
-        "'pool:web/shop:.*' pvesh delete /pools --poolid web/shop",
-        "'pool:web:.*' pvesh delete /pools/web",
+        "'token:ben@pve!ci' pveum user token remove ben@pve ci",
+        "pool:web/shop pvesh delete /pools --poolid web/shop",
+        "pool:web pvesh delete /pools/web",
     ]
     assert "acldel" not in files["change.sh"] and "pveum acldel / --users ben@pve" in files["CHANGE.md"]
 

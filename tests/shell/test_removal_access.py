@@ -155,6 +155,12 @@ def test_a_sync_job_stays_while_its_realm_describes_one_or_is_excepted(cluster: 
     assert cluster.decide(["user", "realm"], excepted=["realm/corp"]) == {}
 
 
+def test_the_plan_that_removes_a_sync_job_does_not_remove_its_users(cluster: Cluster) -> None:
+    cluster.write({"user.cfg": format_users("ivan@corp"), "domains.cfg": CORP})
+    found = cluster.decide(["user", "realm"], DESCRIBED_CORP, planned=["sync/job1"])
+    assert list_verdicts(found) == {"user/ivan@corp": "unplanned"}
+
+
 def test_a_sync_that_is_only_described_protects_users_too(cluster: Cluster) -> None:
     cluster.write({"user.cfg": format_users("ivan@corp"), "domains.cfg": CORP})
     assert list_verdicts(cluster.decide(described=DESCRIBED_CORP)) == {"user/ivan@corp": "remove"}
