@@ -217,11 +217,13 @@ def make_different_value(value: Any) -> Any:
     return ALTERNATIVE_VALUES.get(value, f"{value}x" if value else "1.2.3")
 
 
-def test_every_fact_affects_a_script(views: dict[tuple[str, str], View]) -> None:
+def test_every_fact_affects_a_script(views: dict[tuple[str, str], View], tmp_path: Path) -> None:
     """Changing any fact must change a script of some target. An unused fact does not belong in the target files."""
     left = {f"{section}.{key}" for section, keys in SHAPE.items() for key in keys} - FACTS_WITHOUT_SCRIPT_EFFECT
-    for name in TARGET_NAMES:
-        view = views["rich", name]
+    acme = 'acme.domains = ["pve3.example.org"]\n[[acme.account]]\nname = "default"\n'
+    with_acme = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + acme, tmp_path)
+    for view in [*(views["rich", name] for name in TARGET_NAMES), with_acme]:
+        name = view.description.cluster.target
         right = [script.text for script in render_target_scripts(view)]
         for fact in sorted(left):
             section, key = fact.split(".")
