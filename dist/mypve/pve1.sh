@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2f64aa230d2826572f5c801a2a97b0abf152de9b64dc7640794a101d859194ed'
+digest='32054c1ce0d6aea64f6c8a38bce1b32fb46591e7e557d29d405a4c6abe5d3649'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 67bde136f7bf66efab59094c10666d523313e25924b105a4905811edd3aafde9
+# RUNTIME 0.5.0 etcnet efcfd696a185e42d9ae50f23ea126611427890fb6a8137b15f80d5856535bfd0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8720,7 +8720,6 @@ print_configured_gateways() {
 #   corosync_qdevice  the address of the QDevice; "-" if it has none, and nothing without a QDevice
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
-# shellcheck disable=SC2034 # a script may not need all of them
 load_corosync_conf() {
     corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
     conf_path='' conf_node='' conf_rings='' conf_newline='
@@ -8754,6 +8753,8 @@ load_corosync_conf() {
             *) ;;
         esac
     done
+    # A script may not need these, and ShellCheck would report them as unused.
+    : "$corosync_cluster" "$corosync_qdevice"
 }
 
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dc6907248b2571b98d49cdf4c72a8aa1fd5c7fb839983f770d42314b5d063a5a'
+digest='309a66246a50eb6233c84f7261910e1f86dbd19c27eebafaec54fb7a706ef389'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1571,7 +1571,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 2c4b4124c37eff2a0a70b669d624fce74a0f553167c8240d2ab3be5a047fb3d1
+# RUNTIME 0.5.0 ifupdown2 ce6c569dcdcc36d8970973ff88e1c6e5345dacc13326b92166e87115202691d1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9791,7 +9791,6 @@ function refuse(text) {
 #   corosync_qdevice  the address of the QDevice; "-" if it has none, and nothing without a QDevice
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
-# shellcheck disable=SC2034 # a script may not need all of them
 load_corosync_conf() {
     corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
     conf_path='' conf_node='' conf_rings='' conf_newline='
@@ -9825,6 +9824,8 @@ load_corosync_conf() {
             *) ;;
         esac
     done
+    # A script may not need these, and ShellCheck would report them as unused.
+    : "$corosync_cluster" "$corosync_qdevice"
 }
 
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.

@@ -70,9 +70,8 @@ list_osd_map() {
         }'
 }
 
-# list_osd_tree [df]: prints "ID HOST CLASS up|down in|out ROOT SIZE USED" for each OSD below a host. An OSD without a
+# list_osd_tree df|'': prints "ID HOST CLASS up|down in|out ROOT SIZE USED" for each OSD below a host. An OSD without a
 # weight counts as out. SIZE and USED are in KiB; they need "df" and an active manager.
-# shellcheck disable=SC2120 # the argument is optional
 list_osd_tree() {
     query_ceph osd ${1:+"$1"} tree | awk "$awk_ceph_json"'
         Path[2] != "nodes" { next }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2f64aa230d2826572f5c801a2a97b0abf152de9b64dc7640794a101d859194ed'
+digest='32054c1ce0d6aea64f6c8a38bce1b32fb46591e7e557d29d405a4c6abe5d3649'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

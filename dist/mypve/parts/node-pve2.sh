@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='55f60bd3515b73d2c79dbdf32c6a5dc1cfd34ef770d585fdeae1ab30bc5160fa'
+digest='68d98e513580d6d5d121ed8dc0cadb1b07b9706eaca2a96ad3f620d9bedf2acc'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

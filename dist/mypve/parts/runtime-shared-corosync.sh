@@ -5,7 +5,6 @@
 #   corosync_qdevice  the address of the QDevice; "-" if it has none, and nothing without a QDevice
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
-# shellcheck disable=SC2034 # a script may not need all of them
 load_corosync_conf() {
     corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
     conf_path='' conf_node='' conf_rings='' conf_newline='
@@ -39,5 +38,7 @@ load_corosync_conf() {
             *) ;;
         esac
     done
+    # A script may not need these, and ShellCheck would report them as unused.
+    : "$corosync_cluster" "$corosync_qdevice"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='091d04f7a5ecd9d0b57222113437284f61d04bee349fd9cb8910dc88d6c290f3'
+digest='848edfdb351d96e578f1e4da4cd91345b2dd7b68701b38c26ca89c7c87ad355d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dc6907248b2571b98d49cdf4c72a8aa1fd5c7fb839983f770d42314b5d063a5a'
+digest='309a66246a50eb6233c84f7261910e1f86dbd19c27eebafaec54fb7a706ef389'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

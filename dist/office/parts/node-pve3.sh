@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9985a019d2ff13878e8749956a97d2f989cdf543bc5b10d63e2758d92b00901a'
+digest='ae819542deb3bac455dc360f0da14620e349ece3ea03323557a2e1b897b17f1b'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

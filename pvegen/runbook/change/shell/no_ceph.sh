@@ -3,7 +3,7 @@ export CEPH_CONF=/etc/pve/ceph.conf
 
 # list_ceph_layout: prints the records of the OSD tree after "tree", of the CRUSH rules after "rule", and of the OSD map.
 list_ceph_layout() {
-    list_osd_tree | sed 's/^/tree /'
+    list_osd_tree '' | sed 's/^/tree /'
     list_crush_rules | sed 's/^/rule /'
     list_osd_map
 }
