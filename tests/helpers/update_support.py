@@ -111,9 +111,11 @@ class ScriptedNode:
     def set_version(self, version: str, status: str = "ii ") -> None:
         """Set the version of pve-manager, and dpkg's status of one more package."""
         files = f'shift; for name; do cat "{self.root}/files/$name"; done'
+        # The real program prints a line break only if the format has one.
+        versions = f"*'Version}}\\n'*) echo {version} ;; *Version*) printf {version}"
         self.mock(
             "dpkg-query",
-            f"case $* in -L*) {files} ;; *Version*) echo {version} ;; *) printf 'ii \\n{status}\\n' ;; esac",
+            f"case $* in -L*) {files} ;; {versions} ;; *) printf 'ii \\n{status}\\n' ;; esac",
         )
 
     def set_updates(self, simulation: str) -> None:

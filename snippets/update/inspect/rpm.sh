@@ -18,7 +18,7 @@ check_upgrade() {
 {% include 'update/inspect/rpm-sources.sh' %}
 
 get_major_version() {
-    rpm -q --qf '%{VERSION}' pve-manager | sed 's/[.].*//'
+    rpm -q --qf '%{VERSION}\n' pve-manager | sed 's/[.].*//'
 }
 
 is_partly_installed() {
