@@ -1874,7 +1874,7 @@ check_monitor_roles() {
 }
 
 get_major_version() {
-    dpkg-query -W -f '${Version}' pve-manager | sed 's/[.].*//'
+    dpkg-query -W -f '${Version}\n' pve-manager | sed 's/[.].*//'
 }
 
 is_partly_installed() {

@@ -5,6 +5,7 @@ If either fails, the node does not join.
 
 from __future__ import annotations
 
+import re
 import threading
 from collections.abc import Callable, Iterator
 
@@ -277,18 +278,15 @@ def test_a_join_obstacle_is_reported_before_pvecm_runs(unjoined_pair: Nodes, nam
 
 def test_a_pve_cluster_version_without_the_join_api_is_refused(unjoined_pair: Nodes) -> None:
     box = unjoined_pair["pve2"]
-    box.run("cp /usr/bin/rpm /tmp/rpm").check()
-    box.put(
-        "/usr/sbin/rpm",
-        '#!/bin/sh\ncase $* in *VERSION*pve-cluster) echo installed pve-cluster 5.0.20 ;; *) exec /usr/bin/rpm "$@" ;; esac\n',
-        0o755,
-    )
+    database = "/var/lib/standin/packages"
+    packages = box.read(database)
+    box.put(database, re.sub(r"(?m)^pve-cluster .*", "pve-cluster 5.0.20-alt1", packages))
     try:
         refused = join(unjoined_pair, "pve2").expect(78)
         assert any("joining through the API" in text and "5.0.20" in text for text in refused.failures), str(refused)
         assert 'join = "ssh"' in refused.stdout
     finally:
-        box.remove("/usr/sbin/rpm")
+        box.put(database, packages)
 
 
 def test_the_join_stops_if_the_member_is_standalone_or_in_another_cluster() -> None:
