@@ -216,7 +216,8 @@ def test_a_node_without_brctl_is_refused(make: Make) -> None:
 def test_packages_count_as_missing_when_rpm_is_missing(make: Make) -> None:
     box = make(support.TEXTS["alt-p11"], held=HELD)
     box.run("rm /usr/bin/rpm").check()
-    assert_refused(box, "packages are not installed")
+    # The version of Proxmox VE also comes from the package database.
+    assert_refused(box, "needs Proxmox VE", "packages are not installed")
 
 
 @pytest.mark.core("alt-p11-NetworkManager")
