@@ -21,7 +21,7 @@ import jinja2
 from jinja2 import nodes
 
 from pvegen.shell.render import SYNTAX
-from pvegen.shell.snippets import find_snippets_folder, list_snippet_files, read_normalized_bytes
+from pvegen.shell.snippets import find_snippets_folder, list_folder, list_snippet_files, read_normalized_bytes
 
 # The `pvegen` and `snippets` folders of the 0.2.0 release.
 RELEASED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "released-0.2.0.zip")
@@ -100,8 +100,10 @@ def find_names_removed_since_legacy_version() -> frozenset[str]:
         names = [name for name in archive.namelist() if name.startswith("snippets/") and not name.endswith("/")]
         released = {name.removeprefix("snippets/"): archive.read(name).decode() for name in names}
     ours = find_snippets_folder()
+    shared = [f"shared/{name}" for name in list_folder(os.path.join(ours, "shared")) if name.endswith(".sh")]
+    current = [*list_snippet_files(ours), *shared]
     return _collect_snippet_names(released) - _collect_snippet_names(
-        {name: read_normalized_bytes(os.path.join(ours, name)).decode() for name in list_snippet_files(ours)}
+        {name: read_normalized_bytes(os.path.join(ours, name)).decode() for name in current}
     )
 
 

@@ -118,3 +118,7 @@ def test_a_legacy_build_refuses_a_table_that_the_old_version_does_not_know(tmp_p
     (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8") + '\n[packages]\nproxmox = "no-subscription"\n')
     done = workstation.run_pvegen("build", "--no-lint", "--snippets", site, cwd=tmp_path)
     assert done.returncode == EXIT_FAILURE and "packages" in done.stderr and not (tmp_path / "dist").exists()
+
+
+def test_a_function_of_the_shared_readers_does_not_count_as_removed() -> None:
+    assert "is_up" not in legacy.find_names_removed_since_legacy_version()

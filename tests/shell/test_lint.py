@@ -228,7 +228,7 @@ def test_a_finding_in_a_built_in_snippet_is_an_internal_error(tmp_path: Path) ->
         ("steps/stub.sh", "step_stub() {\n    f {{ nothing }}\n}\n", "snippets/steps/stub.sh:2: 'nothing'"),
         ("steps/stub.sh", "step_stub() {\n    f {{ m('no.such') }}\n}\n", "no message 'no.such'"),
         ("steps/stub.sh", "step_stub() {\n    f {{ ('$' ~ node) | sh }}\n}\n", "cannot be used without quotes"),
-        ("steps/stub.sh", "step_stub() {\n    f {{ m('need.root', x=v(node)) }}\n}\n", "is data"),
+        ("steps/stub.sh", "step_stub() {\n    f {{ m('need.root', x=v(node)) }}\n}\n", "is description data"),
         ("steps/stub.sh", "step_stub() {\n    f {{ limits }}\n}\n", "no meaning as a shell word"),
         ("messages/en.toml", "= x", "snippets/messages/en.toml"),
         ("steps/stub.sh", "step_stub() {\n    f {{ 1/0 }}\n}\n", "snippets/steps/stub.sh:2: division by zero"),
