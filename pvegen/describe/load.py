@@ -5,15 +5,18 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.document.source import Source
 from pvegen.describe.parsing.reader import Read, UnreadableDescription, parse_description_bytes, read_description_file
+from pvegen.describe.parsing.source_folder import DiskFolder
 from pvegen.diagnostic import Diagnostic, has_errors
 from pvegen.targets import Targets
 
 if TYPE_CHECKING:
+    from pvegen.describe.parsing.converter import SourceReader
     from pvegen.describe.parsing.recovery import RecoveryResult
 
 DEFAULT = "cluster.toml"
@@ -36,19 +39,26 @@ class LoadResult:
 def load_description(path: str | os.PathLike[str], targets: Targets | None = None) -> LoadResult:
     """Load one description file ("-" is standard input). Invalid content is reported, never raised.
 
-    `targets` defaults to the built-in targets.
+    `targets` defaults to the built-in targets. Source files are read from the file's folder, or for standard input from
+    the working directory.
     """
-    return _load_with_reader(lambda: read_description_file(os.fspath(path)), targets)
+    read_source = DiskFolder(Path(path).parent).read_file
+    return _load_with_reader(lambda: read_description_file(os.fspath(path)), targets, read_source)
 
 
-def load_description_text(name: str, text: str | bytes, targets: Targets | None = None) -> LoadResult:
-    """Load a description from a string or bytes. Diagnostics use `name` as the file name."""
-    return _load_with_reader(
-        lambda: parse_description_bytes(name, text.encode() if isinstance(text, str) else text), targets
-    )
+def load_description_text(
+    name: str, text: str | bytes, targets: Targets | None = None, read_source: SourceReader | None = None
+) -> LoadResult:
+    """Load a description from a string or bytes. Diagnostics use `name` as the file name.
+
+    By default, source files are read from the folder of `name`.
+    """
+    data = text.encode() if isinstance(text, str) else text
+    read_source = read_source or DiskFolder(Path(name).parent).read_file
+    return _load_with_reader(lambda: parse_description_bytes(name, data), targets, read_source)
 
 
-def _load_with_reader(read: Callable[[], Read], targets: Targets | None) -> LoadResult:
+def _load_with_reader(read: Callable[[], Read], targets: Targets | None, read_source: SourceReader) -> LoadResult:
     try:
         source, data, diagnostics = read()
     except UnreadableDescription as unreadable:
@@ -56,11 +66,11 @@ def _load_with_reader(read: Callable[[], Read], targets: Targets | None) -> Load
     if isinstance(nodes := data.get("node"), list) and len(nodes) > MOST_NODES:
         facts = {"count": len(nodes), "most": MOST_NODES}
         return LoadResult(None, [*diagnostics, Diagnostic("PVE015", source, ("node", MOST_NODES), facts=facts)], source)
-    view, found = validate_description(source, data, targets)
+    view, found = validate_description(source, data, targets, read_source)
     if any(diagnostic.code in _OUT_OF_PLACE for diagnostic in found) and (
         recovered := _recover_missing_headers(source, diagnostics)
     ):
-        view, found = validate_description(recovered.source, recovered.data or {}, targets)
+        view, found = validate_description(recovered.source, recovered.data or {}, targets, read_source)
         source, diagnostics = recovered.source, recovered.diagnostics
     diagnostics += found
     return LoadResult(None if has_errors(diagnostics) else view, diagnostics, source)
@@ -77,7 +87,7 @@ def _recover_missing_headers(source: Source, diagnostics: list[Diagnostic]) -> R
 
 
 def validate_description(
-    source: Source, data: dict[str, Any], targets: Targets | None
+    source: Source, data: dict[str, Any], targets: Targets | None, read_source: SourceReader | None = None
 ) -> tuple[View, list[Diagnostic]]:
     """Validate the parsed TOML of a cluster description.
 
@@ -86,7 +96,7 @@ def validate_description(
     from pvegen.describe import checks
     from pvegen.describe.parsing.converter import convert_to_description
 
-    converted = convert_to_description(source, data, targets)
+    converted = convert_to_description(source, data, targets, read_source)
     view = derive_cluster_settings(converted.description)
     return view, converted.mistakes + checks.run_description_checks(view, source, converted.invalid_paths, targets)
 

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pvegen import __version__
+from pvegen.describe.model.source_file import SourceFile
 
 if TYPE_CHECKING:
     from pvegen.describe.derivation.views import View
@@ -96,7 +97,7 @@ def _build_script_entry(node: str, member: str | None, digests: Mapping[str, str
 
 
 def hash_description(view: View) -> str:
-    """Returns the SHA-256 of a description's values, ignoring comments, key order and formatting."""
+    """Returns the SHA-256 of a description's values and source files, ignoring comments, key order and formatting."""
     import json
 
     text = json.dumps(
@@ -112,6 +113,8 @@ def _normalize_for_hashing(value: Any) -> Any:
             name: _normalize_for_hashing(item) for name, item in vars(value).items() if item is not None and item != ()
         }
         return {name: item for name, item in found.items() if item != {}}
+    if isinstance(value, SourceFile):
+        return value.to_record()
     if isinstance(value, Mapping):
         return {name: _normalize_for_hashing(item) for name, item in value.items()}
     if isinstance(value, (list, tuple)):

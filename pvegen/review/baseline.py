@@ -12,6 +12,7 @@ from pvegen import __version__, textfile
 from pvegen.catalogue import escape_unprintable, make_user_error
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import LoadResult, load_description_text
+from pvegen.describe.parsing.source_folder import CommittedFolder
 from pvegen.git import read_committed_folder, run_git
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.output.parts import assemble_script
@@ -111,14 +112,15 @@ def _compare_scripts_with_fresh_build(
 
 
 def load_description_at_revision(path: str, revision: str, targets: Targets) -> LoadResult | None:
-    """Loads a description from a git revision, or returns None if the file did not exist there.
+    """Loads a description and its source files from a git revision, or returns None if the file did not exist there.
 
     Raises UserError if the revision does not exist.
     """
     place = Path(path)
     shown = _run_git_in_parent_folder(place, "show", "--end-of-options", f"{revision}:./{place.name}")
     if shown.returncode == 0:
-        return load_description_text(f"{revision}:{path}", shown.stdout, targets)
+        read_source = CommittedFolder(place.parent, revision).read_file
+        return load_description_text(f"{revision}:{path}", shown.stdout, targets, read_source)
     if (
         _run_git_in_parent_folder(
             place, "rev-parse", "--verify", "-q", "--end-of-options", f"{revision}^{{tree}}"

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.source_file import SourceFile
 from pvegen.output.manifest import hash_description
 from pvegen.plan import Script, plan_node_scripts
 from pvegen.review import variants as vary
@@ -125,6 +126,7 @@ def compare_clusters(
         steps = correct_removal_steps(edit, correct_network_steps(edit, assess_edit(edit)), made, dropped)
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same]
+        was, now = (value.label if isinstance(value, SourceFile) else value for value in (was, now))
         changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported)))
     if left := [step for step in all_steps if (step.node, step.step) not in explained]:
         changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(left)))

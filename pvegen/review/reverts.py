@@ -12,10 +12,13 @@ from pathlib import Path
 
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description_text
+from pvegen.describe.model.source_file import SourceFile
+from pvegen.describe.parsing.source_folder import CommittedFolder
 from pvegen.git import run_git
 from pvegen.output.manifest import hash_description
 from pvegen.plan import Script, plan_node_scripts
 from pvegen.review.compare import compare_clusters
+from pvegen.review.variants import list_leaf_keys
 from pvegen.targets import Targets
 
 # How many commits of the description are searched.
@@ -29,7 +32,7 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
     scripts change. None selects the nodes of the latest committed change, which is already built.
     """
     target = targets.load(now.description.cluster.target)
-    history = [*_read_description_git_history(Path(path), targets)] if nodes is None or nodes else []
+    history = [*_read_description_git_history(Path(path), now, targets)] if nodes is None or nodes else []
     while history and hash_description(history[0][1]) == hash_description(now):
         del history[0]
     if len(history) < 2:
@@ -55,14 +58,20 @@ def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
     return {script.node: script for script in plan_node_scripts(view, targets.load(view.description.cluster.target))}
 
 
-def _read_description_git_history(path: Path, targets: Targets) -> Iterator[tuple[str, View]]:
-    """Yields (commit, description) for the valid committed versions of a description, newest first."""
+def _read_description_git_history(path: Path, now: View, targets: Targets) -> Iterator[tuple[str, View]]:
+    """Yields (commit, description) for the valid committed versions of a description, newest first.
+
+    A commit also counts if it changes only a source file of the current description `now`.
+    """
+    sources = {leaf.value.path for leaf in list_leaf_keys(now.description) if isinstance(leaf.value, SourceFile)}
+    files = [path.name, *sorted(sources)]
     try:
-        log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", path.name)
+        log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", *files)
         for commit in log.stdout.decode().split():
             shown = run_git(path.parent, "show", f"{commit}:./{path.name}")
+            read_source = CommittedFolder(path.parent, commit).read_file
             if shown.returncode == 0 and (
-                view := load_description_text(f"{commit}:{path}", shown.stdout, targets).view
+                view := load_description_text(f"{commit}:{path}", shown.stdout, targets, read_source).view
             ):
                 yield commit, view
     except (OSError, subprocess.TimeoutExpired):

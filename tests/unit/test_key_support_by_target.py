@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 import pytest
 
 from pvegen import targets
-from pvegen.describe.load import load_description
+from pvegen.describe.load import load_description_text
 from pvegen.describe.model.acme import AcmeDomain, NodeAcme
 from pvegen.describe.model.ceph import Ceph, CephFs, CephPool
 from pvegen.describe.model.declarations import Table
@@ -25,6 +25,7 @@ from pvegen.describe.model.install import Install
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.node import Node
 from pvegen.describe.model.packages import Packages
+from pvegen.describe.parsing.source_folder import DiskFolder
 from pvegen.pve import acme, disks
 from pvegen.pve.storage import CEPH_MADE_SINCE
 from pvegen.pve.versions import target_lacks_feature
@@ -155,13 +156,12 @@ def _add_example_values(text: str) -> str:
 
 
 def list_errors(folder: Path, text: str) -> list[tuple[str, str]]:
-    """Returns the code and the line of each error in a description."""
-    path = folder / "x.toml"
-    path.write_text(text, encoding="utf-8")
+    """Returns the code and the line of each error in a description. Its source files are beside every_key.toml."""
+    loaded = load_description_text(str(folder / "x.toml"), text, None, DiskFolder(Path(__file__).parent).read_file)
     lines = text.splitlines()
     return [
         (diagnostic.code, lines[diagnostic.source.locate(diagnostic.path, diagnostic.part).line - 1])
-        for diagnostic in load_description(path).mistakes
+        for diagnostic in loaded.mistakes
         if not diagnostic.is_warning
     ]
 

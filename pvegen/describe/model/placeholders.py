@@ -10,6 +10,7 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.kinds import ADDRESS_OR_KEEP, NETWORK, FrozenMap, ListOf, MapOf
 from pvegen.describe.model.lookup import format_table_name
+from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
 
 BROKEN = datetime.datetime(1, 1, 1, 0, 0, 0, 1, tzinfo=datetime.UTC)
 """Replaces a value with a syntax error. That error is already reported, so the value causes no others."""
@@ -30,6 +31,8 @@ def make_placeholder_value(key: Key, path: Path) -> Any:
         return FrozenMap()
     if key.kind.base == "integer":
         return 1
+    if key.kind is SOURCE_FILE:
+        return SourceFile("")
     if key.kind is NETWORK:
         return ipaddress.ip_network("255.255.255.255/32")
     if key.kind is ADDRESS_OR_KEEP:

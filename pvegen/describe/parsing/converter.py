@@ -6,7 +6,7 @@ reporting follow-up errors for it.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -25,6 +25,7 @@ from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf
 from pvegen.describe.model.lookup import find_tables_with_key, format_table_name
 from pvegen.describe.model.placeholders import AGAIN, BROKEN, make_placeholder_table, make_placeholder_value
+from pvegen.describe.model.source_file import MAX_TOTAL_SIZE, SOURCE_FILE, SourceFile, reject_private_key
 from pvegen.diagnostic import Diagnostic, GlossaryTerm, VerbatimText
 from pvegen.targets import Targets, get_builtin_targets
 
@@ -36,6 +37,9 @@ _MISSING = ("PVE110", "PVE143", "PVE149")
 # The codes for a string that is not a valid address.
 _NO_ADDRESS = ("PVE210", "PVE211")
 
+SourceReader = Callable[[str], bytes]
+"""Returns the content of a file beside the description, given its relative path. Raises InvalidValue."""
+
 
 class ConversionResult(NamedTuple):
     """A converted description, its diagnostics, and the paths whose values are placeholders or unreliable."""
@@ -45,9 +49,14 @@ class ConversionResult(NamedTuple):
     invalid_paths: set[Path]
 
 
-def convert_to_description(source: Source, data: dict[str, Any], targets: Targets | None = None) -> ConversionResult:
-    """Convert TOML data to a Description. `targets` defaults to the built-in targets."""
-    converter = _Converter(source, data, targets)
+def convert_to_description(
+    source: Source, data: dict[str, Any], targets: Targets | None = None, read_source: SourceReader | None = None
+) -> ConversionResult:
+    """Convert TOML data to a Description. `targets` defaults to the built-in targets.
+
+    Without `read_source`, the data must include the content of its source files, as in a manifest.
+    """
+    converter = _Converter(source, data, targets, read_source)
     description = converter.convert_table(Description, (), data)
     diagnostics = [
         one for one in converter.diagnostics if one.code not in _MISSING or one.path not in converter.misplaced
@@ -61,8 +70,12 @@ class _Converter:
     `misplaced` holds the paths of keys that were found in the wrong table.
     """
 
-    def __init__(self, source: Source, data: dict[str, Any], targets: Targets | None = None) -> None:
+    def __init__(
+        self, source: Source, data: dict[str, Any], targets: Targets | None, read_source: SourceReader | None
+    ) -> None:
         self.source = source
+        self._read_source = read_source
+        self._total_source_size = 0
         self._targets = targets or get_builtin_targets()
         self._data = data
         self.diagnostics: list[Diagnostic] = []
@@ -322,6 +335,8 @@ class _Converter:
         return FrozenMap(entries)
 
     def _convert_value(self, key: Key, kind: Kind, path: Path, value: Any) -> Any:
+        if kind is SOURCE_FILE and (isinstance(value, str) or self._read_source is None):
+            return self._load_source_file(path, value)
         if kind is kinds.TARGET and get_toml_type_name(value) in ("integer", "float"):
             value = str(value)  # a version number, for which a target is suggested below
         if get_toml_type_name(value) not in kind.base.split(" or "):
@@ -355,6 +370,25 @@ class _Converter:
             else:
                 self._reject_value(rejected.code, path, **{"value": value, **rejected.facts})
             return make_placeholder_value(key, path)
+
+    def _load_source_file(self, path: Path, value: Any) -> SourceFile:
+        """Return the file that a key names. After an error, return an empty placeholder."""
+        try:
+            if self._read_source is None:
+                return SourceFile.from_record(value)
+            name = SOURCE_FILE.parse(value).path
+            if self._total_source_size > MAX_TOTAL_SIZE:  # already reported
+                self.invalid_paths.add(path)
+                return SourceFile(name)
+            data = self._read_source(name)
+            self._total_source_size += len(data)
+            if self._total_source_size > MAX_TOTAL_SIZE:
+                raise InvalidValue("PVE765", limit=MAX_TOTAL_SIZE)
+            reject_private_key(data)
+        except InvalidValue as rejected:
+            self._reject_value(rejected.code, path, **{"value": value, **rejected.facts})
+            return SourceFile("")
+        return SourceFile(name, data)
 
     def _report_invalid_choice(self, path: Path, value: str, words: Sequence[str]) -> None:
         """Report a value that is not among a key's choices, with a suggestion if it is a known synonym."""
