@@ -9,8 +9,9 @@ import pytest
 
 from pvegen.describe.model.kinds import InvalidValue
 from pvegen.describe.model.source_file import MAX_SIZE, SOURCE_FILE, SourceFile, reject_private_key
-from pvegen.describe.parsing.source_folder import CommittedFolder, DiskFolder, SourceFolder
+from pvegen.describe.parsing.source_folder import DiskFolder, SourceFolder
 from pvegen.git import run_git
+from pvegen.review.committed_folder import CommittedFolder
 
 CONTENT = b"\0\xff\r\nno final newline"
 LINKS = {
