@@ -22,7 +22,6 @@ from lab import real
 from .machine import FASTER, MachineEnded, QemuProcess, build_qemu_command
 
 DISK_SIZE = 4 << 30  # A thin pool needs 2 GiB for its metadata and their spare copy.
-PROGRAMS = ("zpool", "zfs", "zdb", "lvm", "mkfs.ext4", "mkfs.xfs", "mkfs.btrfs", "sgdisk", "modprobe")
 _SLOW_UNITS = ("networking.service", "pvebanner.service", "getty.target")
 _AGENT_UNIT = """\
 [Unit]
@@ -62,13 +61,22 @@ class PowerCut(Exception):
 class PveNode:
     """The node pve1. Its disks keep their content from one `boot` to the next."""
 
-    def __init__(self, folder: Path, serials: Sequence[str]) -> None:
+    MODULE = "zfs"
+    """The kernel of the root must have this module."""
+    PROGRAMS: tuple[str, ...] = (
+        "zpool", "zfs", "zdb", "lvm", "mkfs.ext4", "mkfs.xfs", "mkfs.btrfs", "sgdisk", "modprobe",
+    )  # fmt: skip
+
+    def __init__(self, folder: Path, serials: Sequence[str] = (), *, with_services: bool = False) -> None:
+        """Creates the disks. `with_services` boots the network and all services, which takes much longer."""
         root = real.find_root()
         assert root is not None
-        self._kernel = _find_kernel(root.path)
+        self._kernel = _find_kernel(root.path, self.MODULE, self.PROGRAMS)
         self._folder, self._serials = folder, serials
         self._process: QemuProcess | None = None
-        _create_system_disk(root.path, folder)
+        self._parameters = f"console=ttyS0 loglevel=3 panic=-1 rw net.ifnames=0 {FASTER}"
+        self._parameters += "".join(f" systemd.mask={unit}" for unit in (() if with_services else _SLOW_UNITS))
+        _create_system_disk(root.path, folder, with_services=with_services)
         for serial in serials:
             with (folder / f"{serial}.disk").open("xb") as disk:
                 disk.truncate(DISK_SIZE)
@@ -120,34 +128,38 @@ class PveNode:
             "-m", "3072",
             "-netdev", "hubport,id=cable,hubid=0", "-device", "virtio-net,netdev=cable,romfile=",
             "-drive", f"file={self._folder}/system.disk,format=raw,if=none,cache=unsafe,id=system",
-            "-device", "nvme,drive=system,serial=system", "-device", "virtio-serial", "-device", "virtio-scsi",
+            "-device", "nvme,drive=system,serial=system,bootindex=1",
+            "-device", "virtio-serial", "-device", "virtio-scsi",
         ]  # fmt: skip
         for serial in self._serials:
             words += ["-drive", f"file={self._folder}/{serial}.disk,format=raw,if=none,cache=unsafe,id={serial}"]
             words += ["-device", f"scsi-hd,drive={serial},serial={serial}"]
-        options = "console=ttyS0 loglevel=3 panic=-1 root=/dev/nvme0n1 rootfstype=ext4 rw net.ifnames=0"
-        options += "".join(f" systemd.mask={unit}" for unit in _SLOW_UNITS)
-        return build_qemu_command(*words, "-kernel", str(self._kernel), "-append", f"{options} {FASTER}")
+        return build_qemu_command(*words, *self._list_boot_options())
+
+    def _list_boot_options(self) -> list[str]:
+        return ["-kernel", str(self._kernel), "-append", f"root=/dev/nvme0n1 rootfstype=ext4 {self._parameters}"]
 
 
-def _find_kernel(root: Path) -> Path:
-    """Returns the kernel of ROOT that has a ZFS module. Skips the test if ROOT lacks it or one of PROGRAMS."""
-    modules = sorted(root.glob("usr/lib/modules/*/**/zfs.ko*"))
-    kernels = [root / f"boot/vmlinuz-{module.relative_to(root).parts[3]}" for module in modules]
-    missing = [name for name in PROGRAMS if not {*root.glob(f"usr/*bin/{name}")}]
+def _find_kernel(root: Path, module: str, programs: Sequence[str]) -> Path:
+    """Returns the kernel of ROOT that has MODULE. Skips the test if ROOT lacks it or one of PROGRAMS."""
+    files = sorted(root.glob(f"usr/lib/modules/*/**/{module}.ko*"))
+    kernels = [root / f"boot/vmlinuz-{file.relative_to(root).parts[3]}" for file in files]
+    missing = [name for name in programs if not {*root.glob(f"usr/*bin/{name}")}]
     if not kernels or not kernels[-1].exists():
-        missing.append("a kernel with the module zfs")
+        missing.append(f"a kernel with the module {module}")
     if missing:
-        pytest.skip(f'ROOT={root} lacks {", ".join(missing)}. See "Local disks" in docs/lab-vm.md.')
+        pytest.skip(f"ROOT={root} lacks {', '.join(missing)}. See docs/lab-vm.md.")
     return kernels[-1]
 
 
-def _create_system_disk(root: Path, folder: Path) -> None:
-    """Copies ROOT into FOLDER/system.disk, names it pve1, and has multi-user.target start only the agent."""
+def _create_system_disk(root: Path, folder: Path, *, with_services: bool) -> None:
+    """Copies ROOT into FOLDER/system.disk, names it pve1, and has multi-user.target start the agent."""
     disk = str(folder / "system.disk")
     subprocess.run(["mke2fs", "-q", "-t", "ext4", "-d", str(root), disk, "4G"], check=True, capture_output=True)
     wants = "etc/systemd/system/multi-user.target.wants"
-    unwanted = [*root.glob(f"{wants}/*"), *root.glob("etc/systemd/system/timers.target.wants/*")]
+    unwanted = (
+        [] if with_services else [*root.glob(f"{wants}/*"), *root.glob("etc/systemd/system/timers.target.wants/*")]
+    )
     commands = [f"rm /{path.relative_to(root)}" for path in unwanted]
     for number, (path, content) in enumerate(_FILES.items()):
         (folder / f"file{number}").write_text(content)
