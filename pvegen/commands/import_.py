@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -11,12 +11,14 @@ import click
 
 from pvegen.bundle import file
 from pvegen.commands import options
+from pvegen.commands.probe import host_option
 from pvegen.describe.writing import commented_toml
 from pvegen.errors import UserError, print_error
 from pvegen.probe import import_message
 from pvegen.probe.cluster import import_cluster
 from pvegen.probe.exclusive import add_exclusive_table
 from pvegen.probe.facts import MAX_SIZE, BrokenFacts, Facts, parse_facts
+from pvegen.probe.host import require_host_facts
 from pvegen.probe.script import build_probe_script
 from pvegen.remote.nodes import default_to_root_user, is_valid_ssh_destination
 from pvegen.remote.ssh import Ssh
@@ -39,6 +41,7 @@ from pvegen.targets import Targets
 @click.option(
     "--exclusive", is_flag=True, help="Add [exclusive], so that plans remove undescribed users, permissions and jobs."
 )
+@host_option
 @options.targets
 def command(**given: Any) -> int:
     """Create the description of an existing cluster.
@@ -58,12 +61,14 @@ def import_description(
     targets: str | None,
     no_network: bool = False,
     exclusive: bool = False,
+    host_tables: Collection[str] = (),
 ) -> int:
     """Generates a description of an existing cluster, and writes it to `output` or to standard output.
 
     - `paths`: files with the output of the probe script, which collects a node's settings.
     - `hosts`: ssh destinations on which to run that script.
     - `exclusive`: add the table [exclusive].
+    - `host_tables`: the host settings to collect over ssh, which the files must have too.
 
     A written file is then checked, and the exit status is 1 if it has errors: a running cluster may have settings that
     no description allows.
@@ -71,7 +76,8 @@ def import_description(
     if output and output.exists():
         raise UserError(import_message("exists", path=output))
     known = Targets(targets)
-    found = _parse_probe_outputs([*_read_probe_output_files(paths), *_run_probe_over_ssh(hosts)])
+    found = _parse_probe_outputs([*_read_probe_output_files(paths), *_run_probe_over_ssh(hosts, host_tables)])
+    require_host_facts(found, host_tables)
     data, notes = import_cluster(found, known, with_network=not no_network, with_all_users=exclusive)
     if exclusive:
         add_exclusive_table(found, data, notes, known)
@@ -101,7 +107,7 @@ def _read_probe_output_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes
             yield str(path), import_message("unreadable", path=path, why=error)
 
 
-def _run_probe_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | str]]:
+def _run_probe_over_ssh(hosts: Sequence[str], host_tables: Collection[str]) -> Iterator[tuple[str, bytes | str]]:
     """Collects the settings of each host by running the probe script over ssh.
 
     Yields the script's output as bytes, or an error message as a string if the host failed.
@@ -110,7 +116,7 @@ def _run_probe_over_ssh(hosts: Sequence[str]) -> Iterator[tuple[str, bytes | str
         if not is_valid_ssh_destination(host):
             yield host, import_message("no_destination", host=host)
             continue
-        done = Ssh(default_to_root_user(host)).run(build_probe_script())
+        done = Ssh(default_to_root_user(host)).run(build_probe_script(host_tables))
         if done.status:
             yield (
                 host,

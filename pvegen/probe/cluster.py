@@ -17,6 +17,7 @@ from pvegen.probe.corosync import CorosyncConfig, Member
 from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
 from pvegen.probe.facts import Facts
 from pvegen.probe.firewall import import_firewall
+from pvegen.probe.host import import_host_tables
 from pvegen.probe.invalid_settings import drop_invalid_settings
 from pvegen.probe.jobs import import_backup_jobs, import_datacenter_options
 from pvegen.probe.node import ImportedNode, import_node
@@ -98,6 +99,7 @@ def _import_cluster(
     notes |= import_acme(ordered, data)
     _import_cluster_objects(ordered[0], data, notes, targets, with_all_users=with_all_users)
     notes |= import_tables(ordered, data)
+    notes |= import_host_tables(ordered, data)
     for facts, table in zip(ordered, data["node"], strict=True):
         if facts.node in without_nic:
             add_cluster_addresses(facts, table, data)

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 import shlex
+from collections.abc import Collection
 from pathlib import Path
 
+from pvegen.probe.host import FACT, list_host_probe_files
 from pvegen.probe.tables import list_probe_files
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell.awk import quote_awk_program
@@ -14,16 +16,18 @@ from pvegen.shell.library import insert_library
 _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
 
 
-def build_probe_script() -> str:
+def build_probe_script(host_tables: Collection[str] = ()) -> str:
     """Return the text of probe.sh, the read-only script that collects a node's configuration.
 
     Each `{{ awk("NAME", ...) }}` in its template is replaced by the named files of snippets/awk. The
-    other placeholders come from the folder tables and from pve/harmless.toml.
+    other placeholders come from the folder tables and from pve/harmless.toml. `host_tables` are the
+    names of those in the folder host that it also collects.
     """
     template = Path(__file__).with_name("probe.sh").read_text("utf-8")
-    tables = list_probe_files()
+    tables = [*list_probe_files(), *list_host_probe_files(host_tables)]
+    calls = [f"print_{file.stem}" for file in tables] + [f"fact {FACT} {name}" for name in sorted(host_tables)]
     template = template.replace("{{ table_functions }}\n", "\n".join(file.read_text("utf-8") for file in tables))
-    template = template.replace("{{ table_calls }}", "\n        ".join(f"print_{file.stem}" for file in tables))
+    template = template.replace("{{ table_calls }}", "\n        ".join(calls))
     declaration = load_declaration()
     harmless_options = "\n".join(format_harmless_options(declaration["files"]))
     template = template.replace("{{ harmless_options }}", shlex.quote(harmless_options))

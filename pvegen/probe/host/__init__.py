@@ -1,0 +1,55 @@
+"""The host settings that leave a node only if `--host NAME` asks for them.
+
+Each has two files in this package, like those of `pvegen.probe.tables`: NAME.sh defines `print_NAME`, and NAME.py
+defines `import_table(nodes, data)`. A "_" in NAME is a "-" on the command line.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from importlib import import_module
+from pathlib import Path
+from typing import Any
+
+from pvegen.errors import UserError
+from pvegen.probe import import_message
+from pvegen.probe.facts import Facts
+from pvegen.probe.tables import Notes
+
+FACT = "host-table"
+"""The fact that names a setting which the probe has collected, even if the node has none of it."""
+
+
+def list_host_tables() -> list[str]:
+    """Returns the names that `--host` accepts."""
+    return sorted(file.stem.replace("_", "-") for file in Path(__file__).parent.glob("*.sh"))
+
+
+def list_host_probe_files(names: Collection[str]) -> list[Path]:
+    """Returns the shell files of these settings, sorted by name."""
+    return [Path(__file__).with_name(f"{name.replace('-', '_')}.sh") for name in sorted(names)]
+
+
+def require_host_facts(nodes: Sequence[Facts], requested: Collection[str]) -> None:
+    """Raises UserError unless every node's facts have the requested settings, and those of any other node."""
+    names = {*requested, *_list_collected(nodes)}
+    problems = [
+        import_message("host_missing", path=facts.source, names=", ".join(missing), all=",".join(sorted(names)))
+        for facts in nodes
+        if (missing := sorted(names - set(facts.lines[FACT])))
+    ]
+    if problems:
+        raise UserError("\n".join(problems))
+
+
+def import_host_tables(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+    """Adds the settings that the probe has collected to `data`, and returns their comments."""
+    notes: Notes = {}
+    for file in list_host_probe_files(_list_collected(nodes)):
+        for path, lines in import_module(f"{__name__}.{file.stem}").import_table(nodes, data).items():
+            notes.setdefault(path, []).extend(lines)
+    return notes
+
+
+def _list_collected(nodes: Sequence[Facts]) -> list[str]:
+    return [name for name in list_host_tables() if any(name in facts.lines[FACT] for facts in nodes)]
