@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='848edfdb351d96e578f1e4da4cd91345b2dd7b68701b38c26ca89c7c87ad355d'
+digest='f24b73c9295483c94a13ad591d8e9444f533b77e76183b33cfe035b30491f4cc'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -106,7 +106,7 @@ step_host() {
     # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
     query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
-    # need_packages NAME...: requires that these packages are installed
+    # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
@@ -1244,7 +1244,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 ce6c569dcdcc36d8970973ff88e1c6e5345dacc13326b92166e87115202691d1
+# RUNTIME 0.5.0 ifupdown2 881cad8744e4d6152bc6972fa1cdf48435a3512c5cbda1b459200fa1a0993796
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4352,16 +4352,44 @@ read_pve_version() {
     case $pve_version in *-*) ;; [4-7].*.*) pve_version=${pve_version%.*}-${pve_version##*.} ;; esac
 }
 
-# need_packages NAME...: requires that these packages are installed.
+# need_packages NAME...: requires that these packages are installed, or that this run installs them.
 need_packages() {
     query_packages "$@"
     missing=''
     for package in "$@"; do
-        read_package "$package" || missing="$missing$package "
+        if will_install "$package"; then continue; fi
+        if will_remove "$package" || ! read_package "$package"; then missing="$missing$package "; fi
     done
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
-        "packages are installed: $*" "Install the missing packages first: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages] in the description." \
+        "packages are installed: $*" "Add them to [packages] install in the description, or run: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages]." \
         test -z "$missing"
+}
+
+# will_install PACKAGE: returns whether the step "install" of this run has yet to install the package.
+will_install() {
+    is_word "$1" "${new_packages:-}"
+}
+
+# will_install_any: returns whether the step "install" of this run has yet to install a package.
+will_install_any() {
+    [ -n "${new_packages:-}" ]
+}
+
+# will_remove PACKAGE: returns whether the step "install" of this run has yet to remove the package.
+will_remove() {
+    is_word "$1" "${leaving_packages:-}"
+}
+
+# will_have_program PROGRAM PACKAGE...: returns whether the program is available after the step "install". Each of the
+# packages would provide it.
+will_have_program() {
+    awaited_program=$1
+    shift
+    for providing_package in "$@"; do
+        if will_install "$providing_package"; then return 0; fi
+        if will_remove "$providing_package"; then return 1; fi
+    done
+    works command -v "$awaited_program"
 }
 
 # installed PACKAGE...: prints "installed NAME VERSION" for each of the packages that is installed.

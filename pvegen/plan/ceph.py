@@ -42,6 +42,7 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
         # Since Proxmox VE 8, the default is the enterprise repository (PVE/CLI/pveceph.pm, install).
         "install": "pveceph install"
         + (" --repository no-subscription" if get_version_range(target)[0] >= (8, 0) else ""),
+        "volume_packages": ["ceph-volume"] if "ceph-volume" in packages else ["ceph-volume", "ceph-osd"],
         "packages": packages + (" ceph-mds" if "mds" in daemons else ""),
     }
 

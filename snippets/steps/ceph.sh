@@ -1,7 +1,7 @@
 step_ceph() {
-    need {{ check("ceph.installed") }} {{ m("ceph.installed_deb", install=install, packages=packages) if by_apt else m("ceph.installed_rpm") }} works command -v {{ "ceph-volume" if disks else "ceph-mon" }}
+    need {{ check("ceph.installed") }} {{ m("ceph.installed_deb", install=install, packages=packages) if by_apt else m("ceph.installed_rpm") }} will_have_program {{ ["ceph-volume"] + volume_packages if disks else ["ceph-mon", "ceph-mon"] }}
 {% if "mds" in daemons %}
-    need {{ check("ceph.mds_installed") }} {{ m("ceph.mds_installed_do") }} works command -v ceph-mds
+    need {{ check("ceph.mds_installed") }} {{ m("ceph.mds_installed_do") }} will_have_program ceph-mds ceph-mds
 {% endif %}
 {% for network in address_in %}
     need {{ check("ceph.address", network=network) }} {{ m("ceph.address_do") }} has_address_in {{ network }}

@@ -7,7 +7,7 @@ step_storage() {
     if is_new_storage {{ id }}; then
 {% for need in of_storage %}
 {% if need.kind == "tool" %}
-        need {{ check("storage.tool", tool=need.tool, id=id) }} {{ m("storage.tool_do", package=need.package) }} works command -v {{ need.tool }}
+        need {{ check("storage.tool", tool=need.tool, id=id) }} {{ m("storage.tool_do", package=need.package) }} will_have_program {{ need.tool }} {{ need.package }}
 {% elif need.kind == "volume_group" %}
         need {{ check("storage.volume_group", name=need.group, id=id) }} {{ m("storage.volume_group_do") }} works vgs {{ need.group }}
 {% elif need.kind == "thin_pool" %}

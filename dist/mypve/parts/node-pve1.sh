@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='32054c1ce0d6aea64f6c8a38bce1b32fb46591e7e557d29d405a4c6abe5d3649'
+digest='8b8f667725be38e471a318c7c77251afc77527a6ab4df248263ce91fc69c68f0'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -109,7 +109,7 @@ step_host() {
     # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
     query_packages pve-manager pve-cluster openssh-server openssh-clients
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
-    # need_packages NAME...: requires that these packages are installed
+    # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='68d98e513580d6d5d121ed8dc0cadb1b07b9706eaca2a96ad3f620d9bedf2acc'
+digest='79fa660799e3ae9bc78a20bb512e0c185cdd1fe8a483ac12efd4e6047327457a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -108,7 +108,7 @@ step_host() {
     # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
     query_packages pve-manager pve-cluster openssh-server openssh-clients
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
-    # need_packages NAME...: requires that these packages are installed
+    # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking

@@ -18,16 +18,44 @@ read_pve_version() {
     case $pve_version in *-*) ;; [4-7].*.*) pve_version=${pve_version%.*}-${pve_version##*.} ;; esac
 }
 
-# need_packages NAME...: requires that these packages are installed.
+# need_packages NAME...: requires that these packages are installed, or that this run installs them.
 need_packages() {
     query_packages "$@"
     missing=''
     for package in "$@"; do
-        read_package "$package" || missing="$missing$package "
+        if will_install "$package"; then continue; fi
+        if will_remove "$package" || ! read_package "$package"; then missing="$missing$package "; fi
     done
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
-        "packages are installed: $*" "Install the missing packages first: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages] in the description." \
+        "packages are installed: $*" "Add them to [packages] install in the description, or run: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages]." \
         test -z "$missing"
+}
+
+# will_install PACKAGE: returns whether the step "install" of this run has yet to install the package.
+will_install() {
+    is_word "$1" "${new_packages:-}"
+}
+
+# will_install_any: returns whether the step "install" of this run has yet to install a package.
+will_install_any() {
+    [ -n "${new_packages:-}" ]
+}
+
+# will_remove PACKAGE: returns whether the step "install" of this run has yet to remove the package.
+will_remove() {
+    is_word "$1" "${leaving_packages:-}"
+}
+
+# will_have_program PROGRAM PACKAGE...: returns whether the program is available after the step "install". Each of the
+# packages would provide it.
+will_have_program() {
+    awaited_program=$1
+    shift
+    for providing_package in "$@"; do
+        if will_install "$providing_package"; then return 0; fi
+        if will_remove "$providing_package"; then return 1; fi
+    done
+    works command -v "$awaited_program"
 }
 
 # installed PACKAGE...: prints "installed NAME VERSION" for each of the packages that is installed.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='848edfdb351d96e578f1e4da4cd91345b2dd7b68701b38c26ca89c7c87ad355d'
+digest='f24b73c9295483c94a13ad591d8e9444f533b77e76183b33cfe035b30491f4cc'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -106,7 +106,7 @@ step_host() {
     # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
     query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
-    # need_packages NAME...: requires that these packages are installed
+    # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='309a66246a50eb6233c84f7261910e1f86dbd19c27eebafaec54fb7a706ef389'
+digest='24300ea1685c8fd44b610770478d1955fb9637713586176f4a54468b5d63cb22'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -105,7 +105,7 @@ step_host() {
     # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
     query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
-    # need_packages NAME...: requires that these packages are installed
+    # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd

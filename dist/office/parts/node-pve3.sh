@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ae819542deb3bac455dc360f0da14620e349ece3ea03323557a2e1b897b17f1b'
+digest='b39b411c05193d6192eceecd5dc2bb73cdb8d461059c4b8535ecf13eb7b36f2f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -105,7 +105,7 @@ step_host() {
     # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
     query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
-    # need_packages NAME...: requires that these packages are installed
+    # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd

@@ -52,8 +52,8 @@ has_disk_directory() {
 
 # need_room_for_directory FILESYSTEM: requires the program that creates it, an empty disk, and a free mount point.
 need_room_for_directory() {
-    if ! works command -v "mkfs.$1"; then
-        case $1 in xfs) mount_package=xfsprogs ;; *) mount_package=e2fsprogs ;; esac
+    case $1 in xfs) mount_package=xfsprogs ;; *) mount_package=e2fsprogs ;; esac
+    if ! will_have_program "mkfs.$1" "$mount_package"; then
         need_failed {{ fault("disks.no_program", program=v("mkfs.$1"), pool=v("$pool_id")) }} {{ m("disks.no_program_do", package=v("$mount_package")) }}
     fi
     need_free_mount_point "$mount_path"

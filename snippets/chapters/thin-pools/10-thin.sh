@@ -41,7 +41,7 @@ list_group_disks() {
 
 # need_room_for_thin_pool: requires LVM, an empty disk, and a name that no volume group or device has.
 need_room_for_thin_pool() {
-    if ! works command -v lvcreate; then
+    if ! will_have_program lvcreate lvm2; then
         need_failed {{ fault("disks.no_program", program="lvcreate", pool=v("$pool_id")) }} {{ m("disks.no_program_do", package="lvm2") }}
         return 0
     fi
