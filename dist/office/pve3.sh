@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b39b411c05193d6192eceecd5dc2bb73cdb8d461059c4b8535ecf13eb7b36f2f'
+digest='f74fc247db9a2dca31d0427090b27b94b6e55445761b0452c20a57440c957895'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1571,7 +1571,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 881cad8744e4d6152bc6972fa1cdf48435a3512c5cbda1b459200fa1a0993796
+# RUNTIME 0.5.0 ifupdown2 dc3d3a16ab18c594fda163307a57b970b18c71aefdadf99defcd3b18c6d0ca87
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1579,12 +1579,13 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS bc9c3023d745dbc0fc4909b7eaaf8efcaf6b72a2a4139e2bd4569a6145f16493
+# HANDS 781ce4a28b36402c120301c163d0b24037c12e8f9abd67aeeea5a1cd7fa3247b
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
+#   from the store            recorded_steps, those of undo_steps that have something to undo
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"
@@ -1722,7 +1723,8 @@ save_plan() {
 #   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
 #   paths-before.new a backup of "paths", while a network change is in progress
 #   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
-#   pending/SERVICE  exists while the service still has to be reloaded
+#   entries          one line for each change that only its step can undo: STEP KEY DATA
+#   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
 #   links            the interfaces that were down before the first network change, and all MTUs
 #   STEP/end         a script that a rollback runs to stop what the step has started
 #   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
@@ -1873,11 +1875,11 @@ cannot_write() {
 }
 
 # record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh. An
-# older script that can remove objects does not become the newest by running only some steps: need_newest has not
-# compared the others.
+# older script that can remove objects or undo entries does not become the newest by running only some steps:
+# need_newest has not compared the others.
 record_build() {
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
-    if is_word exclusive "$step_names" && [ -n "$only$from" ] && [ -z "$take_back" ] &&
+    if { is_word exclusive "$step_names" || [ -n "$recorded_steps" ]; } && [ -n "$only$from" ] && [ -z "$take_back" ] &&
         [ "$last_build" != "$digest" ] && grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
     if [ -f "$script_file" ]; then
@@ -1890,6 +1892,77 @@ record_build() {
     save "$state_dir/builds" "$builds$line_break"
 }
 
+# --- The records from which a step is undone. Each is written before the change, and removed after it is reverted
+
+# record_entry KEY [DATA]: records that the step is about to change KEY. An earlier record stays, so DATA can be the
+# state before our first change.
+record_entry() {
+    if read_entry "$1" >/dev/null; then return 0; fi
+    touch "$state_dir/entries" || cannot_write
+    add_line entries "$step $1 ${2:-}"
+}
+
+# forget_entry KEY: removes the step's record of KEY, if the run is making changes.
+forget_entry() {
+    if is_changing; then remove_lines entries "$step $1 "; fi
+}
+
+# release_path PATH: removes the step's records of PATH, if the run is making changes. The file stays as it is.
+release_path() {
+    if ! is_changing; then return 0; fi
+    if is_written_by_other_step "$1" "$step"; then
+        remove_lines paths "$step " " $1"
+    else
+        forget_path "$1"
+    fi
+}
+
+# remove_lines LIST START [END]: atomically removes the lines with this start and end from a list of the store.
+remove_lines() {
+    print_other_lines "$@" >"$state_dir/list.new" || cannot_write
+    replace "$state_dir/list.new" "$state_dir/$1" || cannot_write
+}
+
+# restore_path PATH SERVICE: puts the original file back, and leaves SERVICE to be settled.
+restore_path() {
+    mark_pending "$2"
+    restore_original "$1" || return 1
+    forget_path "$1"
+}
+
+# finish_restoring PATH SERVICE: forgets a file that is already restored, or removes a directory of ours if it is empty.
+finish_restoring() {
+    if [ -e "$state_dir/pending/$2" ]; then mark_pending "$2"; fi
+    if is_created_directory "$1"; then rmdir "$1" 2>/dev/null; fi
+    forget_path "$1"
+}
+
+# mark_pending SERVICE: records that the step has to settle SERVICE. This outlasts the step's other records.
+mark_pending() {
+    if [ "$1" != - ]; then save "$state_dir/pending/$1" "$step$line_break"; fi
+}
+
+# forget_pending SERVICE: records that SERVICE needs no reload, if the run is making changes.
+forget_pending() {
+    if is_changing; then rm -f "$state_dir/pending/$1"; fi
+}
+
+# roll_back_edited_path PATH SERVICE: takes our lines out of a file that someone has edited, if that is possible.
+roll_back_edited_path() {
+    mark_pending "$2"
+    put_back "$1"
+}
+
+# roll_back_by_undo STEP: rolls back one of $undo_steps, which no cluster needs.
+roll_back_by_undo() {
+    if is_word "$1" "$recorded_steps"; then
+        subtest "$1"
+        touched='' on_change=''
+        undo_whole_step
+    fi
+    sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write
+}
+
 # --- Rollback: restores every file and unit to its state before the first apply, except those that a cluster needs
 
 # roll_back: reports the paths that cannot be restored, undoes the steps in reverse order, and exits.
@@ -1899,10 +1972,13 @@ roll_back() {
     roll_steps=${only:-$(list_rollback_steps)}
     find_blocked_paths "$roll_steps"
     phase=want
-    for step in $roll_steps; do roll_back_step "$step"; done
+    for step in $roll_steps; do
+        if is_word "$step" "$undo_steps"; then roll_back_by_undo "$step"; else roll_back_step "$step"; fi
+    done
     subtest_end
     tidy
-    if [ -z "$(sed '/^#/d' "$state_dir/paths" "$state_dir/units")" ]; then remove_store; fi
+    find_recorded_steps
+    if [ -z "$recorded_steps$(sed '/^#/d' "$state_dir/paths" "$state_dir/units")" ]; then remove_store; fi
     finish_rollback
 }
 
@@ -2534,13 +2610,14 @@ main() {
     is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
     forget_answers
+    find_recorded_steps
     read_call "$@"
     cd /
     umask 022
     case $call in
         # Print the comment at the top of the script. A pipe cannot be read a second time.
         help) if [ -f "$script_file" ]; then sed -n '3,/^[^#]/s/^# \{0,1\}//p' "$script_file"; else say 'The comment at the top of the script lists all commands and options.'; fi ;;
-        steps) phase=list && each_step ;;
+        steps) phase=list && run_steps ;;
         check | apply | verify | rollback) run_call ;;
         plan) call=check is_planning=yes && run_call ;;
         confirm) confirm_switch ;;
@@ -2574,7 +2651,7 @@ END
     if [ "$call" = rollback ]; then roll_back; fi
     subtest requirements
     phase=need
-    each_step
+    run_steps
     step=host # this applies to every run, whichever steps it selects
     need_database_log
     need_newest
@@ -2587,7 +2664,7 @@ END
     fi
     if [ "$call" = apply ]; then begin_changes; fi
     phase=want
-    each_step
+    run_steps
     subtest_end
     out "1..$top"
     if [ -n "$plan_to" ]; then save_plan; fi
@@ -2612,7 +2689,8 @@ step() {
 
 # comes_to STEP: returns whether --only or --from select this step.
 comes_to() {
-    is_word "$1" "${only:-$from${step_names#*"$from"}}"
+    set -- "$1" " $step_names "
+    is_word "$1" "${only:-$from ${2#*" $from "}}"
 }
 
 # begin_call NAME: prepares a command that does not run the steps.
@@ -2954,7 +3032,12 @@ differs() {
         *)
             require_planned "$@"
             shift 3
-            with_commands_allowed "$@" || stop "$differs_what: $differs_how failed" '' "${run_output:-}"
+            if ! with_commands_allowed "$@"; then
+                set -- "$differs_what: $differs_how failed"
+                if [ "$call" != rollback ]; then stop "$1" '' "${run_output:-}"; fi
+                failed "$1" found "${run_output:-}" # a rollback restores as much as it can
+                return 1
+            fi
             forget_answers
             # A function that reports its own result clears $differs_how.
             if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi
@@ -3248,7 +3331,7 @@ need_newest() {
 # variables.
 print_check_output() {
     call=check phase=want tap='' text='' quiet='' subtest=''
-    each_step
+    run_steps
     subtest_end
 }
 
@@ -4307,6 +4390,175 @@ print_without_blocks() {
     sed -e "/$block_begins/,/$block_ends/d" -e "${2:-}" -e "\$a\\" "$1"
 }
 
+# --- Undoing what has left the description. Each of these steps has a function undo_STEP [KEPT...], which reverts all
+# that the store records for the step, except KEPT. The step itself passes what is still described. If the script has no
+# such step, and in a rollback, nothing is kept.
+
+undo_steps='units sysctl kernel files root-keys accounts repositories'
+
+# find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
+# script lacks are $absent_steps, and are appended to $step_names.
+find_recorded_steps() {
+    recorded_steps='' absent_steps='' record_owners=''
+    for record_file in "$state_dir/paths" "$state_dir/entries" "$state_dir/pending/"*; do
+        if [ ! -f "$record_file" ] || [ ! -r "$record_file" ]; then continue; fi
+        while read -r record_owner _; do record_owners="$record_owners $record_owner"; done <"$record_file"
+    done
+    for undo_name in $undo_steps; do
+        if ! is_word "$undo_name" "$record_owners"; then continue; fi
+        recorded_steps="$recorded_steps $undo_name"
+        if ! is_word "$undo_name" "$step_names"; then absent_steps="$absent_steps $undo_name"; fi
+    done
+    step_names=$step_names$absent_steps
+}
+
+# run_steps: runs the script's steps, and then undoes the absent ones, so that removals follow all additions.
+run_steps() {
+    each_step
+    for absent_step in $absent_steps; do
+        if step "$absent_step" 'undo what is no longer described'; then undo_whole_step; fi
+    done
+}
+
+# undo_whole_step: calls the undo function of the current step, and keeps nothing.
+undo_whole_step() {
+    "undo_$(printf '%s' "$step" | tr - _)"
+}
+
+# is_changing: returns whether the run is making changes now.
+is_changing() {
+    [ "$phase" = want ] && { [ "$call" = apply ] || [ "$call" = rollback ]; }
+}
+
+# list_gone_entries [KEPT-KEY...]: prints "KEY DATA" for each other entry of the step, the newest first.
+list_gone_entries() {
+    kept=" $* " awk -v step="$step" '
+        $1 == step && !index(ENVIRON["kept"], " " $2 " ") { found = substr($0, length($1) + 2) "\n" found }
+        END { printf "%s", found }' "$(existing "$state_dir/entries")"
+}
+
+# read_entry KEY: prints the data that the step has recorded for KEY. Fails if there is no such entry.
+read_entry() {
+    start="$step $1 " awk '
+        index($0, ENVIRON["start"]) == 1 { print substr($0, length(ENVIRON["start"]) + 1); is_found = 1; exit }
+        END { exit !is_found }' "$(existing "$state_dir/entries")"
+}
+
+# print_other_lines LIST START [END]: prints a list of the store without the lines that have this start and end.
+print_other_lines() {
+    start=$2 end=${3:-} awk '
+        index($0, ENVIRON["start"]) != 1 || substr($0, length($0) - length(ENVIRON["end"]) + 1) != ENVIRON["end"]
+    ' "$(existing "$state_dir/$1")"
+}
+
+# undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step. The entry is removed
+# only after that has succeeded, so a killed run repeats it.
+undo_entries() {
+    if [ "$phase" != want ]; then return 0; fi
+    gone_entries=$(shift && list_gone_entries "$@")$line_break
+    while [ -n "${gone_entries#"$line_break"}" ]; do
+        gone_entry=${gone_entries%%"$line_break"*} gone_entries=${gone_entries#*"$line_break"}
+        if "$1" "${gone_entry%% *}" "${gone_entry#* }"; then forget_entry "${gone_entry%% *}"; fi
+    done
+}
+
+# undo_paths [KEPT-PATH...]: restores each other path that the step has written. The step must then settle the services.
+undo_paths() {
+    gone_paths=$(kept=$(printf '\n%s' "$@" .) awk -v step="$step" '
+        $1 != step { next }
+        { path = substr($0, index($0, " /") + 1) }
+        !index(ENVIRON["kept"], "\n" path "\n") && !index(ENVIRON["kept"], "\n" path "/") { service[path] = $2 }
+        END { for (path in service) print service[path], path }' "$(existing "$state_dir/paths")" | sort -r -k 2)
+    for_each_line undo_path "$gone_paths"
+}
+
+# undo_path 'SERVICE PATH': restores the original of PATH, unless someone has edited the file.
+undo_path() {
+    set -- "${1#* }" "${1%% *}"
+    if [ "$call" = rollback ] && is_blocked "$1"; then return 0; fi
+    if is_written_by_other_step "$1" "$step"; then
+        release_path "$1"
+    elif is_restored "$1" || { [ -d "$1" ] && [ ! -L "$1" ] && is_created_directory "$1"; }; then
+        if is_changing; then finish_restoring "$1" "$2"; fi
+    elif { [ -d "$1" ] && [ ! -L "$1" ]; } || { [ -z "$overwrite" ] && ! is_ours "$1"; }; then
+        report_edited_path "$1" "$2"
+    elif [ "$phase" = need ]; then
+        need_replaceable "$1"
+    else
+        touched="$touched $2" undo_how='remove: no longer described'
+        if is_there "$state_dir/first$1"; then undo_how='restore the original: no longer described'; fi
+        differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" "$undo_how" "$(print_restore_diff "$1")" restore_path "$1" "$2"
+    fi
+}
+
+# is_restored PATH: returns whether PATH has its original content, type, mode and owner, or is absent as it was.
+is_restored() {
+    is_first "$1" &&
+        [ "$(stat -c '%f %u %g' "$1" 2>/dev/null)" = "$(stat -c '%f %u %g' "$state_dir/first$1" 2>/dev/null)" ]
+}
+
+# report_edited_path PATH SERVICE: reports a file that stays because someone has edited it. A rollback tries to take
+# our lines out of it.
+report_edited_path() {
+    if [ "$call" = rollback ]; then
+        roll_back_edited_path "$1" "$2"
+    elif [ "$phase" = want ]; then
+        actual=''
+        leave_to_people --fault "undo.edited|path=$1" "$1 is no longer described, but was edited manually, so it is kept" "$1" 'keep or discard the edits' \
+            "To discard the edits: sh $again apply --overwrite. To keep the file: move it away, run apply, and move it back." false
+    fi
+}
+
+# print_restore_diff PATH: prints the diff from the file to its original, unless either may be secret or is not text.
+print_restore_diff() {
+    if [ -L "$1" ] || [ ! -f "$state_dir/written$1" ]; then return 0; fi
+    if is_private_file "$1" || is_private_file "$state_dir/first$1"; then return 0; fi
+    diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | hide_secrets diff "$1"
+}
+
+# describe_restore_path PATH SERVICE: describes the return to the original file, for a plan.
+describe_restore_path() {
+    printf 'file %s\n' "$1"
+    for restore_side in "before $1" "after $state_dir/first$1"; do
+        restore_sum=$(sum_of "${restore_side#* }")
+        if [ -n "$restore_sum" ]; then restore_sum=$(print_salted_checksum "$restore_sum"); fi
+        printf '%s %s\n' "${restore_side%% *}" "${restore_sum:-none}"
+    done
+    if [ -n "$change_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$change_difference"; fi
+}
+
+# list_changed_services: prints the names, as given to on_change, that the step has yet to settle.
+list_changed_services() {
+    {
+        printf '%s\n' "$touched" | tr ' ' '\n'
+        for pending_file in "$state_dir/pending/"*; do
+            if [ ! -e "$pending_file" ]; then continue; fi
+            if grep -q -x -e "$step" "$pending_file" ||
+                grep -q -F -e "$step ${pending_file##*/} " "$state_dir/paths"; then
+                printf '%s\n' "${pending_file##*/}"
+            fi
+        done
+    } | grep -v -x -e '' -e - | sort -u
+}
+
+# reload_changed_services: makes each service whose files the step has changed load them, if it is running.
+reload_changed_services() {
+    if [ "$phase" != want ]; then return 0; fi
+    for changed_service in $(list_changed_services); do
+        look_at_unit "$changed_service"
+        case $unit_load in
+            # systemctl fails for these. In check, the unit may come with an earlier change.
+            not-found | masked) conditionally settle_service && forget_pending "$changed_service" ;;
+            *) settle_service ;;
+        esac
+    done
+}
+
+# settle_service: reloads $changed_service.
+settle_service() {
+    settle "$changed_service" systemctl reload-or-try-restart "$changed_service"
+}
+
 # --- Determining what a rollback undoes and what it keeps
 
 # On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
@@ -4333,12 +4585,14 @@ convert_old_index() {
         }' "$(existing "$state_dir/index")"
 }
 
-# list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. "bridge"
-# comes before "names", because /etc/hosts must match the network that the node ends up with.
+# list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. The steps
+# with an undo function come first. "bridge" comes before "names", because /etc/hosts must match the network that the
+# node ends up with.
 list_rollback_steps() {
     {
         awk '!/^#/ { print (FILENAME ~ /units$/ ? $4 : $1) }' "$state_dir/paths" "$state_dir/units"
         printf '%s\n' "$step_names" | tr ' ' '\n'
+        for recorded_step in $recorded_steps; do printf '%s\n' "$recorded_step"; done | tac
     } | tac | awk '
         seen[$0]++ { next }
         $0 != "names" { print }
@@ -4373,7 +4627,7 @@ list_unit_undos() {
 list_for_rollback() {
     path_is=paths unit_is=units reload_is=units
     # A corosync key without a cluster was left by an interrupted create or join.
-    if is_member || [ -e /etc/corosync/authkey ]; then
+    if ! is_word "$1" "$undo_steps" && { is_member || [ -e /etc/corosync/authkey ]; }; then
         if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then unit_is=kept; fi
         if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then path_is=kept reload_is=nothing; fi
     fi

@@ -11,6 +11,7 @@ from pvegen.plan import acme, certificate, cluster, membership, network, qdevice
 from pvegen.plan import node as own
 from pvegen.plan.disks import plan_disks
 from pvegen.plan.exclusive import has_exclusive_sdn, plan_exclusive_step
+from pvegen.plan.host import plan_host_steps
 from pvegen.plan.membership import needs_ssh_trust
 from pvegen.plan.packages import plan_apt_repositories
 from pvegen.plan.script import NO_NETWORK, Script, Step, joins_through_api
@@ -63,6 +64,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     if custom_certificate := certificate.plan_custom_certificate(node):
         steps.append(Step(certificate.NAME, "certificate", custom_certificate))
     steps.append(own.plan_pve_manager_step(view, target, node))
+    steps += plan_host_steps(view, target, node)
     if access := plan_web_access(view):
         steps.append(Step("web", "web", access))
     if disks := plan_disks(view, node):

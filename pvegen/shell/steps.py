@@ -33,6 +33,7 @@ class StepMetadata(NamedTuple):
     - `risk`: the risk level of changing the step on a running node, one of `review.risks.load_risks`.
     - `risks`: the risk levels that only this step has, as (name, risk).
     - `stays_if_omitted`: whether its settings stay on the node when the description no longer has the step.
+    - `undone_if_omitted`: whether the next apply undoes what the description no longer has.
     - `looks_at`: values that the step only checks, so that changing them is harmless.
     - `of_cluster`: whether one node applies the step for the whole cluster.
     - `member_undoes`: what rollback reverts on a cluster member: "files" or "units".
@@ -47,6 +48,7 @@ class StepMetadata(NamedTuple):
     member_undoes: tuple[str, ...] = ()
     risks: tuple[tuple[str, Risk], ...] = ()
     stays_if_omitted: bool = False
+    undone_if_omitted: bool = False
 
 
 @cache
@@ -74,5 +76,6 @@ def load_step_metadata() -> dict[str, StepMetadata]:
             tuple(facts.get("member_undoes", [])),
             tuple((risk, Risk(**values)) for risk, values in facts.get("risks", {}).items()),
             facts.get("stays_if_omitted", False),
+            facts.get("undone_if_omitted", False),
         )
     return found

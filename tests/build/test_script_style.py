@@ -80,7 +80,8 @@ def test_few_state_changing_functions_read_variables_that_others_set() -> None:
         name: {one for one in scan_identifiers(text)[1] - sets[name] if any(one in others for others in sets.values())}
         for name, text in bare.items()
     }
-    found = {name: variables for name, variables in shared.items() if variables}
+    # The store's records belong to the current step.
+    found = {name: variables for name, variables in shared.items() if variables - {"step"}}
     assert len(found) <= 8, found
 
 

@@ -94,6 +94,7 @@ DIRECTLY_CALLABLE = {
     "run", "save_plan", "stage_file", "take_over",
     "begin_sharing", "save_findings", "save_watch_receipt", "mail_root", "need_place_for_token", "wait_for_other_runs",
     "confirm_switch", "forget_receipts", "restore_output", "switch_part", "tidy", "write_receipt",
+    "finish_restoring", "forget_entry", "forget_pending", "release_path", "roll_back_edited_path",
 }  # fmt: skip
 # Parameter expansions that the parser cannot read. They contain no commands.
 EXPANSION = re.compile(r"\$\{\w+(?::?[-+=?]|##?|%%?)[^{}$`]*(?:\$\w+[^{}$`]*)*\}")

@@ -159,6 +159,8 @@ def test_every_runtime_function_is_called_somewhere() -> None:
     )
     # format_change calls describe_FUNCTION for the state-changing FUNCTION.
     words.update(f"describe_{name}" for name in defined)
+    # undo_whole_step calls undo_STEP.
+    words.update(f"undo_{path.stem}" for path in (workstation.ROOT / "snippets/steps").glob("*.sh"))
     assert [name for name, count in defined.items() if words[name] <= count] == []
 
 

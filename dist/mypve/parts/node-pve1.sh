@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8b8f667725be38e471a318c7c77251afc77527a6ab4df248263ce91fc69c68f0'
+digest='af325c9292c4455665d893dabc9497b8e0cc61f474d462cac2a9bdc43a1416bf'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,12 +1,13 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS bc6e05b4ea7a0492adca65555eebc953898c376bb4c6f230201e58775544a84e
+# HANDS 5c34f1f8c024da8f19baf7ca5dc95f53489a7fc2a8064b27e442282cd567a78b
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
+#   from the store            recorded_steps, those of undo_steps that have something to undo
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f24b73c9295483c94a13ad591d8e9444f533b77e76183b33cfe035b30491f4cc'
+digest='3efccc56d8a23155d20563771967d46a89cad3b4eaf3f27f11f904d5b46b0213'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='24300ea1685c8fd44b610770478d1955fb9637713586176f4a54468b5d63cb22'
+digest='11a528d3451d5236a6e5b6520b2eee2b8e03425fc994dab6adc0b550c7b06edc'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,12 +1,13 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS bc9c3023d745dbc0fc4909b7eaaf8efcaf6b72a2a4139e2bd4569a6145f16493
+# HANDS 781ce4a28b36402c120301c163d0b24037c12e8f9abd67aeeea5a1cd7fa3247b
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
+#   from the store            recorded_steps, those of undo_steps that have something to undo
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"

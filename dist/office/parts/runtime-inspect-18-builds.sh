@@ -34,7 +34,7 @@ need_newest() {
 # variables.
 print_check_output() {
     call=check phase=want tap='' text='' quiet='' subtest=''
-    each_step
+    run_steps
     subtest_end
 }
 

@@ -4,7 +4,8 @@
 #   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
 #   paths-before.new a backup of "paths", while a network change is in progress
 #   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
-#   pending/SERVICE  exists while the service still has to be reloaded
+#   entries          one line for each change that only its step can undo: STEP KEY DATA
+#   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
 #   links            the interfaces that were down before the first network change, and all MTUs
 #   STEP/end         a script that a rollback runs to stop what the step has started
 #   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login

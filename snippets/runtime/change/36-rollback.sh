@@ -7,10 +7,13 @@ roll_back() {
     roll_steps=${only:-$(list_rollback_steps)}
     find_blocked_paths "$roll_steps"
     phase=want
-    for step in $roll_steps; do roll_back_step "$step"; done
+    for step in $roll_steps; do
+        if is_word "$step" "$undo_steps"; then roll_back_by_undo "$step"; else roll_back_step "$step"; fi
+    done
     subtest_end
     tidy
-    if [ -z "$(sed '/^#/d' "$state_dir/paths" "$state_dir/units")" ]; then remove_store; fi
+    find_recorded_steps
+    if [ -z "$recorded_steps$(sed '/^#/d' "$state_dir/paths" "$state_dir/units")" ]; then remove_store; fi
     finish_rollback
 }
 

@@ -14,13 +14,14 @@ main() {
     is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
     forget_answers
+    find_recorded_steps
     read_call "$@"
     cd /
     umask 022
     case $call in
         # Print the comment at the top of the script. A pipe cannot be read a second time.
         help) if [ -f "$script_file" ]; then sed -n '3,/^[^#]/s/^# \{0,1\}//p' "$script_file"; else say {{ m("call.head") }}; fi ;;
-        steps) phase=list && each_step ;;
+        steps) phase=list && run_steps ;;
         check | apply | verify | rollback) run_call ;;
         plan) call=check is_planning=yes && run_call ;;
         confirm) confirm_switch ;;
@@ -54,7 +55,7 @@ END
     if [ "$call" = rollback ]; then roll_back; fi
     subtest requirements
     phase=need
-    each_step
+    run_steps
     step=host # this applies to every run, whichever steps it selects
     need_database_log
     need_newest
@@ -67,7 +68,7 @@ END
     fi
     if [ "$call" = apply ]; then begin_changes; fi
     phase=want
-    each_step
+    run_steps
     subtest_end
     out "1..$top"
     if [ -n "$plan_to" ]; then save_plan; fi
@@ -92,7 +93,8 @@ step() {
 
 # comes_to STEP: returns whether --only or --from select this step.
 comes_to() {
-    is_word "$1" "${only:-$from${step_names#*"$from"}}"
+    set -- "$1" " $step_names "
+    is_word "$1" "${only:-$from ${2#*" $from "}}"
 }
 
 # begin_call NAME: prepares a command that does not run the steps.

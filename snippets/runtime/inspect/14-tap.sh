@@ -129,7 +129,12 @@ differs() {
         *)
             require_planned "$@"
             shift 3
-            with_commands_allowed "$@" || stop {{ m("run.hand_failed", what=v("$differs_what"), how=v("$differs_how")) }} '' "${run_output:-}"
+            if ! with_commands_allowed "$@"; then
+                set -- {{ m("run.hand_failed", what=v("$differs_what"), how=v("$differs_how")) }}
+                if [ "$call" != rollback ]; then stop "$1" '' "${run_output:-}"; fi
+                failed "$1" found "${run_output:-}" # a rollback restores as much as it can
+                return 1
+            fi
             forget_answers
             # A function that reports its own result clears $differs_how.
             if [ -n "$differs_how" ]; then changed "$differs_what" "$differs_how"; fi

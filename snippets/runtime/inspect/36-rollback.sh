@@ -24,12 +24,14 @@ convert_old_index() {
         }' "$(existing "$state_dir/index")"
 }
 
-# list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. "bridge"
-# comes before "names", because /etc/hosts must match the network that the node ends up with.
+# list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. The steps
+# with an undo function come first. "bridge" comes before "names", because /etc/hosts must match the network that the
+# node ends up with.
 list_rollback_steps() {
     {
         awk '!/^#/ { print (FILENAME ~ /units$/ ? $4 : $1) }' "$state_dir/paths" "$state_dir/units"
         printf '%s\n' "$step_names" | tr ' ' '\n'
+        for recorded_step in $recorded_steps; do printf '%s\n' "$recorded_step"; done | tac
     } | tac | awk '
         seen[$0]++ { next }
         $0 != "names" { print }
@@ -64,7 +66,7 @@ list_unit_undos() {
 list_for_rollback() {
     path_is=paths unit_is=units reload_is=units
     # A corosync key without a cluster was left by an interrupted create or join.
-    if is_member || [ -e /etc/corosync/authkey ]; then
+    if ! is_word "$1" "$undo_steps" && { is_member || [ -e /etc/corosync/authkey ]; }; then
         if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then unit_is=kept; fi
         if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then path_is=kept reload_is=nothing; fi
     fi

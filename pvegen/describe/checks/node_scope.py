@@ -1,0 +1,23 @@
+"""Checks the `nodes` key of the entries of a host table."""
+
+from __future__ import annotations
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.storage import check_node_is_described
+from pvegen.describe.document.source import Path
+
+
+def check_node_scope(context: CheckContext, table: str, key: str) -> None:
+    """Report unknown nodes in the entries of `table`, and two entries with the same `key` for one node."""
+    first: dict[tuple[object, str], Path] = {}
+    for number, entry in enumerate(getattr(context.description, table)):
+        here: Path = (table, number)
+        for place, name in enumerate(entry.nodes):
+            check_node_is_described(context, (*here, "nodes", place), name)
+        if not context.is_valid((*here, key), (*here, "nodes")):
+            continue
+        value = getattr(entry, key)
+        if not entry.nodes:
+            context.check_unique(first, (value, ""), (*here, key), "PVE702", value=value, table=table)
+        for name in entry.nodes:
+            context.check_unique(first, (value, name), (*here, key), "PVE703", value=value, table=table, node=name)

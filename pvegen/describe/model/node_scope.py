@@ -1,0 +1,44 @@
+"""The `nodes` key, which limits an entry of a host table such as [[file]] to some nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, Protocol, TypeVar
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model.declarations import declare_toml_key
+
+
+class ScopedEntry(Protocol):
+    """An entry that has the `nodes` key. An empty tuple means all nodes."""
+
+    nodes: tuple[str, ...]
+
+
+_Entry = TypeVar("_Entry", bound=ScopedEntry)
+
+
+def declare_nodes_key() -> Any:
+    """Declare the `nodes` key of an entry."""
+    return declare_toml_key(
+        kinds.ListOf(kinds.NODE_NAME, at_least=1),
+        "The nodes that get this entry. On them, it replaces an entry of the same name or path that has no `nodes`.",
+        "the scripts of these nodes",
+        '["pve1"]',
+        default=(),
+        derived="all nodes",
+    )
+
+
+def select_node_entries(entries: Sequence[_Entry], node: str, key: str) -> list[_Entry]:
+    """Return the entries that apply to a node, in the order of the description.
+
+    `key` is the attribute that identifies an entry. A node's own entry takes the position of the one that it replaces.
+    """
+    selected: dict[object, _Entry] = {}
+    for entry in entries:
+        if node in entry.nodes:
+            selected[getattr(entry, key)] = entry
+        elif not entry.nodes:
+            selected.setdefault(getattr(entry, key), entry)
+    return list(selected.values())

@@ -1,0 +1,168 @@
+# --- Undoing what has left the description. Each of these steps has a function undo_STEP [KEPT...], which reverts all
+# that the store records for the step, except KEPT. The step itself passes what is still described. If the script has no
+# such step, and in a rollback, nothing is kept.
+
+undo_steps='units sysctl kernel files root-keys accounts repositories'
+
+# find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
+# script lacks are $absent_steps, and are appended to $step_names.
+find_recorded_steps() {
+    recorded_steps='' absent_steps='' record_owners=''
+    for record_file in "$state_dir/paths" "$state_dir/entries" "$state_dir/pending/"*; do
+        if [ ! -f "$record_file" ] || [ ! -r "$record_file" ]; then continue; fi
+        while read -r record_owner _; do record_owners="$record_owners $record_owner"; done <"$record_file"
+    done
+    for undo_name in $undo_steps; do
+        if ! is_word "$undo_name" "$record_owners"; then continue; fi
+        recorded_steps="$recorded_steps $undo_name"
+        if ! is_word "$undo_name" "$step_names"; then absent_steps="$absent_steps $undo_name"; fi
+    done
+    step_names=$step_names$absent_steps
+}
+
+# run_steps: runs the script's steps, and then undoes the absent ones, so that removals follow all additions.
+run_steps() {
+    each_step
+    for absent_step in $absent_steps; do
+        if step "$absent_step" {{ m("undo.title") }}; then undo_whole_step; fi
+    done
+}
+
+# undo_whole_step: calls the undo function of the current step, and keeps nothing.
+undo_whole_step() {
+    "undo_$(printf '%s' "$step" | tr - _)"
+}
+
+# is_changing: returns whether the run is making changes now.
+is_changing() {
+    [ "$phase" = want ] && { [ "$call" = apply ] || [ "$call" = rollback ]; }
+}
+
+# list_gone_entries [KEPT-KEY...]: prints "KEY DATA" for each other entry of the step, the newest first.
+list_gone_entries() {
+    kept=" $* " awk -v step="$step" '
+        $1 == step && !index(ENVIRON["kept"], " " $2 " ") { found = substr($0, length($1) + 2) "\n" found }
+        END { printf "%s", found }' "$(existing "$state_dir/entries")"
+}
+
+# read_entry KEY: prints the data that the step has recorded for KEY. Fails if there is no such entry.
+read_entry() {
+    start="$step $1 " awk '
+        index($0, ENVIRON["start"]) == 1 { print substr($0, length(ENVIRON["start"]) + 1); is_found = 1; exit }
+        END { exit !is_found }' "$(existing "$state_dir/entries")"
+}
+
+# print_other_lines LIST START [END]: prints a list of the store without the lines that have this start and end.
+print_other_lines() {
+    start=$2 end=${3:-} awk '
+        index($0, ENVIRON["start"]) != 1 || substr($0, length($0) - length(ENVIRON["end"]) + 1) != ENVIRON["end"]
+    ' "$(existing "$state_dir/$1")"
+}
+
+# undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step. The entry is removed
+# only after that has succeeded, so a killed run repeats it.
+undo_entries() {
+    if [ "$phase" != want ]; then return 0; fi
+    gone_entries=$(shift && list_gone_entries "$@")$line_break
+    while [ -n "${gone_entries#"$line_break"}" ]; do
+        gone_entry=${gone_entries%%"$line_break"*} gone_entries=${gone_entries#*"$line_break"}
+        if "$1" "${gone_entry%% *}" "${gone_entry#* }"; then forget_entry "${gone_entry%% *}"; fi
+    done
+}
+
+# undo_paths [KEPT-PATH...]: restores each other path that the step has written. The step must then settle the services.
+undo_paths() {
+    gone_paths=$(kept=$(printf '\n%s' "$@" .) awk -v step="$step" '
+        $1 != step { next }
+        { path = substr($0, index($0, " /") + 1) }
+        !index(ENVIRON["kept"], "\n" path "\n") && !index(ENVIRON["kept"], "\n" path "/") { service[path] = $2 }
+        END { for (path in service) print service[path], path }' "$(existing "$state_dir/paths")" | sort -r -k 2)
+    for_each_line undo_path "$gone_paths"
+}
+
+# undo_path 'SERVICE PATH': restores the original of PATH, unless someone has edited the file.
+undo_path() {
+    set -- "${1#* }" "${1%% *}"
+    if [ "$call" = rollback ] && is_blocked "$1"; then return 0; fi
+    if is_written_by_other_step "$1" "$step"; then
+        release_path "$1"
+    elif is_restored "$1" || { [ -d "$1" ] && [ ! -L "$1" ] && is_created_directory "$1"; }; then
+        if is_changing; then finish_restoring "$1" "$2"; fi
+    elif { [ -d "$1" ] && [ ! -L "$1" ]; } || { [ -z "$overwrite" ] && ! is_ours "$1"; }; then
+        report_edited_path "$1" "$2"
+    elif [ "$phase" = need ]; then
+        need_replaceable "$1"
+    else
+        touched="$touched $2" undo_how={{ m("undo.remove") }}
+        if is_there "$state_dir/first$1"; then undo_how={{ m("undo.restore") }}; fi
+        differs {{ fault("undo.path", path=v("$1")) }} "$1" "$undo_how" "$(print_restore_diff "$1")" restore_path "$1" "$2"
+    fi
+}
+
+# is_restored PATH: returns whether PATH has its original content, type, mode and owner, or is absent as it was.
+is_restored() {
+    is_first "$1" &&
+        [ "$(stat -c '%f %u %g' "$1" 2>/dev/null)" = "$(stat -c '%f %u %g' "$state_dir/first$1" 2>/dev/null)" ]
+}
+
+# report_edited_path PATH SERVICE: reports a file that stays because someone has edited it. A rollback tries to take
+# our lines out of it.
+report_edited_path() {
+    if [ "$call" = rollback ]; then
+        roll_back_edited_path "$1" "$2"
+    elif [ "$phase" = want ]; then
+        actual=''
+        leave_to_people {{ fault("undo.edited", path=v("$1")) }} "$1" {{ m("undo.edited_task") }} \
+            {{ m("undo.edited_do", again=v("$again")) }} false
+    fi
+}
+
+# print_restore_diff PATH: prints the diff from the file to its original, unless either may be secret or is not text.
+print_restore_diff() {
+    if [ -L "$1" ] || [ ! -f "$state_dir/written$1" ]; then return 0; fi
+    if is_private_file "$1" || is_private_file "$state_dir/first$1"; then return 0; fi
+    diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | hide_secrets diff "$1"
+}
+
+# describe_restore_path PATH SERVICE: describes the return to the original file, for a plan.
+describe_restore_path() {
+    printf 'file %s\n' "$1"
+    for restore_side in "before $1" "after $state_dir/first$1"; do
+        restore_sum=$(sum_of "${restore_side#* }")
+        if [ -n "$restore_sum" ]; then restore_sum=$(print_salted_checksum "$restore_sum"); fi
+        printf '%s %s\n' "${restore_side%% *}" "${restore_sum:-none}"
+    done
+    if [ -n "$change_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$change_difference"; fi
+}
+
+# list_changed_services: prints the names, as given to on_change, that the step has yet to settle.
+list_changed_services() {
+    {
+        printf '%s\n' "$touched" | tr ' ' '\n'
+        for pending_file in "$state_dir/pending/"*; do
+            if [ ! -e "$pending_file" ]; then continue; fi
+            if grep -q -x -e "$step" "$pending_file" ||
+                grep -q -F -e "$step ${pending_file##*/} " "$state_dir/paths"; then
+                printf '%s\n' "${pending_file##*/}"
+            fi
+        done
+    } | grep -v -x -e '' -e - | sort -u
+}
+
+# reload_changed_services: makes each service whose files the step has changed load them, if it is running.
+reload_changed_services() {
+    if [ "$phase" != want ]; then return 0; fi
+    for changed_service in $(list_changed_services); do
+        look_at_unit "$changed_service"
+        case $unit_load in
+            # systemctl fails for these. In check, the unit may come with an earlier change.
+            not-found | masked) conditionally settle_service && forget_pending "$changed_service" ;;
+            *) settle_service ;;
+        esac
+    done
+}
+
+# settle_service: reloads $changed_service.
+settle_service() {
+    settle "$changed_service" systemctl reload-or-try-restart "$changed_service"
+}
