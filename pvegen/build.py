@@ -16,13 +16,14 @@ from pvegen.diagnostic import VerbatimText
 from pvegen.errors import EXIT_CHANGES, InternalError, UserError
 from pvegen.output import Difference, Folder, manifest, parts
 from pvegen.output.manifest import MANIFEST, SUMS
-from pvegen.plan import plan_node_scripts
+from pvegen.plan import plan_node_scripts, site_steps
 from pvegen.plan.auxiliary import plan_auxiliary_scripts
 from pvegen.plan.update import plan_update_script
 from pvegen.report.dropped import format_dropped_objects_as_text
-from pvegen.review.built_folder import load_previous_description
+from pvegen.review.built_folder import load_previous_description, open_built_folder
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.snippets import list_snippet_files
 from pvegen.targets import Targets, get_builtin_targets
 
 _format, _make_error = partial(catalogue.format_message, "build"), partial(catalogue.make_user_error, "build")
@@ -73,6 +74,8 @@ def build_clusters(
         _lint_scripts(views, scripts, snippets, targets or get_builtin_targets())
     else:
         deque(scripts, maxlen=0)
+    for folder in folders:
+        _warn_of_dropped_snippets(place / folder.name, _list_custom_snippets(snippets))
     if check:
         return _report_stale_files(place, folders, stream, diff=diff)
     previous = [load_previous_description(place / folder.name, targets or get_builtin_targets()) for folder in folders]
@@ -94,6 +97,20 @@ def _validate_snippets_folder(snippets: Path) -> None:
         raise _make_error("unused", path=snippets, files=VerbatimText(found))
 
 
+def _list_custom_snippets(site: Path | None) -> list[str]:
+    return sorted(list_snippet_files(str(site))) if site else []
+
+
+def _warn_of_dropped_snippets(place: Path, snippets: list[str]) -> None:
+    """Prints a warning if the build in a cluster's folder has used custom snippets other than these."""
+    try:
+        previous = open_built_folder(place).manifest.snippets
+    except UserError:
+        return
+    if dropped := [name for name in previous if name not in snippets]:
+        print(_format("dropped_snippets", path=place, files=", ".join(dropped)), file=sys.stderr)
+
+
 def _render_clusters(
     views: list[View], site: Path | None, targets: Targets, folders: list[Folder], *, parts_only: bool
 ) -> Iterator[RenderedScript]:
@@ -103,12 +120,14 @@ def _render_clusters(
     """
     renderer = Renderer(site)
     for view in views:
-        folder, scripts = _render_cluster(view, targets, renderer)
+        folder, scripts = _render_cluster(view, targets, renderer, _list_custom_snippets(site))
         folders.append(_add_code_review_files(folder, scripts, parts_only=parts_only))
         yield from scripts
 
 
-def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[Folder, list[RenderedScript]]:
+def _render_cluster(
+    view: View, targets: Targets, renderer: Renderer, snippets: list[str]
+) -> tuple[Folder, list[RenderedScript]]:
     """Renders all output files of one cluster in memory, and returns (the output folder, the node scripts)."""
     from pvegen.runbook import render_runbook
 
@@ -122,7 +141,7 @@ def _render_cluster(view: View, targets: Targets, renderer: Renderer) -> tuple[F
     texts |= {name: renderer.render_auxiliary_script(name, values) for name, values in others.items()}
     runbook = {name: text.encode() for name, text in texts.items()}
     digests |= _compute_checksums(runbook)
-    files |= runbook | {MANIFEST: manifest.render_manifest(view, digests, list(runbook)).encode()}
+    files |= runbook | {MANIFEST: manifest.render_manifest(view, digests, list(runbook), snippets).encode()}
     return Folder(view.description.cluster.name, files | {SUMS: manifest.format_sha256sums(digests)}), rendered
 
 
@@ -154,6 +173,9 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
         raise UserError(str(error)) from error
     if not findings:
         return
+    # A syntax error in a step's script also causes findings in the lines around it.
+    if own := [one for one in findings if one.snippet == f"steps/{site_steps.SNIPPET}.sh"]:
+        raise _make_error("step_findings", findings=VerbatimText("\n".join(dict.fromkeys(map(str, own)))))
     from pvegen.review.trace import format_settings_behind_lint_finding
 
     listed = "\n".join(

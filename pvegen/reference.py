@@ -131,7 +131,7 @@ def render_functions_page() -> str:
     }
     shared = [text for name, text in snippets.items() if name.startswith(("runtime/", "chapters/"))]
     # Some functions are provided only for custom steps.
-    step_folders = ("steps/", "chapters/custom-steps/")
+    step_folders = ("steps/", "chapters/custom-steps/", "chapters/site-steps/")
     steps = {
         word
         for name, text in snippets.items()

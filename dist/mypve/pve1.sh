@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='af325c9292c4455665d893dabc9497b8e0cc61f474d462cac2a9bdc43a1416bf'
+digest='0a0a22989872ec8abba8b3c1957a1bb43bef38ba3c08bb400c236562e29541f1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet bae6e470483acc190a0a67c76d855fb2f5dc5fa3973eda8d14b47cded4494730
+# RUNTIME 0.5.0 etcnet 1f3d8148165c601f05af2e5bcc216e08eaa16562eef1a287a3d727c54ede7d24
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1316,7 +1316,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 5c34f1f8c024da8f19baf7ca5dc95f53489a7fc2a8064b27e442282cd567a78b
+# HANDS 883e135daa9866a413bc41f692aaf0b16baf50f80c94bf84c797ae72125e2bb5
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1400,6 +1400,9 @@ run() {
     if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
         stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
     fi
+    case $step-$allows_commands in
+        site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
+    esac
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"

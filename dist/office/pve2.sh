@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='11a528d3451d5236a6e5b6520b2eee2b8e03425fc994dab6adc0b550c7b06edc'
+digest='e0e236cc2b7f8473dfc0ee67ca112be4b4679a45f8d3342469a6bd02f1a6ebfe'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1571,7 +1571,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 dc3d3a16ab18c594fda163307a57b970b18c71aefdadf99defcd3b18c6d0ca87
+# RUNTIME 0.5.0 ifupdown2 7f3a4764d0b9a7ef2adc7ad3b5e05c806cd64acb2b984362fc4e217e21f26f99
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1579,7 +1579,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 781ce4a28b36402c120301c163d0b24037c12e8f9abd67aeeea5a1cd7fa3247b
+# HANDS 735ece9e70585fb6db9b39bf9e660f4db69ad493bfd632ff6ddb7b99decf8dfe
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1663,6 +1663,9 @@ run() {
     if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
         stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
     fi
+    case $step-$allows_commands in
+        site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
+    esac
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"

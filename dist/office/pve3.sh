@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f74fc247db9a2dca31d0427090b27b94b6e55445761b0452c20a57440c957895'
+digest='d53043e50ec066fbaafb46f3c86e3699e2626312b40d76a400c39abca873135d'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1571,7 +1571,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 dc3d3a16ab18c594fda163307a57b970b18c71aefdadf99defcd3b18c6d0ca87
+# RUNTIME 0.5.0 ifupdown2 7f3a4764d0b9a7ef2adc7ad3b5e05c806cd64acb2b984362fc4e217e21f26f99
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1579,7 +1579,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 781ce4a28b36402c120301c163d0b24037c12e8f9abd67aeeea5a1cd7fa3247b
+# HANDS 735ece9e70585fb6db9b39bf9e660f4db69ad493bfd632ff6ddb7b99decf8dfe
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1663,6 +1663,9 @@ run() {
     if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
         stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
     fi
+    case $step-$allows_commands in
+        site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
+    esac
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"

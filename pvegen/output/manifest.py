@@ -48,6 +48,7 @@ class Manifest(NamedTuple):
     - `order`: the script files, in the order in which they run.
     - `runbook`: the checksums of the files other than node scripts.
     - `stated`: the description's TOML tables, or None in old manifests.
+    - `snippets`: the custom snippets that the build has used. Manifests before 0.5.0 list none.
     """
 
     cluster: str
@@ -59,6 +60,7 @@ class Manifest(NamedTuple):
     scripts: list[Script]
     runbook: dict[str, str]
     stated: dict[str, Any] | None
+    snippets: tuple[str, ...] = ()
 
     @property
     def digests(self) -> dict[str, str]:
@@ -66,7 +68,9 @@ class Manifest(NamedTuple):
         return {script.file: script.sha256 for script in self.scripts} | self.runbook
 
 
-def render_manifest(view: View, digests: Mapping[str, str], runbook: Sequence[str]) -> str:
+def render_manifest(
+    view: View, digests: Mapping[str, str], runbook: Sequence[str], snippets: Sequence[str] = ()
+) -> str:
     """Returns the text of manifest.toml. `digests` maps every built file, also the runbook's, to its checksum."""
     import tomli_w
 
@@ -81,6 +85,7 @@ def render_manifest(view: View, digests: Mapping[str, str], runbook: Sequence[st
             "target": cluster.target,
             "join": cluster.join,
             "trust": view.description.ssh.trust,
+            **({"snippets": list(snippets)} if snippets else {}),
             "description": {"sha256": hash_description(view)},
             "order": [f"{node.name}.sh" for node in sort_nodes_in_run_order(view.nodes)],
             "script": [_build_script_entry(node.name, node.member, digests) for node in view.nodes],
@@ -152,6 +157,7 @@ def parse_manifest(text: str) -> Manifest:
             scripts,
             runbook,
             stated if isinstance(stated, dict) else None,
+            tuple(map(str, data.get("snippets", []))),
         )
     except KeyError as error:
         raise ValueError(f"it lacks {error.args[0]}") from error

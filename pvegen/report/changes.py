@@ -30,7 +30,7 @@ from pvegen.review.baseline import Baseline, CodeChanges
 from pvegen.review.compare import Change, Comparison, Effect
 from pvegen.review.dropped import DroppedObject
 from pvegen.review.risks import get_rank, load_risks
-from pvegen.shell.steps import load_step_metadata
+from pvegen.shell.steps import get_step_metadata
 from pvegen.targets.facts import format_os_property_value
 
 _COLOUR_CODES = {"grey": "2", "green": "32", "yellow": "33", "bold yellow": "1;33", "red": "1;31"}
@@ -226,7 +226,7 @@ def _format_change_impact_line(nodes: list[str], effects: list[Effect], risk: st
     # Effects outside the steps are mentioned only if no step is affected.
     steps = list(dict.fromkeys(effect.step for effect in effects if effect.step)) or [""]
     described = [
-        _format("step_does", step=step, does=load_step_metadata()[step].does) if step else _format("frame")
+        _format("step_does", step=step, does=get_step_metadata(step).does) if step else _format("frame")
         for step in steps
     ]
     named = ", ".join(nodes[:_MAX_LISTED_NODES])

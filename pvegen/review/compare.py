@@ -24,7 +24,7 @@ from pvegen.review.renames import find_renamed_nodes
 from pvegen.review.risks import get_rank
 from pvegen.review.rules import assess_edit
 from pvegen.shell.render import Renderer
-from pvegen.shell.steps import load_step_metadata
+from pvegen.shell.steps import get_step_metadata
 from pvegen.targets import Target
 
 
@@ -182,12 +182,12 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
         was, now = before.get(name), after.get(name)
         if was != now:
             risk = _assess_step_risk(name, was.values if was else {}, now.values if now else {})
-            of_cluster = load_step_metadata()[name].of_cluster
+            of_cluster = get_step_metadata(name).of_cluster
             only_looks = of_cluster and new.values["member"] != ""
             of_tables = risk in ("shared", "guests")
             if of_cluster and was and (now is None or (of_tables and _is_subset_of_old_values(now.values, was.values))):
                 risk = "left"
-            if load_step_metadata()[name].stays_if_omitted and now is None:
+            if get_step_metadata(name).stays_if_omitted and now is None:
                 risk = "left"
             yield ChangedStep(new.node, name, "harmless" if only_looks else risk)
 
@@ -198,7 +198,7 @@ def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> st
     It is "harmless" if the step only verifies these settings and does not apply them.
     """
     differing = {name for name in old.keys() | new.keys() if old.get(name) != new.get(name)}
-    facts = load_step_metadata()[step]
+    facts = get_step_metadata(step)
     return "harmless" if differing <= facts.looks_at else facts.risk
 
 

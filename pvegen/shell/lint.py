@@ -14,7 +14,7 @@ import subprocess
 import sys
 from collections.abc import Iterable
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from pvegen.cache import Cache
 from pvegen.shell.lint_input import build_lint_input
@@ -31,7 +31,10 @@ REMEMBERED = 2000
 
 
 class Finding(NamedTuple):
-    """A ShellCheck finding, with its position in a node's script and the snippet that produced the line."""
+    """A ShellCheck finding, with its position in a node's script and the snippet that produced the line.
+
+    `site_line` is "FILE:LINE" if the line belongs to the script of a [[step]].
+    """
 
     node: str
     line: int
@@ -40,8 +43,11 @@ class Finding(NamedTuple):
     level: str
     message: str
     snippet: str
+    site_line: str = ""
 
     def __str__(self) -> str:
+        if self.site_line:
+            return f"{self.site_line}: {self.level}: {self.message} [SC{self.code}]"
         place = f"{self.node}.sh:{self.line}:{self.column}"
         return f"{place}: {self.level}: {self.message} [SC{self.code}] (from snippets/{self.snippet})"
 
@@ -146,11 +152,14 @@ def _run_shellcheck(script: RenderedScript) -> list[Finding]:
     except (ValueError, KeyError, TypeError) as error:
         output = done.stderr.decode(errors="replace").strip() or "nothing"
         raise _make_lint_error(f"failed with status {done.returncode} and printed: {output}") from error
-    lines = [min(c["line"], last) for c in comments]
-    return [
-        Finding(script.node, line, c["column"], c["code"], c["level"], c["message"], script.find_snippet_for_line(line))
-        for line, c in zip(lines, comments, strict=True)
-    ]
+    return [_make_finding(script, min(comment["line"], last), comment) for comment in comments]
+
+
+def _make_finding(script: RenderedScript, line: int, comment: dict[str, Any]) -> Finding:
+    """Returns one of ShellCheck's comments, with the origin of its line."""
+    site_lines = (f"{path}:{lines.index(line) + 1}" for path, lines in script.site_scripts if line in lines)
+    details = (comment[field] for field in ("column", "code", "level", "message"))
+    return Finding._make((script.node, line, *details, script.find_snippet_for_line(line), next(site_lines, "")))
 
 
 def _make_lint_error(why: str) -> LintError:

@@ -16,10 +16,10 @@ import jinja2
 from pvegen import __version__
 from pvegen.bytecode import TemplateCache
 from pvegen.describe.model.description import Limits
-from pvegen.plan import Script, Step
+from pvegen.plan import Script, Step, site_steps
 from pvegen.plan.script import NO_NETWORK
 from pvegen.pve.harmless import format_harmless_options, load_declaration
-from pvegen.shell import awk, quote, steps
+from pvegen.shell import awk, quote, site_code, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
 from pvegen.shell.library import insert_library
@@ -76,6 +76,7 @@ class RenderedScript(NamedTuple):
     - `chapters`: the optional shell modules that follow it.
     - `runtime`: the shell library that all scripts share.
     - `origins`: (first line, template file) pairs, in ascending order.
+    - `site_scripts`: where the code of each [[step]] is.
     """
 
     node: str
@@ -84,6 +85,7 @@ class RenderedScript(NamedTuple):
     chapters: list[Chapter]
     runtime: Runtime
     origins: list[tuple[int, str]]
+    site_scripts: tuple[site_code.SiteScript, ...] = ()
 
     @property
     def shared(self) -> str:
@@ -159,6 +161,7 @@ class Renderer:
             "comment": quote.format_comment,
             "sh": quote.mark_as_shell_code,
             "rows": quote.wrap_words_into_rows,
+            "function_body": site_code.format_function_body,
         }
         return environment
 
@@ -173,6 +176,9 @@ class Renderer:
         bare = quote.strip_data(head)
         if self._site and script.values["manager"] == NO_NETWORK:
             self._reject_network_calls(parts, runtime)
+        added_steps = [step for step in script.steps if step.snippet == site_steps.SNIPPET]
+        for step in added_steps:
+            site_code.reject_unknown_functions(step.values["script"], step.values["code"], runtime.calls)
         chapters = runtime.select_required_shell_modules("\n".join([bare, *called]))
         ours = insert_script_digest(
             quote.remove_internal_markers(head), "".join([*(chapter.text for chapter in chapters), runtime.text, END])
@@ -186,6 +192,7 @@ class Renderer:
             chapters,
             runtime,
             [(1, "script.sh"), *_find_step_line_numbers(head, parts), *shared],
+            tuple(site_code.locate_site_scripts(ours, added_steps)),
         )
 
     def _reject_network_calls(self, parts: list[dict[str, Any]], runtime: Runtime) -> None:
@@ -227,8 +234,9 @@ class Renderer:
         values = quote.mark_as_data(script.values)
         parts = [self._render_step(step, values) for step in script.steps]
         uses, known = self.get_runtime(script.values["manager"]).uses, set[str]()
-        for part in parts:
-            part["text"] = quote.Sh(add_comments_to_first_function_calls(part["text"], uses, known))
+        for step, part in zip(script.steps, parts, strict=True):
+            if step.snippet != site_steps.SNIPPET:
+                part["text"] = quote.Sh(add_comments_to_first_function_calls(part["text"], uses, known))
         values |= {
             "version": quote.Data(__version__),
             "steps": parts,
@@ -280,7 +288,7 @@ class Renderer:
             raise self._make_snippet_error(name, 0, f"does not define step_{function}()")
         title, why = f"step.{step.snippet}.title", f"step.{step.snippet}.why"
         named = self._look_up_placeholder_values(title, values)
-        metadata = steps.load_step_metadata()[step.name]
+        metadata = steps.get_step_metadata(step.name)
         return {
             "name": step.name,
             "of_cluster": metadata.of_cluster,

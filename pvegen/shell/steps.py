@@ -11,6 +11,7 @@ from functools import cache
 from typing import NamedTuple
 
 from pvegen.cache import Cache
+from pvegen.describe.model.site_step import STEP_PREFIX
 from pvegen.shell.snippets import find_snippets_folder, list_folder, make_cache_key, read_normalized_bytes
 
 
@@ -49,6 +50,11 @@ class StepMetadata(NamedTuple):
     risks: tuple[tuple[str, Risk], ...] = ()
     stays_if_omitted: bool = False
     undone_if_omitted: bool = False
+
+
+def get_step_metadata(name: str) -> StepMetadata:
+    """Returns the metadata of a step. All steps that a description adds share theirs."""
+    return load_step_metadata()[STEP_PREFIX.removesuffix("-") if name.startswith(STEP_PREFIX) else name]
 
 
 @cache

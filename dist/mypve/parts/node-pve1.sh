@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='af325c9292c4455665d893dabc9497b8e0cc61f474d462cac2a9bdc43a1416bf'
+digest='0a0a22989872ec8abba8b3c1957a1bb43bef38ba3c08bb400c236562e29541f1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3d4e5c07281876f40da52b4ec16d1f60b71fb485cc643a84d83af152b4f67352'
+digest='75291aef18622de6b591519397c05f9c88be3ae118ce16b958a4c9d526722765'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

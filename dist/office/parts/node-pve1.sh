@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3efccc56d8a23155d20563771967d46a89cad3b4eaf3f27f11f904d5b46b0213'
+digest='b87d2c13015df1929dbff6ba9f90a5310edc5596c8f4dcf2ae4c1b96602587e5'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

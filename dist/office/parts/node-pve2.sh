@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='11a528d3451d5236a6e5b6520b2eee2b8e03425fc994dab6adc0b550c7b06edc'
+digest='e0e236cc2b7f8473dfc0ee67ca112be4b4679a45f8d3342469a6bd02f1a6ebfe'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f74fc247db9a2dca31d0427090b27b94b6e55445761b0452c20a57440c957895'
+digest='d53043e50ec066fbaafb46f3c86e3699e2626312b40d76a400c39abca873135d'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

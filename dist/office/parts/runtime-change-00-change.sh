@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 781ce4a28b36402c120301c163d0b24037c12e8f9abd67aeeea5a1cd7fa3247b
+# HANDS 735ece9e70585fb6db9b39bf9e660f4db69ad493bfd632ff6ddb7b99decf8dfe
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -24,6 +24,7 @@ from pvegen.describe.checks import (
     packages,
     qdevice,
     sdn,
+    site_steps,
     storage,
     target_support,
     trust,
@@ -63,6 +64,7 @@ _CHECKS = (
     sdn.check_sdn,
     acme.check_acme,
     exclusive.check_exclusive_tables,
+    site_steps.check_site_steps,
 )
 
 

@@ -23,6 +23,7 @@ from pvegen.describe.model.network import Network
 from pvegen.describe.model.node import Node
 from pvegen.describe.model.packages import Packages
 from pvegen.describe.model.qdevice import Qdevice
+from pvegen.describe.model.site_step import SiteStep
 from pvegen.describe.model.storage import Storage
 from pvegen.describe.model.watch import Watch
 from pvegen.describe.model.web import Web
@@ -275,6 +276,7 @@ class Description(Table):
     acme: Acme = declare_table(
         Acme, "ACME accounts and DNS plugins, for the certificates of the web interface.", risk_rule="acme"
     )
+    step: tuple[SiteStep, ...] = declare_table_array(SiteStep, "Steps of your own, for what no table describes.")
     exclusive: Exclusive = declare_table(
         Exclusive, "The tables whose undescribed objects are removed. Without this table, nothing is removed."
     )

@@ -5,11 +5,9 @@
 # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in effect.
 # The network configuration repeats the command whenever the interface comes up.
 want_command() {
+    if ! is_checkable_command "$@"; then stop {{ m("net.command_unknown", command=v("$*")) }} {{ m("net.command_unknown_do") }}; fi
     if [ "$phase" != want ]; then return 0; fi
-    # Turn the command into its test: iptables -C checks whether a rule exists.
-    is_done=$(printf '%s\n' "$*" | sed 's/ -[AI] / -C /; s|^sysctl -w \(.*\)=1|grep -q -x 1 /proc/sys/\1|')
-    # shellcheck disable=SC2086 # the variable is a command with its arguments
-    if $is_done 2>/dev/null; then is_done=yes; else is_done=''; fi
+    if is_command_in_effect "$@" 2>/dev/null; then is_done=yes; else is_done=''; fi
     # A network reload has the same effect, except for etcnet's iptables hook, which is written only afterwards.
     if [ -n "$is_done" ] ||
         { [ -n "$is_network_reloaded" ] && [ "$1 ${network_unit:+etcnet}" != 'iptables etcnet' ]; }; then
@@ -21,4 +19,28 @@ want_command() {
         differs {{ fault("net.command_missing", command=v("$*")) }} \
             "$*" {{ m("net.command_how") }} '' run network "$@"
     fi
+}
+
+# is_checkable_command COMMAND...: returns whether is_command_in_effect has a read-only test for the command.
+is_checkable_command() {
+    case "$# $*" in
+        '3 sysctl -w '*=*=*) false ;;
+        '3 sysctl -w '*=1) true ;;
+        *) is_word "${1:-}" 'iptables ip6tables' && { is_word "${2:-}" '-A -I' || is_word "${2:-}${4:-}" '-t-A -t-I'; } ;;
+    esac
+}
+
+# is_command_in_effect COMMAND...: returns whether the kernel has the setting, or the rule.
+is_command_in_effect() {
+    if [ "$1" = sysctl ]; then
+        case $3 in
+            */*) grep -q -x 1 "/proc/sys/${3%=1}" ;;
+            *) grep -q -x 1 "/proc/sys/$(printf '%s' "${3%=1}" | tr . /)" ;;
+        esac
+        return
+    fi
+    rule_program=$1 rule_table=filter
+    if [ "$2" = -t ]; then rule_table=$3 && shift 2; fi
+    shift 2
+    "$rule_program" -t "$rule_table" -C "$@"
 }

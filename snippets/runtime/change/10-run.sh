@@ -63,6 +63,9 @@ run() {
     if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
         stop {{ m("plan.unplanned_command", command=v("$*")) }} {{ m("plan.unplanned_command_do") }}
     fi
+    case $step-$allows_commands in
+        site-*-) stop {{ m("site.unchecked_command", command=v("$*")) }} {{ m("site.unchecked_command_do") }} ;;
+    esac
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"

@@ -1,0 +1,41 @@
+"""The [[step]] table."""
+
+from __future__ import annotations
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model.declarations import Table, declare_toml_key
+from pvegen.describe.model.kinds import FrozenMap, Kind, MapOf
+from pvegen.describe.model.node_scope import declare_nodes_key
+from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
+
+STEP_PREFIX = "site-"
+"""Precedes the name of a [[step]] in scripts. No built-in step has it."""
+SHELL_PREFIX = "site_"
+"""Precedes the shell variables and functions of a [[step]]. The shared code has no such names."""
+
+_NAME = kinds.make_regex_value_type("step name", "[a-z][a-z0-9]*(?:-[a-z0-9]+)*", "PVE790", 30)
+_VALUE_NAME = kinds.make_regex_value_type("variable name", "[a-z][a-z0-9_]*", "PVE791", 40)
+_VALUE = Kind("text or integer", "integer or string", lambda value: value, {"type": ["string", "integer"]}, free=True)
+
+
+class SiteStep(Table):
+    """A step of your own, which is added to the built-in ones."""
+
+    name: str = declare_toml_key(
+        _NAME, "The name of the step. Scripts and plans call it `site-<name>`.", "`--only site-<name>`", '"fan-curve"'
+    )
+    script: SourceFile = declare_toml_key(
+        SOURCE_FILE,
+        "A POSIX shell script in the description's folder, which calls the documented functions. It runs as root, "
+        "also during `check` and `plan`.",
+        "the node's own part of the script",
+        '"steps/fan-curve.sh"',
+    )
+    values: FrozenMap | None = declare_toml_key(
+        MapOf(_VALUE_NAME, _VALUE),
+        "Values for the script, which reads `limit` as `$site_limit`. They are never executed.",
+        "shell variables of the step",
+        "{ limit = 60 }",
+        default=None,
+    )
+    nodes: tuple[str, ...] = declare_nodes_key()

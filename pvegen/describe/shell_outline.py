@@ -1,0 +1,220 @@
+"""Finds the commands, variables and functions in the POSIX shell script of a [[step]].
+
+This is no validator; ShellCheck reports wrong syntax. It detects only the faults that would let a script's text run
+outside the function that encloses it: an unclosed quote or here-document, and unbalanced braces.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple
+
+MAX_NESTING = 50
+
+_NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
+_ASSIGNMENT = re.compile(rf"({_NAME.pattern})=")
+_HEREDOC = re.compile(r"""<<(-?)[ \t]*((?:[^\s;&|<>()'"]|'[^'\n]*'|"[^"\n]*")+)""")
+_REDIRECTION = re.compile(r"[0-9]?(?:[<>]&|>[>|]?|<>?)[ \t]*")
+_EMPTY_PARENTHESES = re.compile(r"\([ \t]*\)")
+_BLANKS_OR_COMMENT = re.compile(r"[ \t]+|#.*")
+_WORD_END = " \t\n;&|<>()"
+# The reserved words that a command may follow on the same line.
+_BEFORE_COMMAND = frozenset({"if", "then", "elif", "else", "while", "until", "do", "!", "{", "}"})
+# The commands whose arguments name variables.
+_ASSIGNING = frozenset({"read", "export", "readonly", "local", "unset"})
+
+
+class Command(NamedTuple):
+    """A simple command: its line, its words as written, and whether it runs in `( )` or a command substitution."""
+
+    line: int
+    words: list[str]
+    is_in_subshell: bool
+
+
+class Name(NamedTuple):
+    """A variable that a script assigns, or a function that it defines."""
+
+    line: int
+    name: str
+
+
+class Outline(NamedTuple):
+    """What a script calls and defines. The lines in `code_lines` start outside all quotes and here-documents."""
+
+    commands: list[Command]
+    variables: list[Name]
+    functions: list[Name]
+    code_lines: set[int]
+
+
+class Unbalanced(ValueError):
+    """The quote, bracket or here-document `token` in `line` has no counterpart."""
+
+    def __init__(self, line: int, token: str) -> None:
+        super().__init__(f"line {line}: {token}")
+        self.line, self.token = line, token
+
+
+def outline_script(text: str) -> Outline:
+    """Returns the outline of a script. Raises Unbalanced."""
+    scanner = _Scanner(text)
+    scanner.scan_commands()
+    if scanner.open_braces:
+        raise Unbalanced(scanner.open_braces[-1], "{")
+    if text.endswith("\\\n") and scanner.ends_in_continuation:
+        raise Unbalanced(scanner.line - 1, "\\")
+    return scanner.outline
+
+
+class _Scanner:
+    """Reads a script once, from left to right."""
+
+    def __init__(self, text: str) -> None:
+        self.outline = Outline([], [], [], {1})
+        self.line = 1
+        self.open_braces: list[int] = []
+        self.ends_in_continuation = False
+        self._text, self._position = text, 0
+        self._nesting = self._subshells = 0
+        self._heredocs: list[re.Match[str]] = []
+
+    def scan_commands(self, *, is_substitution: bool = False) -> None:
+        """Reads commands up to the end of the text, or of the command substitution."""
+        words: list[str] = []
+        first_line = line = self.line
+        parentheses = open_cases = 0
+        while character := self._peek():
+            if self._take(_BLANKS_OR_COMMENT):
+                continue
+            if self._text.startswith("\\\n", self._position):
+                self._skip_escape()
+                self.outline.code_lines.add(self.line)
+            elif heredoc := self._take(_HEREDOC):
+                self._heredocs.append(heredoc)
+            elif self._take(_REDIRECTION):
+                self._scan_word()
+            elif character not in _WORD_END:
+                line = line if words else self.line
+                words.append(self._scan_word())
+            elif words and self._take(_EMPTY_PARENTHESES):
+                self.outline.functions.append(Name(line, words.pop()))
+            else:
+                open_cases += self._record_command(line, words)
+                words = []
+                self._advance(1)
+                if character == "\n":
+                    self._skip_heredocs()
+                elif character == "(":
+                    parentheses += 1
+                    self._subshells += 1
+                elif character == ")" and parentheses:
+                    parentheses -= 1
+                    self._subshells -= 1
+                elif character == ")" and is_substitution and not open_cases:
+                    return
+        self._record_command(line, words)
+        if is_substitution or parentheses:
+            raise Unbalanced(first_line, "(")
+
+    def _record_command(self, line: int, words: list[str]) -> int:
+        """Adds a command to the outline. Returns 1 if it opens a `case`, -1 if it closes one, and otherwise 0."""
+        words.reverse()
+        while words and words[-1] in _BEFORE_COMMAND:
+            self._count_brace(line, words.pop())
+        while words and (assignment := _ASSIGNMENT.match(words[-1])):
+            self.outline.variables.append(Name(line, assignment[1]))
+            words.pop()
+        words.reverse()
+        if not words:
+            return 0
+        self.outline.commands.append(Command(line, words, self._subshells > 0))
+        named = words[1:2] if words[0] == "for" else words[1:] if words[0] in _ASSIGNING else []
+        self.outline.variables.extend(Name(line, found[0]) for word in named if (found := _NAME.match(word)))
+        return {"case": 1, "esac": -1}.get(words[0], 0)
+
+    def _count_brace(self, line: int, word: str) -> None:
+        if word == "{":
+            self.open_braces.append(line)
+        elif word == "}":
+            if not self.open_braces:
+                raise Unbalanced(line, word)
+            self.open_braces.pop()
+
+    def _scan_word(self) -> str:
+        start = self._position
+        while (character := self._peek()) and character not in _WORD_END:
+            self._scan_part(is_in_double_quotes=False)
+        return self._text[start : self._position]
+
+    def _scan_part(self, *, is_in_double_quotes: bool) -> None:
+        """Reads one character of a word, or the whole quotation or expansion that starts there."""
+        character, pair = self._peek(), self._text[self._position : self._position + 2]
+        if character == "\\":
+            self._skip_escape()
+        elif character == "'" and not is_in_double_quotes:
+            end = self._text.find("'", self._position + 1)
+            if end < 0:
+                raise Unbalanced(self.line, "'")
+            self._advance(end + 1 - self._position)
+        elif pair in ("$(", "${") or character in '"`':
+            self._scan_enclosed(pair if character == "$" else character, is_in_double_quotes=is_in_double_quotes)
+        else:
+            self._advance(1)
+
+    def _scan_enclosed(self, opening: str, *, is_in_double_quotes: bool) -> None:
+        """Reads a double-quoted text, a parameter expansion or a substitution, from its `opening` characters."""
+        line = self.line
+        self._nesting += 1
+        if self._nesting > MAX_NESTING:
+            raise Unbalanced(line, opening)
+        self._advance(len(opening))
+        if opening == "$(" and self._peek() == "(":
+            self._skip_arithmetic()
+        elif opening == "$(":
+            self._subshells += 1
+            self.scan_commands(is_substitution=True)
+            self._subshells -= 1
+        else:
+            while self._peek() != ("}" if opening == "${" else opening):
+                if not self._peek():
+                    raise Unbalanced(line, opening)
+                self._scan_part(is_in_double_quotes=opening == '"' or is_in_double_quotes)
+            self._advance(1)
+        self._nesting -= 1
+
+    def _skip_arithmetic(self) -> None:
+        line, parentheses = self.line, 1
+        while parentheses:
+            if not self._peek():
+                raise Unbalanced(line, "$((")
+            parentheses += {"(": 1, ")": -1}.get(self._peek(), 0)
+            self._advance(1)
+
+    def _skip_heredocs(self) -> None:
+        """Skips the here-documents that the previous line has announced."""
+        for heredoc in self._heredocs:
+            line, delimiter = self.line - 1, re.sub(r"""['"\\]""", "", heredoc[2])
+            indent = "\t*" if heredoc[1] else ""
+            end = re.compile(f"^{indent}{re.escape(delimiter)}$\n?", re.MULTILINE).search(self._text, self._position)
+            if end is None:
+                raise Unbalanced(line, heredoc[0])
+            self._advance(end.end() - self._position)
+        self._heredocs = []
+        self.outline.code_lines.add(self.line)
+
+    def _skip_escape(self) -> None:
+        self._advance(2)
+        self.ends_in_continuation = not self._peek()
+
+    def _peek(self) -> str:
+        return self._text[self._position : self._position + 1]
+
+    def _take(self, pattern: re.Pattern[str]) -> re.Match[str] | None:
+        if found := pattern.match(self._text, self._position):
+            self._advance(len(found[0]))
+        return found
+
+    def _advance(self, count: int) -> None:
+        self.line += self._text.count("\n", self._position, self._position + count)
+        self._position += count

@@ -1,0 +1,54 @@
+"""Turns the script of a [[step]] into the body of a shell function, and traces lines of that body back."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
+
+from pvegen.catalogue import make_user_error
+from pvegen.describe.shell_outline import outline_script
+from pvegen.plan.script import Step
+from pvegen.shell.quote import Sh
+from pvegen.spelling import find_closest_match
+
+# The names that the declarative functions have.
+_DECLARATION = re.compile(r"(?:need|want|expect)_\w+")
+
+
+class SiteScript(NamedTuple):
+    """The path of a [[step]]'s script, and the numbers of the lines that it occupies in a node script."""
+
+    path: str
+    lines: range
+
+
+def locate_site_scripts(head: str, steps: Sequence[Step]) -> Iterator[SiteScript]:
+    """Yields where the scripts of these [[step]] tables are in the node's own part, `head`."""
+    for step in steps:
+        body = format_function_body(step.values["code"])
+        start = head.find(f"\n{body}\n}}\n", head.find(f"\nstep_{step.values['function']}() "))
+        first = head.count("\n", 0, start) + 2
+        yield SiteScript(step.values["script"], range(first, first + body.count("\n") + 1))
+
+
+def format_function_body(code: str) -> Sh:
+    """Indents a checked script, line for line. Here-documents and quoted texts stay as they are."""
+    # ShellCheck allows "#!" only in the first line of a file.
+    lines = re.sub(r"\A#!", "# ", code).removesuffix("\n").split("\n")
+    code_lines = outline_script("\n".join(lines) + "\n").code_lines
+    return Sh(
+        "\n".join(f"    {line}" if line and number in code_lines else line for number, line in enumerate(lines, 1))
+    )
+
+
+def reject_unknown_functions(script: str, code: str, known: Collection[str]) -> None:
+    """Raises UserError if the code calls a declarative function that the node script lacks.
+
+    The shell would only print "not found" and go on, so the step would pass without its requirement or its change.
+    """
+    for line, (name, *_), _ in outline_script(code.removesuffix("\n") + "\n").commands:
+        if _DECLARATION.fullmatch(name) and name not in known:
+            near = find_closest_match(name, sorted(known))
+            key = "step_function_near" if near else "step_function"
+            raise make_user_error("build", key, script=script, line=line, name=name, near=near)

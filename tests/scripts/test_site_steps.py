@@ -1,0 +1,68 @@
+"""A [[step]] on a node: planned, applied, verified and rolled back like a built-in step."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from helpers.site_step_support import write_description
+from sandbox import Sandbox
+
+from pvegen.describe.load import load_description
+from pvegen.plan import plan_node_scripts
+from pvegen.targets import get_builtin_targets
+
+from . import support
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("site-steps")]
+
+ONLY = ("--only", "site-fan-curve")
+LABEL = "$(touch /root/executed) `touch /root/executed` ' \" \\"
+SCRIPT = """want_file /etc/fan.conf <<END
+$site_label
+END
+site_is_calibrated() { [ -e /root/calibrated ]; }
+want_state 'the fan is calibrated' site_is_calibrated touch /root/calibrated
+"""
+
+
+@pytest.fixture(scope="module")
+def box() -> Iterator[Sandbox]:
+    with Sandbox("pve-9", hostname="pve1") as node:
+        yield node
+
+
+def install_script(box: Sandbox, folder: Path, script: str) -> None:
+    view = load_description(str(write_description(folder, script, f"values = {{ label = '''{LABEL}''' }}"))).view
+    [plan] = plan_node_scripts(view, get_builtin_targets().load("pve-9"))
+    box.put(support.PLACE, support.get_renderer().render_script(plan).text)
+
+
+def test_a_step_is_planned_applied_verified_and_rolled_back(box: Sandbox, tmp_path: Path) -> None:
+    install_script(box, tmp_path, SCRIPT)
+    support.run(box, "plan", "/root/plan", *ONLY).expect(2)
+    plan = box.read("/root/plan")
+    assert "note site-fan-curve: " in plan
+    assert "\nrun touch /root/calibrated\n" in plan
+    assert not box.exists("/root/calibrated")
+    support.run(box, "verify", *ONLY).expect(1)
+    support.apply(box, "--plan", "/root/plan", *ONLY).expect(0)
+    assert box.read("/etc/fan.conf") == f"{LABEL}\n"
+    assert not box.exists("/root/executed")
+    support.run(box, "verify", *ONLY).expect(0)
+    support.run(box, "rollback").expect(0)
+    assert not box.exists("/etc/fan.conf")
+
+
+@pytest.mark.ci("")
+@pytest.mark.parametrize("line", ["run mark touch /root/marked", "want_state marked site_missing touch /root/marked"])
+def test_a_command_without_a_test_is_refused(box: Sandbox, tmp_path: Path, line: str) -> None:
+    install_script(box, tmp_path, line)
+    support.run(box, "check", *ONLY).expect(78)
+    assert not box.exists("/root/marked")
+
+
+def test_a_command_that_does_not_satisfy_its_test_stops_apply(box: Sandbox, tmp_path: Path) -> None:
+    install_script(box, tmp_path, "want_state impossible false true")
+    support.apply(box, *ONLY).expect(1)
