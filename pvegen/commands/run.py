@@ -16,6 +16,7 @@ from pvegen.commands import options
 from pvegen.commands.bundle import find_only_built_folder
 from pvegen.commands.password import prompt_password
 from pvegen.commands.receipts import show_receipts
+from pvegen.commands.run_secret import SecretFiles, set_missing_secrets, set_named_secret
 from pvegen.receipts.built import load_build
 from pvegen.remote import nodes, plans, removals, run_error, run_message
 from pvegen.remote.manual_commands import list_manual_commands
@@ -36,8 +37,8 @@ def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
 
 
 @click.command("run")
-@click.argument("call", type=click.Choice(("check", "plan", "apply", "verify", "status", "update")))
-@click.argument("words", nargs=-1, metavar="[-- OPTION...]")
+@click.argument("call", type=click.Choice(("check", "plan", "apply", "verify", "status", "update", "secret")))
+@click.argument("words", nargs=-1, metavar="[NAME] [-- OPTION...]")
 @click.option(
     "--built", type=options.FOLDER_PATH, metavar="FOLDER", help="The built folder. Default: the only cluster in dist/."
 )
@@ -84,6 +85,14 @@ def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
     "--take-back", is_flag=True, help="Let the scripts revert the changes of newer ones, as after git revert."
 )
 @click.option("--dry-run", is_flag=True, help="Print the shell commands instead of running them.")
+@click.option(
+    "--data-file",
+    "--file",
+    metavar="FILE",
+    help="For secret NAME: read the value from FILE. Default: standard input, or a prompt on a terminal.",
+)
+@click.option("--cert-file", metavar="FILE", help="For secret certificate: the certificate chain.")
+@click.option("--key-file", metavar="FILE", help="For secret certificate: its private key, if it is in another file.")
 def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) -> int:
     """Run the built scripts on their nodes over ssh.
 
@@ -94,11 +103,17 @@ def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) ->
     Objects are removed only by a plan. On a terminal, apply shows that plan and asks.
     update performs a rolling update with update.sh, one node at a time.
     status runs nothing: it shows the result of each node's latest scheduled check.
+    secret NAME sets a password, key or certificate, or creates a token. Without NAME it asks for each missing one.
     """
+    files = SecretFiles(given.pop("data_file"), given.pop("cert_file"), given.pop("key_file"))
+    if any(files) and not (call == "secret" and words):
+        raise click.UsageError("--data-file, --cert-file and --key-file are only for: pvegen run secret NAME")
     if call not in ("check", "plan", "apply") and (take_back or given["plan_folder"] is not None):
         raise click.UsageError(f"{'--take-back' if take_back else '--plan'} is only for check, plan and apply.")
     if "--plan" in words:
         raise click.UsageError("--plan must come before --, with the folder of plans: pvegen run apply --plan DIR")
+    if call == "secret":
+        return _set_secrets(words, files, **given)
     wants_parallel = (given["jobs"] or 1) > 1
     if call == "update":
         if given["only"] or given["dry_run"] or wants_parallel or not all(word.startswith("/") for word in words):
@@ -120,6 +135,35 @@ def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) ->
             f"{reserved.pop()} cannot be used with `pvegen run`, which handles receipts and passwords itself."
         )
     return run_on_nodes(call, [*words, "--take-back"] if take_back else words, **given)
+
+
+def _set_secrets(
+    words: Sequence[str],
+    files: SecretFiles,
+    *,
+    built: Path | None,
+    only: Sequence[str],
+    hosts: Sequence[str],
+    verbose: bool,
+    **others: Any,
+) -> int:
+    """Sets the secret that `words` names, or else each missing one. Returns the exit status."""
+    if len(words) > 1:
+        # The further words are not repeated, because they may be the secret.
+        raise click.UsageError("secret takes one name. Give the value at the prompt, on standard input or in a file.")
+    if others["dry_run"] or others["jobs"]:
+        raise click.UsageError("--dry-run and --jobs are not for secret.")
+    chosen = _select_nodes(nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, Ssh), only)
+    if words:
+        return set_named_secret(words[0], chosen, files, are_chosen=bool(only), verbose=verbose)
+    return set_missing_secrets(chosen, verbose=verbose)
+
+
+def _select_nodes(cluster: nodes.Cluster, only: Sequence[str]) -> list[nodes.Node]:
+    """Returns the nodes that --node names, by default all. Raises UserError for an unknown name."""
+    if unknown := [name for name in only if name not in {node.name for node in cluster.nodes}]:
+        raise run_error("no_node", node=unknown[0], nodes=", ".join(node.name for node in cluster.nodes))
+    return [node for node in cluster.nodes if not only or node.name in only]
 
 
 def run_on_nodes(
@@ -150,11 +194,9 @@ def run_on_nodes(
     folder = built or find_only_built_folder(Path("dist"))
     load_cluster = partial(nodes.load_cluster, folder, hosts, DryRunSsh if dry_run else Ssh)
     cluster = load_cluster()
-    if unknown := [name for name in only if name not in {node.name for node in cluster.nodes}]:
-        raise run_error("no_node", node=unknown[0], nodes=", ".join(node.name for node in cluster.nodes))
+    names = [node.name for node in _select_nodes(cluster, only)]
     if call == "update":
         return run_rolling_update(cluster, words)
-    names = [node.name for node in cluster.nodes if not only or node.name in only]
     if call == "plan":
         plan_folder = plan_folder or Path("plans", cluster.name)
     if plan_folder:

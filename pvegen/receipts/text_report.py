@@ -10,6 +10,7 @@ from functools import partial
 from pvegen import catalogue
 from pvegen.receipts.parser import Receipt
 from pvegen.receipts.summary import Build, Remark, Summary, format_age, is_check_overdue
+from pvegen.remote.secret_kinds import convert_secret_commands
 
 _WIDTH = 78
 # A larger cluster is split into several tables.
@@ -32,9 +33,10 @@ def format_report_message(remark: Remark, *, over_ssh: bool = False) -> str:
     """
     facts = {name: catalogue.escape_unprintable(fact[:_MAX_VALUE_LENGTH]) for name, fact in remark.facts.items()}
     name = f"{remark.code}_over_ssh"
-    return load_receipt_messages()[name if over_ssh and name in load_receipt_messages() else remark.code].format(
-        **facts
-    )
+    if not over_ssh:
+        return load_receipt_messages()[remark.code].format(**facts)
+    text = load_receipt_messages()[name if name in load_receipt_messages() else remark.code].format(**facts)
+    return convert_secret_commands(text)
 
 
 def format_summary_text(summary: Summary, built: Build | None, call: str = "") -> str:

@@ -17,6 +17,7 @@ from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.ordered_output import OrderedOutput
 from pvegen.remote.parallel import run_parallel
 from pvegen.remote.script_run import RunLostError, ScriptRun, fetch_last_receipt
+from pvegen.remote.secret_kinds import convert_secret_commands
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST, DryRunSsh
 from pvegen.saved_plans.parser import SavedPlan, parse_plan
@@ -299,7 +300,7 @@ class Session:
         """Return a function that prints text with the node's name in front of each line."""
 
         def print_lines(text: str) -> None:
-            lines = text.removeprefix(f"{node.name}: ").split("\n")
+            lines = convert_secret_commands(text).removeprefix(f"{node.name}: ").split("\n")
             self._output.print_lines(
                 node.name, [f"{node.name:<{self._name_width}}  {escape_unprintable(line)}".rstrip() for line in lines]
             )

@@ -80,12 +80,13 @@ def test_run_lists_the_manual_password_and_firewall_commands_until_they_are_done
         done = workstation.pvegen("run", "apply")
         assert done.returncode == 0, done.stdout + done.stderr
         next_steps = " ".join(done.stdout.split("What to do next:")[1].split())
-        password, firewall = "sh /root/pve1.sh secret user/petr@pve", "sh /root/pve1.sh apply --only firewall"
+        password, firewall = "pvegen run secret user/petr@pve", "sh /root/pve1.sh apply --only firewall"
         assert f"run {password}" in next_steps and f"run {firewall}, and confirm it from a new login" in next_steps
         # Until that is done, every action lists only these two commands.
         waits = workstation.pvegen("run", "verify")
         assert waits.returncode == 1 and waits.stdout.split("What to do next:")[1].count("\n  - ") == 2, waits.stdout
-        first.run(f"echo Sekret12 | {password} --password-fd 0").check()
+        assert f"\n  {password}\n" in workstation.pvegen("run", "secret", "--node", "pve1").stderr
+        workstation.pvegen(*password.split()[1:], given="Sekret12\n").check_returncode()
         with ThreadPoolExecutor() as pool:
             trial = pool.submit(nodes.apply, "pve1", "--only", "firewall")
             first.run(ON_TRIAL, timeout=90).check()

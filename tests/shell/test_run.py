@@ -441,6 +441,8 @@ def test_a_leftover_temporary_key_is_removed_by_the_next_run(admin_host: MockSsh
         (("receipt",), ("id", "file")),
         (("own_key",), ("file",)),
         (("fingerprint",), ("file",)),
+        (("check",), ("file",)),
+        (("secret",), ()),
         (("host_keys",), ()),
         (("know",), ()),
         (("update",), ("id",)),

@@ -81,11 +81,20 @@ want_token() {
     want_thing "$token" "pveum user token add $token_of" "pveum user token modify $token_of" "$@"
     token_by=${thing_by:-} thing_by=''
     if [ "$phase-${secret:-}" != "want-$token" ] || ! value_of "$token" type; then return 0; fi
-    if [ "$token_by$token_file" = show_token ] || grep -q -s -F -e "${token#*/}=" "$token_file"; then
+    if is_token_delivered; then
         announce {{ m("secret.issued", file=v("${token_file:-/dev/tty}")) }}
     else
         token_wrong={{ m("secret.exists", token=v("$token")) }}
         if [ -n "$token_by" ]; then token_wrong={{ m("secret.lost", file=v("$token_file")) }}; fi
         failed "$token_wrong" help {{ m("secret.lost_do", command=v("pveum user token remove $token_of")) }}
+    fi
+}
+
+# is_token_delivered: returns whether the value of $token has reached the terminal or --token-file.
+is_token_delivered() {
+    if [ -p "$token_file" ]; then
+        [ -n "$token_by" ] && [ "$run_status" = 0 ]
+    else
+        [ "$token_by$token_file" = show_token ] || grep -q -s -F -e "${token#*/}=" "$token_file"
     fi
 }

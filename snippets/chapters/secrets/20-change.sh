@@ -37,13 +37,13 @@ keep_secret() {
     return 1
 }
 
-# need_place_for_token: stops unless the token's value can be written to a terminal or to a new file.
+# need_place_for_token: stops unless the token's value can be written to a terminal, a pipe or a new file.
 need_place_for_token() {
     secret_do=$(as_typed sh "$again" secret "$token")
     if [ -z "$token_file" ] && ! { true >/dev/tty; } 2>/dev/null; then
         stop {{ m("secret.no_terminal") }} {{ m("secret.no_terminal_do", command=v("$secret_do")) }}
     fi
-    if [ -z "$token_file" ]; then return 0; fi
+    if [ -z "$token_file" ] || [ -p "$token_file" ]; then return 0; fi
     # Test that the disk has more than enough space for the value.
     if is_there "$token_file" || ! printf '%0200d\n' 0 | keep_secret "$token_file"; then
         stop {{ m("secret.file", file=v("$token_file")) }} {{ m("secret.file_do") }}
@@ -54,5 +54,11 @@ need_place_for_token() {
 # clients send.
 show_token() {
     in_utf8 "$@" --output-format json | sed -n "s/.*\"value\" *: *\"\([^\"]*\)\".*/${token#*/}=\1/p" |
-        if [ -n "$token_file" ]; then keep_secret "$token_file"; else cat >/dev/tty; fi
+        if [ -p "$token_file" ]; then
+            grep . >"$token_file"
+        elif [ -n "$token_file" ]; then
+            keep_secret "$token_file"
+        else
+            cat >/dev/tty
+        fi
 }

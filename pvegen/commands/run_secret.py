@@ -1,0 +1,184 @@
+"""`pvegen run secret`: gets secrets from a prompt, a file or standard input, and sets them on their nodes."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Sequence
+from typing import NamedTuple
+
+import click
+
+from pvegen import errors, textfile
+from pvegen.commands.password import prompt_password
+from pvegen.remote import run_error, run_message
+from pvegen.remote.nodes import Node
+from pvegen.remote.secret_kinds import format_secret_command, get_secret_kind, list_secret_names
+from pvegen.remote.secret_transfer import SecretTask, SecretValue, find_missing_secrets, log_in_to_nodes, set_secret
+
+# In bytes. The scripts have lower limits for some secrets.
+_MAX_SIZE = 1 << 20
+_STANDARD_INPUT = "/dev/stdin"
+
+
+class SecretFiles(NamedTuple):
+    """The values of --data-file, --cert-file and --key-file. "-" is standard input."""
+
+    data: str | None = None
+    certificate: str | None = None
+    key: str | None = None
+
+
+def set_named_secret(name: str, nodes: Sequence[Node], files: SecretFiles, *, are_chosen: bool, verbose: bool) -> int:
+    """Sets one secret, and returns the exit status. `are_chosen` means that --node has selected the nodes."""
+    task = SecretTask(name, _choose_nodes(name, nodes, are_chosen))
+    kind = get_secret_kind(name)
+    if kind.form != "certificate" and (files.certificate or files.key):
+        raise click.UsageError("--cert-file and --key-file are only for: pvegen run secret certificate")
+    if kind.form == "token" and files.data:
+        raise click.UsageError("Proxmox VE chooses a token's value, which is printed to standard output.")
+    logins = log_in_to_nodes(task.nodes)
+    # The script of a node that has not joined leaves cluster-wide objects alone, and succeeds.
+    if kind.scope == "cluster" and task.nodes[0].joins and logins[task.nodes[0].name].state != "member":
+        raise run_error("secret_not_joined", node=task.nodes[0].name, name=name)
+    values = _get_values(task, files)
+    if values is None:
+        raise run_error("secret_empty", name=name)
+    if not set_secret(task, values, _choose_script_options(verbose)):
+        return errors.EXIT_FAILURE
+    _print_message("secret_set", name=name, nodes=_join_node_names(task))
+    return 0
+
+
+def set_missing_secrets(nodes: Sequence[Node], *, verbose: bool) -> int:
+    """Asks for each missing secret and sets it, and returns the exit status. Without a terminal it only lists them."""
+    tasks = []
+    if nodes := [node for node in nodes if list_secret_names(node.script)]:
+        log_in_to_nodes(nodes)
+        if _has_terminal():
+            _print_message("secrets_checking")
+        tasks = find_missing_secrets(nodes)
+    skipped, failed = [], []
+    for task in tasks:
+        try:
+            values = _ask_for_values(task) if _has_terminal() else None
+            if values is None:
+                skipped.append(task)
+            elif set_secret(task, values, _choose_script_options(verbose)):
+                _print_message("secret_set", name=task.name, nodes=_join_node_names(task))
+            else:
+                failed.append(task)
+        except errors.UserError as error:
+            errors.print_error(str(error))
+            failed.append(task)
+    if left := [task for task in tasks if task in skipped or task in failed]:
+        commands = (f"  {format_secret_command(task.name, task.nodes[0].name)}" for task in left)
+        print(run_message("secrets_missing"), *commands, sep="\n", file=sys.stderr)
+        return errors.EXIT_FAILURE if failed else errors.EXIT_CHANGES
+    _print_message("secrets_set" if tasks else "secrets_complete")
+    return 0
+
+
+def _choose_nodes(name: str, nodes: Sequence[Node], are_chosen: bool) -> list[Node]:
+    """Returns the nodes on which the secret is set. Raises UserError if none takes it, or if the choice is open."""
+    takers = [node for node in nodes if name in list_secret_names(node.script)]
+    if not takers:
+        known = ", ".join(dict.fromkeys(known for node in nodes for known in list_secret_names(node.script)))
+        text = "secret_unknown" if known else "secret_none"
+        raise run_error(text, name=name, nodes=", ".join(node.name for node in nodes), known=known)
+    scope = get_secret_kind(name).scope
+    if scope == "node" and len(takers) > 1 and not are_chosen:
+        raise run_error("secret_which_node", name=name, nodes=", ".join(node.name for node in takers))
+    return takers[:1] if scope == "cluster" else takers
+
+
+def _ask_for_values(task: SecretTask) -> list[SecretValue] | None:
+    """Prompts for a missing secret. Returns None if the user skips it."""
+    if get_secret_kind(task.name).form == "token":
+        return [] if _prompt("ask_token", task).lower() in ("y", "yes") else None
+    return _get_values(task, SecretFiles())
+
+
+def _get_values(task: SecretTask, files: SecretFiles) -> list[SecretValue] | None:
+    """Reads or prompts for what the script needs for this secret. Returns None if the input is empty."""
+    form = get_secret_kind(task.name).form
+    if form == "token":
+        return []
+    path, key_path = files.certificate or files.data, files.key
+    if path is None and not _has_terminal():
+        path = "-"
+    elif path is None and form == "line":
+        return _prompt_for_password(task)
+    elif path is None:
+        path = os.path.expanduser(_prompt("ask_certificate" if form == "certificate" else "ask_file", task))
+        if path and form == "certificate" and key_path is None:
+            key_path = os.path.expanduser(_prompt("ask_key", task))
+    if not path:
+        return None
+    value = _read_value(path)
+    if form == "line":
+        value = _take_first_line(value)
+    if not value.data:
+        raise run_error("secret_empty_file", file=value.origin)
+    if form == "certificate":
+        return [value, _read_value(key_path) if key_path and key_path != path else value]
+    return [value]
+
+
+def _prompt_for_password(task: SecretTask) -> list[SecretValue] | None:
+    password = prompt_password(run_message("ask_secret", name=task.name))
+    if not password:
+        return None
+    if get_secret_kind(task.name).is_chosen and prompt_password(run_message("ask_secret_again")) != password:
+        raise run_error("secret_mismatch", name=task.name)
+    return [SecretValue(f"{password}\n".encode("utf-8", "surrogateescape"), _STANDARD_INPUT)]
+
+
+def _read_value(path: str) -> SecretValue:
+    """Reads a file, a pipe or standard input. A terminal is refused, because it would echo the secret."""
+    is_standard_input = path in ("-", _STANDARD_INPUT)
+    origin = _STANDARD_INPUT if is_standard_input else path
+    try:
+        with open(0 if is_standard_input else path, "rb", closefd=not is_standard_input) as stream:
+            if stream.isatty():
+                raise run_error("secret_terminal", file=origin)
+            data = stream.read(_MAX_SIZE + 1)
+    except OSError as error:
+        raise run_error("secret_unreadable", file=origin, why=error.strerror or error) from None
+    if len(data) > _MAX_SIZE:
+        raise run_error("secret_too_large", file=origin)
+    return SecretValue(data, origin)
+
+
+def _take_first_line(value: SecretValue) -> SecretValue:
+    """Returns the first line of a value, which is where `pass` keeps the password. It is empty if that line is."""
+    line, _, rest = textfile.normalize_text_bytes(value.data).partition(b"\n")
+    if b"\0" in line:
+        raise run_error("secret_binary", file=value.origin)
+    if line and rest.strip():
+        _print_message("secret_first_line", file=value.origin)
+    return value._replace(data=line and line + b"\n")
+
+
+def _prompt(question: str, task: SecretTask) -> str:
+    """Asks on standard error, because standard output is reserved for tokens."""
+    print(run_message(question, name=task.name, nodes=_join_node_names(task)), end="", file=sys.stderr, flush=True)
+    if answer := sys.stdin.readline():
+        return answer.strip()
+    raise errors.abort_prompt()
+
+
+def _has_terminal() -> bool:
+    return sys.stdin is not None and sys.stdin.isatty()
+
+
+def _choose_script_options(verbose: bool) -> list[str]:
+    return [*(["--text"] if sys.stderr.isatty() else []), *([] if verbose else ["--quiet"])]
+
+
+def _join_node_names(task: SecretTask) -> str:
+    return ", ".join(node.name for node in task.nodes)
+
+
+def _print_message(key: str, **values: str) -> None:
+    print(run_message(key, **values), file=sys.stderr)

@@ -1,0 +1,2 @@
+# Prints the TAP stream of "check".
+sh "$file" check </dev/null

@@ -1,0 +1,68 @@
+"""The kinds of secrets that a node script takes: their form, their nodes, and the command that sets them."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from typing import Literal, NamedTuple
+
+
+class SecretKind(NamedTuple):
+    """How a script's `secret` command takes one kind of secret.
+
+    - `form`: one "line", the bytes of a "file", a "certificate" with its key, or a "token", which the node returns.
+    - `scope`: it is stored once for the "cluster", with one value on all "nodes" that take it, or for each "node".
+    - `is_chosen`: the administrator chooses it, so a prompt asks twice.
+    """
+
+    form: Literal["line", "file", "certificate", "token"] = "line"
+    scope: Literal["cluster", "nodes", "node"] = "cluster"
+    is_chosen: bool = False
+
+
+KINDS = {
+    "account": SecretKind("line", "nodes", is_chosen=True),
+    "acme": SecretKind("file"),
+    "certificate": SecretKind("certificate", "node"),
+    "file": SecretKind("file", "nodes"),
+    "storage-key": SecretKind("file"),
+    "token": SecretKind("token"),
+    "user": SecretKind(is_chosen=True),
+}
+"""The kinds by the first part of a secret's name. Any other secret is the password of a cluster-wide object."""
+
+_NAMES = re.compile(rb"^secret_names=(.*)$", re.MULTILINE)
+# The script quotes the name where necessary (as_typed).
+_COMMAND = re.compile(r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh secret (?P<name>(?:'[^']*'|\\.|[^\s'\\])+)")
+
+
+def get_secret_kind(name: str) -> SecretKind:
+    """Return the kind of the secret with this name."""
+    return KINDS.get(name.partition("/")[0], SecretKind())
+
+
+def list_secret_names(script: bytes) -> list[str]:
+    """Return the names that a built script's `secret` command accepts."""
+    found = _NAMES.search(script)
+    return shlex.split(found[1].decode())[0].split() if found else []
+
+
+def list_requested_secrets(output: str) -> list[str]:
+    """Return the names of the secrets whose command is suggested in a script's TAP output."""
+    failures = (re.sub(r"\\([\\#])", r"\1", line) for line in re.findall(r"^ *not ok .*", output, re.MULTILINE))
+    return [shlex.split(found["name"])[0] for line in failures if (found := _COMMAND.search(line))]
+
+
+def format_secret_command(name: str, node: str) -> str:
+    """Return the command that sets a node's secret from the workstation."""
+    return _format_command(shlex.quote(name), node)
+
+
+def convert_secret_commands(text: str) -> str:
+    """Replace each `sh NODE.sh secret NAME` in a script's advice with the command for the workstation."""
+    return _COMMAND.sub(lambda found: _format_command(found["name"], found["node"]), text)
+
+
+def _format_command(quoted_name: str, node: str) -> str:
+    command = f"pvegen run secret {quoted_name}"
+    return f"{command} --node {node}" if get_secret_kind(quoted_name).scope == "node" else command

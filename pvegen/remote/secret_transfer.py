@@ -1,0 +1,132 @@
+"""Runs a script's `secret` command over ssh. The value travels only through memory and pipes."""
+
+from __future__ import annotations
+
+import base64
+import sys
+from collections.abc import Sequence
+from functools import partial
+from typing import NamedTuple
+
+from pvegen.catalogue import escape_unprintable
+from pvegen.errors import UserError
+from pvegen.remote import run_error, run_message
+from pvegen.remote.login import Login, check_login, explain_failed_logins
+from pvegen.remote.nodes import Node
+from pvegen.remote.parallel import run_parallel
+from pvegen.remote.secret_kinds import (
+    convert_secret_commands,
+    get_secret_kind,
+    list_requested_secrets,
+    list_secret_names,
+)
+from pvegen.remote.session import CHANGES_PENDING
+from pvegen.remote.shell import build_remote_command
+from pvegen.remote.ssh import LOST
+
+# The pipes that programs/secret.sh provides.
+_VALUE_PIPES, _TOKEN_PIPE = ("/dev/stdin", "/dev/fd/4"), "/dev/fd/3"
+_OPTIONS = {
+    "line": ("--password-fd", "0"),
+    "file": ("--data-file", _VALUE_PIPES[0]),
+    "certificate": ("--cert-file", _VALUE_PIPES[0], "--key-file", _VALUE_PIPES[1]),
+    "token": ("--token-file", _TOKEN_PIPE),
+}
+_OUTPUT_MARKER = "pvegen-secret\n"
+
+
+class SecretValue(NamedTuple):
+    """The bytes of a secret, and the name of the local file that messages should give as their origin."""
+
+    data: bytes
+    origin: str
+
+
+class SecretTask(NamedTuple):
+    """A secret, and the nodes that get one value for it."""
+
+    name: str
+    nodes: list[Node]
+
+
+def log_in_to_nodes(nodes: Sequence[Node]) -> dict[str, Login]:
+    """Test the login to each node, and return the results by name. Raises UserError if one fails."""
+    logins: dict[str, Login] = {}
+
+    def log_in(node: Node) -> bool:
+        logins[node.name] = check_login(node, partial(_print_node_output, node), may_be_joining=False)
+        return True
+
+    run_parallel(log_in, nodes, len(nodes), partial(_disconnect, nodes))
+    if failed := [logins[node.name] for node in nodes if logins[node.name].error]:
+        raise UserError(explain_failed_logins(failed))
+    return logins
+
+
+def find_missing_secrets(nodes: Sequence[Node]) -> list[SecretTask]:
+    """Run `check` on the nodes, and return the secrets that they ask for. Raises UserError if a check fails."""
+    requested: dict[str, list[str]] = {}
+
+    def check(node: Node) -> bool:
+        node.upload_script()
+        result = node.ssh.run(build_remote_command("check", file=node.script_path))
+        if result.status not in (0, CHANGES_PENDING):
+            _print_node_output(node, result.out + result.err)
+            raise run_error("failed_last", node=node.name, call="check", status=result.status)
+        known = list_secret_names(node.script)
+        requested[node.name] = [name for name in dict.fromkeys(list_requested_secrets(result.out)) if name in known]
+        return True
+
+    run_parallel(check, nodes, len(nodes), partial(_disconnect, nodes))
+    tasks: dict[tuple[str, str], SecretTask] = {}
+    for node in nodes:
+        for name in requested[node.name]:
+            scope = get_secret_kind(name).scope
+            task = tasks.setdefault((name, node.name if scope == "node" else ""), SecretTask(name, []))
+            if scope != "cluster" or not task.nodes:
+                task.nodes.append(node)
+    return list(tasks.values())
+
+
+def set_secret(task: SecretTask, values: Sequence[SecretValue], options: Sequence[str]) -> bool:
+    """Set the secret on one node after another, and return whether that succeeded. It stops at the first failure.
+
+    A new token is printed to standard output, and everything else to standard error. `options` are for the scripts.
+    """
+    for number, node in enumerate(task.nodes, 1):
+        if status := _run_secret_command(node, task.name, values, options):
+            left = ", ".join(other.name for other in task.nodes[number:])
+            text = "secret_lost" if status == LOST else "failed" if left else "failed_last"
+            print(run_message(text, node=node.name, call="secret", status=status, left=left), file=sys.stderr)
+            return False
+    return True
+
+
+def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], options: Sequence[str]) -> int:
+    """Run the command on one node, print its output, and return its exit status.
+
+    Unlike other commands it is not detached from the login, because that would need a file for a token's value.
+    """
+    form = get_secret_kind(name).form
+    node.upload_script()
+    lines = [base64.b64encode(value.data) + b"\n" for value in values] + [b"\n"] * (len(_VALUE_PIPES) - len(values))
+    command = build_remote_command("secret", arguments=[node.script_path, "secret", name, *_OPTIONS[form], *options])
+    result = node.ssh.run(command, b"".join(lines))
+    # The value is shown even after a failure, because Proxmox VE never shows it again.
+    if token := result.out.partition(_OUTPUT_MARKER)[2].strip():
+        print(escape_unprintable(token), flush=True)
+    output = result.err.replace(_TOKEN_PIPE, run_message("standard_output"))
+    for pipe, value in zip(_VALUE_PIPES, values, strict=False):
+        output = output.replace(pipe, value.origin)
+    _print_node_output(node, output)
+    return result.status if result.status >= 0 else LOST
+
+
+def _print_node_output(node: Node, text: str) -> None:
+    for line in convert_secret_commands(text).strip("\n").splitlines():
+        print(f"{node.name}  {escape_unprintable(line)}".rstrip(), file=sys.stderr)
+
+
+def _disconnect(nodes: Sequence[Node]) -> None:
+    for node in nodes:
+        node.ssh.disconnect()
