@@ -16,6 +16,7 @@ from pvegen.catalogue import Catalogue
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.kinds import Kind, ListOf, MapOf
 from pvegen.describe.model.lookup import list_tables
+from pvegen.describe.model.spelling import spell_key
 from pvegen.markdown import escape_markdown, format_code_span
 from pvegen.report import json as json_format
 from pvegen.runbook.messages import ScriptMessages
@@ -48,7 +49,7 @@ def render_description_pages() -> dict[str, str]:
 def _render_table_section(header: str, kind: type[Table], doc: str) -> str:
     title = f"`{header}`" if header else "Top-level keys"
     lines = [f"{'#' if header and '.' not in header else '##'} {title}", "", doc, ""]
-    values = {name: key for name, key in kind.KEYS.items() if not isinstance(key.kind, type)}
+    values = {spell_key(name): key for name, key in kind.KEYS.items() if not isinstance(key.kind, type)}
     for name, key in values.items():
         lines += _render_key_section(name, key)
     return "\n".join(lines)

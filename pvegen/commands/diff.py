@@ -16,6 +16,7 @@ from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 from pvegen.describe.load import DEFAULT, load_description
+from pvegen.describe.model.spelling import spell_last_key
 from pvegen.output.manifest import MANIFEST
 from pvegen.plan import plan_node_scripts
 from pvegen.report import supports_colour
@@ -145,7 +146,7 @@ def _write_runbook(
     target, renderer = known.load(now.description.cluster.target), Renderer(snippets)
     digests = {one.node: read_script_digest(renderer.render_script(one).text) for one in plan_node_scripts(now, target)}
     pool_risks = [
-        (change.key, catalogue.format_message("review", f"risk_{change.risk}"))
+        (spell_last_key(change.key), catalogue.format_message("review", f"risk_{change.risk}"))
         for change in report.compared.changes
         if change.risk in DATA_RISKS
     ]

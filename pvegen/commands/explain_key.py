@@ -10,6 +10,7 @@ from functools import partial
 from pvegen import catalogue, errors
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.lookup import list_tables
+from pvegen.describe.model.spelling import spell_key
 from pvegen.reference import describe_default, describe_type
 from pvegen.spelling import find_closest_match
 
@@ -26,15 +27,15 @@ def explain_key(stated: str) -> int:
     The name may be written as in a file or a message: node.vlan, [[node.vlan]] or node[pve2].address. A key without a
     table is searched for in all tables.
     """
-    name = _SELECTORS.sub("", stated)
+    name = spell_key(_SELECTORS.sub("", stated))
     headers = {header.strip("[]"): (header, kind, doc) for header, kind, doc in list_tables()}
     if name in headers and name:
         print("\n".join(_format_toml_table_help(*headers[name])))
         return 0
     known = {
-        f"{table}.{key}".lstrip("."): (key, header, kind.KEYS[key])
+        f"{table}.{key}".lstrip("."): (key, header, declared)
         for table, (header, kind, _) in headers.items()
-        for key in _list_non_table_keys(kind)
+        for key, declared in _collect_value_keys(kind).items()
     }
     found = [full for full in known if full == name] or [full for full in known if full.endswith(f".{name}")]
     if not found:
@@ -50,24 +51,24 @@ def list_key_names() -> list[str]:
     found = []
     for header, kind, _ in list_tables():
         table = header.strip("[]")
-        found += [*filter(None, [table]), *(f"{table}.{key}".lstrip(".") for key in _list_non_table_keys(kind))]
+        found += [*filter(None, [table]), *(f"{table}.{key}".lstrip(".") for key in _collect_value_keys(kind))]
     return found
 
 
-def _list_non_table_keys(kind: type[Table]) -> list[str]:
+def _collect_value_keys(kind: type[Table]) -> dict[str, Key]:
     """Returns the keys of a TOML table that hold plain values rather than subtables."""
-    return [name for name, key in kind.KEYS.items() if not isinstance(key.kind, type)]
+    return {spell_key(name): key for name, key in kind.KEYS.items() if not isinstance(key.kind, type)}
 
 
 def _format_toml_table_help(header: str, kind: type[Table], doc: str) -> list[str]:
     """Formats the documentation of a TOML table: its purpose, its subtables and all its keys."""
     lines = [header, *_wrap_paragraph(doc), ""]
-    inner = [name for name in kind.KEYS if name not in _list_non_table_keys(kind)]
+    inner = [name for name, key in kind.KEYS.items() if isinstance(key.kind, type)]
     if inner:
         names = ", ".join(f"{header.strip('[]')}.{name}" for name in inner)
         lines += [*_wrap_paragraph(_format("tables_in_it", tables=names)), ""]
-    for name in _list_non_table_keys(kind):
-        lines += _format_toml_key_help(name, "", kind.KEYS[name])
+    for name, key in _collect_value_keys(kind).items():
+        lines += _format_toml_key_help(name, "", key)
     return lines[:-1]
 
 

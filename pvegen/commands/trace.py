@@ -16,6 +16,7 @@ from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.describe.derivation.views import View
 from pvegen.describe.document.source import Source
 from pvegen.describe.document.toml import to_plain_value
+from pvegen.describe.model.spelling import spell_last_key
 from pvegen.errors import InternalError
 from pvegen.review import built_folder as beside
 from pvegen.review.trace import Influence, Trace, Tracer
@@ -220,7 +221,7 @@ class _TraceReport:
         if not key["stated"]:
             value += " " + _format("unstated", derived=key["derived"] or _format("default"))
         where = f"{key['file']}:{key['line']}:{key['column']}"
-        return _format(kind, where=where, key=key["key"], value=value, doc=key["doc"])
+        return _format(kind, where=where, key=spell_last_key(key["key"]), value=value, doc=key["doc"])
 
     def _format_os_property(self, fact: dict[str, Any]) -> str:
         value = _format("value", value=fact["value"]) if fact["value"] is not None else ""

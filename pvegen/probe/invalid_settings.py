@@ -8,6 +8,7 @@ from typing import Any
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Table
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.spelling import spell_key
 from pvegen.diagnostic import Diagnostic
 from pvegen.probe import import_message
 from pvegen.probe.validation import format_error_reason, validate_imported_data
@@ -103,7 +104,7 @@ def _drop_setting(
             del table[key]
         reasons[id(table)] = why
         shown = json.dumps(value, ensure_ascii=False)
-        notes.setdefault(path, []).insert(0, import_message("no_key", key=key, value=shown, why=why))
+        notes.setdefault(path, []).insert(0, import_message("no_key", key=spell_key(key), value=shown, why=why))
         return True
     if ("ceph",) in (path, (*path, key)) and "ceph" in data:
         # Ceph cannot be described without its network or monitors, or on a target that lacks it.

@@ -24,6 +24,7 @@ from typing import Any, NamedTuple
 
 from pvegen import __version__, catalogue
 from pvegen.describe.document.toml import to_plain_value
+from pvegen.describe.model.spelling import spell_last_key
 from pvegen.markdown import escape_markdown, escape_outside_code
 from pvegen.report.dropped import format_dropped_objects_as_markdown, format_dropped_objects_as_text
 from pvegen.review.baseline import Baseline, CodeChanges
@@ -197,7 +198,7 @@ def _format_change_title(change: Change) -> str:
         _format("unset") if value in (None, ()) else format_os_property_value(to_plain_value(value))
         for value in (change.old, change.new)
     )
-    return _format(f"change_{change.kind}", key=change.key, old=old, new=new)
+    return _format(f"change_{change.kind}", key=spell_last_key(change.key), old=old, new=new)
 
 
 def _format_change_impact_lines(change: Change) -> Iterator[tuple[str, str]]:

@@ -9,6 +9,7 @@ from functools import cache, lru_cache
 from pvegen.describe.diagnostics.unknown_keys import SECRET_KEYS
 from pvegen.describe.document.source import Place
 from pvegen.describe.model.acme import AcmeAccount
+from pvegen.describe.model.spelling import spell_key
 from pvegen.diagnostic import Diagnostic, GlossaryTerm
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.harmless import load_declaration
@@ -28,7 +29,8 @@ def _build_secret_key_pattern() -> str:
     """Return the regular expression for a key whose whole value may be a credential, with that value."""
     keys = {*SECRET_KEYS, *AcmeAccount.SECRETS, *_list_webhook_keys()}
     keys.update(key for kind in load_cluster_object_kinds().values() for key in kind.secret)
-    return rf"(?i)(?:^|[\s{{,.])[\"']?(?:{'|'.join(sorted(keys))})[\"']?\s*[=:]{_REST}"
+    names = "|".join(spell_key(key).replace("_", "[-_]") for key in sorted(keys))
+    return rf"(?i)(?:^|[\s{{,.])[\"']?(?:{names})[\"']?\s*[=:]{_REST}"
 
 
 def hide_credentials(diagnostic: Diagnostic, place: Place) -> tuple[Diagnostic, str]:

@@ -9,6 +9,7 @@ from pvegen.describe.checks.access import check_unique_names
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.ha_groups import advise_on_group_key, advise_on_ha_group
 from pvegen.describe.document.source import Path
+from pvegen.describe.model.spelling import spell_key
 from pvegen.pve.collections import (
     Collection,
     Key,
@@ -77,7 +78,7 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
     if collection.any and all(
         getattr(table, name) is None and context.is_valid((*here, name)) for name in collection.any
     ):
-        missing.append(" or ".join(collection.any))
+        missing.append(" or ".join(map(spell_key, collection.any)))
     if missing:
         context.report("PVE672", here, "key", table=collection.name, type=kind or collection.type, keys=missing)
 

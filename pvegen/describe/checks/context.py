@@ -9,10 +9,19 @@ from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.document.source import Path, Source
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.lookup import find_tables_with_key
 from pvegen.describe.model.network import Network
+from pvegen.describe.model.spelling import spell_key
 from pvegen.diagnostic import Diagnostic, LineReference
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Targets
+
+
+def _spell_keys(fact: Any) -> Any:
+    """Return a message value in which the declared names of keys have their documented spelling."""
+    if isinstance(fact, list | tuple):
+        return [_spell_keys(item) for item in fact]
+    return spell_key(fact) if isinstance(fact, str) and "-" in fact and find_tables_with_key(fact) else fact
 
 
 class CheckContext:
@@ -50,6 +59,7 @@ class CheckContext:
         """
         if (code, path) not in self._reported:
             self._reported.add((code, path))
+            facts |= {name: _spell_keys(facts[name]) for name in ("key", "keys", "takes") if name in facts}
             if self.target is not None:
                 facts.setdefault("target", self.target.name)
             self.diagnostics.append(Diagnostic(code, self._source, path, part, None, facts))

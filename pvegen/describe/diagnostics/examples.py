@@ -13,6 +13,7 @@ from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.kinds import Kind, ListOf, MapOf, is_valid_for_value_type
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.placeholders import BROKEN
+from pvegen.describe.model.spelling import spell_key
 
 # Longer values are not repeated in hints.
 _LONGEST_VALUE = 200
@@ -53,10 +54,10 @@ def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[st
             and get_toml_type_name(value) == of.base
             and is_valid_for_value_type(of, value)
         ):
-            lines.append(f"{name} = {format_toml_value(value)}")
+            lines.append(f"{spell_key(name)} = {format_toml_value(value)}")
             placed = True
         else:
-            lines.append(f"{name} = {suggest_example_value(kind.KEYS[name], (*path, name), data)}")
+            lines.append(f"{spell_key(name)} = {suggest_example_value(kind.KEYS[name], (*path, name), data)}")
     return lines
 
 
@@ -80,7 +81,7 @@ def suggest_key_value_line(key: Key, path: Path, value: Any, data: dict[str, Any
             key.kind, value[0] if isinstance(value, list) and len(value) == 1 else value, data
         )
     shown = right is not None and right.isprintable() and len(right) <= _LONGEST_VALUE
-    return f"{path[-1]} = {right if shown else suggest_example_value(key, path, data)}"
+    return f"{spell_key(str(path[-1]))} = {right if shown else suggest_example_value(key, path, data)}"
 
 
 def could_accept_value(key: Key, value: Any, data: dict[str, Any]) -> bool:

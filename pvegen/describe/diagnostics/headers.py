@@ -9,6 +9,7 @@ from functools import cache
 from pvegen.describe.model.declarations import REQUIRED, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.lookup import SEVERAL, list_tables
+from pvegen.describe.model.spelling import spell_key
 from pvegen.spelling import find_closest_match
 
 _HEADER = re.compile(r"\s*\[{1,2}\s*([\w.-]+)\s*\]{1,2}\s*(?:#.*)?")
@@ -44,13 +45,13 @@ def find_missing_headers(lines: list[str]) -> dict[int, str]:
             name, stated = header[1], set()
             kind = kinds[name][1] if name in kinds else Table
         elif (key := _KEY.match(line)) and kind is not Table:
-            if key[1] not in kind.KEYS or key[1] in stated:
+            if not kind.find_key(key[1]) or spell_key(key[1]) in stated:
                 candidates = dict(_find_tables_accepting_keys(set(_iter_consecutive_keys(lines, row)), there))
                 if likely := _pick_likeliest_table(name, candidates):
                     name, kind, stated = likely, candidates[likely], set()
                     found_rows[row] = kinds[likely][0]
                     there.add(likely)
-            stated.add(key[1])
+            stated.add(spell_key(key[1]))
     return found_rows
 
 
@@ -104,11 +105,11 @@ def _iter_consecutive_keys(lines: list[str], row: int) -> Iterator[str]:
     seen = set[str]()
     for line in lines[row : row + _LONGEST_RUN]:
         key = _KEY.match(line)
-        if not line.strip() or _HEADER.fullmatch(line) or (key and key[1] in seen):
+        if not line.strip() or _HEADER.fullmatch(line) or (key and spell_key(key[1]) in seen):
             return
         if key:
-            seen.add(key[1])
-            yield key[1]
+            seen.add(spell_key(key[1]))
+            yield spell_key(key[1])
 
 
 def _find_tables_accepting_keys(keys: set[str], there: set[str]) -> Iterator[tuple[str, type[Table]]]:
@@ -117,14 +118,16 @@ def _find_tables_accepting_keys(keys: set[str], there: set[str]) -> Iterator[tup
     A table that may appear only once is skipped if its name is already in `there`.
     """
     for name, is_single, kind, needed in _list_required_keys_by_table() if len(keys) > 1 else ():
-        if needed <= keys and keys <= kind.KEYS.keys() and not (is_single and name in there):
+        if needed <= keys and all(map(kind.find_key, keys)) and not (is_single and name in there):
             yield name, kind
 
 
 @cache
 def _list_required_keys_by_table() -> list[tuple[str, bool, type[Table], set[str]]]:
     """Return each table's name, whether it can appear only once, its class and its required keys."""
-    needed = [{name for name, key in kind.KEYS.items() if key.default is REQUIRED} for _, kind, _ in list_tables()]
+    needed = [
+        {spell_key(name) for name, key in kind.KEYS.items() if key.default is REQUIRED} for _, kind, _ in list_tables()
+    ]
     found = zip(list_tables(), needed, strict=True)
     return [(header.strip("[]"), header[1] != "[", kind, keys) for (header, kind, _), keys in found if header]
 

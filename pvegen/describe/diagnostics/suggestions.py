@@ -13,6 +13,7 @@ from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.kinds import Kind, is_valid_for_value_type
 from pvegen.describe.model.lookup import format_table_name, render_required_keys
+from pvegen.describe.model.spelling import spell_key
 from pvegen.diagnostic import VerbatimText
 from pvegen.targets import Targets, suggestions
 
@@ -30,13 +31,15 @@ def diagnose_missing_key(key: Key, path: Path, data: dict[str, Any], targets: Ta
         return "PVE114", {"example": _join_example_lines([*stated, *suggestions.format_target_choices(targets)])}
     if key.kind is kinds.TARGET:
         return "PVE143", {"choice": _join_example_lines(suggestions.format_target_choices(targets))}
+    name = spell_key(str(path[-1]))
     if isinstance(key.kind, Kind) and "enum" in key.kind.schema:
-        return "PVE143", {"choice": _join_example_lines([f'{path[-1]} = "{word}"' for word in key.kind.schema["enum"]])}
+        return "PVE143", {"choice": _join_example_lines([f'{name} = "{word}"' for word in key.kind.schema["enum"]])}
     if path == ("format",):
         return "PVE149", {"example": VerbatimText(f"format = {key.example}")}
     return "PVE110", {
+        "key": name,
         "table": format_table_name(path[:-1]),
-        "example": VerbatimText(f"{path[-1]} = {suggest_example_value(key, path, data)}"),
+        "example": VerbatimText(f"{name} = {suggest_example_value(key, path, data)}"),
     }
 
 

@@ -75,6 +75,14 @@ class Source:
         """Return whether a key or table appears in the text."""
         return self._resolve_path_alias(path) in self._positions
 
+    def get_written_key(self, path: Path) -> str:
+        """Return the last key of a path, with `-` or `_` as the text has it."""
+        meant, written = (
+            next((part for part in reversed(one) if isinstance(part, str)), "")
+            for one in (path, self._resolve_path_alias(path))
+        )
+        return written if written.replace("-", "_") == meant.replace("-", "_") else meant
+
     def add_path_alias(self, meant: Path, table: Path, *parts: str | int) -> None:
         """Record where a misspelled table or key is in the file, so that errors about the correct path point there.
 

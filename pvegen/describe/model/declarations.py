@@ -6,6 +6,7 @@ import tomllib
 from typing import Any, ClassVar, NamedTuple
 
 from pvegen.describe.model.kinds import Kind, ListOf, MapOf
+from pvegen.describe.model.spelling import spell_key
 
 REQUIRED: Any = object()
 _UNMANAGED = "the current setting is left unchanged"
@@ -69,6 +70,13 @@ class Table:
             self.__dict__[name] = value
         if values:
             raise TypeError(f"{type(self).__name__} has no {', '.join(values)}")
+
+    @classmethod
+    def find_key(cls, name: str) -> str | None:
+        """Return the declared name of the key that is written like this, with `-` or `_`, or None if there is none."""
+        if name in cls.KEYS:
+            return name
+        return next((known for known in cls.KEYS if spell_key(known) == spell_key(name)), None)
 
     def list_explicit_keys(self) -> list[str]:
         """Return the keys whose values differ from their defaults."""

@@ -8,6 +8,7 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ListOf, MapOf
+from pvegen.describe.model.spelling import spell_key
 from pvegen.diagnostic import GlossaryTerm
 
 SEVERAL = frozenset(name for name, key in Description.KEYS.items() if key.many)
@@ -36,8 +37,17 @@ def find_tables_with_key(key: str) -> list[tuple[str, Key]]:
 
     The top level has no header, so a GlossaryTerm that names it in messages is returned instead.
     """
-    found = [(header or GlossaryTerm("top"), kind.KEYS[key]) for header, kind, _ in list_tables() if key in kind.KEYS]
+    found = _index_keys().get(spell_key(key), [])
     return sorted(found, key=lambda home: home[0].count("."))
+
+
+@cache
+def _index_keys() -> dict[str, list[tuple[str, Key]]]:
+    index: dict[str, list[tuple[str, Key]]] = {}
+    for header, kind, _ in list_tables():
+        for name, key in kind.KEYS.items():
+            index.setdefault(spell_key(name), []).append((header or GlossaryTerm("top"), key))
+    return index
 
 
 def collect_key_types(name: str) -> set[str]:
@@ -49,7 +59,7 @@ def collect_key_types(name: str) -> set[str]:
 def render_required_keys(kind: type[Table]) -> list[str]:
     """Return example lines for the required keys of a table."""
     return [
-        f"{name} = {key.example}"
+        f"{spell_key(name)} = {key.example}"
         for name, key in kind.KEYS.items()
         if key.default is REQUIRED and not isinstance(key.kind, type)
     ]

@@ -95,12 +95,12 @@ class _Converter:
         self, code: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
     ) -> None:
         """Report an error without marking the value as invalid, because the intended value is known."""
-        named = next((part for part in reversed(path) if isinstance(part, str)), "")
+        named = self.source.get_written_key(path)
         self.diagnostics.append(Diagnostic(code, self.source, path, part, inside, {"key": named} | facts))
 
     def convert_table(self, kind: type[Table], path: Path, data: dict[str, Any]) -> Any:
         """Convert a table to its model class, using placeholders for invalid and missing keys."""
-        data = dict(data)
+        data = self._rename_to_declared_keys(kind, path, data)
         if not path and (setting := convert_name_address_pairs_to_nodes(data)):
             self._report(setting.code, (setting.key,), **setting.facts)
             names = setting.facts["names"]
@@ -118,6 +118,23 @@ class _Converter:
                     key, here, name in meant or here in self.invalid_paths
                 )
         return kind(**values)
+
+    def _rename_to_declared_keys(self, kind: type[Table], path: Path, data: dict[str, Any]) -> dict[str, Any]:
+        """Return a copy of a table in which each known key has its declared name. Reports a key in two spellings."""
+        renamed, written = {}, {}
+        for name, value in data.items():
+            declared = kind.find_key(name) or name
+            if declared in written:
+                # It is located now, before an alias leads to the first spelling.
+                place = self.source.locate((*path, name), "key")
+                facts = {"key": name, "other": written[declared]}
+                self.diagnostics.append(Diagnostic("PVE157", self.source, (*path, name), "key", None, facts, place))
+            else:
+                renamed[declared], written[declared] = value, name
+        for declared, name in written.items():
+            if name != declared:
+                self.source.add_path_alias((*path, declared), path, name)
+        return renamed
 
     def _correct_foreign_settings(self, kind: type[Table], path: Path, data: dict[str, Any]) -> None:
         """Report settings in another program's style, such as `netmask`, and translate them in `data`."""
@@ -407,7 +424,9 @@ class _Converter:
         elif wanted == "string" and found in ("integer", "boolean", "float", "date", "datetime", "time"):
             self._reject_value("PVE107", path, found=GlossaryTerm(found))
         elif found == "array" and len(value) == 1 and get_toml_type_name(value[0]) == wanted and wanted != "array":
-            self._reject_value("PVE145", path, right=f"{path[-1]} = {format_toml_value(value[0])}")
+            self._reject_value(
+                "PVE145", path, right=f"{self.source.get_written_key(path)} = {format_toml_value(value[0])}"
+            )
         elif found in ("table", "tables"):
             self._reject_value("PVE117", path, wanted=wanted)
         else:

@@ -9,19 +9,21 @@ import tomli_w
 
 from pvegen.catalogue import escape_unprintable
 from pvegen.describe.document.source import Path
+from pvegen.describe.model.lookup import format_table_name, list_tables
+from pvegen.describe.model.spelling import spell_key
 
 Notes = Mapping[Path, list[str]]
 
 
 def dump_commented_toml(data: Mapping[str, Any], notes: Notes) -> str:
-    """Format `data` as TOML. `notes` maps the path of a table or of an array of tables to its comment lines."""
+    """Format a description as TOML. `notes` maps the path of a table or of an array of tables to its comment lines."""
     return "\n".join(_format_table((), "", data, notes)).strip("\n") + "\n"
 
 
 def _format_table(path: Path, header: str, data: Mapping[str, Any], notes: Notes) -> Iterator[str]:
     """Yield the lines of a table, followed by those of its nested tables."""
     inner = {name: value for name, value in data.items() if _contains_tables(value)}
-    values = {name: value for name, value in data.items() if name not in inner}
+    values = {_spell_name(path, name): value for name, value in data.items() if name not in inner}
     # A table that contains only other tables needs no header.
     if header and (values or notes.get(path) or not inner or header.startswith("[[")):
         yield from ("", header)
@@ -39,6 +41,14 @@ def _format_table(path: Path, header: str, data: Mapping[str, Any], notes: Notes
     for place, lines in notes.items():
         if place[:-1] == path and place and isinstance(place[-1], str) and place[-1] not in inner:
             yield from _format_comment_paragraph(lines)
+
+
+def _spell_name(path: Path, name: str) -> str:
+    """Return the documented spelling of a key. A name that the user chose, such as that of a sysctl, is unchanged."""
+    table = format_table_name(path)
+    return (
+        spell_key(name) if "-" in name and any(header.strip("[]") == table for header, _, _ in list_tables()) else name
+    )
 
 
 def _format_comment_paragraph(lines: Iterable[str]) -> Iterator[str]:

@@ -7,6 +7,7 @@ from typing import Any
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import Kind, ListOf, MapOf
+from pvegen.describe.model.spelling import spell_key
 from pvegen.targets import Targets, get_builtin_targets
 
 
@@ -25,14 +26,23 @@ def build_json_schema(targets: Targets | None = None) -> dict[str, Any]:
 
 
 def _build_table_schema(kind: type[Table]) -> dict[str, Any]:
-    required = [name for name, key in kind.KEYS.items() if key.default is REQUIRED]
+    """Return a table's schema. Editors offer the documented spelling of each key, and accept the others."""
+    keys = {spell_key(name): key for name, key in kind.KEYS.items()}
+    required = [name for name, key in keys.items() if key.default is REQUIRED]
     found: dict[str, Any] = {
         "type": "object",
         "description": (kind.__doc__ or "").strip(),
-        "properties": {name: _build_key_schema(key) for name, key in kind.KEYS.items()},
+        "properties": {name: _build_key_schema(key) for name, key in keys.items()},
+        "patternProperties": {
+            f"^{name.replace('_', '[-_]')}$": _build_key_schema(key) for name, key in keys.items() if "_" in name
+        },
         "additionalProperties": False,
     }
-    return found | ({"required": required} if required else {})
+    found["required"] = [name for name in required if "_" not in name]
+    found["allOf"] = [
+        {"anyOf": [{"required": [name]}, {"required": [name.replace("_", "-")]}]} for name in required if "_" in name
+    ]
+    return {name: value for name, value in found.items() if value not in ([], {})}
 
 
 def _build_key_schema(key: Key) -> dict[str, Any]:
