@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b87d2c13015df1929dbff6ba9f90a5310edc5596c8f4dcf2ae4c1b96602587e5'
+digest='f2e0fe99ad36c4c2c7490f7b0cd583947dc3f6476df8ba74f09ddc3197363d7b'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1244,7 +1244,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 7f3a4764d0b9a7ef2adc7ad3b5e05c806cd64acb2b984362fc4e217e21f26f99
+# RUNTIME 0.5.0 ifupdown2 bf3b49631fe6837e2668855fe78aa663fd858a15996cb0af6161d60e7510721c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1252,7 +1252,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 735ece9e70585fb6db9b39bf9e660f4db69ad493bfd632ff6ddb7b99decf8dfe
+# HANDS d77b990802d9e99fb8294f69ff3b01c57bd7643614e2cfa563754d93e7b85fcd
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1637,6 +1637,38 @@ roll_back_by_undo() {
         undo_whole_step
     fi
     sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write
+}
+
+# --- Changing and restoring the units of [[service]]
+
+# change_unit UNIT VERB...: runs systemctl with each VERB. Unmasking may reveal that the unit is not installed.
+change_unit() {
+    changed_unit=$1
+    shift
+    for verb in "$@"; do
+        look_at_unit "$changed_unit"
+        case $verb-$unit_load-$unit_active in
+            enable-not-found-* | disable-not-found-* | start-not-found-* | stop-*-inactive) continue ;;
+            # systemd refuses to start a unit that has failed too often.
+            start-*-failed) systemctl reset-failed "$changed_unit" >/dev/null 2>&1 ;;
+        esac
+        keep_unit "$changed_unit" "$verb" # for the rollback of a script that knows no entries
+        run "$changed_unit" systemctl "$verb" "$changed_unit" || return 1
+    done
+}
+
+# restore_unit UNIT VERB...: works like change_unit. A unit that no longer starts is reported once, and does not block
+# all later runs.
+restore_unit() {
+    restored_unit=$1
+    shift
+    for restore_verb in "$@"; do
+        if change_unit "$restored_unit" "$restore_verb"; then continue; fi
+        if [ "$restore_verb" != start ]; then return 1; fi
+        failed --fault "unit.start_failed|unit=$restored_unit" "$restored_unit is not running" \
+            help "To find the cause: systemctl status $restored_unit; journalctl -b -u $restored_unit"
+        differs_how=''
+    done
 }
 
 # --- Rollback: restores every file and unit to its state before the first apply, except those that a cluster needs
@@ -4162,7 +4194,7 @@ undo_path() {
         need_replaceable "$1"
     else
         touched="$touched $2" undo_how='remove: no longer described'
-        if is_there "$state_dir/first$1"; then undo_how='restore the original: no longer described'; fi
+        if is_there "$state_dir/first$1"; then undo_how='restore the original: no longer described'; else undo_units_of_file "$1"; fi
         differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" "$undo_how" "$(print_restore_diff "$1")" restore_path "$1" "$2"
     fi
 }
@@ -4233,6 +4265,109 @@ reload_changed_services() {
 # settle_service: reloads $changed_service.
 settle_service() {
     settle "$changed_service" systemctl reload-or-try-restart "$changed_service"
+}
+
+# --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change
+
+# undo_units [KEPT-UNITS]: returns the other units that we have changed to their earlier state.
+undo_units() {
+    undo_entries undo_unit "${1:-}"
+}
+
+# undo_unit UNIT 'FILE ACTIVE': returns the unit to this state, unless the node has come to need it.
+undo_unit() {
+    look_at_unit "$1"
+    case ${2% *}/$unit_file in
+        masked/masked) undo_verbs='' ;;
+        masked/*) undo_verbs=' disable mask' ;;
+        enabled/masked) undo_verbs=' unmask enable' ;;
+        disabled/masked) undo_verbs=' unmask disable' ;;
+        */masked) undo_verbs=' unmask' ;;
+        enabled/disabled) undo_verbs=' enable' ;;
+        disabled/enabled) undo_verbs=' disable' ;;
+        *) undo_verbs='' ;;
+    esac
+    case ${2#* }/$unit_active in
+        active/inactive | active/failed) if [ "$unit_load" != not-found ]; then undo_verbs="$undo_verbs start"; fi ;;
+        # An enabled unit was meant to run, even if it had failed.
+        inactive/activ*) if [ "${2% *}" != enabled ]; then undo_verbs=" stop$undo_verbs"; fi ;;
+    esac
+    if [ -z "$undo_verbs" ]; then return 0; fi
+    case $undo_verbs in *stop* | *disable*) needed_unit=$(find_needed_unit "$1") ;; *) needed_unit='' ;; esac
+    if [ -n "$needed_unit" ]; then
+        point ok "$1" "SKIP no longer described, but left as it is for $needed_unit"
+        return 0
+    fi
+    # shellcheck disable=SC2086 # split into words
+    differs --fault "service.not_undone|unit=$1" "$1 is no longer described, but has not returned to its earlier state" \
+        "$1" "${undo_verbs# }: no longer described" '' restore_unit "$1" $undo_verbs
+}
+
+# undo_units_of_file PATH: undoes the units that a unit file defines, before it is removed. Without the file, systemd
+# can neither disable them nor run their stop commands.
+undo_units_of_file() {
+    case $1 in */systemd/system/*) set -- "${1##*/}" ;; *) return 0 ;; esac
+    # A package's file of that name remains.
+    if [ -e "/lib/systemd/system/$1" ] && [ -e "/etc/systemd/system/$1" ]; then return 0; fi
+    for defined_unit in $(step=units && list_gone_entries | tr ' ' /); do
+        case $1 in
+            "${defined_unit%%/*}" | "${defined_unit%%/*}.service" | "${defined_unit%%@*}@."*)
+                undo_unit "${defined_unit%%/*}" "$(printf '%s' "${defined_unit#*/}" | tr / ' ')"
+                ;;
+        esac
+    done
+}
+
+# find_needed_unit UNIT...: prints a unit that the node needs, among these and the ones that would stop with them, or
+# that they activate (systemd.unit(5), "Mapping of unit properties to their inverses"). It must run in a subshell.
+find_needed_unit() {
+    visited_units=''
+    while [ "$#" -gt 0 ]; do
+        for dependent in "$@"; do
+            if is_needed_unit "${dependent%.service}"; then printf '%s\n' "$dependent" && return 0; fi
+        done
+        visited_units="$visited_units $*"
+        dependents=$(list_related_units Names,RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo,Triggers "$@")
+        set --
+        for dependent in $dependents; do
+            if ! is_word "$dependent" "$visited_units $*"; then set -- "$@" "$dependent"; fi
+        done
+    done
+}
+
+# list_related_units PROPERTIES UNIT...: prints the unit names in these properties. systemctl quotes a name that has a
+# backslash.
+list_related_units() {
+    related_by=$1
+    shift
+    systemctl show -p "$related_by" -- "$@" 2>/dev/null | sed 's/^[^=]*=//; s/"//g; s/\\\\/\\/g'
+}
+
+# is_needed_unit UNIT: returns whether Proxmox VE or the access to the node depends on the unit.
+is_needed_unit() {
+    case $1 in
+        ssh | sshd | ssh.socket | sshd.socket | networking | ifupdown2.networking | ifupdown2-pre | network) ;;
+        openvswitch | openvswitch-switch | network.target | network-online.target | sysinit.target) ;;
+        basic.target | local-fs.target | multi-user.target | graphical.target | default.target | dbus) ;;
+        dbus.socket | dbus-broker | systemd-journald | systemd-udevd | systemd-udev-trigger) ;;
+        systemd-remount-fs | systemd-modules-load | systemd-sysctl | systemd-tmpfiles-setup) ;;
+        systemd-user-sessions | corosync | corosync-qdevice | pve-cluster | rrdcached | watchdog-mux) ;;
+        pve-ha-crm | pve-ha-lrm | chrony | chronyd | ntp | ntpd | ntpsec | openntpd | systemd-timesyncd) ;;
+        pvedaemon | pveproxy | pvestatd | pvescheduler | pvesr.timer | spiceproxy | pve-firewall) ;;
+        pvefw-logger | pvenetcommit | pve-firewall-commit | pve-sdn-commit | pve-daily-update) ;;
+        pve-daily-update.timer | cron | crond | pve-guests | pve-manager | qmeventd) ;;
+        pve-query-machine-capabilities | pve-container@* | pve-lxc-syscalld | lxc | lxcfs | lxc-monitord) ;;
+        dnsmasq@* | pve-storage.target | etc-pve.mount | mnt-pve-*.mount | zfs.target | zfs-import*) ;;
+        zfs-mount | ceph.target | ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@*) ;;
+        var-lib-ceph-*.mount) ;;
+        NetworkManager | systemd-networkd | connman | dhcpcd) systemctl is-active --quiet "$1" ;;
+        *) return 1 ;;
+    esac
+}
+
+# describe_restore_unit UNIT VERB...: describes the systemctl commands, for a plan.
+describe_restore_unit() {
+    describe_set_unit "$@"
 }
 
 # --- Determining what a rollback undoes and what it keeps
@@ -4747,14 +4882,14 @@ look_at_unit() {
 # query_units UNIT...: prints "UNIT ID LOAD ACTIVE STATE FILE" for each unit, all on one line.
 query_units() {
     unit_facts=Id,LoadState,ActiveState,UnitFileState,ConditionResult,ConditionTimestampMonotonic,Job
-    systemctl show -p "$unit_facts" -- "$@" 2>/dev/null | awk -v asked="$*" '
-        BEGIN { RS = ""; FS = "[=\n]"; ORS = " "; split(asked, unit, " ") }
+    systemctl show -p "$unit_facts" -- "$@" 2>/dev/null | asked=$* awk '
+        BEGIN { RS = ""; FS = "[=\n]"; ORS = " "; split(ENVIRON["asked"], unit, " ") }
         {
             split("", is)
             for (i = 1; i < NF; i += 2) is[$i] = $(i + 1)
             # For a unit generated from a SysV script, only is-enabled has the answer.
             if (is["LoadState"] == "loaded" && is["UnitFileState"] ~ /^(generated|bad)?$/) {
-                is_off = system("systemctl is-enabled " is["Id"] " >/dev/null 2>&1")
+                is_off = system("systemctl is-enabled \047" is["Id"] "\047 >/dev/null 2>&1")
                 is["UnitFileState"] = is_off ? "disabled" : "enabled"
             }
             state = is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] > 0 ? "unmet" : "-"

@@ -49,7 +49,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         steps.append(Step("rrdcached", "rrdcached", dict(target.rrdcached)))
     if target.corosync["stub"]:
         steps.append(Step("stub", "stub", {}))
-    steps.append(Step("services", "services", own.plan_systemd_services_step(view, target)))
+    steps.append(Step("services", "services", own.plan_systemd_services_step(view, target, node)))
     if view.is_cluster:
         # This follows the services step, because root's authorized_keys may be a link into /etc/pve.
         if needs_ssh_trust(view):

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan.script import Step
 from pvegen.plan.site_steps import plan_site_steps
+from pvegen.plan.units import plan_units
 from pvegen.targets import Target
 
 # Each returns no step if the node does not use its table.
@@ -15,6 +16,7 @@ _PLANNERS: tuple[Callable[[View, Target, NodeView], list[Step]], ...] = (
     # Files precede the modules and services that read them.
     # The kernel's modules precede sysctl, because they bring settings of their own.
     # Services start once they are configured.
+    plan_units,
     # The site's own steps can rely on all of the above.
     plan_site_steps,
 )

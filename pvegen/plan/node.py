@@ -9,6 +9,7 @@ from pvegen import network
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan.network import list_main_nics
 from pvegen.plan.script import Step
+from pvegen.plan.units import list_node_services
 from pvegen.targets import Target
 
 EPOCH = date(1970, 1, 1)
@@ -65,10 +66,12 @@ def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
     return Step("names", "names", values)
 
 
-def plan_systemd_services_step(view: View, target: Target) -> dict[str, Any]:
+def plan_systemd_services_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     # Older RPM packages may have left corosync's example configuration. Targets that always ship it use the stub step.
     example = target.release["package_manager"] == "rpm" and not target.corosync["stub"]
-    return {**target.services, "alone": not view.is_cluster, "example": example}
+    described = {service.name for service in list_node_services(view, node)}
+    before = [unit for unit in target.services["before"] if unit not in described]
+    return {**target.services, "before": before, "alone": not view.is_cluster, "example": example}
 
 
 def plan_pve_manager_step(view: View, target: Target, node: NodeView) -> Step:

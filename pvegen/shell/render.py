@@ -19,6 +19,7 @@ from pvegen.describe.model.description import Limits
 from pvegen.plan import Script, Step, site_steps
 from pvegen.plan.script import NO_NETWORK
 from pvegen.pve.harmless import format_harmless_options, load_declaration
+from pvegen.pve.units import NEEDED_UNITS
 from pvegen.shell import awk, quote, site_code, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
@@ -224,6 +225,7 @@ class Renderer:
         """Renders one template file of the shared shell library or of an optional shell module."""
         values: dict[str, Any] = {"version": __version__, "manager": manager, "digest": digest}
         values["limits"] = _LIMITS
+        values["needed_units"] = [quote.Sh(" | ".join(row)) for row in quote.wrap_words_into_rows(NEEDED_UNITS, 88)]
         return quote.remove_internal_markers(self._shared.get_template(name).render(values))
 
     def _render_node_specific_code(self, script: Script) -> tuple[str, list[dict[str, Any]]]:

@@ -29,7 +29,7 @@ from pvegen.shell.snippets import Messages, list_folder, make_cache_key, read_no
 _MAKERS = (
     "quote.py", "call_graph.py", "render.py", "runtime.py", "snippets.py", "steps.py",
     "awk.py", "call_comments.py", "library.py",
-    "../describe/model/description.py", "../pve/harmless.py", "../pve/harmless.toml",
+    "../describe/model/description.py", "../pve/harmless.py", "../pve/harmless.toml", "../pve/units.py",
 )  # fmt: skip
 # The runtime's folders, in script order: first the state-changing functions, then the read-only ones.
 CHANGE_FOLDER, INSPECT_FOLDER = "runtime/change", "runtime/inspect"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0a0a22989872ec8abba8b3c1957a1bb43bef38ba3c08bb400c236562e29541f1'
+digest='10230722e2b47e5978b087398609f25c0b6a322a1268065774a54df77fdcb0a6'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

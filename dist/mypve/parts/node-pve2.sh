@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='75291aef18622de6b591519397c05f9c88be3ae118ce16b958a4c9d526722765'
+digest='e6882c2d2fa21d5459399a6c8693feaea5ed1e44237c0e2f2e760ad68213c715'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

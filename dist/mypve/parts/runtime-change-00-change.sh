@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 883e135daa9866a413bc41f692aaf0b16baf50f80c94bf84c797ae72125e2bb5
+# HANDS 595b8a6f557476cb4ad6fc56a618d10ea6bff663c39619c6d849f9ea229db86c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

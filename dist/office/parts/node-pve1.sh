@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b87d2c13015df1929dbff6ba9f90a5310edc5596c8f4dcf2ae4c1b96602587e5'
+digest='f2e0fe99ad36c4c2c7490f7b0cd583947dc3f6476df8ba74f09ddc3197363d7b'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

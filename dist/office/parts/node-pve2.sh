@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e0e236cc2b7f8473dfc0ee67ca112be4b4679a45f8d3342469a6bd02f1a6ebfe'
+digest='b05f57d7f2017bc7f705dfa00099a9d33dc741f358e785886812c0ccb797bb2c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

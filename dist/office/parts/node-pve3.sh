@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d53043e50ec066fbaafb46f3c86e3699e2626312b40d76a400c39abca873135d'
+digest='f340d5de6dc09ca663d38f887fd18c0c9bbee6bc12923b8b07686a6f713ca688'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 735ece9e70585fb6db9b39bf9e660f4db69ad493bfd632ff6ddb7b99decf8dfe
+# HANDS d77b990802d9e99fb8294f69ff3b01c57bd7643614e2cfa563754d93e7b85fcd
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -23,14 +23,14 @@ look_at_unit() {
 # query_units UNIT...: prints "UNIT ID LOAD ACTIVE STATE FILE" for each unit, all on one line.
 query_units() {
     unit_facts=Id,LoadState,ActiveState,UnitFileState,ConditionResult,ConditionTimestampMonotonic,Job
-    systemctl show -p "$unit_facts" -- "$@" 2>/dev/null | awk -v asked="$*" '
-        BEGIN { RS = ""; FS = "[=\n]"; ORS = " "; split(asked, unit, " ") }
+    systemctl show -p "$unit_facts" -- "$@" 2>/dev/null | asked=$* awk '
+        BEGIN { RS = ""; FS = "[=\n]"; ORS = " "; split(ENVIRON["asked"], unit, " ") }
         {
             split("", is)
             for (i = 1; i < NF; i += 2) is[$i] = $(i + 1)
             # For a unit generated from a SysV script, only is-enabled has the answer.
             if (is["LoadState"] == "loaded" && is["UnitFileState"] ~ /^(generated|bad)?$/) {
-                is_off = system("systemctl is-enabled " is["Id"] " >/dev/null 2>&1")
+                is_off = system("systemctl is-enabled \047" is["Id"] "\047 >/dev/null 2>&1")
                 is["UnitFileState"] = is_off ? "disabled" : "enabled"
             }
             state = is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] > 0 ? "unmet" : "-"

@@ -23,6 +23,7 @@ from pvegen.describe.model.network import Network
 from pvegen.describe.model.node import Node
 from pvegen.describe.model.packages import Packages
 from pvegen.describe.model.qdevice import Qdevice
+from pvegen.describe.model.service import Service
 from pvegen.describe.model.site_step import SiteStep
 from pvegen.describe.model.storage import Storage
 from pvegen.describe.model.watch import Watch
@@ -243,6 +244,9 @@ class Description(Table):
     qdevice: Qdevice = declare_table(Qdevice, "The QDevice, an external vote for quorum.")
     install: Install = declare_table(Install, "Settings for the Proxmox VE installer, used by `pvegen answer`.")
     packages: Packages = declare_table(Packages, "APT repositories.")
+    service: tuple[Service, ...] = declare_table_array(
+        Service, "The state of systemd services, timers and other units."
+    )
     web: Web = declare_table(Web, "Access rules for the web interface.")
     watch: Watch = declare_table(
         Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."

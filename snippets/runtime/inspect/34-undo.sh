@@ -94,7 +94,7 @@ undo_path() {
         need_replaceable "$1"
     else
         touched="$touched $2" undo_how={{ m("undo.remove") }}
-        if is_there "$state_dir/first$1"; then undo_how={{ m("undo.restore") }}; fi
+        if is_there "$state_dir/first$1"; then undo_how={{ m("undo.restore") }}; else undo_units_of_file "$1"; fi
         differs {{ fault("undo.path", path=v("$1")) }} "$1" "$undo_how" "$(print_restore_diff "$1")" restore_path "$1" "$2"
     fi
 }

@@ -1,0 +1,44 @@
+"""The [[service]] table: the state of a systemd unit."""
+
+from __future__ import annotations
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model.characters import find_invalid_characters
+from pvegen.describe.model.declarations import Table, declare_toml_key
+from pvegen.describe.model.node_scope import declare_nodes_key
+
+_PART = r"(?:[A-Za-z0-9:_.-]|\\x[0-9a-f]{2})"
+# systemd.unit(5). A template needs an instance, and the remaining unit types have no state that can be described.
+UNIT_NAME = kinds.make_regex_value_type(
+    "unit name",
+    rf"(?!.*(?:@\.[a-z]+|\.(?:device|scope|slice))$)[A-Za-z0-9_]{_PART}*(?:@{_PART}+)?",
+    "PVE704",
+    max_length=240,
+    make=lambda found: found[0].removesuffix(".service"),
+)._replace(faults=lambda name: find_invalid_characters(name.replace("\\x", "_x")))
+_OTHER_SUFFIXES = (".socket", ".timer", ".path", ".mount", ".automount", ".swap", ".target")
+
+
+class Service(Table):
+    """A systemd unit: a service, a timer, a socket or another type."""
+
+    name: str = declare_toml_key(
+        UNIT_NAME,
+        "The unit, such as `fail2ban`, `fstrim.timer` or `wg-quick@wg0`. It must not be an alias.",
+        "`systemctl <verb> <name>`",
+        '"fail2ban"',
+    )
+    state: str = declare_toml_key(
+        kinds.make_enum_value_type("running", "stopped", "masked"),
+        '"running" unmasks, enables and starts the unit; a `oneshot` service that does not remain active is run once '
+        'and enabled. "stopped" disables and stops it. "masked" stops it, and prevents every start.',
+        "`systemctl enable`, `start`, `disable`, `stop`, `mask` and `unmask`",
+        '"stopped"',
+        default="running",
+    )
+    nodes: tuple[str, ...] = declare_nodes_key()
+
+    @property
+    def file_name(self) -> str:
+        """The full name of the unit, with its type."""
+        return self.name if self.name.endswith(_OTHER_SUFFIXES) else f"{self.name}.service"

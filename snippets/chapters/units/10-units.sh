@@ -1,0 +1,138 @@
+# ---------------------------------------------------------------------------
+# The units of [[service]].
+# CHAPTER units {{ digest }}
+
+# want_service UNIT running|stopped|masked [FILE]: ensures that the unit has this state. FILE is its unit file, if the
+# step "files" writes it.
+want_service() {
+    # Right after a boot, systemd may still be starting the unit.
+    if ! is_unit_settled "$1" && [ "$phase $call" = 'want verify' ]; then
+        wait_for "$1" "$limit_unit" is_unit_settled "$1"
+    fi
+    find_service_verbs "$@"
+    # An earlier step may have installed the unit, so apply tests the requirements again.
+    if [ "$phase" = need ] || [ "$call" = apply ]; then need_service_change "$@"; fi
+    if [ "$phase" = need ]; then return 0; fi
+    if [ -n "$service_verbs" ]; then
+        report_service "$1" "$2" "$service_verbs"
+        if [ "$call" = apply ]; then expect_service "$1" "$2"; fi
+    elif [ "$unit_load" != not-found ]; then
+        same {{ m("service.has_state", unit=v("$1"), state=v("$2")) }}
+    elif [ "$2" = stopped ]; then
+        point ok "$1" {{ m("unit.skip_missing") }}
+    fi
+    # A reboot or a package can change the unit's state between the plan and apply.
+    case $2-$service_verbs in
+        running-enable) conditionally report_service "$1" "$2" start ;;
+        stopped-disable | masked-mask) conditionally report_service "$1" "$2" stop ;;
+        stopped-) if will_install_any; then conditionally report_service "$1" "$2" 'stop disable'; fi ;;
+    esac
+}
+
+# is_unit_settled UNIT: reads the unit's state, and returns whether systemd has finished starting or stopping it.
+is_unit_settled() {
+    look_at_unit "$1"
+    [ "$unit_state" != busy ]
+}
+
+# find_service_verbs UNIT STATE [FILE]: sets $service_verbs to the systemctl commands for the unit just examined.
+find_service_verbs() {
+    if [ "$unit_load" = not-found ] && is_unit_coming "${3:-}"; then
+        case $2 in running) service_verbs='enable start' ;; masked) service_verbs='stop mask' ;; *) service_verbs='' ;; esac
+        # Debian's packages enable and start their services.
+        if [ "$2${3:-}" = stopped ]; then service_verbs='stop disable'; fi
+        return 0
+    fi
+    case $2-$unit_file in
+        running-masked*) service_verbs=' unmask enable' ;;
+        running-disabled | running-linked* | running-*-runtime) service_verbs=' enable' ;;
+        stopped-enabled) service_verbs=' disable' ;;
+        # A unit that the administrator has masked is stopped, too.
+        stopped-masked) service_verbs=$(read_entry "$1" | sed -n '/^masked /!s/.*/ unmask disable/p') ;;
+        masked-masked | running-* | stopped-*) service_verbs='' ;;
+        *) service_verbs=' mask' ;;
+    esac
+    case $2-$unit_active in
+        running-active | stopped-inactive | stopped-failed | masked-inactive | masked-failed) ;;
+        running-inactive)
+            if ! is_one_time_service "$1"; then
+                service_verbs="$service_verbs start"
+            elif [ -n "$service_verbs" ]; then
+                service_verbs=" start$service_verbs" # in this order, an interrupted run still starts it
+            fi
+            ;;
+        running-*) if [ "$unit_load" != not-found ]; then service_verbs="$service_verbs start"; fi ;;
+        *) service_verbs=" stop$service_verbs" ;;
+    esac
+    service_verbs=${service_verbs# }
+    if [ "$2 $unit_load" = 'running not-found' ]; then service_verbs=''; fi
+}
+
+# is_unit_coming [FILE]: returns whether an earlier step of this run has yet to supply a unit, by FILE or by a package.
+is_unit_coming() {
+    if [ "$call" = verify ] || [ "$phase $call" = 'want apply' ]; then return 1; fi
+    if [ -n "$1" ]; then comes_to files; else will_install_any; fi
+}
+
+# is_one_time_service UNIT: returns whether the unit is inactive again after a successful start (systemd.service(5)).
+is_one_time_service() {
+    [ "$(systemctl show -p Type,RemainAfterExit -- "$1" | sort | tr '\n' ' ')" = 'RemainAfterExit=no Type=oneshot ' ]
+} 2>/dev/null
+
+# need_service_change UNIT STATE [FILE]: requires that the unit can get this state without harming the node.
+need_service_change() {
+    case " $service_verbs " in
+        *' stop '* | *' disable '* | *' mask '*) needed_unit=$(find_needed_unit "$1") ;;
+        *' start '*) needed_unit=$(find_displaced_unit "$1") ;;
+        *) needed_unit='' ;;
+    esac
+    if [ -n "$needed_unit" ] && [ "$2" = running ]; then
+        refuse_service {{ fault("service.conflicts", unit=v("$1"), needed=v("$needed_unit")) }} {{ m("service.remove_do") }}
+    elif [ -n "$needed_unit" ]; then
+        refuse_service {{ fault("service.needed", unit=v("$1"), needed=v("$needed_unit")) }} {{ m("service.remove_do") }}
+    elif [ -n "$unit_id" ] && [ "${unit_id%.service}" != "$1" ]; then
+        refuse_service {{ fault("service.alias", unit=v("$1"), name=v("$unit_id")) }} {{ m("service.alias_do", name=v("$unit_id")) }}
+    elif [ "$2" = masked ] && [ "$unit_file" != masked ] && has_local_unit_file "${3:-}"; then
+        refuse_service {{ fault("service.local", unit=v("$1")) }} {{ m("service.local_do") }}
+    elif [ "$2 $unit_load $service_verbs" = 'running not-found ' ]; then
+        refuse_service {{ fault("unit.missing", unit=v("$1")) }} {{ m("service.missing_do") }}
+    fi
+}
+
+# find_displaced_unit UNIT: prints a needed unit that starting UNIT would stop. It must run in a subshell.
+find_displaced_unit() {
+    for rival_unit in $(list_related_units Conflicts,ConflictedBy "$1"); do
+        if systemctl is-active --quiet -- "$rival_unit"; then find_needed_unit "$rival_unit"; fi
+    done | head -n 1
+}
+
+# has_local_unit_file FILE: returns whether the unit's file is, or will be, where systemctl would put the mask.
+has_local_unit_file() {
+    [ "$1" = "/etc/systemd/system/$unit_id" ] || [ -f "/etc/systemd/system/$unit_id" ]
+}
+
+# refuse_service --fault ID TEXT ADVICE: fails a requirement, or stops an apply that has already begun.
+refuse_service() {
+    if [ "$phase" = need ]; then need_failed "$@"; else note "id: $2" && stop "$3" "$4"; fi
+}
+
+# report_service UNIT STATE VERBS: corrects or reports a unit that does not have its state.
+report_service() {
+    # shellcheck disable=SC2086 # split into words
+    differs {{ fault("service.differs", unit=v("$1"), state=v("$2"), found=v("$unit_file, $unit_active"), not_in_id="found") }} \
+        "$1" "$(printf '%s' "$3" | sed 's/ /, /g; s/\(.*\), /\1 and /')" '' set_service "$1" $3
+}
+
+# expect_service UNIT STATE: stops the run unless the unit has got its state.
+expect_service() {
+    wait_for "$1" "$limit_unit" is_unit_settled "$1"
+    find_service_verbs "$1" "$2"
+    if [ -z "$service_verbs" ] && [ "$2 $unit_load" != 'running not-found' ]; then return 0; fi
+    refuse_service {{ fault("service.differs", unit=v("$1"), state=v("$2"), found=v("$unit_file, $unit_active"), not_in_id="found") }} \
+        {{ m("unit.run_failed_do", unit=v("$1")) }}
+}
+
+# describe_set_service UNIT VERB...: describes the systemctl commands, for a plan.
+describe_set_service() {
+    describe_set_unit "$@"
+}
