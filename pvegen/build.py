@@ -22,6 +22,7 @@ from pvegen.plan.update import plan_update_script
 from pvegen.report.dropped import format_dropped_objects_as_text
 from pvegen.review.built_folder import load_previous_description, open_built_folder
 from pvegen.review.dropped import list_dropped_objects
+from pvegen.review.dropped_host import list_dropped_host_entries
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.snippets import list_snippet_files
 from pvegen.targets import Targets, get_builtin_targets
@@ -82,7 +83,7 @@ def build_clusters(
     output.write_folders(place, folders)
     for view, old, folder in zip(views, previous, folders, strict=True):
         _print_build_summary(place / folder.name, view, folder, stream)
-        if old is not None and (dropped := list_dropped_objects(old, view)):
+        if old is not None and (dropped := [*list_dropped_host_entries(old, view), *list_dropped_objects(old, view)]):
             print("", format_dropped_objects_as_text(dropped), sep="\n", file=stream)
     return 0
 

@@ -30,6 +30,7 @@ from pvegen.review.baseline import (
 from pvegen.review.compare import Comparison, compare_clusters
 from pvegen.review.defaults import drop_legacy_defaults
 from pvegen.review.dropped import list_dropped_objects
+from pvegen.review.dropped_host import list_dropped_host_entries
 from pvegen.review.reverts import find_reverted_scripts
 from pvegen.review.rules.ceph import DATA_RISKS
 from pvegen.runbook.change import render_change_runbook
@@ -109,7 +110,8 @@ def print_diff(
     # "git revert" also reverts committed scripts, which then match the description.
     is_built = before.kind == "folder" and not compared.changes
     reverted = find_reverted_scripts(described, now, None if is_built else compared.run, known)
-    dropped = list_dropped_objects(before.view, now) if before.view else []
+    old = before.view
+    dropped = [*list_dropped_host_entries(old, now), *list_dropped_objects(old, now)] if old else []
     name = catalogue.escape_unprintable(new.source.name)
     report = DiffReport(before, name, compared, runbook_command, reverted, dropped)
     # After the change is built, the comparison is empty. Keep the runbook that was written before the build.

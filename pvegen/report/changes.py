@@ -11,8 +11,9 @@ The JSON object:
      "runtime_changed": false, "hands_changed": false, "chapters_changed": [], "own_parts_changed": []}
 
 "dropped" lists the objects that are no longer described; their fate is "removed" (by the next plan), "stays" or
-"excepted". "reverted" maps a node to the commit whose script it gets again. The last four fields are null if there
-are no built scripts to compare. For a new cluster, all nodes are in "added" and "changes" is empty.
+"excepted", and for the host tables "undone" (by the next apply), "installed" or "not-undone". "reverted" maps a node
+to the commit whose script it gets again. The last four fields are null if there are no built
+scripts to compare. For a new cluster, all nodes are in "added" and "changes" is empty.
 """
 
 from __future__ import annotations

@@ -189,6 +189,8 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
                 risk = "left"
             if get_step_metadata(name).stays_if_omitted and now is None:
                 risk = "left"
+            if get_step_metadata(name).undone_if_omitted and risk == "left":
+                risk = get_step_metadata(name).risk
             yield ChangedStep(new.node, name, "harmless" if only_looks else risk)
 
 

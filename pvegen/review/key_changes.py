@@ -61,8 +61,9 @@ def _compare_table_arrays(
     old: tuple[Any, ...], new: tuple[Any, ...], description: Description, path: Path, at: Path
 ) -> Iterator[KeyChange]:
     """Yields the changes in an array of tables. Tables are matched by their identifying keys, or by position."""
-    before = {name: i for i, name in enumerate(_list_toml_table_identifiers(old, len(old) == len(new)))}
-    after = {name: i for i, name in enumerate(_list_toml_table_identifiers(new, len(old) == len(new)))}
+    repeated = _find_repeated_identifiers(old) | _find_repeated_identifiers(new)
+    before = {name: i for i, name in enumerate(_list_toml_table_identifiers(old, len(old) == len(new), repeated))}
+    after = {name: i for i, name in enumerate(_list_toml_table_identifiers(new, len(old) == len(new), repeated))}
     for name, i in before.items():
         here = (*path, i)
         if name in after:
@@ -84,10 +85,16 @@ def _compare_table_arrays(
             yield KeyChange("added", _format_table_name(added, name, made), added, None, name, made)
 
 
-def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool) -> Iterator[str]:
+def _find_repeated_identifiers(items: tuple[Any, ...]) -> set[str]:
+    counts = Counter(_get_toml_table_identifier(item, number) for number, item in enumerate(items))
+    return {name for name, count in counts.items() if count > 1}
+
+
+def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool, repeated: set[str]) -> Iterator[str]:
     """Yields a unique identifier for each table in a TOML array, with which old and new tables are matched.
 
-    `by_place` is true if the old and the new array have the same length.
+    `by_place` is true if the old and the new array have the same length. Entries of a host table whose name is
+    `repeated` are told apart by their nodes.
     """
     seen: Counter[str] = Counter()
     for number, item in enumerate(items):
@@ -95,6 +102,8 @@ def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool) -> Iter
         # ACL entries have no name. Matching them by content keeps later entries stable when one is added or removed.
         if isinstance(item, Acl) and not by_place:
             name = " ".join([item.path, *item.groups, *item.users, *item.tokens])
+        if name in repeated and getattr(item, "nodes", None):
+            name = f"{name} on {', '.join(sorted(item.nodes))}"
         seen[name] += 1
         yield name if seen[name] == 1 else f"{name} ({seen[name]})"
 

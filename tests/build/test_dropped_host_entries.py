@@ -1,0 +1,31 @@
+"""`build` and `diff` report what happens to the deleted entries of the host tables."""
+
+from __future__ import annotations
+
+from helpers.diff_support import compare_views
+from helpers.removal_descriptions import load_view
+
+from pvegen.report.dropped import format_dropped_objects_as_text
+from pvegen.review.dropped_host import list_dropped_host_entries
+
+FAN = '[[service]]\nname = "fan"\n'
+OWN_FAN = FAN + 'state = "masked"\nnodes = ["pve2"]\n'
+
+
+def list_dropped(old: str, new: str) -> list[tuple[str, str, tuple[str, ...]]]:
+    return [(one.name, one.fate, one.nodes) for one in list_dropped_host_entries(load_view(old), load_view(new))]
+
+
+def test_a_deleted_entry_is_undone_on_the_nodes_that_have_no_other_one() -> None:
+    assert list_dropped(FAN, "") == [("service[fan]", "undone", ("pve1", "pve2"))]
+    assert list_dropped(FAN + OWN_FAN, OWN_FAN) == [("service[fan]", "undone", ("pve1",))]
+    assert list_dropped(FAN + OWN_FAN, FAN) == []
+    notice = format_dropped_objects_as_text(list_dropped_host_entries(load_view(FAN), load_view("")))
+    assert notice.endswith("\n  service[fan] on pve1, pve2")
+
+
+def test_deleting_an_entry_requires_a_run_on_its_nodes() -> None:
+    for new, key, nodes in ((OWN_FAN, "service[fan]", ["pve1"]), (FAN, "service[fan on pve2]", ["pve2"])):
+        compared = compare_views(load_view(FAN + OWN_FAN), load_view(new))
+        (change,) = compared.changes
+        assert (change.kind, change.key, change.risk, compared.run) == ("removed", key, "unit_state", nodes)
