@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 from sandbox import Sandbox
 
-from .nodes import PASSWORD, Nodes, description, get_bail_reason
+from .nodes import PASSWORD, Nodes, get_bail_reason, plain_description
 from .support import Run
 
 BY_API = 'join = "api"'
@@ -36,7 +36,7 @@ def list_join_calls(box: Sandbox) -> list[list[str]]:
 @contextmanager
 def start_pair(**options: object) -> Iterator[Nodes]:
     """Yields pve1 with its cluster, and pve2 with all steps before the join applied."""
-    with Nodes(description("alt-p11", 2, cluster=BY_API), **options) as nodes:  # type: ignore[arg-type]
+    with Nodes(plain_description("alt-p11", 2, cluster=BY_API), **options) as nodes:  # type: ignore[arg-type]
         nodes.apply("pve1").expect(0)
         stopped = join(nodes, "pve2", password="wrong")
         assert stopped.status == 1 and "rejected the root password" in get_bail_reason(stopped), str(stopped)

@@ -65,6 +65,11 @@ def description(
     return "\n".join(line for line in lines if line) + "\n"
 
 
+def plain_description(target: str = "alt-p8", nodes: int | Sequence[str] = 2, **options: Any) -> str:
+    """Works like `description`, for nodes that keep their network. Their runs take a fraction of the time."""
+    return support.remove_nic(description(target, nodes, **options))
+
+
 @functools.cache
 def get_root_key(name: str, bits: int = 1024) -> tuple[str, str]:
     """Returns root's private and public key for the node. The key is short, because the script's takes seconds to

@@ -47,6 +47,15 @@ STATE = "/var/lib/pvegen"
 UNMANAGED_PATHS = ("/proc", "/sys", "/dev", "/run/standin", "/var/lib/standin", "/etc/pve", "/run/lock", "/run/pvegen")
 
 
+def remove_nic(text: str) -> str:
+    """Returns the description for nodes that keep their network."""
+    return re.sub(r"(?m)^(nic|gateway) = .*\n", "", text)
+
+
+PLAIN = remove_nic(ONE.format(target="pve-9"))
+"""A standalone node that keeps its network. Its runs are the cheapest, so use it where the network does not matter."""
+
+
 def get_target(text: str) -> str:
     """Returns the target of a description, which is also the name of its sandbox system."""
     return str(tomllib.loads(text)["cluster"]["target"])

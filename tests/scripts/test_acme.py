@@ -16,7 +16,7 @@ from .support import Run
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("acme")]
 
-NODE = support.ONE.format(target="pve-9")
+NODE = support.PLAIN
 PEM, KEY = "/etc/pve/local/pveproxy-ssl.pem", "/etc/pve/local/pveproxy-ssl.key"
 CONFIG, ACCOUNT_FILE = "/etc/pve/local/config", "/etc/pve/priv/acme/default"
 FAILURES = ("acme-unreachable", "acme-untrusted", "acme-register", "acme-challenge")

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from scripts import support
-from scripts.nodes import Nodes, description
+from scripts.nodes import Nodes, plain_description
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
@@ -40,7 +40,7 @@ WRITERS = {"pveum", "pvesh", "pvesm"}
 @pytest.fixture(scope="module")
 def pair() -> Iterator[Nodes]:
     """Yields a cluster of two nodes that joined by password."""
-    with Nodes(description("alt-p11", 2, tables=OBJECTS)) as nodes:
+    with Nodes(plain_description("alt-p11", 2, tables=OBJECTS)) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         nodes.join("pve2")
@@ -102,7 +102,7 @@ def test_no_write_is_attempted_without_quorum(pair: Nodes) -> None:
 
 
 def test_all_nodes_skip_an_ha_resource_whose_guest_does_not_exist_yet() -> None:
-    with Nodes(description("pve-9", 2, tables='[[ha.resource]]\nsid = "vm:100"\n')) as nodes:
+    with Nodes(plain_description("pve-9", 2, tables='[[ha.resource]]\nsid = "vm:100"\n')) as nodes:
         nodes.form()
         for name in ("pve1", "pve2"):
             assert "SKIP the next apply creates it once this exists: guest/100" in nodes.verify(name).expect(0).stdout

@@ -29,7 +29,7 @@ from .certificate_support import (
     run_openssl,
 )
 from .disks_support import import_description
-from .nodes import Nodes, description, get_bail_reason
+from .nodes import Nodes, get_bail_reason, plain_description
 from .support import Run
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("custom-certificate")]
@@ -46,7 +46,7 @@ INTERRUPTED_RELOAD = """kill -TERM $(cat /root/pid)
 printf '#!/bin/sh\\nrm /usr/sbin/systemctl; kill -TERM $(cat /root/pid)\\n' >/usr/sbin/systemctl
 chmod 755 /usr/sbin/systemctl
 """
-DESCRIPTION = support.ONE.format(target="pve-9") + CUSTOM
+DESCRIPTION = support.PLAIN + CUSTOM
 Files = Callable[[Authority, Pair], tuple[str | bytes, str | bytes]]
 
 
@@ -255,7 +255,7 @@ def test_a_name_mismatch_near_expiry_and_acme_domains_cause_warnings(box: Sandbo
 
 def test_a_reinstalled_first_node_recognizes_a_member_by_its_custom_certificate(authority: Authority) -> None:
     """Without a login, only the certificate shows that pve2 is in a cluster, and it is not from the cluster's CA."""
-    with Nodes(description("alt-p11", ["", CUSTOM])) as nodes:
+    with Nodes(plain_description("alt-p11", ["", CUSTOM])) as nodes:
         nodes.prepare("pve2")
         nodes["pve2"].run("pvecm updatecerts").check()
         place(nodes["pve2"], authority.issue("pve2.example.org"))
@@ -266,7 +266,7 @@ def test_a_reinstalled_first_node_recognizes_a_member_by_its_custom_certificate(
 def test_backups_of_every_member_leave_out_the_described_keys(authority: Authority) -> None:
     """pve1 backs up a /etc/pve in which pve2 has a described certificate, and pve1 one that is not described."""
     described, other = authority.issue("pve2.example.org"), authority.issue()
-    with Nodes(description("alt-p11", ["", CUSTOM])) as nodes:
+    with Nodes(plain_description("alt-p11", ["", CUSTOM])) as nodes:
         nodes.apply("pve1").expect(0)
         node = nodes["pve1"]
         node.run(

@@ -9,7 +9,7 @@ from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
 from . import support
 from .conftest import Make
 from .join_api_support import read_fingerprint
-from .nodes import PASSWORD, Nodes, description
+from .nodes import PASSWORD, Nodes, plain_description
 
 pytestmark = pytest.mark.sandbox
 
@@ -18,16 +18,16 @@ THICK_LVM = "lvm: local-lvm\n\tvgname pve\n\tcontent images\n"
 
 
 def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:
-    box = make(description("pve-9", 2), "pve2", nics={"eth0": ["10.0.0.252/24"]})
+    box = make(plain_description("pve-9", 2), "pve2", nics={"eth0": ["10.0.0.252/24"]})
     box.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.252 pve2.example.org pve2\n")
     box.run("systemctl reset-failed pve-cluster; systemctl start pve-cluster").check()
     box.put("/usr/sbin/zfs", "#!/bin/sh\n", 0o755)
     for storage in (LVM, BTRFS, ZFS):
         box.put("/etc/pve/storage.cfg", LOCAL + storage)
-        box.put("/root/pve2.sh", support.build(description("pve-9", 2))["pve2"])
+        box.put("/root/pve2.sh", support.build(plain_description("pve-9", 2))["pve2"])
         warning, *lines = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
         assert storage.split()[1] in warning and 'nodes = ["pve2"]' in lines
-        box.put("/root/pve2.sh", support.build(description("pve-9", 2, tables="\n".join(lines)))["pve2"])
+        box.put("/root/pve2.sh", support.build(plain_description("pve-9", 2, tables="\n".join(lines)))["pve2"])
         assert list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout) == []
     assert lines == [
         "[[storage]]", 'id = "local-zfs"', 'type = "zfspool"', 'pool = "rpool/data"', "sparse = true",
@@ -42,7 +42,7 @@ def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:
 @pytest.mark.parametrize("join", ["ssh", "api"])
 @pytest.mark.parametrize("own", [ZFS, LVM], ids=["zfs", "lvm"])
 def test_apply_names_the_storages_that_differ_before_it_joins(join: str, own: str) -> None:
-    with Nodes(description("pve-9", 2, cluster=f'join = "{join}"')) as nodes:
+    with Nodes(plain_description("pve-9", 2, cluster=f'join = "{join}"')) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.apply("pve2", "--only", "names").expect(0)
         nodes.apply("pve2", "--only", "services").expect(0)

@@ -6,7 +6,7 @@ import itertools
 
 import pytest
 
-from scripts.nodes import Nodes, description, get_node_address
+from scripts.nodes import Nodes, get_node_address, plain_description
 
 pytestmark = pytest.mark.sandbox
 
@@ -23,7 +23,7 @@ CLOCKS = [
 
 
 def test_a_receipt_records_the_clock_offset_of_another_node() -> None:
-    with Nodes(description("alt-p11", 2)) as nodes:
+    with Nodes(plain_description("alt-p11", 2)) as nodes:
         box = nodes["pve1"]
         for (first, second, wanted), shell in itertools.product(CLOCKS, ("dash", "busybox")):
             output = f"PING\\n64 bytes\\nTS: \\t{first}\\n\\t{second}\\n\\t0\\n\\t0\\n"

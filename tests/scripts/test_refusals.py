@@ -402,7 +402,7 @@ SCRIPT_PATHS = [
 
 def test_check_output_does_not_depend_on_the_script_path(make: Make) -> None:
     """Each path is tested in a different shell."""
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     usual = support.check(box).expect(2)
     for (place, cwd, given), shell in zip(SCRIPT_PATHS, itertools.cycle(SHELLS), strict=False):
         box.put(place, box.read(PLACE))
@@ -413,7 +413,7 @@ def test_check_output_does_not_depend_on_the_script_path(make: Make) -> None:
 
 
 def test_check_works_in_a_deleted_working_directory(make: Make) -> None:
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     usual = support.check(box).expect(2)
     for shell, words in SHELLS.items():
         script = f"mkdir /tmp/gone && cd /tmp/gone && rmdir /tmp/gone && exec {' '.join(words)} {PLACE} check"
@@ -426,7 +426,7 @@ def test_check_works_in_a_deleted_working_directory(make: Make) -> None:
 
 @pytest.mark.parametrize("shell", KINDS)
 def test_check_works_with_closed_standard_streams(make: Make, shell: str) -> None:
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     usual = support.check(box).expect(2)
     before = support.take_snapshot(box)
     for closed in ("<&-", ">&-", "2>&-", "<&- >&- 2>&-", ">/dev/full"):
@@ -438,7 +438,7 @@ def test_check_works_with_closed_standard_streams(make: Make, shell: str) -> Non
 
 
 def test_apply_completes_with_all_standard_streams_closed(make: Make) -> None:
-    box = make(ALONE["alt-p8"])
+    box = make(support.PLAIN)
     done = box.run(f"sh {PLACE} apply <&- >&- 2>&-", timeout=120)
     assert done.status == 0, box.read(f"{support.LOG}/alone.log")
     support.check(box).expect(0)
@@ -446,7 +446,7 @@ def test_apply_completes_with_all_standard_streams_closed(make: Make) -> None:
 
 
 def test_apply_completes_when_its_output_pipe_is_closed(make: Make) -> None:
-    box = make(ALONE["alt-p8"])
+    box = make(support.PLAIN)
     script = f"{{ sh {PLACE} apply; printf '%s' \"$?\" >/root/status; }} 2>&1 | head -n 3"
     box.run(script, timeout=120).check()
     box.run("i=0; while [ ! -s /root/status ] && [ $i -lt 300 ]; do sleep 0.1; i=$((i + 1)); done").check()
@@ -455,7 +455,7 @@ def test_apply_completes_when_its_output_pipe_is_closed(make: Make) -> None:
 
 
 def test_apply_does_not_write_to_inherited_file_descriptors(make: Make) -> None:
-    box = make(ALONE["alt-p8"])
+    box = make(support.PLAIN)
     numbers = range(3, 10)
     opened = " ".join(f"{n}>/root/fd{n}" for n in numbers)
     done = box.run(f"sh {PLACE} apply {opened}", timeout=120)
@@ -488,7 +488,7 @@ ENVIRONMENTS = {
 
 def test_check_is_not_affected_by_environment_variables(make: Make) -> None:
     """Each environment is tested in a different shell. test_hostile.py tests all at once, with a complete apply."""
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     usual = support.check(box).expect(2)
     box.put("/root/evil-env", f"{EVIL}; alias printf='printf evil; :'; set -f -C; IFS=0\n")
     for command in ("awk", "cat", "systemctl", "id", "uname", "ip", "rm"):
@@ -510,7 +510,7 @@ def test_check_is_not_affected_by_environment_variables(make: Make) -> None:
 
 
 def test_check_is_not_affected_by_shell_options(make: Make) -> None:
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     usual = support.check(box).expect(2)
     before = support.take_snapshot(box)
     for shell, words in SHELLS.items():
@@ -556,7 +556,7 @@ LOCKFILE = "/run/pvegen/lock"
 @pytest.mark.parametrize("shell", KINDS)
 def test_apply_refuses_when_the_lock_or_the_log_cannot_be_opened(make: Make, shell: str) -> None:
     """In some shells, a failed redirection would end the script with the redirection's exit status."""
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     for path in (LOCKFILE, "/var/log/pvegen/alone.log"):
         box.run(f"mkdir -p {path}").check()
         before = support.take_snapshot(box, skip=[support.LOG])
@@ -567,7 +567,7 @@ def test_apply_refuses_when_the_lock_or_the_log_cannot_be_opened(make: Make, she
 
 
 def test_an_unprivileged_user_cannot_take_the_lock(make: Make) -> None:
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     support.apply(box, "--only", "time").expect(0)
     assert box.run("flock /run/pvegen/lock true", user="nobody").status != 0
 
@@ -595,7 +595,7 @@ def test_check_writes_nothing_to_the_disk(make: Make) -> None:
 
 def test_an_older_bash_without_space_for_here_documents_is_refused(make: Make) -> None:
     """Before 5.1, bash stores here-documents in files and skips any command whose file it cannot write."""
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     full = "mount -t tmpfs -o size=4k full /{0} && head -c 64k /dev/zero >/{0}/fill"
     box.run("; ".join(full.format(path) for path in ("run", "dev/shm", "tmp")))
     done = box.run(f"pvegen=clean BASH_COMPAT=50 bash --posix {PLACE} check")
@@ -666,7 +666,7 @@ def test_a_read_only_root_file_system_is_refused(make: Make, system: str) -> Non
 @pytest.mark.trap("B3")
 def test_read_only_mounts_are_refused_only_where_the_script_writes(make: Make) -> None:
     """The topmost mount counts. A read-only mount is accepted if a writable one covers it or nothing writes to it."""
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     box.run("mkdir -p /srv/x && mount -t tmpfs -o ro none /srv/x && mount -t tmpfs -o ro none /var/spool").check()
     support.check(box).expect(2)
     box.run("mount --bind /etc /etc && mount -o remount,bind,ro /etc").check()
@@ -680,7 +680,7 @@ def test_read_only_mounts_are_refused_only_where_the_script_writes(make: Make) -
 @pytest.mark.core
 @pytest.mark.trap("B4")
 def test_less_than_32_mb_of_free_space_is_refused(make: Make) -> None:
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     box.run("mount -t tmpfs -o size=30m none /var/log").check()
     run = assert_refused(box, "has less than 32 MB free")
     assert "du -xm /var/log" in get_help(run, "32 MB")
@@ -700,7 +700,7 @@ DF = """Filesystem                  1024-blocks      Used Available Capacity Mou
 @pytest.mark.trap("B4")
 def test_unusual_df_output_is_parsed_or_ignored(make: Make) -> None:
     """Covers spaces in a device name, long names and a repeated file system. Unusable output causes no refusal."""
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     box.put("/root/df", DF)
     box.put("/usr/sbin/df", "#!/bin/sh\nexec cat /root/df\n", 0o755)
     assert_refused(box, "less than 32 MB")
@@ -716,7 +716,7 @@ CLOCK = f"{support.LOG}/alone.log"
 @pytest.mark.trap("B5")
 def test_a_clock_that_was_set_back_by_more_than_a_day_is_refused(make: Make) -> None:
     """Daylight saving time or time zones explain smaller differences. The help has a fix for a clock that was ahead."""
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     support.apply(box, "--only", "time").expect(0)
     box.run(f"touch -d '+22 hours' {CLOCK}").check()
     support.check(box).expect(2)
@@ -731,7 +731,7 @@ def test_a_clock_that_was_set_back_by_more_than_a_day_is_refused(make: Make) -> 
 @pytest.mark.trap("K9", "B5")
 @pytest.mark.parametrize("date_output", ["1000000000", "nonsense"])
 def test_a_clock_earlier_than_the_pve_release_is_refused(make: Make, date_output: str) -> None:
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     box.put("/usr/sbin/date", f"#!/bin/sh\necho {date_output}\n", 0o755)
     run = assert_refused(box, "the system clock is set to a date in the past")
     assert "hwclock --systohc" in get_help(run, "the system clock")
@@ -740,7 +740,7 @@ def test_a_clock_earlier_than_the_pve_release_is_refused(make: Make, date_output
 @pytest.mark.parametrize(("shell", "built"), [("bash", "Debian's"), ("bash-posix", "ALT's")])
 def test_check_ignores_exported_bash_functions(make: Make, shell: str, built: str) -> None:
     """ALT's /bin/sh is a bash without programmable completion."""
-    box = make(ALONE["alt-p8"], held=HELD)
+    box = make(support.PLAIN, held=HELD)
     usual = support.check(box).expect(2)
     if built == "ALT's":
         support.edit(box, ("\nset -u\n", "\nenable -n compgen complete compopt help\nset -u\n"))

@@ -10,7 +10,7 @@ from sandbox import Sandbox
 
 from scripts import support
 from scripts.join_support import restore_pair, wait
-from scripts.nodes import Nodes, description, get_bail_reason, read_root_login_settings
+from scripts.nodes import Nodes, description, get_bail_reason, plain_description, read_root_login_settings
 
 pytestmark = pytest.mark.sandbox
 
@@ -25,7 +25,7 @@ def list_create_and_add_calls(box: Sandbox) -> list[list[str]]:
 
 def test_create_is_refused_until_the_root_login_step_has_run() -> None:
     """pvecm would set PermitRootLogin to yes, and the previous value would be lost."""
-    with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
+    with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.put(SSHD, "Port 22\nPermitRootLogin without-password\n", 0o600)
         for step in BEFORE:
@@ -40,7 +40,7 @@ def test_create_is_refused_until_the_root_login_step_has_run() -> None:
 
 def test_create_is_refused_if_the_hostname_resolves_to_another_local_address() -> None:
     """The node's name resolves to its address in the storage network."""
-    with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
+    with Nodes(plain_description("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run(
             "ip address add 192.168.5.10/24 dev eth0; echo '192.168.5.10 pve1.example.org pve1' >>/etc/hosts"
@@ -53,7 +53,7 @@ def test_create_is_refused_if_the_hostname_resolves_to_another_local_address() -
 
 
 def test_create_is_refused_if_the_hostname_resolves_to_a_wrong_address() -> None:
-    with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
+    with Nodes(plain_description("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("rm -f /etc/corosync/corosync.conf; echo '10.9.9.9 pve1.example.org pve1' >>/etc/hosts").check()
         box.run("systemctl start pve-cluster").check()
@@ -90,19 +90,19 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
 
 def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
     """A first node that was reinstalled with another key cannot be distinguished from a new one."""
-    with Nodes(description("alt-p8", 2)) as nodes:
+    with Nodes(plain_description("alt-p8", 2)) as nodes:
         done = nodes.apply("pve1").expect(0)
         assert (
             "cannot tell whether these nodes are in a cluster: pve2. If pve1 was a member of cluster mypve"
             in done.stdout
         )
-    with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
+    with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:
         assert "cannot tell whether" not in nodes.apply("pve1").expect(0).stdout
 
 
 def test_a_standalone_node_with_a_renewed_certificate_does_not_count_as_a_member() -> None:
     """Like a cluster member, it serves the second certificate issued by its CA. Root can log in by key."""
-    with Nodes(description("alt-p11", 2)) as nodes:
+    with Nodes(plain_description("alt-p11", 2)) as nodes:
         first, other = nodes["pve1"], nodes["pve2"]
         other.put("/root/.ssh/authorized_keys", first.read("/root/.ssh/id_rsa.pub"), 0o600)
         nodes.prepare("pve2")
@@ -118,7 +118,7 @@ def test_a_standalone_node_with_a_renewed_certificate_does_not_count_as_a_member
 @pytest.fixture(scope="module")
 def member() -> Iterator[Nodes]:
     """Yields the nodes after pve1 has created its cluster. Every test repairs what it damages."""
-    with Nodes(description("alt-p11", 2), ["pve1"]) as nodes:
+    with Nodes(plain_description("alt-p11", 2), ["pve1"]) as nodes:
         nodes.apply("pve1").expect(0)
         yield nodes
 
@@ -171,7 +171,7 @@ KILL = "pkill -KILL -f '^[^ ]*sh /root/pve1.sh apply'; sleep 1"
 
 def test_a_killed_run_leaves_no_incomplete_key_pair() -> None:
     """ssh-keygen writes the two files one after the other. A run that is killed in between leaves neither."""
-    with Nodes(description("alt-p11", 2, tables='[ssh]\ntrust = "keys"'), ["pve1"], key=False) as nodes:
+    with Nodes(plain_description("alt-p11", 2, tables='[ssh]\ntrust = "keys"'), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
         box.put("/usr/sbin/ssh-keygen", f'#!/bin/sh\n/usr/bin/ssh-keygen "$@"\n{KILL}\n', 0o755)
         assert nodes.apply("pve1", "--only", "trust", tap=False).status == 137

@@ -10,7 +10,7 @@ from .conftest import Make
 
 pytestmark = pytest.mark.sandbox
 
-ONE = support.ONE.format(target="pve-9")
+ONE = support.PLAIN
 NFS = '[[storage]]\nid = "nas"\ntype = "nfs"\nserver = "10.0.0.9"\nexport = "/srv/pve"\n'
 JOB = '[[backup]]\nid = "nightly"\nstorage = "nas"\ntime = "02:00"\n'
 READ_ONLY = "storage nas is not writable on this node"

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from .nodes import Nodes, description
+from .nodes import Nodes, plain_description
 from .scheduled_check_support import fetch_subjects, inject_drift, run_scheduled_check
 
 pytestmark = pytest.mark.sandbox
@@ -27,7 +27,7 @@ type = "node-affinity"
 resources = ["vm:100"]
 nodes = ["pve1"]
 """
-DESCRIPTION = description("pve-9", 2) + TABLES
+DESCRIPTION = plain_description("pve-9", 2) + TABLES
 ROLE_DRIFT = ("pveum rolemod Monitoring --privs Sys.Audit", "pveum rolemod Monitoring --privs VM.Audit")
 
 

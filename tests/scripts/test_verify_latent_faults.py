@@ -9,7 +9,7 @@ import pytest
 from . import support
 from .conftest import Make
 from .join_support import wait
-from .nodes import Nodes, description
+from .nodes import Nodes, plain_description
 from .scheduled_check_support import inject_drift
 
 pytestmark = pytest.mark.sandbox
@@ -22,7 +22,7 @@ cat /tmp/own.key >/etc/pve/local/pveproxy-ssl.key; cat /tmp/own.pem >/etc/pve/lo
 
 @pytest.fixture(scope="module")
 def cluster() -> Iterator[Nodes]:
-    with Nodes(description("alt-p11", 2)) as nodes:
+    with Nodes(plain_description("alt-p11", 2)) as nodes:
         nodes.form()
         yield nodes
 

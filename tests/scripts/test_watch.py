@@ -22,7 +22,7 @@ JOURNAL = "journalctl -u pvegen-watch"
 
 
 def build_description(target: str = "pve-8", watch: str = WATCH) -> str:
-    return support.ONE.format(target=target) + watch
+    return support.remove_nic(support.ONE.format(target=target)) + watch
 
 
 @pytest.fixture(scope="module")
