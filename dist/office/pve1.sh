@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f2e0fe99ad36c4c2c7490f7b0cd583947dc3f6476df8ba74f09ddc3197363d7b'
+digest='8270e5c21222c44f4cab98169b7959fb3dc7a58c81880e6346cb905b9ad09e5f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1244,7 +1244,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 bf3b49631fe6837e2668855fe78aa663fd858a15996cb0af6161d60e7510721c
+# RUNTIME 0.5.0 ifupdown2 ade011c9f8dd2b32151d2e33c507e7a1ffdc6f073d3bf7a52823f87e13aa5b5d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4102,7 +4102,7 @@ print_without_blocks() {
 # that the store records for the step, except KEPT. The step itself passes what is still described. If the script has no
 # such step, and in a rollback, nothing is kept.
 
-undo_steps='units sysctl kernel files root-keys accounts repositories'
+undo_steps='units sysctl kernel files root-keys accounts install repositories'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.
@@ -4265,6 +4265,27 @@ reload_changed_services() {
 # settle_service: reloads $changed_service.
 settle_service() {
     settle "$changed_service" systemctl reload-or-try-restart "$changed_service"
+}
+
+# --- Undoing [packages]: further repositories and their keys are removed, but packages stay
+
+# undo_repositories [KEPT-PATH...]: removes the other source files and keys that the step has written.
+undo_repositories() {
+    undo_paths "$@"
+}
+
+# undo_install [KEPT-PACKAGE...]: reports that the other packages which the step has installed or removed stay so.
+undo_install() {
+    undo_entries report_staying_package "$@"
+}
+
+# report_staying_package NAME: reports that the package is left as it is.
+report_staying_package() {
+    if read_package "$1"; then
+        note "also: ""package $1 stays installed. To remove it, add it to [packages] remove, or run: apt-get remove $1"
+    else
+        note "also: ""package $1 is not installed again. To install it, add it to [packages] install, or run: apt-get install $1"
+    fi
 }
 
 # --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change
@@ -4781,7 +4802,7 @@ will_have_program() {
         if will_install "$providing_package"; then return 0; fi
         if will_remove "$providing_package"; then return 1; fi
     done
-    works command -v "$awaited_program"
+    command -v "$awaited_program" >/dev/null
 }
 
 # installed PACKAGE...: prints "installed NAME VERSION" for each of the packages that is installed.

@@ -13,7 +13,7 @@ from pvegen.plan.disks import plan_disks
 from pvegen.plan.exclusive import has_exclusive_sdn, plan_exclusive_step
 from pvegen.plan.host import plan_host_steps
 from pvegen.plan.membership import needs_ssh_trust
-from pvegen.plan.packages import plan_apt_repositories
+from pvegen.plan.packages import plan_package_steps
 from pvegen.plan.script import NO_NETWORK, Script, Step, joins_through_api
 from pvegen.plan.watch import plan_drift_detection
 from pvegen.plan.web import plan_web_access
@@ -37,8 +37,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     steps = [own.plan_host_checks(view, target, node), own.plan_time_sync(view, target, node)]
     steps += network.plan_network_steps(view, target, node)
     steps.append(own.plan_host_names(view, target, node))
-    if sources := plan_apt_repositories(view, target):
-        steps.append(Step("packages", "packages", {"sources": sources}))
+    steps += plan_package_steps(view, target, node)
     if view.is_cluster:
         steps.append(membership.plan_ssh_config_step(target))
     # Before pve-cluster 5.0-16, which includes every release with corosync 2, merely starting pve-cluster sets

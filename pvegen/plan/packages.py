@@ -1,16 +1,22 @@
-"""Template values for the `packages` step: one APT source file for each described repository."""
+"""The steps of [packages]: `packages` and `repositories` write APT's sources, and `install` runs APT."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from pvegen.describe.derivation.views import View
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.describe.model.packages import Repository
+from pvegen.openpgp import armor_public_keys
+from pvegen.plan.script import Step
 from pvegen.targets import Target
 
 # Proxmox's public and enterprise repositories. The node script replaces these placeholder host names.
 _SERVERS = {"no-subscription": "http://PROXMOX-DOWNLOAD", "enterprise": "https://PROXMOX-ENTERPRISE"}
 _DEBIAN_KEY = "/usr/share/keyrings/debian-archive-keyring.gpg"
+_SOURCES = "/etc/apt/sources.list.d/pvegen-"
+_KEYRINGS = "/etc/apt/keyrings/pvegen-"
 
 
 class _Repository(NamedTuple):
@@ -23,18 +29,70 @@ class _Repository(NamedTuple):
     key: str
 
 
+def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]:
+    """Return the steps that a node needs for [packages] and [node.packages]."""
+    shared, own = view.description.packages, node.node.packages
+    components = list(dict.fromkeys([*shared.components, *own.components]))
+    has_backports = shared.backports if own.backports is None else own.backports
+    backports = f"{target.packages['suite']}-backports" if has_backports else ""
+    repositories = select_node_entries(shared.repository, node.name, "name")
+    install = sorted({*shared.install} - {*own.remove} | {*own.install})
+    remove = sorted({*shared.remove} - {*own.install} | {*own.remove})
+    steps = []
+    if sources := plan_apt_repositories(view, target):
+        steps.append(Step("packages", "packages", {"sources": sources, "further": [*components, *backports.split()]}))
+    if components or backports or repositories:
+        steps.append(_plan_further_repositories(target, components, backports, repositories))
+    if install or remove:
+        steps.append(Step("install", "install", {"install": install, "remove": remove}))
+    return steps
+
+
 def plan_apt_repositories(view: View, target: Target) -> list[dict[str, Any]]:
-    """Return the kind, file name and file content of each described repository."""
-    form = target.packages["form"]
+    """Return the kind, file name and file content of the repositories of Proxmox VE, Ceph and the base system."""
     return [
-        {
-            "kind": one.kind,
-            "file": f"/etc/apt/sources.list.d/pvegen-{one.kind}.{'sources' if form == 'sources' else 'list'}",
-            "text": "\n".join((_format_deb822_stanza if form == "sources" else _format_sources_list_lines)(one, target))
-            + "\n",
-        }
+        {"kind": one.kind, "file": _get_source_path(one, target), "text": _format_source_file(one, target)}
         for one in _list_repositories(view, target)
     ]
+
+
+def _plan_further_repositories(
+    target: Target, components: list[str], backports: str, repositories: list[Repository]
+) -> Step:
+    files = [file for repository in repositories for file in _list_repository_files(repository, target)]
+    # Only the node knows which format its entries for the base system have.
+    copies = [f"{_SOURCES}components.{suffix}" for suffix in ("list", "sources")] if components or backports else []
+    values = {
+        "suite": target.packages["suite"],
+        "security": target.packages["security"],
+        "components": components,
+        "backports": backports,
+        "files": files,
+        "paths": [*copies, *(file["path"] for file in files)],
+    }
+    return Step("repositories", "repositories", values)
+
+
+def _list_repository_files(stated: Repository, target: Target) -> Iterator[dict[str, str]]:
+    """Yield the path and the text of a repository's key, and then those of its source file."""
+    kind, is_rpm = f"repository-{stated.name}", target.packages["form"] == "rpm"
+    suites = list(stated.suites) or (["x86_64", "noarch"] if is_rpm else [target.packages["suite"]])
+    components = " ".join(stated.components) or ("classic" if is_rpm else "" if suites[0].endswith("/") else "main")
+    if is_rpm:
+        one = _Repository(kind, stated.url.replace("file://", "file:"), suites, components, stated.signer or "")
+    else:
+        one = _Repository(kind, stated.url, suites, components, f"{_KEYRINGS}{kind}.asc")
+        yield {"path": one.key, "text": (stated.key and armor_public_keys(stated.key.data)) or ""}
+    yield {"path": _get_source_path(one, target), "text": _format_source_file(one, target)}
+
+
+def _get_source_path(one: _Repository, target: Target) -> str:
+    return f"{_SOURCES}{one.kind}.{'sources' if target.packages['form'] == 'sources' else 'list'}"
+
+
+def _format_source_file(one: _Repository, target: Target) -> str:
+    format_lines = _format_deb822_stanza if target.packages["form"] == "sources" else _format_sources_list_lines
+    return "".join(f"{line}\n" for line in format_lines(one, target))
 
 
 def _list_repositories(view: View, target: Target) -> Iterator[_Repository]:
@@ -69,7 +127,9 @@ def _get_debian_keyring(target: Target) -> str:
 
 def _format_deb822_stanza(one: _Repository, _: Target) -> Iterator[str]:
     """Yield the lines of a repository in the deb822 format, which Proxmox VE 9 uses."""
-    yield from ("Types: deb", f"URIs: {one.uri}", f"Suites: {' '.join(one.suites)}", f"Components: {one.components}")
+    yield from ("Types: deb", f"URIs: {one.uri}", f"Suites: {' '.join(one.suites)}")
+    if one.components:
+        yield f"Components: {one.components}"
     yield f"Signed-By: {one.key}"
     if one.uri.startswith("file:"):
         # A local medium is never refreshed, so its Release file expires.
@@ -78,7 +138,10 @@ def _format_deb822_stanza(one: _Repository, _: Target) -> Iterator[str]:
 
 def _format_sources_list_lines(one: _Repository, target: Target) -> Iterator[str]:
     """Yield one sources.list line for each suite. On ALT, the line also names the signing key."""
-    kind = f"rpm [{one.key}]" if target.packages["form"] == "rpm" else "deb"
-    if kind == "deb" and one.uri.startswith("file:"):
-        kind = "deb [check-valid-until=false]"
-    yield from (f"{kind} {one.uri} {suite} {one.components}" for suite in one.suites)
+    if target.packages["form"] == "rpm":
+        kind = f"rpm [{one.key}]"
+    else:
+        options = [f"signed-by={one.key}"] if one.key.startswith(_KEYRINGS) else []
+        options += ["check-valid-until=false"] if one.uri.startswith("file:") else []
+        kind = f"deb [{' '.join(options)}]" if options else "deb"
+    yield from (f"{kind} {one.uri} {suite} {one.components}".rstrip() for suite in one.suites)

@@ -20,6 +20,8 @@ _LEVEL_OF_STEP_RISK = {
     "firewall": "access",
     "login": "access",
     "trusted_ca": "access",
+    "repository": "access",
+    "packages": "service",
     "certificate": "service",
     "acme_order": "service",
     "joining": "cluster",

@@ -52,3 +52,20 @@ disable_apt_sources() {
         tolower($0) !~ /^enabled:/ { print }
         NR == last { print "Enabled: no" }' "${3:--}"
 }
+
+# change_apt_source NAME SUITE COMPONENTS <ENTRY: prints one entry of the source file NAME with another suite and other
+# components, for binary packages only. Its URIs and options stay.
+change_apt_source() {
+    # shellcheck disable=SC2016 # awk text
+    awk -v is_deb822="$(case $1 in *.sources) echo 1 ;; *) ;; esac)" -v suite="$2" -v components="$3" '
+        !is_deb822 {
+            match($0, /(deb|rpm)[ \t]+(\[[^]]*\][ \t]*)?[^ \t]+/)
+            print substr($0, RSTART, RLENGTH), suite, components
+            next
+        }
+        NR == 1 { print "Types: deb" }
+        /^#/ { next }
+        /^[^ \t]/ { is_replaced = tolower($0) ~ /^(types|suites|components):/ }
+        !is_replaced { print }
+        END { if (is_deb822) print "Suites: " suite "\nComponents: " components "\n" }'
+}

@@ -20,14 +20,17 @@ def build(
     scripts: Mapping[str, str] | None = None,
     depends: str = "",
     kept: Sequence[str] = (),
+    fields: Sequence[str] = (),
 ) -> Path:
-    """Builds a package. files: {path: text}. scripts: {"postinst": shell code}. kept: dpkg's conffiles."""
+    """Builds a package. files: {path: text}. scripts: {"postinst": shell code}. kept: dpkg's conffiles. fields: further
+    lines of its control file.
+    """
     top = folder / f"{name}_{version}"
     for path, text in files.items():
         (top / path.lstrip("/")).parent.mkdir(parents=True, exist_ok=True)
         (top / path.lstrip("/")).write_text(text)
         (top / path.lstrip("/")).chmod(0o755 if "/bin/" in path else 0o644)
-    return _pack(top, name, version, dict(scripts or {}), depends, kept)
+    return _pack(top, name, version, dict(scripts or {}), depends, kept, fields)
 
 
 def rebuild(folder: Path, root: Path, name: str, version: str, changes: Mapping[str, str]) -> Path:
@@ -55,7 +58,15 @@ def rebuild(folder: Path, root: Path, name: str, version: str, changes: Mapping[
     return _pack(top, name, version, scripts, "", [path for path in kept if (top / path.lstrip("/")).exists()])
 
 
-def _pack(top: Path, name: str, version: str, scripts: dict[str, str], depends: str, kept: Sequence[str]) -> Path:
+def _pack(
+    top: Path,
+    name: str,
+    version: str,
+    scripts: dict[str, str],
+    depends: str,
+    kept: Sequence[str],
+    fields: Sequence[str] = (),
+) -> Path:
     control = top / "DEBIAN"
     control.mkdir(parents=True)
     lines = [
@@ -65,7 +76,7 @@ def _pack(top: Path, name: str, version: str, scripts: dict[str, str], depends: 
         "Maintainer: nobody <nobody@example.org>",
     ]
     lines += [f"Depends: {depends}"] if depends else []
-    (control / "control").write_text("\n".join([*lines, f"Description: {name} of the lab", ""]))
+    (control / "control").write_text("\n".join([*lines, *fields, f"Description: {name} of the lab", ""]))
     (control / "conffiles").write_text("".join(f"{path}\n" for path in kept))
     for kind, text in scripts.items():
         (control / kind).write_text(text if text.startswith("#!") else f"#!/bin/sh\nset -e\n{text}\n")

@@ -24,6 +24,8 @@ REMOVAL = ("model", "undescribed", "verdicts", "grants", "print")
 PROGRAMS = {
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/filter"),
     "removals": ("common/harmless", *(f"removal/{name}" for name in REMOVAL)),
+    "unsafe-packages": ("packages/unsafe",),
+    "lacking-components": ("packages/components",),
     "zpool-vdevs": ("disks/vdevs",),
     "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"etcnet/{name}" for name in ETCNET_EDITS)),
     "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),

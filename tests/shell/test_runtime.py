@@ -98,7 +98,11 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     acme = workstation.load_view_from_text(
         workstation.describe_small_cluster(target="alt-p11") + BY_DNS + ACCOUNT + EXAMPLE_CA + PLUGIN, tmp_path
     )
+    packages = workstation.load_view_from_text(
+        workstation.describe_small_cluster() + '[packages]\ninstall = ["sudo"]\ncomponents = ["gostcrypto"]\n', tmp_path
+    )
     for view in (
+        packages,
         acme,
         certificate,
         sdn,

@@ -24,7 +24,7 @@ from pvegen.describe.model.disks import Directory, LvmThin, Zfs
 from pvegen.describe.model.install import Install
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.node import Node
-from pvegen.describe.model.packages import Packages
+from pvegen.describe.model.packages import Packages, Repository
 from pvegen.describe.parsing.source_folder import DiskFolder
 from pvegen.pve import acme, disks
 from pvegen.pve.storage import CEPH_MADE_SINCE
@@ -73,6 +73,7 @@ def format_example_table(kind: type[Table]) -> str:
     return "\n".join([f"[[node.{kind.__name__.lower()}]] {HERE}", *lines])
 
 
+REPOSITORY = '[[packages.repository]]\nname = "vendor"\nurl = "https://packages.example.org/debian"\n'
 TARGET_DEPENDENT = {
     "cluster.token_coefficient": [
         KeyCase("[cluster]", f"token_coefficient = 200 {HERE}", "PVE509", lambda one: bool(one.corosync["token_coefficient_from"]))
@@ -99,8 +100,17 @@ TARGET_DEPENDENT = {
         f"packages.{name}": [
             KeyCase("format = 1", f"[packages]\n{name} = {Packages.KEYS[name].example} {HERE}", "PVE821", lambda one: one.packages["form"] != "rpm")
         ]
-        for name in Packages.KEYS
-        if name != "system"
+        for name in ("proxmox", "ceph", "ceph_release", "security", "backports")
+    },
+    "nodepackages.backports": [
+        KeyCase('joins = "pve1"', f"[node.packages]\nbackports = true {HERE}", "PVE821", lambda one: one.packages["form"] != "rpm")
+    ],
+    **{
+        f"repository.{name}": [
+            KeyCase("format = 1", f'{REPOSITORY}key = "files/vendor.asc" {HERE}', "PVE726", lambda one: one.packages["form"] != "rpm"),
+            KeyCase("format = 1", f'{REPOSITORY}signer = "p11" {HERE}', "PVE726", lambda one: one.packages["form"] == "rpm"),
+        ]
+        for name in Repository.KEYS
     },
     **{
         key: [KeyCase('joins = "pve1"', CEPH, "PVE841", lambda one: not target_lacks_feature(one, CEPH_MADE_SINCE))]

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='10230722e2b47e5978b087398609f25c0b6a322a1268065774a54df77fdcb0a6'
+digest='fc8d49973fd4934b2caf28015612b48b0a33d0f7c1e37eaf973d49a939afbced'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e6882c2d2fa21d5459399a6c8693feaea5ed1e44237c0e2f2e760ad68213c715'
+digest='35b55a8c74281b69fa0977fab89f6c7a2e9394f4e3a47e7348c3a566a885e630'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -55,7 +55,7 @@ will_have_program() {
         if will_install "$providing_package"; then return 0; fi
         if will_remove "$providing_package"; then return 1; fi
     done
-    works command -v "$awaited_program"
+    command -v "$awaited_program" >/dev/null
 }
 
 # installed PACKAGE...: prints "installed NAME VERSION" for each of the packages that is installed.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f2e0fe99ad36c4c2c7490f7b0cd583947dc3f6476df8ba74f09ddc3197363d7b'
+digest='8270e5c21222c44f4cab98169b7959fb3dc7a58c81880e6346cb905b9ad09e5f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b05f57d7f2017bc7f705dfa00099a9d33dc741f358e785886812c0ccb797bb2c'
+digest='2986cf26c7e0a0bb04eb713b9e0ee2c75788976acc0b860790892ffda0f0323f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f340d5de6dc09ca663d38f887fd18c0c9bbee6bc12923b8b07686a6f713ca688'
+digest='fee69a7c3286ad1f98fa618a8973ee228595eb8d23d0cca0eb76d05801d286e2'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -58,6 +58,7 @@ _CHECKS = (
     firewall.check_firewall,
     install.check_installer_settings,
     packages.check_apt_repositories,
+    packages.check_packages,
     services.check_services,
     web.check_web_access,
     certificate.check_custom_certificates,

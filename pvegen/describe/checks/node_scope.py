@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from operator import attrgetter
+
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.storage import check_node_is_described
 from pvegen.describe.document.source import Path
@@ -10,8 +12,8 @@ from pvegen.describe.document.source import Path
 def check_node_scope(context: CheckContext, table: str, key: str) -> None:
     """Report unknown nodes in the entries of `table`, and two entries with the same `key` for one node."""
     first: dict[tuple[object, str], Path] = {}
-    for number, entry in enumerate(getattr(context.description, table)):
-        here: Path = (table, number)
+    for number, entry in enumerate(attrgetter(table)(context.description)):
+        here: Path = (*table.split("."), number)
         for place, name in enumerate(entry.nodes):
             check_node_is_described(context, (*here, "nodes", place), name)
         if not context.is_valid((*here, key), (*here, "nodes")):

@@ -243,7 +243,7 @@ class Description(Table):
     )
     qdevice: Qdevice = declare_table(Qdevice, "The QDevice, an external vote for quorum.")
     install: Install = declare_table(Install, "Settings for the Proxmox VE installer, used by `pvegen answer`.")
-    packages: Packages = declare_table(Packages, "APT repositories.")
+    packages: Packages = declare_table(Packages, "Packages and APT repositories.", risk_rule="packages")
     service: tuple[Service, ...] = declare_table_array(
         Service, "The state of systemd services, timers and other units."
     )

@@ -22,6 +22,7 @@ from pvegen.describe.model.network import (
     Route,
     Vlan,
 )
+from pvegen.describe.model.packages import NodePackages
 
 
 def declare_node_override(name: str, doc: str = "") -> Any:
@@ -205,5 +206,8 @@ class Node(Table):
         AcmeDomain,
         "Further domains of this node's ACME certificate, each with its own plugin; at most six.",
         risk_rule="acme",
+    )
+    packages: NodePackages = declare_table(
+        NodePackages, "This node's packages, in addition to those in `[packages]`.", risk_rule="packages"
     )
     install: Install = declare_table(Install, "Installer settings for this node, which override those in `[install]`.")

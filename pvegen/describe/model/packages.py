@@ -1,18 +1,115 @@
-"""The [packages] table."""
+"""The [packages] table, its repositories, and its counterpart in a node."""
 
 from __future__ import annotations
 
 from typing import Any
 
+from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import Table, declare_toml_key
+from pvegen.describe.model.declarations import Table, declare_table_array, declare_toml_key
+from pvegen.describe.model.kinds import ListOf, make_regex_value_type
+from pvegen.describe.model.node_scope import declare_nodes_key
+from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
 
 _FILES = "`/etc/apt/sources.list.d/pvegen-"
+_REPOSITORY_FILE = _FILES + "repository-<name>.list` or `.sources`"
+# Debian's names, and ALT's with capitals and underscores. To APT, a final "-" would mean a removal.
+_PACKAGE = make_regex_value_type("package name", "[A-Za-z0-9][A-Za-z0-9+._-]*[A-Za-z0-9+]", "PVE720", 100)
+_WORD = "[A-Za-z0-9][A-Za-z0-9_.+-]*"
+_COMPONENT = make_regex_value_type("APT component", f"{_WORD}(?:/{_WORD})*", "PVE721", 100, what="component")
+_SUITE = make_regex_value_type("APT suite", f"{_WORD}(?:/{_WORD})*/?|[.]?/", "PVE721", 100, what="suite")
+_NAME = make_regex_value_type("repository name", "[a-z0-9][a-z0-9_-]*", "PVE722", 50)
+
+
+class Repository(Table):
+    """A further APT repository, such as a vendor's. Deleting the entry removes it from the nodes; its packages stay."""
+
+    name: str = declare_toml_key(_NAME, "A name for its files.", _REPOSITORY_FILE, '"vendor"')
+    url: str = declare_toml_key(
+        own.MIRROR, "The repository's URL.", _REPOSITORY_FILE, '"https://packages.example.org/debian"'
+    )
+    suites: tuple[str, ...] = declare_toml_key(
+        ListOf(_SUITE, at_least=1),
+        'Its suites. A flat repository has a path that ends in a slash, such as "./", and no components.',
+        _REPOSITORY_FILE,
+        '["stable"]',
+        default=(),
+        derived="the target's release, such as `trixie`; on ALT, `x86_64` and `noarch`",
+    )
+    components: tuple[str, ...] = declare_toml_key(
+        ListOf(_COMPONENT, at_least=1),
+        "Its components.",
+        _REPOSITORY_FILE,
+        '["main"]',
+        default=(),
+        derived="`main`; on ALT, `classic`",
+    )
+    key: SourceFile | None = declare_toml_key(
+        SOURCE_FILE,
+        "The file with its public OpenPGP key, binary or ASCII-armored, in the description's folder. Required on "
+        "Debian. APT trusts the key for this repository only.",
+        "`/etc/apt/keyrings/pvegen-repository-<name>.asc`, which `Signed-By` names",
+        '"files/vendor.asc"',
+        default=None,
+    )
+    signer: str | None = declare_toml_key(
+        _NAME,
+        "The name of its signing key in `/etc/apt/vendors.list.d`. Required on ALT, whose APT has no `Signed-By`.",
+        _FILES + "repository-<name>.list`",
+        '"p11"',
+        default=None,
+    )
+    nodes: tuple[str, ...] = declare_nodes_key()
+
+
+class NodePackages(Table):
+    """One node's packages and components. They add to those of `[packages]`, and win in a conflict."""
+
+    install: tuple[str, ...] = declare_toml_key(
+        ListOf(_PACKAGE),
+        "Packages that must be installed, by their exact names. Recommended packages are not added, and installed "
+        "ones are not updated. A package stays if its name is deleted here.",
+        "`apt-get install`",
+        '["sudo", "prometheus-node-exporter"]',
+        default=(),
+        derived="none",
+    )
+    remove: tuple[str, ...] = declare_toml_key(
+        ListOf(_PACKAGE),
+        "Packages that must not be installed. Their configuration files stay. No other package is removed, so also "
+        "name those that depend on these, or that conflict with `install`.",
+        "`apt-get remove`",
+        '["os-prober"]',
+        default=(),
+        derived="none",
+    )
+    components: tuple[str, ...] = declare_toml_key(
+        ListOf(_COMPONENT),
+        "Further components of the base system, from the mirror that the node uses.",
+        _FILES + "components.list` or `.sources`",
+        '["contrib", "non-free"]',
+        default=(),
+        derived="none",
+    )
+    backports: bool | None = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether to add Debian's backports, from the mirror that the node uses. APT takes a package from there only "
+        "if the release lacks it, or an APT pin says so.",
+        _FILES + "components.list` or `.sources`",
+        "true",
+        default=None,
+        derived="not added",
+    )
+
+
+_SHARED_KEYS: dict[str, Any] = NodePackages.KEYS
 
 
 class Packages(Table):
-    """APT repositories. The scripts install no packages, and disable other repositories that offer the same ones."""
+    """Packages and APT repositories. `proxmox`, `ceph`, `system` and `security` disable other entries of their kind."""
 
+    install: tuple[str, ...] = _SHARED_KEYS["install"]
+    remove: tuple[str, ...] = _SHARED_KEYS["remove"]
     proxmox: Any = declare_toml_key(
         own.SOURCE,
         'The Proxmox VE repository: "enterprise", "no-subscription", or the URL of a mirror or a mounted medium '
@@ -53,3 +150,6 @@ class Packages(Table):
         default=None,
         unmanaged=True,
     )
+    components: tuple[str, ...] = _SHARED_KEYS["components"]
+    backports: bool | None = _SHARED_KEYS["backports"]
+    repository: tuple[Repository, ...] = declare_table_array(Repository, "Further APT repositories.")

@@ -1,12 +1,13 @@
 # ---------------------------------------------------------------------------
 # APT repositories. One URI stays enabled for each kind of package. Entries for other URIs are disabled, but stay in
-# their files. Nothing is installed.
+# their files.
 # CHAPTER packages {{ digest }}
 
-# want_source KIND FILE <<END: ensures that packages of this kind come from the given repository. KIND is proxmox, ceph,
-# system or security. FILE is written only if no existing entries are equivalent.
+# want_source KIND FILE ["FURTHER..."] <<END: ensures that packages of this kind come from the given repository. KIND is
+# proxmox, ceph, system or security. FILE is written only if no existing entries are equivalent. A later step adds the
+# FURTHER components and suites.
 want_source() {
-    source_own=$2
+    source_own=$2 source_further=${3:-} source_disabled=''
     source_text=$(cat && printf x)
     case $source_text in
         *://PROXMOX-*)
@@ -33,17 +34,36 @@ want_source() {
         if [ ! -f "$source_file" ]; then continue; fi
         if process_source_entries test "$source_file" "$@"; then source_is_on=yes; fi
         source_left=$(process_source_entries print "$source_file" "$@" && printf x) || source_left=''
-        if ! has_content "$source_file" "${source_left%x}" ''; then want_sources "$source_file" "$source_left" edited; fi
+        if has_content "$source_file" "${source_left%x}" ''; then continue; fi
+        source_disabled=$source_disabled$(process_source_entries list "$source_file" "$@")$line_break
+        want_sources "$source_file" "$source_left" edited
     done
     # A file in the other format, from an earlier description or release, would duplicate the repository.
     case $source_own in *.sources) source_former=${source_own%.*}.list ;; *) source_former=${source_own%.*}.sources ;; esac
-    if is_there "$source_former"; then want_absent "$source_former"; fi
+    if is_there "$source_former"; then want_no_sources "$source_former"; fi
     if [ -n "$source_is_on" ]; then
-        want_absent "$source_own"
+        want_no_sources "$source_own"
     else
         if [ "$phase" != want ] && ! has_content "$source_own" "${source_text%x}" ''; then need_source "$2" "$3"; fi
         want_sources "$source_own" "$source_text"
     fi
+    case $phase-$1 in want-system | want-security) report_dropped_sources "$3 $4 $source_further" ;; *) ;; esac
+}
+
+# report_dropped_sources "KEPT...": names the other components and suites of the entries in $source_disabled.
+report_dropped_sources() {
+    source_dropped=$(printf '%s' "$source_disabled" | awk -F '\t' -v kept=" $1 " '
+        $3 ~ /(^| )(deb|rpm)( |$)/ {
+            total = split($6 " " $5, word, " ")
+            for (i = 1; i <= total; i++) if (!index(kept, " " word[i] " ") && !seen[word[i]]++) printf " %s", word[i]
+        }')
+    if [ -n "$source_dropped" ]; then note "also: "{{ m("packages.dropped", names=v("${source_dropped# }")) }}; fi
+}
+
+# want_no_sources PATH: ensures that the source file does not exist.
+want_no_sources() {
+    if is_there "$1"; then remember_apt_file "$1" true; fi
+    want_absent "$1"
 }
 
 # want_sources PATH CONTENT [edited]: ensures that the source file has this content, unless APT would then reject its
@@ -52,6 +72,7 @@ want_sources() {
     if [ "$phase $call" = 'want apply' ] && ! has_content "$1" "${2%x}" '' && ! does_apt_accept "$1" "$2"; then
         stop {{ m("packages.unread", path=v("$1")) }} {{ m("packages.unread_do") }}
     fi
+    remember_apt_file "$1" printf %s "${2%x}"
     want_content "$1" "$2" '' "${3:-}"
 }
 
@@ -94,9 +115,9 @@ is_uri_available() {
     esac
 }
 
-# process_source_entries test|print PATH KIND URI SUITES COMPONENTS BLOCKED: "test" returns whether the file's enabled
-# entries provide the wanted repository. "print" prints the file with these entries disabled: those for other URIs of
-# this kind, and those whose URI begins with BLOCKED.
+# process_source_entries test|list|print PATH KIND URI SUITES COMPONENTS BLOCKED: "test" returns whether the file's
+# enabled entries provide the wanted repository. "list" prints the records of the entries for other URIs of this kind,
+# and of those whose URI begins with BLOCKED. "print" prints the file with these entries disabled.
 process_source_entries() {
     # shellcheck disable=SC2016 # awk text
     source_others=$(with_planned_file "$2" read_apt_sources "$2" |
@@ -129,5 +150,9 @@ process_source_entries() {
         }
         is_other($3, $4, $5, $6) { print }
         END { if (mode == "test") exit !has_all(offered, suites) }') || return 1
-    [ "$1" = test ] || with_planned_file "$2" disable_apt_sources "$2" "$source_others"
+    case $1 in
+        list) printf '%s\n' "$source_others" ;;
+        print) with_planned_file "$2" disable_apt_sources "$2" "$source_others" ;;
+        *) ;;
+    esac
 }

@@ -21,13 +21,15 @@ member_undoes_units='time watch'
 cluster_steps=''
 
 # The steps, in order.
-step_names='host time bridge names packages ssh root-login services trust create manager web watch'
+step_names='host time bridge names packages repositories install ssh root-login services trust create manager web watch'
 each_step() {
     if step host 'host and system requirements'; then step_host; fi
     if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
     if step bridge 'Ethernet bridge vmbr0 over bond0'; then step_bridge; fi
     if step names 'host names of all nodes'; then step_names; fi
     if step packages 'APT repositories'; then step_packages; fi
+    if step repositories 'further APT repositories'; then step_repositories; fi
+    if step install 'packages'; then step_install; fi
     if step ssh 'sshd, with console ticket forwarding'; then step_ssh; fi
     if step root-login 'root login over SSH'; then step_root_login; fi
     if step services 'services that Proxmox VE needs'; then step_services; fi
@@ -288,14 +290,32 @@ step_names() {
 END
 }
 
-# Configures the APT repositories; nothing is installed. Other entries for the same packages are disabled, not
-# removed.
+# Configures the APT repositories. Other entries for the same packages are disabled, not removed.
 step_packages() {
-    # want_source KIND FILE <<END: ensures that packages of this kind come from the given repository
-    want_source system /etc/apt/sources.list.d/pvegen-system.list <<'END'
+    # want_source KIND FILE ["FURTHER..."] <<END: ensures that packages of this kind come from the given repository
+    want_source system /etc/apt/sources.list.d/pvegen-system.list 'extra' <<'END'
 rpm [p10] http://10.20.0.9/mirror p10/branch/x86_64 classic
 rpm [p10] http://10.20.0.9/mirror p10/branch/noarch classic
 END
+}
+
+# Adds APT components and repositories, each in a file of its own. A signing key is valid only for its repository.
+step_repositories() {
+    # undo_repositories [KEPT-PATH...]: removes the other source files and keys that the step has written
+    undo_repositories \
+        /etc/apt/sources.list.d/pvegen-components.list \
+        /etc/apt/sources.list.d/pvegen-components.sources
+    # want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE
+    want_components p10 '' 'extra' ''
+    # need_usable_repositories: requires that APT accepts the future sources
+    need_usable_repositories
+}
+
+# Installs and removes packages with APT, unless that would remove or upgrade Proxmox VE. A rollback leaves the
+# packages as they are.
+step_install() {
+    # want_packages "INSTALL..." "REMOVE...": ensures that the first packages are installed
+    want_packages 'smartmontools sudo' 'os-prober'
 }
 
 # The nodes reach each other over SSH, and consoles receive their ticket through it, in LC_PVE_TICKET.

@@ -1,0 +1,66 @@
+"""Converts the signing key of an APT repository to the one form that node scripts write (RFC 9580)."""
+
+from __future__ import annotations
+
+import base64
+import re
+from collections.abc import Iterator
+
+_BEGIN, _END = "-----BEGIN PGP PUBLIC KEY BLOCK-----", "-----END PGP PUBLIC KEY BLOCK-----"
+_PUBLIC_KEY = 6
+# Signature, public key, trust, user ID, public subkey and user attribute. Secret keys have other tags.
+_PUBLIC_TAGS = {2, _PUBLIC_KEY, 12, 13, 14, 17}
+
+
+def armor_public_keys(data: bytes) -> str | None:
+    """Return the keys of a binary or ASCII-armored file as one armored block, or None unless all are public keys."""
+    try:
+        packets = data if data[:1] >= b"\x80" else _remove_armor(data)
+        tags = list(_list_packet_tags(packets))
+    except (ValueError, IndexError):
+        return None
+    if tags[:1] != [_PUBLIC_KEY] or not _PUBLIC_TAGS.issuperset(tags):
+        return None
+    checksum = base64.b64encode(_compute_crc24(packets).to_bytes(3, "big")).decode()
+    return "\n".join([_BEGIN, "", *re.findall(".{1,64}", base64.b64encode(packets).decode()), f"={checksum}", _END, ""])
+
+
+def _remove_armor(data: bytes) -> bytes:
+    """Return the packets of all armored blocks, without their headers and checksums."""
+    blocks = re.findall(f"{_BEGIN}(.*?){_END}", data.decode("latin-1"), re.DOTALL)
+    return b"".join(
+        base64.b64decode("".join(re.findall(r"(?m)^[ \t]*([A-Za-z0-9+/]+=*)[ \t\r]*$", block))) for block in blocks
+    )
+
+
+def _list_packet_tags(packets: bytes) -> Iterator[int]:
+    """Yield the tag of each packet. Raises ValueError or IndexError if the data is truncated, or is not OpenPGP."""
+    at = 0
+    while at < len(packets):
+        first, second = packets[at], packets[at + 1]
+        if first < 0x80 or (first < 0xC0 and first & 3 == 3) or (first >= 0xC0 and 224 <= second < 255):
+            raise ValueError("not a packet with a definite length")
+        if first < 0xC0:
+            header = 1 + (1 << (first & 3))
+            length = int.from_bytes(packets[at + 1 : at + header], "big")
+        elif second < 192:
+            header, length = 2, second
+        elif second < 224:
+            header, length = 3, ((second - 192) << 8) + packets[at + 2] + 192
+        else:
+            header, length = 6, int.from_bytes(packets[at + 2 : at + 6], "big")
+        at += header + length
+        if at > len(packets):
+            raise ValueError("truncated packet")
+        yield first & 0x3F if first >= 0xC0 else first >> 2 & 0x0F
+
+
+def _compute_crc24(data: bytes) -> int:
+    crc = 0xB704CE
+    for byte in data:
+        crc ^= byte << 16
+        for _ in range(8):
+            crc <<= 1
+            if crc & 0x1000000:
+                crc ^= 0x1864CFB
+    return crc

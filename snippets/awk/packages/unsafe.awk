@@ -1,0 +1,37 @@
+# Decides which changes of APT's simulation a node script may make. Each input line is "ACTION NAME OLD NEW", where
+# ACTION is install, upgrade or remove. The output has a line "REASON NAME" for each change not known to be safe:
+#   vital     removes a package that Proxmox VE, the network, the login or the boot needs
+#   unnamed   removes a package that the description does not name
+#   update    upgrades such a vital package, or installs a kernel
+#   upgrade   upgrades another package. That is safe only if no vital package depends on it
+#
+# Removable has the names in "remove", and Kernels the releases of the running and the pinned kernels.
+
+BEGIN {
+    Vital = "proxmox-|pve-|libpve|libproxmox|qemu-|lxc|corosync|libknet|libqb"
+    Vital = Vital "|ceph|zfs|libzfs|lvm2|thin-provisioning-tools|open-iscsi|multipath-tools"
+    Vital = Vital "|openssh-|ifupdown|etcnet|iproute2|openvswitch|bridge-utils|ifenslave|vlan$|frr|resolvconf"
+    Vital = Vital "|isc-dhcp-client|dhcp-client|dhcpcd|chrony|ntp$|ntpd$|ntpsec$|openntpd"
+    Vital = Vital "|systemd|udev|grub|shim-|initramfs-tools|make-initrd|kernel-|linux-image-|apt$|dpkg$|rpm$"
+    Vital = "^(" Vital ")"
+    # Proxmox VE has Ceph's clients, and "pveceph install" upgrades them too. A Ceph daemon requires their exact
+    # version, so on a node that has one, the daemon is upgraded as well, and refused.
+    CephClient = "^(ceph-(common|fuse)|lib(cephfs|rados|radosstriper|rbd|rgw)[0-9]+"
+    CephClient = CephClient "|python3?-(module-)?(ceph[-_a-z]*|rados|rbd|rgw))$"
+}
+
+$1 == "install" && is_kernel($2) { print "update", $2 }
+$1 == "upgrade" && $2 !~ CephClient { print ($2 ~ Vital ? "update" : "upgrade"), $2 }
+$1 == "remove" && $2 ~ Vital && !is_spare_kernel($2) { print "vital", $2; next }
+$1 == "remove" && !index(" " Removable " ", " " $2 " ") { print "unnamed", $2 }
+
+function is_kernel(name) {
+    return name ~ /^((proxmox|pve)-kernel-[0-9]|(linux|kernel)-image-)/
+}
+
+# On ALT, the name of a kernel package has no release, so none is known to be spare.
+function is_spare_kernel(name,    releases, i) {
+    if (name !~ /^((proxmox|pve)-(kernel|headers)-[0-9]|linux-image-)/) return 0
+    for (i = split(Kernels, releases, " "); i > 0; i--) if (index(name, "-" releases[i])) return 0
+    return 1
+}

@@ -1,0 +1,34 @@
+# ---------------------------------------------------------------------------
+# Temporary APT package lists. They are downloaded from the repositories that the node has after this run, so that a
+# requirement can be tested before the repositories are changed. The node's own lists are neither read nor changed.
+# CHAPTER apt-lists {{ digest }}
+
+# list_future_apt_files: prints the paths of the source files that APT reads after this run, and of the other
+# files that remember_apt_file was given.
+list_future_apt_files() {
+    {
+        for apt_file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
+            case $apt_file in
+                # The step "repositories" removes those that it does not name.
+                */pvegen-repository-* | */pvegen-components.*) if comes_to repositories; then continue; fi ;;
+                # APT ignores such names (GetListOfFilesInDir).
+                *[!A-Za-z0-9_.:/-]*) continue ;;
+                *) ;;
+            esac
+            if [ -f "$apt_file" ]; then printf '%s\n' "$apt_file"; fi
+        done
+        printf '%s\n' "${future_apt_files:-}" | sed -n 's/|.*//p'
+    } | sort -u
+}
+
+# read_future_apt_file PATH: prints the content that the file has after this run; see remember_apt_file.
+read_future_apt_file() (
+    planned_files=${future_apt_files:-}
+    read_planned_file "$1"
+)
+
+# read_apt_errors OUTPUT: sets $actual to the last lines of APT's output, for a failure report.
+read_apt_errors() {
+    actual=$(printf '%s\n' "$1" | grep -v -E -e '^(Reading|Building|Solving) .*[.][.][.]|^(Inst|Conf|Remv|Get|Hit|Ign)[ :]|^$' |
+        tail -n 12)
+}

@@ -1,0 +1,225 @@
+# ---------------------------------------------------------------------------
+# Installing and removing packages. APT first simulates the change, which is made only if it is known to be safe. No
+# repository is contacted while the packages are as described.
+# CHAPTER install {{ digest }}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_unsafe_packages={{ awk("packages/unsafe") }}
+
+# want_packages "INSTALL..." "REMOVE...": ensures that the first packages are installed, and that the others are not.
+want_packages() {
+    # shellcheck disable=SC2086 # split into words
+    undo_install $1 $2
+    find_pending_packages "$1" "$2"
+    if [ "$phase" = want ]; then report_packages "$1" "$2"; fi
+    if [ "$phase $call" = 'want apply' ]; then new_packages='' leaving_packages=''; fi
+    if [ -z "$missing_packages$unwanted_packages" ] || [ "$call" = verify ]; then return 0; fi
+    if [ "$phase" = need ] || [ "$call" = apply ]; then
+        # apply simulates again, because the node may have changed since its requirements were tested.
+        need_idle_package_manager || return 0
+        open_apt_lists
+        need_safe_package_changes
+    fi
+    if [ "$phase" = want ]; then
+        differs {{ m("packages.all") }} "$(describe_pending_packages)" "$(format_package_changes)" \
+            change_packages "$missing_packages" "$unwanted_packages"
+    else
+        new_packages=$(select_packages install "$package_changes") leaving_packages=$(select_packages remove "$package_changes")
+        # After a refusal, the requirements of later steps would only repeat it.
+        new_packages=$new_packages$missing_packages
+    fi
+    if [ "$undo" = close_apt_lists ]; then close_apt_lists; fi
+}
+
+# find_pending_packages "INSTALL..." "REMOVE...": sets $missing_packages and $unwanted_packages, with a space before
+# each name. A package whose installation is unfinished is in either.
+find_pending_packages() {
+    missing_packages='' unwanted_packages=''
+    # shellcheck disable=SC2086 # split into words
+    query_packages $1 $2
+    for described_package in $1; do
+        read_package "$described_package" || missing_packages="$missing_packages $described_package"
+    done
+    for described_package in $2; do
+        if read_package "$described_package" || [ -n "$package_version" ]; then
+            unwanted_packages="$unwanted_packages $described_package"
+        fi
+    done
+}
+
+# report_packages "INSTALL..." "REMOVE...": reports the packages that are as described. verify fails on the others.
+report_packages() {
+    for described_package in $1; do
+        if ! is_word "$described_package" "$missing_packages"; then
+            same {{ m("packages.installed", name=v("$described_package")) }}
+        elif [ "$call" = verify ]; then
+            failed {{ fault("packages.missing", name=v("$described_package")) }}
+        fi
+    done
+    for described_package in $2; do
+        if ! is_word "$described_package" "$unwanted_packages"; then
+            same {{ m("packages.absent", name=v("$described_package")) }}
+        elif [ "$call" = verify ]; then
+            failed {{ fault("packages.unwanted", name=v("$described_package")) }}
+        fi
+    done
+}
+
+# reject_packages --fault ID TEXT ADVICE [FOUND]: reports a failed requirement, or stops apply before APT changes
+# anything.
+reject_packages() {
+    if [ "$phase" = need ]; then
+        need_failed "$1" "$2" "$3" "$4" '' "${5:-}"
+    else
+        note "id: $2"
+        stop "$3" "$4" "${5:-}"
+    fi
+}
+
+# need_idle_package_manager: requires that no installation is running or was interrupted, and returns whether that is
+# so. We do not finish an interrupted one, because it may be an upgrade that restarts corosync.
+need_idle_package_manager() {
+    if ! wait_for {{ m("packages.unlocked") }} 180 is_apt_unlocked; then
+        reject_packages {{ fault("packages.locked") }} {{ m("packages.locked_do") }} "$(ps -o pid=,comm= -p "$apt_lock_holder")"
+    elif [ -d /var/lib/dpkg/updates ] && has_unfinished_dpkg_run; then
+        reject_packages {{ fault("packages.interrupted") }} {{ m("packages.interrupted_do") }} "$actual"
+    else
+        return 0
+    fi
+    return 1
+}
+
+# is_apt_unlocked: returns whether no process holds a lock of APT or dpkg, and otherwise sets $apt_lock_holder. It does
+# not take the locks, which would make that process fail.
+is_apt_unlocked() {
+    # shellcheck disable=SC2016 # Perl text
+    apt_lock_holder=$(perl -MFcntl -e '
+        for my $path (@ARGV) {
+            open(my $file, "<", $path) or next;
+            my $lock = pack("s s x4 q q i x4", F_WRLCK, 0, 0, 0, 0);
+            fcntl($file, F_GETLK, $lock) or next;
+            my ($type, $process) = unpack("s x22 i", $lock);
+            print($process), last if $type != F_UNLCK;
+        }' /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/cache/apt/archives/lock)
+    [ -z "$apt_lock_holder" ]
+}
+
+# has_unfinished_dpkg_run: returns whether dpkg has unfinished packages, which it puts into $actual, or a journal
+# (CheckUpdates in APT's debsystem.cc). APT would configure these packages along with ours.
+has_unfinished_dpkg_run() {
+    # shellcheck disable=SC2016 # a format of dpkg-query
+    actual=$(dpkg-query -W -f '${db:Status-Abbrev} ${Package}\n' 2>/dev/null | awk '$1 ~ /^.[HUFWt]|R/ { print $2 }')
+    [ -n "$actual$(find /var/lib/dpkg/updates -name '[0-9]*')" ]
+}
+
+# need_safe_package_changes: sets $package_changes to the simulated changes, and requires that they are safe.
+need_safe_package_changes() {
+    package_changes=''
+    # A removal needs no repository.
+    if [ -z "$missing_packages" ]; then limit_apt_sources ''; fi
+    # shellcheck disable=SC2046 # one argument for each package
+    if [ -n "$missing_packages" ] && ! update_apt_lists; then
+        reject_packages {{ fault("packages.no_lists") }} {{ m("packages.no_lists_do") }} "$actual"
+    elif ! simulate_apt install $(print_apt_arguments "$missing_packages" "$unwanted_packages"); then
+        reject_packages {{ fault("packages.impossible") }} {{ m("packages.impossible_do") }} "$actual"
+    else
+        package_changes=$(printf '%s\n' "$apt_output" | parse_apt_simulation)
+        need_exact_package_names && need_no_unsafe_change
+    fi
+}
+
+# print_apt_arguments "INSTALL..." "REMOVE...": prints the arguments for "apt-get install", where "NAME-" is a removal.
+print_apt_arguments() {
+    printf '%s\n' "$1" "$(printf '%s\n' "$2" | sed 's/[^ ][^ ]*/&-/g')"
+}
+
+# simulate_apt COMMAND PACKAGE...: sets $apt_output to APT's simulation, and fails if APT would refuse the command.
+simulate_apt() {
+    # ALT's APT only warns about essential packages (ShowEssential in apt-get.cc).
+    query_apt -s -y "$@" && ! printf '%s\n' "$apt_output" | grep -q -e 'essential packages will be removed'
+}
+
+# parse_apt_simulation <OUTPUT: prints "install|upgrade|remove NAME OLD NEW" for each package, with "-" for no version
+# (pkgSimulate::Describe). ALT's APT appends "#VERSION" to the name of a kernel, and omits the version of a removal.
+parse_apt_simulation() {
+    awk '
+        $1 !~ /^(Inst|Remv|Purg)$/ { next }
+        {
+            sub(/[#:].*/, "", $2)
+            old = $3 ~ /^\[.+\]$/ ? substr($3, 2, length($3) - 2) : "-"
+        }
+        $1 != "Inst" { print "remove", $2, old, "-"; next }
+        old == "-" { print "install", $2, old, substr($3, 2); next }
+        { print "upgrade", $2, old, substr($4, 2) }' | sort -u -k 2
+}
+
+# select_packages WORD LINES: prints the second word of the lines that start with WORD, on one line.
+select_packages() {
+    printf '%s\n' "$2" | awk -v word="$1" '$1 == word { print $2 }' | paste -s -d ' ' -
+}
+
+# need_exact_package_names: requires that APT installs each package under its described name, and returns whether it
+# does. APT treats a name that it does not know as a virtual package, as a regular expression, or as "NAME+".
+need_exact_package_names() {
+    simulated_packages=$(select_packages install "$package_changes") inexact_packages=''
+    for missing_package in $missing_packages; do
+        is_word "$missing_package" "$simulated_packages" || inexact_packages="$inexact_packages $missing_package"
+    done
+    if [ -z "$inexact_packages" ]; then return 0; fi
+    reject_packages {{ fault("packages.inexact", names=v("${inexact_packages# }")) }} {{ m("packages.inexact_do") }} \
+        "$(printf '%s\n' "$apt_output" | grep -e '^Note, selecting ' -e '^Selecting ' | head -n 5)"
+    return 1
+}
+
+# need_no_unsafe_change: requires that each of $package_changes is known to be safe; see unsafe.awk above.
+need_no_unsafe_change() {
+    unsafe_changes=$(printf '%s\n' "$package_changes" | list_unsafe_changes)
+    vital_packages=$(select_packages vital "$unsafe_changes") unnamed_packages=$(select_packages unnamed "$unsafe_changes")
+    updated_packages=$(select_packages update "$unsafe_changes")
+    if [ -z "$vital_packages$unnamed_packages$updated_packages" ]; then
+        updated_packages=$(select_packages upgrade "$unsafe_changes")
+        if are_packages_dispensable "$updated_packages"; then updated_packages=''; fi
+    fi
+    if [ -n "$vital_packages" ]; then
+        reject_packages {{ fault("packages.vital", names=v("$vital_packages")) }} {{ m("packages.vital_do") }}
+    elif [ -n "$updated_packages" ]; then
+        reject_packages {{ fault("packages.update", names=v("$updated_packages")) }} {{ m("packages.update_do", again=v("$again")) }}
+    elif [ -n "$unnamed_packages" ]; then
+        reject_packages {{ fault("packages.unnamed", names=v("$unnamed_packages")) }} {{ m("packages.unnamed_do") }}
+    elif [ "$phase" = need ]; then
+        point ok "$step: "{{ m("packages.safe") }}
+    fi
+}
+
+# list_unsafe_changes <CHANGES: prints "REASON NAME" for each change that is not known to be safe.
+list_unsafe_changes() {
+    used_kernels=$({ uname -r && cat /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin; } 2>/dev/null | tr '\n' ' ')
+    awk -v Removable="$unwanted_packages" -v Kernels="$used_kernels" "$awk_unsafe_packages" || echo 'vital ?'
+}
+
+# are_packages_dispensable "NAME...": returns whether APT could remove these packages and keep all vital ones.
+are_packages_dispensable() {
+    if [ -z "$1" ]; then return 0; fi
+    # shellcheck disable=SC2086 # split into words
+    simulate_apt remove $1 || return 1
+    [ -z "$(select_packages vital "$(printf '%s\n' "$apt_output" | parse_apt_simulation | list_unsafe_changes)")" ]
+}
+
+# describe_pending_packages: prints the described changes in one line, without their dependencies.
+describe_pending_packages() {
+    printf '%s\n' "${missing_packages:+install$missing_packages}${missing_packages:+${unwanted_packages:+, }}${unwanted_packages:+remove$unwanted_packages}"
+}
+
+# format_package_changes: prints $package_changes as a diff, with the lines "-NAME OLD" and "+NAME NEW".
+format_package_changes() {
+    printf '%s\n' "${package_changes:-}" | awk '
+        $1 == "remove" || $1 == "upgrade" { print "-" $2 ($3 == "-" ? "" : " (" $3 ")") }
+        $1 == "install" || $1 == "upgrade" { print "+" $2 " (" $4 ")" }'
+}
+
+# describe_change_packages "INSTALL..." "REMOVE...": lists each package for a plan, which stays valid if only some of
+# them are still needed.
+describe_change_packages() {
+    printf '%s\n' 'command apt-get' 'run apt-get install'
+    print_change_difference
+}

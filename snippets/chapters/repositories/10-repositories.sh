@@ -1,0 +1,82 @@
+# ---------------------------------------------------------------------------
+# Further APT repositories with their keys, and further components of the base system. Each has a file of its own.
+# CHAPTER repositories {{ digest }}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_lacking_components={{ awk("packages/components") }}
+
+# want_repository_file PATH <<END: ensures that the source file or signing key has this content.
+want_repository_file() {
+    repository_text=$(cat && printf x) || repository_text=''
+    want_further_sources "$1" "$repository_text"
+}
+
+# want_further_sources PATH CONTENT: ensures that the file has this content. If it changes, its name without the suffix,
+# which a source file shares with its key, is added to $untested_repositories.
+want_further_sources() {
+    repository_name=${1##*/}
+    has_content "$1" "${2%x}" '' || untested_repositories="${untested_repositories:-} ${repository_name%.*}"
+    case $1 in
+        *.asc) remember_apt_file "$1" printf %s "${2%x}" && want_content "$1" "$2" 644 ;;
+        *) want_sources "$1" "$2" ;;
+    esac
+}
+
+# want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE: ensures that the repositories of the base system
+# offer these components, and the backports unless that suite is empty.
+want_components() {
+    if ! lacking_components=$(list_base_sources |
+        awk -v Release="$1" -v Security="$2" -v Components="$3" -v Backports="$4" "$awk_lacking_components"); then
+        if [ "$phase" = need ]; then need_failed {{ fault("packages.no_system") }} {{ m("packages.no_system_do") }}; fi
+        return 0
+    fi
+    # APT rejects two entries for one repository with different options, so each is a copy, in the same format.
+    for components_file in /etc/apt/sources.list.d/pvegen-components.list /etc/apt/sources.list.d/pvegen-components.sources; do
+        components_text=$(print_component_entries "${components_file##*.}" && printf x) || components_text=''
+        if [ "$components_text" != x ]; then
+            want_further_sources "$components_file" "$components_text"
+        elif is_there "$components_file"; then
+            want_absent "$components_file"
+        fi
+    done
+    if [ -z "$lacking_components" ] && [ "$phase" = want ]; then same {{ m("packages.has_components") }}; fi
+}
+
+# list_base_sources: prints the path and the record of each enabled entry that is not from this step.
+list_base_sources() {
+    for base_file in $(list_future_apt_files); do
+        case $base_file in
+            */pvegen-repository-* | */pvegen-components.*) continue ;;
+            /etc/apt/sources.list | /etc/apt/sources.list.d/*.list | /etc/apt/sources.list.d/*.sources) ;;
+            *) continue ;;
+        esac
+        read_future_apt_file "$base_file" | read_apt_sources "$base_file" | awk -v path="$base_file" '{ print path "\t" $0 }'
+    done
+}
+
+# print_component_entries list|sources: prints the entries of this format that add $lacking_components.
+print_component_entries() {
+    printf '%s\n' "$lacking_components" | while read -r copied_file copied_first copied_last copied_suite copied_components; do
+        if [ "${copied_file##*.}" != "$1" ]; then continue; fi
+        read_future_apt_file "$copied_file" | sed -n "$copied_first,${copied_last}p" |
+            change_apt_source "$copied_file" "$copied_suite" "$copied_components" || exit 1
+    done
+}
+
+# need_usable_repositories: requires that APT accepts the future sources, and can download the lists of this step's.
+# It contacts the repositories only if a file or a key changes.
+need_usable_repositories() {
+    if [ "$phase" != need ] || [ "$call" = verify ] || [ -z "${untested_repositories:-}" ]; then return 0; fi
+    need {{ check("packages.usable") }} {{ m("packages.usable_do") }} can_read_new_repositories
+}
+
+# can_read_new_repositories: returns whether APT accepts all future sources, and can read those that change.
+can_read_new_repositories() {
+    open_apt_lists
+    # A component that the repository lacks is only a warning (pkgAcqMetaClearSig::QueueIndexes).
+    query_apt --print-uris update && limit_apt_sources "$untested_repositories" && update_apt_lists &&
+        ! printf '%s\n' "$apt_output" | grep -q -e '^W: Skipping acquire .* component'
+    set -- "$?"
+    close_apt_lists
+    return "$1"
+}

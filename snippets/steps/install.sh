@@ -1,0 +1,3 @@
+step_install() {
+    want_packages {{ install | join(" ") | string }} {{ remove | join(" ") | string }}
+}
