@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fc8d49973fd4934b2caf28015612b48b0a33d0f7c1e37eaf973d49a939afbced'
+digest='f15a109fa395bb3fe60f8c23a10716824c6db7e7827ad54003a3a29979895b83'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 13ca5827613fac97b595b2e0dae6b11d4ca25195941340509df33948ca884308
+# RUNTIME 0.5.0 etcnet beaec65453c467ff40ed64f7776f734836458d1dc4dec49d21eb9f7817997ba6
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2497,7 +2497,7 @@ read_call() {
             --overwrite) overwrite=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
-            --only) is_word "$value" "$step_names" && [ -z "$only$from" ] && only=$value && shift ;;
+            --only) is_word "$value" "$step_names $undo_steps" && [ -z "$only$from" ] && only=$value && shift ;;
             --from) is_word "$value" "$step_names" && [ -z "$only$from" ] && from=$value && shift ;;
             --confirm) [ "$value" = manual ] && confirm=manual && shift ;;
             --activate) [ "$value" = reboot ] && activate=reboot && shift ;;

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='35b55a8c74281b69fa0977fab89f6c7a2e9394f4e3a47e7348c3a566a885e630'
+digest='b2ef658b91851b21d530fd8e23a8536289da493c4a6059fc9ddecf1ad2bc87b8'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1636,7 +1636,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 13ca5827613fac97b595b2e0dae6b11d4ca25195941340509df33948ca884308
+# RUNTIME 0.5.0 etcnet beaec65453c467ff40ed64f7776f734836458d1dc4dec49d21eb9f7817997ba6
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2825,7 +2825,7 @@ read_call() {
             --overwrite) overwrite=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
-            --only) is_word "$value" "$step_names" && [ -z "$only$from" ] && only=$value && shift ;;
+            --only) is_word "$value" "$step_names $undo_steps" && [ -z "$only$from" ] && only=$value && shift ;;
             --from) is_word "$value" "$step_names" && [ -z "$only$from" ] && from=$value && shift ;;
             --confirm) [ "$value" = manual ] && confirm=manual && shift ;;
             --activate) [ "$value" = reboot ] && activate=reboot && shift ;;

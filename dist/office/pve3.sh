@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fee69a7c3286ad1f98fa618a8973ee228595eb8d23d0cca0eb76d05801d286e2'
+digest='132054a5e54e23b5fdcd6348a09825ee2b45cf6f14b83045f6537a4611955723'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1571,7 +1571,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 ade011c9f8dd2b32151d2e33c507e7a1ffdc6f073d3bf7a52823f87e13aa5b5d
+# RUNTIME 0.5.0 ifupdown2 21b4a9b8818847ab732e80030a651056c890acd1b5967a6191075b0698cba50e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2763,7 +2763,7 @@ read_call() {
             --overwrite) overwrite=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
-            --only) is_word "$value" "$step_names" && [ -z "$only$from" ] && only=$value && shift ;;
+            --only) is_word "$value" "$step_names $undo_steps" && [ -z "$only$from" ] && only=$value && shift ;;
             --from) is_word "$value" "$step_names" && [ -z "$only$from" ] && from=$value && shift ;;
             --confirm) [ "$value" = manual ] && confirm=manual && shift ;;
             --activate) [ "$value" = reboot ] && activate=reboot && shift ;;

@@ -68,6 +68,7 @@ def test_deleted_entries_are_undone_also_when_the_step_is_gone(box: Sandbox) -> 
     assert "run systemctl start dnsmasq" in make_plan(box, *ONLY)
     apply_plan(box, *ONLY).expect(0)
     assert read_states(box) == BEFORE
+    assert support.apply(box, *ONLY).expect(0).changes == 0
     assert "\nunits " not in support.run(box, "steps", tap=False).stdout
 
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fc8d49973fd4934b2caf28015612b48b0a33d0f7c1e37eaf973d49a939afbced'
+digest='f15a109fa395bb3fe60f8c23a10716824c6db7e7827ad54003a3a29979895b83'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

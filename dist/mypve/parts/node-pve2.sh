@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='35b55a8c74281b69fa0977fab89f6c7a2e9394f4e3a47e7348c3a566a885e630'
+digest='b2ef658b91851b21d530fd8e23a8536289da493c4a6059fc9ddecf1ad2bc87b8'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8270e5c21222c44f4cab98169b7959fb3dc7a58c81880e6346cb905b9ad09e5f'
+digest='070b66b176616791fbf773300c5745b85174468ca29c409fb971dbb62e483940'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2986cf26c7e0a0bb04eb713b9e0ee2c75788976acc0b860790892ffda0f0323f'
+digest='332643430f5c166a421d1e5ba77ba638147522103cc5069281e618e4c8a9a607'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

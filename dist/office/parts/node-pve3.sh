@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fee69a7c3286ad1f98fa618a8973ee228595eb8d23d0cca0eb76d05801d286e2'
+digest='132054a5e54e23b5fdcd6348a09825ee2b45cf6f14b83045f6537a4611955723'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
