@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b2ef658b91851b21d530fd8e23a8536289da493c4a6059fc9ddecf1ad2bc87b8'
+digest='ec501d7fe3767cf2ab8a84a1713b56e65c7501a73f60e561e68f3ef6abfd06bd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1135,15 +1135,7 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login bc5c8a7d5e45fbb008a34851672d8fbe025f8a2fa7b831d8bf26cffdea5870be
-
-# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
-# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
-# OpenSSH 7.9).
-print_sshd_settings() {
-    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
-    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
-}
+# CHAPTER root-login e916c59b0625e53ec200a30660ce8b680013c38e2b67b22cde4fbeae0552c10d
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -1198,48 +1190,73 @@ Match User root Address $root_from
 # list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
 # other nodes if sshd ran with this option. Only pvecm needs passwords, and it supports only port 22.
 list_root_login_blockers() {
-    root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
-            awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" '
-            $0 == by "authentication no" { print }
-            /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
-            /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
-            /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
-            /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else allows_root[$1] }
-            /^listenaddress .*:22$/ { allows_root[$1] }
-            END { for (list in names) if (!(list in allows_root)) print list names[list] }
-
-            # means_root(USER[@HOST,...]): returns whether the entry matches root. A host name or an IPv6 network is
-            # assumed to allow the login (OpenSSH, match_user in match.c).
-            function means_root(entry,    part, host, i, is_meant) {
-                split(entry, part, "@")
-                if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
-                for (i = split(part[2], host, ","); i > 0; i--) {
-                    is_excepted = sub(/^!/, "", host[i])
-                    is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
-                    if (!is_it && host[i] ~ /[a-zA-Z:]/) is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
-                    if (is_it && is_excepted) return 0
-                    if (is_it) is_meant = 1
-                }
-                return part[2] == "" || is_meant
-            }
-            function is_within(address, network,    one, other, i, size) {
-                if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
-                for (i = 1; i <= 4; i++) {
-                    for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
-                    if (int(one[i] / size) != int(other[i] / size)) return 0
-                }
-                return 1
-            }
-            function pattern(text) {
-                gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
-                gsub(/[?]/, "[^ ]", text)
-                gsub(/[*]/, "[^ ]*", text)
-                return text
-            }'
+        list_login_blockers root "${other#*=}" "$@"
     done | sort -u | paste -s -d ';' -
+}
+
+# ---------------------------------------------------------------------------
+# The effective settings of sshd.
+# CHAPTER sshd-settings 04c37d868caecd6cc8b62f3074ca48d3bab21874fa80560248567113f33ef862
+
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
+    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
+    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
+}
+
+# list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
+# sshd ran with the option. The address 0.0.0.0 stands for an unknown one.
+list_login_blockers() {
+    print_sshd_settings "$1" "$2" ${4:+"$4" "$5"} | awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
+        $0 == by "authentication no" { print }
+        /^permitrootlogin / && user == "root" && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
+        /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
+        /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
+        /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
+        /^(allow|deny)(users|groups) / && means_user($2) { if (/^deny/) print; else allows_user[$1] }
+        /^listenaddress .*:22$/ { allows_user[$1] }
+        END { for (list in names) if (!(list in allows_user)) print list names[list] }
+
+        # means_user(USER[@HOST,...]): returns whether the entry matches the user. A host name or an IPv6 network is
+        # assumed to allow the login (OpenSSH, match_user in match.c).
+        function means_user(entry,    part, host, i, is_meant) {
+            split(entry, part, "@")
+            if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : user !~ "^" pattern(part[1]) "$") return 0
+            for (i = split(part[2], host, ","); i > 0; i--) {
+                is_excepted = sub(/^!/, "", host[i])
+                is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
+                if (!is_it && (host[i] ~ /[a-zA-Z:]/ || from == "0.0.0.0"))
+                    is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
+                if (is_it && is_excepted) return 0
+                if (is_it) is_meant = 1
+            }
+            return part[2] == "" || is_meant
+        }
+        function is_within(address, network,    one, other, i, size) {
+            if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
+            for (i = 1; i <= 4; i++) {
+                for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
+                if (int(one[i] / size) != int(other[i] / size)) return 0
+            }
+            return 1
+        }
+        function pattern(text) {
+            gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
+            gsub(/[?]/, "[^ ]", text)
+            gsub(/[*]/, "[^ ]*", text)
+            return text
+        }'
+}
+
+# note_login_blockers USER: warns if sshd seems to reject the user's keys. It is no failure, because a Match block may
+# allow them from some addresses.
+note_login_blockers() {
+    if [ "$phase" != want ] || ! id "$1" >/dev/null 2>&1; then return 0; fi
+    set -- "$1" "$(list_login_blockers "$1" 0.0.0.0 pubkey | paste -s -d ';' -)"
+    if [ -n "$2" ]; then note "also: ""sshd may reject the keys of $1, because of: $2"; fi
 }
 
 # ---------------------------------------------------------------------------
@@ -1636,7 +1653,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet beaec65453c467ff40ed64f7776f734836458d1dc4dec49d21eb9f7817997ba6
+# RUNTIME 0.5.0 etcnet c26fa29b643fd3c3d9ebc29382caf0bca1a36765b86da82d43a82a6b71a972eb
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1644,7 +1661,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 595b8a6f557476cb4ad6fc56a618d10ea6bff663c39619c6d849f9ea229db86c
+# HANDS 6590c3767161a743089355553eb306b60f56c3f34212041c8ad794b4eaed8f8f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2029,6 +2046,57 @@ roll_back_by_undo() {
         undo_whole_step
     fi
     sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write
+}
+
+# close_account NAME: expires the account, which ends all logins (a locked password would still allow keys), and takes
+# its sudo rule, sudo groups and keys. The caller reports keys that cannot be removed.
+close_account() {
+    run "account/$1" usermod -e 1 "$1" || return 1
+    rm -f "$(get_sudo_file "$1")" || return 1
+    for left_group in $(list_sudo_groups "$1"); do
+        run "account/$1" gpasswd -d "$1" "$left_group" || return 1
+    done
+    remove_keys_of "$1" all
+    return 0
+}
+
+# adopt_entry KEY [DATA]: records something that already is as described, if the run is making changes. It is then
+# undone when it leaves the description.
+adopt_entry() {
+    if is_changing; then record_entry "$@"; fi
+}
+
+# write_password_block PATH LINES: writes the sshd configuration with these lines as the block for password logins.
+write_password_block() {
+    new_sshd_config=$(print_with_password_block "$1" "$2") || return 1
+    write_file "$1" "$new_sshd_config$line_break" '' edited
+}
+
+# --- Writing authorized_keys files
+
+# remove_keys_of OWNER FINGERPRINT|all: removes each line with this key, or with any key.
+remove_keys_of() {
+    old_keys=$(print_key_file_of "$1") || return 1
+    key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys |
+        awk -v key="$2" 'key == "all" || $1 == key { print $2 "d" }')
+    if [ -z "$key_deletions" ]; then return 0; fi
+    new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
+    write_key_file_of "$1" "$new_keys"
+}
+
+# write_key_file_of OWNER TEXT: replaces the authorized_keys file atomically. Proxmox VE does the same with root's, and
+# takes no lock (ssh_merge_keys in PVE/Cluster/Setup.pm).
+write_key_file_of() {
+    if [ "$1" != root ]; then
+        # shellcheck disable=SC2016 # for that shell
+        printf '%s\n' "$2" | run_as_account "$1" 'umask 077 && mkdir -p "$1" && cd "$1" && rm -f .pvegen &&
+            cat >.pvegen && sync .pvegen && mv -fT .pvegen authorized_keys' >/dev/null
+        return
+    fi
+    set -- /etc/pve/priv/authorized_keys "$2"
+    if { printf '%s\n' "$2" >"$1.$node" && mv -f "$1.$node" "$1"; } 2>/dev/null; then return 0; fi
+    note '/etc/pve is read-only without quorum. See: pvecm status'
+    return 1
 }
 
 # --- Changing and restoring the units of [[service]]
@@ -4442,13 +4510,19 @@ others_write() {
 want_block() {
     block_path=$1 block_tag=$2 block_place=$3
     shift 3
-    if [ "$#" -gt 0 ] && is_member && ! with_planned_file "$block_path" grep -q -e '^# BEGIN pvegen ' && "$@"; then
+    if [ "$#" -gt 0 ] && is_member && ! with_planned_file "$block_path" has_setup_blocks && "$@"; then
         if [ "$phase" = want ]; then same "$block_path"; fi
         return 0
     fi
     block_content=$(with_planned_file "$block_path" print_with_block "$block_tag" "$block_place" && printf x) ||
         block_content=''
     want_content "$block_path" "$block_content" '' edited
+}
+
+# has_setup_blocks PATH: returns whether the file has blocks from the setup of a node. The one for password logins is
+# also added to members that were set up manually.
+has_setup_blocks() {
+    awk '/^# BEGIN pvegen / && !/: password login$/ { is_found = 1 } END { exit !is_found }' "$1"
 }
 
 # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added.
@@ -4491,7 +4565,7 @@ print_without_blocks() {
 # that the store records for the step, except KEPT. The step itself passes what is still described. If the script has no
 # such step, and in a rollback, nothing is kept.
 
-undo_steps='units sysctl kernel files root-keys accounts install repositories'
+undo_steps='units sysctl kernel files password-login root-keys accounts install repositories'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.
@@ -4656,6 +4730,112 @@ settle_service() {
     settle "$changed_service" systemctl reload-or-try-restart "$changed_service"
 }
 
+# --- Undoing accounts. No account or home directory is ever deleted. The entries and their data are:
+#   NAME                  "created"; "found" if it existed; "expired" if it existed and was expired
+#   NAME/key/FINGERPRINT  "added" or "found", as for root's keys
+#   NAME/group/GROUP      likewise
+#   NAME/-s, NAME/-c      the earlier shell and comment, by their options of usermod
+
+# undo_accounts [KEPT-ENTRY...]: undoes the other entries.
+undo_accounts() {
+    kept_accounts=$*
+    undo_entries undo_account_entry "$@"
+}
+
+# undo_account_entry ENTRY DATA: undoes one entry. The account's own entry is the oldest, and therefore comes last.
+undo_account_entry() {
+    set -- "${1%%/*}" "${1#"${1%%/*}"}" "$2"
+    if ! is_regular_account "$1"; then
+        # Someone has deleted it, and a new account of that name must not inherit the rule.
+        if [ -z "$2" ]; then revoke_sudo "$1"; fi
+    elif is_word "$1" "$kept_accounts" || [ "$call $(read_entry "$1")" = 'rollback found' ]; then
+        undo_account_part "$@"
+    elif [ -z "$2" ]; then
+        want_account_closed "$1"
+    else
+        # Closing the account takes its keys. If that has to wait, so do its other entries.
+        if is_login_account "$1"; then return 1; fi
+        case $2 in /group/*) revoke_group "$1" "${2#/group/}" ;; esac
+    fi
+}
+
+# undo_account_part NAME PART DATA: undoes the entry NAMEPART of an account that stays in use.
+undo_account_part() {
+    case $2:$call:$3 in
+        /-?:*) set_account_field "$1" "${2#/}" "$3" ;;
+        /*:rollback:found) ;;
+        /key/*) revoke_key_of "$1" "${2#/key/}" ;;
+        /group/*) revoke_group "$1" "${2#/group/}" ;;
+        *) revoke_sudo "$1" && ! list_gone_entries | cut -d / -f 1 -s | grep -q -x -F -e "$1" ;;
+    esac
+}
+
+# is_regular_account NAME: returns whether the account is local, and no system account.
+is_regular_account() {
+    list_regular_accounts | awk -v name="$1" '$1 == name { is_found = 1 } END { exit !is_found }'
+}
+
+# want_account_closed NAME: ensures that the account has expired, and has neither keys nor sudo. Fails if it has not.
+want_account_closed() {
+    if [ -z "$(print_account_access "$1")" ]; then return 0; fi
+    if is_login_account "$1"; then spare_login_account "$1" 'expire, and remove its keys and sudo' || return 1; fi
+    differs --fault "account.undescribed|name=$1" "account $1 is no longer described, but still has access" "account/$1" 'expire, and remove its keys and sudo' \
+        "$(print_account_access "$1")" close_account "$1" || return 1
+    ! is_changing || [ -z "$(print_account_access "$1")" ] || leave_access --fault "key.file|name=$1" "the SSH keys of $1 cannot be changed" "make ~$1/.ssh a directory, and authorized_keys in it a regular file, that $1 can read and write"
+}
+
+# print_account_access NAME: prints what close_account would take from the account, as the removed lines of a diff.
+print_account_access() {
+    is_account_expired "$1" || echo '-login'
+    if [ -e "$(get_sudo_file "$1")" ]; then echo '-sudo'; fi
+    list_sudo_groups "$1" | sed 's/^/-group /'
+    print_key_removals "$1" all
+}
+
+# list_sudo_groups NAME: prints the account's groups that grant sudo on Debian or ALT.
+list_sudo_groups() {
+    for sudo_group in sudo wheel; do
+        if is_in_group "$1" "$sudo_group"; then echo "$sudo_group"; fi
+    done
+}
+
+# is_in_group NAME GROUP: returns whether the group lists the account as a member.
+is_in_group() {
+    is_word "$1" "$(getent group "$2" | cut -d : -f 4 | tr , ' ')"
+}
+
+# revoke_group NAME GROUP: ensures that the account is not in the group. Fails if it has to stay.
+revoke_group() {
+    is_in_group "$1" "$2" || return 0
+    if is_login_account "$1"; then spare_login_account "$1" "remove from group $2" || return 1; fi
+    differs --fault "account.extra_group|name=$1|group=$2" "account $1 is still in group $2, which is no longer described" "account/$1" "remove from group $2" '' \
+        run "account/$1" gpasswd -d "$1" "$2"
+}
+
+# revoke_sudo NAME: ensures that the account has no sudo rule of ours. Fails if it has to stay.
+revoke_sudo() {
+    if [ "$phase" != want ] || [ ! -e "$(get_sudo_file "$1")" ]; then return 0; fi
+    if is_login_account "$1"; then spare_login_account "$1" 'revoke sudo' || return 1; fi
+    differs --fault "account.extra_sudo|name=$1" "account $1 still has sudo, which is not described" "account/$1" 'revoke sudo' '' \
+        run "account/$1" rm -f "$(get_sudo_file "$1")"
+}
+
+# set_account_field NAME -s|-c VALUE: ensures that the account has this shell or comment. Fails if it cannot have it.
+set_account_field() {
+    if [ "$(print_account_field "$1" "$2")" = "$3" ]; then return 0; fi
+    if [ "$2" = -s ] && ! grep -v -e nologin -e false /etc/shells | grep -q -x -F -e "$3" && is_login_account "$1"; then
+        spare_login_account "$1" "usermod -s $3" || return 1
+    fi
+    field_command=$(as_typed usermod "$2" "$3" "$1")
+    differs --fault "account.differs|name=$1|command=$field_command" "account $1 differs from the description. To fix it: $field_command" "account/$1" "run $field_command" '' \
+        run "account/$1" usermod "$2" "$3" "$1"
+}
+
+# print_account_field NAME -s|-c: prints the account's shell or comment.
+print_account_field() {
+    if [ "$2" = -s ]; then get_account_field passwd "$1" 7; else get_account_field passwd "$1" 5; fi
+}
+
 # --- Undoing [packages]: further repositories and their keys are removed, but packages stay
 
 # undo_repositories [KEPT-PATH...]: removes the other source files and keys that the step has written.
@@ -4675,6 +4855,166 @@ report_staying_package() {
     else
         note "also: ""package $1 is not installed again. To install it, add it to [packages] install, or run: apt-get install $1"
     fi
+}
+
+# --- The block that disables password logins. Other steps and pvecm change the sshd configuration earlier in the same
+# run, so a plan has only the lines of this block, and an undo leaves the rest of the file as it is.
+
+# undo_password_login: removes the block.
+undo_password_login() {
+    want_password_block "$(read_entry unit)" '' || return 0
+    release_path "$sshd_config"
+    forget_entry unit
+}
+
+# want_password_block UNIT LINES: ensures that the block has these lines, or is absent, and that sshd has loaded it.
+want_password_block() {
+    on_change "$1"
+    if ! print_with_password_block "$sshd_config" "$2" | cmp -s - "$sshd_config"; then
+        block_diff=$(print_with_password_block "$sshd_config" "$2" | diff_to_input 0 "$sshd_config" |
+            hide_secrets diff "$sshd_config" | grep -e '^[-+]')
+        path_differs "$sshd_config" 'change' "$block_diff" write_password_block "$sshd_config" "$2" || return 1
+    elif [ "$phase" = want ]; then
+        same "$sshd_config"
+    fi
+    settle "$1" systemctl reload-or-restart "$1"
+}
+
+# print_with_password_block PATH LINES: prints the file with these lines as the block. sshd uses the first value.
+print_with_password_block() {
+    printf '%s' "$2" | print_with_block 'password login' first "$1"
+}
+
+# describe_write_password_block PATH LINES: describes the change of the block, for a plan.
+describe_write_password_block() {
+    printf 'file %s\n' "$1"
+    print_change_difference
+}
+
+# --- Revoking SSH keys. The OWNER of a key is an account, or root, whose keys belong to the cluster. An entry's data is
+# "added", or "found" if the key was there before. Both are revoked when they leave the description, but a rollback
+# revokes only an added key.
+
+# undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
+undo_root_keys() {
+    undo_entries undo_root_key "$@"
+}
+
+# undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it.
+undo_root_key() {
+    if [ "$call $2" = 'rollback found' ] || lacks_key root "$1"; then return 0; fi
+    case $(judge_root_key "$1" "$(list_node_keys)") in
+        node) return 0 ;;
+        unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
+    esac
+    revoke_key_of root "$1"
+}
+
+# list_node_keys: prints "key FINGERPRINT" for root's own keys on this node and on the other members, and "unasked NODE"
+# for each member that does not answer. A key's comment proves nothing, so the members are asked.
+list_node_keys() {
+    # shellcheck disable=SC2016 # for that shell
+    own_keys='for key in /root/.ssh/*.pub; do [ ! -e "${key%.pub}" ] || awk 1 "$key"; done'
+    look_member
+    for key_node in ${member_nodes:-$node}; do
+        if [ "$key_node" = "$node" ]; then
+            node_keys=$(/bin/sh -c "$own_keys")
+        else
+            node_keys=$(ssh_to "$key_node=$(get_member_address "$key_node")" "sh -c '$own_keys'" 2>/dev/null)
+        fi
+        printf '%s\n' "$node_keys" | read_authorized_keys | awk -v node="$key_node" '
+            { print "key", $1 }
+            END { if (!NR) print "unasked", node }'
+    done
+}
+
+# judge_root_key FINGERPRINT NODE-KEYS: prints "node" for a node's key, "unsure" if a member that did not answer may own
+# it, and otherwise "other". Proxmox VE creates RSA keys with the comment root@NODE (setup_rootsshconfig in
+# PVE/Cluster/Setup.pm). That comment counts for nodes that cannot be asked, like the one of "pvegen run" for a join.
+judge_root_key() {
+    look_member
+    { printf '%s\n' "$2" && list_keys_of root; } |
+        awk -v key="$1" -v members=" $member_nodes " -v nodes=" $other_nodes" '
+        $1 == "key" && $2 == key { is_node = 1 }
+        $1 == "unasked" { is_unasked[$2]; has_unasked = 1 }
+        $1 != key { next }
+        $4 == "ssh-rsa" && has_unasked { is_unsure = 1 }
+        / pvegen [0-9a-f]+ on [^ ]+ [^ ]+ joins$/ { is_node = 1 }
+        NF == 6 && sub(/^root@/, "", $6) {
+            sub(/[.].*/, "", $6)
+            if (($6 in is_unasked) || index(nodes, " " $6 "=") && !index(members, " " $6 " ")) is_node = 1
+        }
+        END { print is_node ? "node" : is_unsure ? "unsure" : "other" }'
+}
+
+# spare_possible_node_key FINGERPRINT: reports that the key stays, because it may be a node's.
+spare_possible_node_key() {
+    leave_access --fault "key.unsure|fingerprint=$1" "root's SSH key $1 is not described, but is kept because it may belong to a node that does not answer" 'repeat this when root can log in to all members over SSH'
+}
+
+# spare_login_key OWNER FINGERPRINT: reports that the key stays, because the administrator may depend on it.
+spare_login_key() {
+    leave_access --fault "login.key|name=$1|fingerprint=$2" "the SSH key $2 of $1 is not described, but is kept because this login may depend on it" 'repeat this on the console, or log in directly with a key that stays, outside tmux and screen'
+}
+
+# revoke_key_of OWNER FINGERPRINT: ensures that the key is not authorized. Fails if it has to stay.
+revoke_key_of() {
+    if lacks_key "$1" "$2"; then return 0; fi
+    if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
+    require_editable_keys "$1" || return 1
+    differs --fault "key.undescribed|name=$1|fingerprint=$2" "$1 still has the SSH key $2, which is no longer described" "$(name_key "$1" "$2")" 'remove: no longer described' \
+        "$(print_key_removals "$1" "$2")" remove_keys_of "$1" "$2"
+}
+
+# require_editable_keys OWNER: reports, and fails, if an account's authorized_keys cannot be replaced. Its user controls
+# that, and must not be able to stop the run.
+require_editable_keys() {
+    # shellcheck disable=SC2016 # for that shell
+    if [ "$1" = root ] || { print_account_key_file "$1" >/dev/null &&
+        run_as_account "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }' \
+            </dev/null >/dev/null; }; then return 0; fi
+    leave_access --fault "key.file|name=$1" "the SSH keys of $1 cannot be changed" "make ~$1/.ssh a directory, and authorized_keys in it a regular file, that $1 can read and write"
+}
+
+# print_key_file_of OWNER: prints the authorized_keys file. Fails if it cannot be read.
+print_key_file_of() {
+    if [ "$1" = root ]; then
+        pmxcfs_is_up && awk 1 "$(existing /etc/pve/priv/authorized_keys)" && pmxcfs_is_up
+    else
+        print_account_key_file "$1"
+    fi
+}
+
+# list_keys_of OWNER: prints the records of read_authorized_keys. Fails if the file cannot be read.
+list_keys_of() {
+    listed_keys=$(print_key_file_of "$1") && printf '%s\n' "$listed_keys" | read_authorized_keys
+}
+
+# lacks_key OWNER FINGERPRINT: returns whether the key is known not to be authorized.
+lacks_key() {
+    key_records=$(list_keys_of "$1") || return 1
+    case $line_break$key_records in *"$line_break$2 "*) return 1 ;; esac
+}
+
+# name_key OWNER FINGERPRINT: prints the name of a key in the output and in plans.
+name_key() {
+    if [ "$1" = root ]; then printf 'root-key/%s\n' "$2"; else printf 'account/%s %s\n' "$1" "$2"; fi
+}
+
+# print_key_removals OWNER FINGERPRINT|all: prints the keys as the removed lines of a diff.
+print_key_removals() {
+    list_keys_of "$1" | awk -v key="$2" 'key == "all" || $1 == key { sub(/^[^ ]* [^ ]* [^ ]* /, "-"); print }'
+}
+
+# describe_remove_keys_of OWNER FINGERPRINT: describes the removal of a key, for a plan.
+describe_remove_keys_of() {
+    describe_key_file "$1"
+}
+
+# describe_key_file OWNER: describes a change of authorized_keys by its lines, because others change that file too.
+describe_key_file() {
+    if [ "$1" = root ]; then echo 'file /etc/pve/priv/authorized_keys'; else echo "file ~$1/.ssh/authorized_keys"; fi
+    print_change_difference
 }
 
 # --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change
@@ -5247,6 +5587,76 @@ print_login_address() {
         tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'
         login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
     done 2>/dev/null | head -n 1
+}
+
+# list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.
+# A detached run has lost its parents, but logind still knows its session.
+list_login_traces() {
+    traced=$$
+    while [ "${traced:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
+        sed -n 's/^Name:./Program=/p; s/^Uid:.\([0-9]*\).*/User=\1/p' "/proc/$traced/status"
+        traced=$(awk '$1 == "PPid:" { print $2 }' "/proc/$traced/status")
+    done
+    timeout 5 loginctl show-session "$(cat /proc/self/sessionid)" -p User -p Service
+} 2>/dev/null
+
+# print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
+# "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
+# key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
+# tmux and screen, whose environment may be that of an earlier login.
+print_login() {
+    login_traces=$(list_login_traces)
+    login_accounts=$(printf '%s\n' "$login_traces" User=0 | sed -n 's/^\(SUDO_UID\|User\)=\([0-9][0-9]*\)$/\2/p' |
+        sort -u | while read -r login_uid; do get_account_field passwd "$login_uid" 1; done)
+    margin 'account ' "$login_accounts"
+    case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
+    login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
+    case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
+    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
+        $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
+            for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
+            if ($2 == "publickey" && keys == "") exit
+            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
+            print "account " $4 "\nssh", $4, $2 keys
+            is_found = 1
+            exit
+        }
+        END { exit !is_found }'; then return 0; fi
+    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+}
+
+# read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
+read_sshd_log() {
+    timeout 20 journalctl -b -r -q -o cat _UID=0 SYSLOG_IDENTIFIER=sshd SYSLOG_IDENTIFIER=sshd-session 2>/dev/null
+}
+
+# is_login_account NAME: returns whether the administrator of this run depends on the account. verify changes nothing,
+# so it has nobody to protect.
+is_login_account() {
+    [ "$call" != verify ] && print_login | grep -q -x -F -e "account $1"
+} 2>/dev/null
+
+# is_login_key NAME FINGERPRINT: returns whether the administrator of this run may depend on this key of the account.
+is_login_key() {
+    [ "$call" != verify ] && print_login | awk -v name="$1" -v key="$2" '
+        $1 == "ssh" && $2 == name && ($3 ~ /^(unknown|relayed)$/ || index($0 " ", " " key " ")) { is_used = 1 }
+        END { exit !is_used }'
+}
+
+# leave_access --fault ID TEXT ADVICE: reports a change of access that this run must not, or cannot, make. It fails, so
+# that an undo keeps its record.
+leave_access() {
+    case $call in
+        check | apply) point 'not ok' "$3" "TODO by hand: $4" ;;
+        *) failed "$1" "$2" "$3" help "$4" ;;
+    esac
+    return 1
+}
+
+# spare_login_account NAME CHANGE: reports that the change is left out, because it could lock out the administrator.
+spare_login_account() {
+    leave_access --fault "login.account|name=$1|change=$2" "account $1 started this run, so this change is left out: $2" 'repeat this from a login of root or of another account'
 }
 
 # --- Asking each question once. A reader keeps its answer in a variable, and reuses it until the node may have changed:
@@ -9480,6 +9890,61 @@ print_configured_mtus() {
 # print_configured_gateways DIR: prints the routers of the default routes in those copies.
 print_configured_gateways() {
     query_etcnet gateways "$1"
+}
+
+# list_regular_accounts: prints "NAME UID HOME SHELL" for the local accounts that are not system accounts. As for
+# useradd, their UID is between UID_MIN and UID_MAX (get_ranges in shadow's find_new_uid.c).
+list_regular_accounts() {
+    { sed -n 's/^[[:space:]]*\(UID_M[INAX]*\)[[:space:]]*\([1-9][0-9]*\).*/\1:\2/p' /etc/login.defs; cat /etc/passwd; } |
+        awk -F : '
+            BEGIN { limit["UID_MIN"] = 1000; limit["UID_MAX"] = 60000 }
+            NF == 2 { limit[$1] = $2 + 0 }
+            NF == 7 && $3 + 0 >= limit["UID_MIN"] && $3 + 0 <= limit["UID_MAX"] && $3 != 65534 { print $1, $3, $6, $7 }'
+}
+
+# get_account_field passwd|shadow NAME NUMBER: prints a field of the account. getent also reads ALT's /etc/tcb.
+get_account_field() {
+    getent "$1" "$2" | cut -d : -f "$3"
+}
+
+# is_account_expired NAME: returns whether the account's expiry date has come (check_shadow_expiry in pam_unix).
+is_account_expired() {
+    set -- "$(get_account_field shadow "$1" 8)"
+    case $1 in '' | *[!0-9]*) return 1 ;; esac
+    [ "$1" -le $(($(date +%s) / 86400)) ]
+}
+
+# get_sudo_file NAME: prints the path of pvegen's sudo rule for the account. sudo skips file names with a dot.
+get_sudo_file() {
+    printf '/etc/sudoers.d/pvegen-%s\n' "$1" | sed 's/[.]/+/2g'
+}
+
+# run_as_account NAME SCRIPT: runs a shell script with the account's permissions, and with its ~/.ssh as $1. All access
+# to a home directory goes through here, so a link in it leads only where its owner can go. The owner can take over the
+# process, which therefore gets a time limit, no terminal and none of the caller's other descriptors.
+run_as_account() {
+    timeout -s KILL 20 setsid chroot --userspec="$1:$(id -g "$1")" / \
+        /bin/sh -c "$2" sh "$(get_account_field passwd "$1" 6)/.ssh" 2>/dev/null 3<&- 4<&- 5<&- 6<&- 7<&- 8>&- 9>&-
+}
+
+# print_account_key_file NAME: prints the account's authorized_keys, if it has one. Fails unless it is a readable
+# regular file of less than 1 MiB.
+print_account_key_file() {
+    # shellcheck disable=SC2016 # for that shell
+    run_as_account "$1" 'set -- "$1/authorized_keys"
+        [ ! -e "$1" ] || { [ -f "$1" ] && [ "$(wc -c <"$1")" -lt 1048576 ] && awk 1 "$1"; }' </dev/null
+}
+
+# read_authorized_keys <TEXT: prints "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]" for each key, as sshd
+# finds it (auth_check_authkey_line in OpenSSH). Options may hold secrets and are left out, like an unusual comment.
+read_authorized_keys() {
+    perl -MDigest::SHA=sha256_base64 -MMIME::Base64 -ne '
+        next if /^[ \t]*#/;
+        my ($options, $type, $key, $comment) = m{^[ \t]*+((?:[^ \t"]|"(?:\\"|[^"])*+")++[ \t]++)??
+            ([a-z][a-z0-9@.-]++)[ \t]++(AAAA[A-Za-z0-9+/=]++)[ \t]*+(.*?)\s*$}x or next;
+        $comment = "" if $comment !~ m{^[\w.@+:,/() -]{1,100}$}a;
+        print join(" ", "SHA256:" . sha256_base64(decode_base64($key)), $., $options ? "options" : "plain", $type, $key,
+            $comment eq "" ? () : $comment), "\n"'
 }
 
 # load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):

@@ -9,6 +9,7 @@ from __future__ import annotations
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan import acme, certificate, cluster, membership, network, qdevice
 from pvegen.plan import node as own
+from pvegen.plan.accounts import list_account_secrets
 from pvegen.plan.disks import plan_disks
 from pvegen.plan.exclusive import has_exclusive_sdn, plan_exclusive_step
 from pvegen.plan.host import plan_host_steps
@@ -87,6 +88,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         steps.append(Step("sdn-running", "sdn_running", {"maker": view.nodes[0].name}))
     limits = description.limits
     object_secrets = list(cluster.list_secret_names(view))
+    account_secrets = list_account_secrets(view, node)
     values = {
         "node": node.name,
         "cluster": description.cluster.name,
@@ -101,8 +103,11 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "fingerprints": view.is_cluster and joins_through_api(view),
         "by_api": view.is_cluster and joins_through_api(view) and not node.creates,
         "admits": bool(node.joined_by) and description.ssh.trust == "password" and not joins_through_api(view),
-        "secrets": " ".join([*object_secrets, *plugin_secrets, *([certificate.NAME] if custom_certificate else [])]),
+        "secrets": " ".join(
+            [*object_secrets, *account_secrets, *plugin_secrets, *([certificate.NAME] if custom_certificate else [])]
+        ),
         "has_acme_plugins": bool(plugin_secrets),
+        "has_accounts": bool(account_secrets),
         "has_object_secrets": bool(object_secrets),
         "has_custom_certificate": bool(custom_certificate),
         "certified_joiners": " ".join(certificate.list_joiners_with_certificates(view)) if node.creates else "",

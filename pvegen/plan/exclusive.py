@@ -43,7 +43,7 @@ _USER_CFG_PREFIXES = ("user/", "token/", "group/", "member/", "role/", "pool/", 
 def plan_exclusive_step(view: View) -> dict[str, Any]:
     """Return the template values of the step, or {} if no table is exclusive."""
     description = view.description
-    tables = description.exclusive.tables
+    tables = description.exclusive.object_tables
     if not tables:
         return {}
     kinds = _list_needed_kinds(tables)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from pvegen.describe.derivation.views import NodeView, View
+from pvegen.plan.accounts import plan_login_steps
 from pvegen.plan.script import Step
 from pvegen.plan.site_steps import plan_site_steps
 from pvegen.plan.units import plan_units
@@ -13,6 +14,7 @@ from pvegen.targets import Target
 # Each returns no step if the node does not use its table.
 _PLANNERS: tuple[Callable[[View, Target, NodeView], list[Step]], ...] = (
     # Accounts and root's keys come first, because an account may own a file.
+    plan_login_steps,
     # Files precede the modules and services that read them.
     # The kernel's modules precede sysctl, because they bring settings of their own.
     # Services start once they are configured.

@@ -27,6 +27,13 @@ class RemovalKind(NamedTuple):
     built_in: tuple[str, ...] = ()
 
 
+HOST_KINDS = {
+    "account": RemovalKind("account", "account", "account/", "/etc/passwd", "", "NAME"),
+    "ssh.root_keys": RemovalKind("root-key", "ssh.root_keys", "root-key/", "priv/authorized_keys", "", "KEY"),
+}
+"""The host tables that can be exclusive. They are no objects of Proxmox VE, and their own steps remove them."""
+
+
 class ClusterObject(NamedTuple):
     """One cluster-wide object. `fields` has the values that its removal command needs and that its ID lacks."""
 

@@ -9,7 +9,7 @@ from pvegen.pve.removal import RemovalKind, load_removal_kinds
 from pvegen.pve.text import escape_non_ascii
 
 # The characters that the placeholders of a kind's form cannot contain. All other placeholders exclude ":" and "/".
-_EXCLUDED_CHARACTERS = {"PATH": ":", "POOL": ":", "NETWORK": "/", "JOB": "/"}
+_EXCLUDED_CHARACTERS = {"PATH": ":", "POOL": ":", "NETWORK": "/", "JOB": "/", "KEY": ""}
 
 
 def matches_any_pattern(name: str, patterns: Iterable[str]) -> bool:
@@ -20,6 +20,11 @@ def matches_any_pattern(name: str, patterns: Iterable[str]) -> bool:
 def list_kinds_for_pattern(pattern: str) -> list[RemovalKind]:
     """Return the kinds of objects whose names the pattern can match."""
     return [kind for kind in load_removal_kinds().values() if _can_match(pattern, kind)]
+
+
+def can_match_host_kind(pattern: str, kind: RemovalKind) -> bool:
+    """Return whether the pattern can match an account or a key, and is safe as a pattern of the shell."""
+    return bool(re.fullmatch(r"[\w.@+:,/*-]+", pattern, re.ASCII)) and _can_match(pattern, kind)
 
 
 def _can_match(pattern: str, kind: RemovalKind) -> bool:

@@ -10,6 +10,8 @@ from collections.abc import Sequence
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.model.description import Description
 from pvegen.plan.firewall import list_management_networks
+from pvegen.pve.removal import HOST_KINDS
+from pvegen.pve.removal_patterns import can_match_host_kind, list_kinds_for_pattern
 from pvegen.review import variants as vary
 from pvegen.review.dropped import DroppedObject, list_dropped_objects
 from pvegen.review.edit import ChangedStep, Edit
@@ -36,6 +38,8 @@ def correct_removal_steps(
         if fates <= {"removed"}:
             steps = [step._replace(risk="harmless") if step.risk == "left" else step for step in steps]
         steps.append(ChangedStep(first, _STEP, "removes"))
+    if edit.path[0] == "exclusive":
+        steps = _correct_host_steps(edit, steps)
     if any(_loses_last_token(one, edit.new.description) for one in dropped):
         steps.append(ChangedStep(first, "access", "password"))
     return steps
@@ -71,12 +75,32 @@ def _makes_changes(step: ChangedStep, edit: Edit) -> bool:
 
 
 def _widens_exclusive(edit: Edit) -> bool:
-    """Returns whether the edit adds an exclusive table or drops an exception."""
-    if edit.path == ("exclusive", "tables"):
-        return bool(set(edit.now) - set(edit.was))
-    return edit.path == ("exclusive", "except") and bool(
-        edit.new.description.exclusive.tables and set(edit.was) - set(edit.now)
+    """Returns whether the edit adds an exclusive table of Proxmox VE's objects, or drops an exception for them."""
+    tables, patterns = _list_widenings(edit)
+    return bool(set(edit.new.description.exclusive.object_tables) & tables) or bool(
+        edit.new.description.exclusive.object_tables and any(map(list_kinds_for_pattern, patterns))
     )
+
+
+def _list_widenings(edit: Edit) -> tuple[set[str], set[str]]:
+    """Returns the exclusive tables that the edit adds, and the exceptions that it drops."""
+    if edit.path == ("exclusive", "tables"):
+        return set(edit.now) - set(edit.was), set()
+    return set(), set(edit.was) - set(edit.now) if edit.path == ("exclusive", "except") else set()
+
+
+def _correct_host_steps(edit: Edit, steps: list[ChangedStep]) -> list[ChangedStep]:
+    """Returns the steps of an edit of [exclusive], with the risks of the steps that remove accounts and root's keys."""
+    tables, patterns = _list_widenings(edit)
+    new = edit.new.description
+    nodes = [node.name for node in new.node]
+    for table, name, removers in (("account", "accounts", nodes), ("ssh.root_keys", "root-keys", nodes[:1])):
+        steps = [step._replace(risk="harmless") if step.step == name else step for step in steps]
+        is_unprotected = any(can_match_host_kind(pattern, HOST_KINDS[table]) for pattern in patterns)
+        if table in tables or (table in new.exclusive.tables and is_unprotected):
+            steps = [step for step in steps if step.step != name or step.node not in removers]
+            steps += [ChangedStep(node, name, "removes") for node in removers]
+    return steps
 
 
 def _loses_last_token(dropped: DroppedObject, new: Description) -> bool:

@@ -92,7 +92,7 @@ DIRECTLY_CALLABLE = {
     "accepts_writes", "does_apt_accept",
     "open_apt_lists", "limit_apt_sources", "update_apt_lists", "query_apt", "close_apt_lists",
     "begin_changes", "cannot_write", "copy_cluster", "end_earlier_network_change", "roll_back", "take_lock",
-    "run", "save_plan", "stage_file", "take_over",
+    "adopt_entry", "run", "save_plan", "stage_file", "take_over",
     "begin_sharing", "save_findings", "save_watch_receipt", "mail_root", "need_place_for_token", "wait_for_other_runs",
     "confirm_switch", "forget_receipts", "restore_output", "switch_part", "tidy", "write_receipt",
     "finish_restoring", "forget_entry", "forget_pending", "release_path", "roll_back_edited_path",

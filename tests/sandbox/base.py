@@ -13,7 +13,7 @@ PACKAGES = (
     "openssh-server", "openssh-client", "openssl", "rsync", "sqlite3", "curl", "perl", "procps", "psmisc", "tzdata",
     "attr", "acl", "ca-certificates", "gpg", "gpg-agent", "xz-utils", "less",
     # Programs and libraries for the mocks, the tests, and the packages that .ci/install unpacks.
-    "python3", "busybox", "strace", "libip4tc2", "libip6tc2", "libnetfilter-conntrack3", "libedit2",
+    "python3", "busybox", "strace", "libip4tc2", "libip6tc2", "libnetfilter-conntrack3", "libedit2", "sudo",
 )  # fmt: skip
 REMOVED_FILES = (
     # mmdebstrap copies these from the test machine.

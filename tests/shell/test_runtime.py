@@ -9,6 +9,7 @@ from collections import Counter
 from pathlib import Path
 
 from helpers import workstation
+from helpers.account_support import declare_account, format_table, make_key
 from scripts.acme_support import ACCOUNT, BY_DNS, EXAMPLE_CA, PLUGIN
 from scripts.disks_support import format_pool_table
 
@@ -101,7 +102,11 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     packages = workstation.load_view_from_text(
         workstation.describe_small_cluster() + '[packages]\ninstall = ["sudo"]\ncomponents = ["gostcrypto"]\n', tmp_path
     )
+    tables = format_table("[ssh]", root_keys=[make_key("anna")], disable_password_login=True) + declare_account("anna")
+    tables += format_table("[exclusive]", tables=["account"])
+    logins = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
     for view in (
+        logins,
         packages,
         acme,
         certificate,

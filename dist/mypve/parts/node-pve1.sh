@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f15a109fa395bb3fe60f8c23a10716824c6db7e7827ad54003a3a29979895b83'
+digest='76796c5d46a63ffbc68fe19094d5279a93453faa18a7b4e86758d3e9aca8d828'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

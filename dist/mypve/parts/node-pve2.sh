@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b2ef658b91851b21d530fd8e23a8536289da493c4a6059fc9ddecf1ad2bc87b8'
+digest='ec501d7fe3767cf2ab8a84a1713b56e65c7501a73f60e561e68f3ef6abfd06bd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

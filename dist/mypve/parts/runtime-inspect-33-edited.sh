@@ -5,13 +5,19 @@
 want_block() {
     block_path=$1 block_tag=$2 block_place=$3
     shift 3
-    if [ "$#" -gt 0 ] && is_member && ! with_planned_file "$block_path" grep -q -e '^# BEGIN pvegen ' && "$@"; then
+    if [ "$#" -gt 0 ] && is_member && ! with_planned_file "$block_path" has_setup_blocks && "$@"; then
         if [ "$phase" = want ]; then same "$block_path"; fi
         return 0
     fi
     block_content=$(with_planned_file "$block_path" print_with_block "$block_tag" "$block_place" && printf x) ||
         block_content=''
     want_content "$block_path" "$block_content" '' edited
+}
+
+# has_setup_blocks PATH: returns whether the file has blocks from the setup of a node. The one for password logins is
+# also added to members that were set up manually.
+has_setup_blocks() {
+    awk '/^# BEGIN pvegen / && !/: password login$/ { is_found = 1 } END { exit !is_found }' "$1"
 }
 
 # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added.

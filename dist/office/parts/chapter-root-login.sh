@@ -1,14 +1,6 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login bc5c8a7d5e45fbb008a34851672d8fbe025f8a2fa7b831d8bf26cffdea5870be
-
-# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
-# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
-# OpenSSH 7.9).
-print_sshd_settings() {
-    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
-    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
-}
+# CHAPTER root-login e916c59b0625e53ec200a30660ce8b680013c38e2b67b22cde4fbeae0552c10d
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -63,47 +55,8 @@ Match User root Address $root_from
 # list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
 # other nodes if sshd ran with this option. Only pvecm needs passwords, and it supports only port 22.
 list_root_login_blockers() {
-    root_groups=" $(id -Gn root) "
     for other in $other_nodes; do
-        print_sshd_settings root "${other#*=}" ${2:+"$2" "$3"} |
-            awk -v by="$1" -v from="${other#*=}" -v groups="$root_groups" '
-            $0 == by "authentication no" { print }
-            /^permitrootlogin / && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
-            /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
-            /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
-            /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-            /^(allow|deny)(users|groups) / && means_root($2) { if (/^deny/) print; else allows_root[$1] }
-            /^listenaddress .*:22$/ { allows_root[$1] }
-            END { for (list in names) if (!(list in allows_root)) print list names[list] }
-
-            # means_root(USER[@HOST,...]): returns whether the entry matches root. A host name or an IPv6 network is
-            # assumed to allow the login (OpenSSH, match_user in match.c).
-            function means_root(entry,    part, host, i, is_meant) {
-                split(entry, part, "@")
-                if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : "root" !~ "^" pattern(part[1]) "$") return 0
-                for (i = split(part[2], host, ","); i > 0; i--) {
-                    is_excepted = sub(/^!/, "", host[i])
-                    is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
-                    if (!is_it && host[i] ~ /[a-zA-Z:]/) is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
-                    if (is_it && is_excepted) return 0
-                    if (is_it) is_meant = 1
-                }
-                return part[2] == "" || is_meant
-            }
-            function is_within(address, network,    one, other, i, size) {
-                if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
-                for (i = 1; i <= 4; i++) {
-                    for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
-                    if (int(one[i] / size) != int(other[i] / size)) return 0
-                }
-                return 1
-            }
-            function pattern(text) {
-                gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
-                gsub(/[?]/, "[^ ]", text)
-                gsub(/[*]/, "[^ ]*", text)
-                return text
-            }'
+        list_login_blockers root "${other#*=}" "$@"
     done | sort -u | paste -s -d ';' -
 }
 

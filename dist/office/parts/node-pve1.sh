@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='070b66b176616791fbf773300c5745b85174468ca29c409fb971dbb62e483940'
+digest='2a24281c9196bf3e210d703ad2283746c4c761ba16ba8aee1177d518b22830e4'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='332643430f5c166a421d1e5ba77ba638147522103cc5069281e618e4c8a9a607'
+digest='5fdf809b0e4ceffb196ac65ccac8cd2ee775d3bd9f1081d5b87c40ab0cfec0f1'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='132054a5e54e23b5fdcd6348a09825ee2b45cf6f14b83045f6537a4611955723'
+digest='51494512b8f6b9ee8b8963351a5236eb27ea077fb4311b1f473e55abe5848487'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -10,3 +10,73 @@ print_login_address() {
     done 2>/dev/null | head -n 1
 }
 
+# list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.
+# A detached run has lost its parents, but logind still knows its session.
+list_login_traces() {
+    traced=$$
+    while [ "${traced:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
+        sed -n 's/^Name:./Program=/p; s/^Uid:.\([0-9]*\).*/User=\1/p' "/proc/$traced/status"
+        traced=$(awk '$1 == "PPid:" { print $2 }' "/proc/$traced/status")
+    done
+    timeout 5 loginctl show-session "$(cat /proc/self/sessionid)" -p User -p Service
+} 2>/dev/null
+
+# print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
+# "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
+# key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
+# tmux and screen, whose environment may be that of an earlier login.
+print_login() {
+    login_traces=$(list_login_traces)
+    login_accounts=$(printf '%s\n' "$login_traces" User=0 | sed -n 's/^\(SUDO_UID\|User\)=\([0-9][0-9]*\)$/\2/p' |
+        sort -u | while read -r login_uid; do get_account_field passwd "$login_uid" 1; done)
+    margin 'account ' "$login_accounts"
+    case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
+    login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
+    case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
+    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
+        $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
+            for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
+            if ($2 == "publickey" && keys == "") exit
+            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
+            print "account " $4 "\nssh", $4, $2 keys
+            is_found = 1
+            exit
+        }
+        END { exit !is_found }'; then return 0; fi
+    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+}
+
+# read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
+read_sshd_log() {
+    timeout 20 journalctl -b -r -q -o cat _UID=0 SYSLOG_IDENTIFIER=sshd SYSLOG_IDENTIFIER=sshd-session 2>/dev/null
+}
+
+# is_login_account NAME: returns whether the administrator of this run depends on the account. verify changes nothing,
+# so it has nobody to protect.
+is_login_account() {
+    [ "$call" != verify ] && print_login | grep -q -x -F -e "account $1"
+} 2>/dev/null
+
+# is_login_key NAME FINGERPRINT: returns whether the administrator of this run may depend on this key of the account.
+is_login_key() {
+    [ "$call" != verify ] && print_login | awk -v name="$1" -v key="$2" '
+        $1 == "ssh" && $2 == name && ($3 ~ /^(unknown|relayed)$/ || index($0 " ", " " key " ")) { is_used = 1 }
+        END { exit !is_used }'
+}
+
+# leave_access --fault ID TEXT ADVICE: reports a change of access that this run must not, or cannot, make. It fails, so
+# that an undo keeps its record.
+leave_access() {
+    case $call in
+        check | apply) point 'not ok' "$3" "TODO by hand: $4" ;;
+        *) failed "$1" "$2" "$3" help "$4" ;;
+    esac
+    return 1
+}
+
+# spare_login_account NAME CHANGE: reports that the change is left out, because it could lock out the administrator.
+spare_login_account() {
+    leave_access --fault "login.account|name=$1|change=$2" "account $1 started this run, so this change is left out: $2" 'repeat this from a login of root or of another account'
+}
+

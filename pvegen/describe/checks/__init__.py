@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.checks import (
     access,
+    accounts,
     acme,
     addresses,
     ceph,
@@ -50,6 +51,7 @@ _CHECKS = (
     qdevice.check_qdevice,
     links.check_corosync_links,
     trust.check_ssh_trust_settings,
+    accounts.check_accounts,
     target_support.check_os_supports_settings,
     storage.check_storages,
     disks.check_local_disks,

@@ -13,8 +13,8 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.pve.collections import list_described_objects, load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
-from pvegen.pve.removal import RemovalKind, load_removal_kinds
-from pvegen.pve.removal_patterns import list_kinds_for_pattern
+from pvegen.pve.removal import HOST_KINDS, RemovalKind, load_removal_kinds
+from pvegen.pve.removal_patterns import can_match_host_kind, list_kinds_for_pattern
 
 
 def check_exclusive_tables(context: CheckContext) -> None:
@@ -22,7 +22,8 @@ def check_exclusive_tables(context: CheckContext) -> None:
     exclusive = context.description.exclusive
     for number, pattern in enumerate(exclusive.exceptions):
         path = ("exclusive", "except", number)
-        if context.is_valid(path) and not list_kinds_for_pattern(pattern):
+        is_of_host = any(can_match_host_kind(pattern, kind) for kind in HOST_KINDS.values())
+        if context.is_valid(path) and not is_of_host and not list_kinds_for_pattern(pattern):
             forms = [kind.prefix + kind.form for kind in _guess_kinds(pattern, exclusive.tables)]
             context.report("PVE681", path, value=pattern, forms=forms)
     if "backup" in exclusive.tables and context.target_lacks_feature(NAMED_JOBS_SINCE):
@@ -37,7 +38,7 @@ def check_exclusive_tables(context: CheckContext) -> None:
 
 def _guess_kinds(pattern: str, tables: tuple[str, ...]) -> list[RemovalKind]:
     """Return the kinds of objects that an invalid pattern was probably meant for."""
-    kinds = list(load_removal_kinds().values())
+    kinds = [*load_removal_kinds().values(), *HOST_KINDS.values()]
     return (
         [kind for kind in kinds if pattern.startswith((kind.prefix, f"{kind.name}/"))]
         or [kind for kind in kinds if kind.table in tables]

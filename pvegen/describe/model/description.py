@@ -10,6 +10,7 @@ from typing import Any
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model.access import Acl, Group, Pool, Realm, Role, Token, User
+from pvegen.describe.model.accounts import LOGIN_KEY, LOGIN_KEY_EXAMPLE, Account
 from pvegen.describe.model.acme import Acme
 from pvegen.describe.model.ceph import Ceph
 from pvegen.describe.model.collections import declare_cluster_object_tables as collection
@@ -103,7 +104,7 @@ class Time(Table):
 
 
 class Ssh(Table):
-    """How root logs in from one node to another."""
+    """How administrators log in over SSH, and root from one node to another."""
 
     trust: str = declare_toml_key(
         kinds.make_enum_value_type("password", "keys"),
@@ -128,6 +129,22 @@ class Ssh(Table):
         "a systemd timer on the node",
         "15",
         default=15,
+    )
+    root_keys: tuple[str, ...] = declare_toml_key(
+        ListOf(LOGIN_KEY),
+        "The SSH public keys that can log in as root on every node, without options. A key that you delete is revoked. "
+        "Keys that were never described stay, unless `[exclusive]` lists `ssh.root_keys`.",
+        "`/etc/pve/priv/authorized_keys`, to which each node's `/root/.ssh/authorized_keys` links",
+        LOGIN_KEY_EXAMPLE,
+        default=(),
+    )
+    disable_password_login: bool = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether sshd rejects the passwords of all users. Your own `Match` blocks and `admit` can still allow them. "
+        "With false, sshd's own configuration applies.",
+        "a block in `sshd_config`: `PasswordAuthentication no`, `KbdInteractiveAuthentication no`",
+        "true",
+        default=False,
     )
 
 
@@ -233,7 +250,7 @@ class Description(Table):
     )
     network: Network = declare_table(Network, "Network settings that all nodes share.")
     time: Time = declare_table(Time, "Time synchronization.")
-    ssh: Ssh = declare_table(Ssh, "How root logs in from one node to another.")
+    ssh: Ssh = declare_table(Ssh, "How administrators log in over SSH, and root from one node to another.")
     limits: Limits = declare_table(Limits, "Timeouts of the node scripts, in seconds.")
     link: tuple[Link, ...] = declare_table_array(
         Link, "Corosync links in addition to the one over the nodes' main addresses."
@@ -247,6 +264,7 @@ class Description(Table):
     service: tuple[Service, ...] = declare_table_array(
         Service, "The state of systemd services, timers and other units."
     )
+    account: tuple[Account, ...] = declare_table_array(Account, "Linux accounts, with their SSH keys and sudo.")
     web: Web = declare_table(Web, "Access rules for the web interface.")
     watch: Watch = declare_table(
         Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."

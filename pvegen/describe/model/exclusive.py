@@ -5,9 +5,9 @@ from __future__ import annotations
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
-from pvegen.pve.removal import list_exclusive_tables
+from pvegen.pve.removal import HOST_KINDS, list_exclusive_tables
 
-_TABLE = kinds.make_enum_value_type(*list_exclusive_tables())
+_TABLE = kinds.make_enum_value_type(*list_exclusive_tables(), *HOST_KINDS)
 _PATTERN = kinds.make_regex_value_type("object name, with `*` for any text", r"\S+", "PVE680", 400)
 
 
@@ -17,7 +17,8 @@ class Exclusive(Table):
     tables: tuple[str, ...] = declare_toml_key(
         ListOf(_TABLE),
         "The tables that list all objects of their kind. With `group`, a user without `groups` is in no group. "
-        "`realm` includes the sync jobs. Built-in objects are never removed.",
+        "`realm` includes the sync jobs. Built-in objects, system accounts and the nodes' own SSH keys are never "
+        "removed.",
         "`check`, `verify` and the plan of the first node",
         '["user", "group", "token", "role", "acl"]',
         default=(),
@@ -37,3 +38,8 @@ class Exclusive(Table):
     def exceptions(self) -> tuple[str, ...]:
         """The patterns of the key `except`."""
         return tuple(getattr(self, "except"))
+
+    @property
+    def object_tables(self) -> tuple[str, ...]:
+        """The exclusive tables of Proxmox VE's own objects."""
+        return tuple(table for table in self.tables if table not in HOST_KINDS)

@@ -6,6 +6,7 @@ import ipaddress
 from typing import Any
 
 from pvegen.describe.model import kinds, kinds_cluster
+from pvegen.describe.model.accounts import NodeSsh
 from pvegen.describe.model.acme import AcmeDomain, NodeAcme
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.disks import ARC_SIZE, Directory, LvmThin, Zfs
@@ -199,6 +200,7 @@ class Node(Table):
     directory: tuple[Directory, ...] = declare_table_array(
         Directory, "Directory storages on this node's own disks.", risk_rule="disks"
     )
+    ssh: NodeSsh = declare_table(NodeSsh, "SSH settings of this node, which override those in `[ssh]`.")
     acme: NodeAcme = declare_table(
         NodeAcme, "This node's ACME account, and its domains for the http-01 challenge.", risk_rule="acme"
     )

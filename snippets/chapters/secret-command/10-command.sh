@@ -17,5 +17,6 @@ call_secret() {
     call=apply
     only=${secret%%[./]*}
     case $secret in realm/* | user/* | token/*) only=access ;; status.cfg/*) only=metrics ;; esac
+    case $secret in account/*) only=accounts ;; esac
     run_call
 }

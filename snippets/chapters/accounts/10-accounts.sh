@@ -1,0 +1,152 @@
+# ---------------------------------------------------------------------------
+# Linux accounts. They are changed only with the shadow tools, which on ALT also maintain /etc/tcb.
+# CHAPTER accounts {{ digest }}
+
+# want_account NAME UID SHELL COMMENT: ensures that the account exists and is usable. An empty value is left unchanged.
+want_account() {
+    if [ "$phase" = need ]; then
+        need_account "$@"
+    elif ! is_regular_account "$1"; then
+        differs {{ fault("account.missing", name=v("$1")) }} "account/$1" {{ m("file.create") }} '' \
+            create_account "$1" -m -p '*' -s "${3:-/bin/bash}" ${2:+-u "$2"} ${4:+-c "$4"}
+    else
+        want_account_open "$1"
+        want_account_field "$1" -s "$3"
+        want_account_field "$1" -c "$4"
+    fi
+}
+
+# describe_create_account NAME OPTION...: describes a new account, for a plan.
+describe_create_account() {
+    new_account=$1
+    shift
+    describe_call run useradd "$@" "$new_account"
+}
+
+# need_account NAME UID SHELL: requires that the account can be created, or is a regular one with this UID.
+need_account() {
+    if [ -n "$3" ] && [ ! -x "$3" ] && ! will_install_any; then
+        need_failed {{ fault("account.no_shell", name=v("$1"), shell=v("$3")) }} {{ m("account.no_shell_do") }}
+    fi
+    present_uid=$(get_account_field passwd "$1" 3)
+    new_home=$(useradd -D | sed -n 's/^HOME=//p')/$1
+    if [ -n "$present_uid" ]; then
+        if ! is_regular_account "$1"; then
+            need_failed {{ fault("account.system", name=v("$1")) }} {{ m("account.system_do") }}
+        elif [ "${2:-$present_uid}" != "$present_uid" ]; then
+            need_failed {{ fault("account.other_uid", name=v("$1"), found=v("$present_uid")) }} {{ m("account.other_uid_do") }}
+        fi
+    elif [ -n "$2" ] && [ -n "$(get_account_field passwd "$2" 1)" ]; then
+        need_failed {{ fault("account.uid_taken", name=v("$1"), uid=v("$2")) }} {{ m("account.uid_taken_do", uid=v("$2")) }}
+    elif [ -n "$2" ] && [ "$2" -lt "$(awk '$1 == "UID_MIN" { low = $2 } END { print low ? low : 1000 }' /etc/login.defs)" ]; then
+        need_failed {{ fault("account.system_uid", name=v("$1"), uid=v("$2")) }} {{ m("account.system_uid_do") }}
+    elif getent group "$1" >/dev/null; then
+        need_failed {{ fault("account.group_taken", name=v("$1")) }} {{ m("account.group_taken_do") }}
+    elif is_there "$new_home" && [ "$(stat -c %u "$new_home")" != "$2" ]; then
+        # useradd would leave it to its present owner.
+        need_failed {{ fault("account.home_taken", name=v("$1"), path=v("$new_home")) }} {{ m("account.home_taken_do") }}
+    fi
+}
+
+# want_account_open NAME: ensures that the account has not expired. Only the date that close_account sets is cleared.
+want_account_open() {
+    if [ "$(get_account_field shadow "$1" 8)" = 1 ]; then
+        adopt_entry "$1" expired
+        differs {{ fault("account.expired", name=v("$1")) }} "account/$1" {{ m("account.open") }} '' \
+            run "account/$1" usermod -e '' "$1"
+        return 0
+    fi
+    adopt_entry "$1" found
+    if is_account_expired "$1"; then
+        leave_access {{ fault("account.expired", name=v("$1")) }} {{ m("account.expired_do", name=v("$1")) }}
+    else
+        same "account/$1"
+    fi
+}
+
+# want_account_field NAME -s|-c VALUE: ensures the shell or comment, unless VALUE is empty.
+want_account_field() {
+    if [ -z "$3" ] || [ "$(print_account_field "$1" "$2")" = "$3" ]; then return 0; fi
+    adopt_entry "$1/$2" "$(print_account_field "$1" "$2")"
+    set_account_field "$@"
+}
+
+# want_account_group NAME GROUP: ensures that the account is in the group. Its other groups are left unchanged.
+want_account_group() {
+    if [ "$phase" = need ]; then
+        if getent group "$2" >/dev/null || will_install_any; then return 0; fi
+        need_failed {{ fault("account.no_group", name=v("$1"), group=v("$2")) }} {{ m("account.no_group_do", group=v("$2")) }}
+    elif is_in_group "$1" "$2"; then
+        adopt_entry "$1/group/$2" found
+    else
+        adopt_entry "$1/group/$2" added
+        differs {{ fault("account.lacks_group", name=v("$1"), group=v("$2")) }} "account/$1" {{ m("account.join_group", group=v("$2")) }} '' \
+            run "account/$1" usermod -a -G "$2" "$1"
+    fi
+}
+
+# want_account_key NAME FINGERPRINT LINE: ensures that the key can log in to the account.
+want_account_key() {
+    if [ "$phase" = need ]; then return 0; fi
+    if is_regular_account "$1"; then
+        if has_key "$1" "$2"; then
+            adopt_entry "$1/key/$2" found
+            same "$(name_key "$1" "$2")"
+            return 0
+        fi
+        require_editable_keys "$1" || return 0
+    fi
+    grant_key "$@" "$1/key/$2"
+}
+
+# expect_account_keys NAME: tests that sshd trusts the account's authorized_keys (safe_path in OpenSSH).
+expect_account_keys() {
+    note_login_blockers "$1"
+    if [ "$phase $call" != 'want verify' ] || ! print_sshd_settings "$1" 0.0.0.0 | grep -q -x 'strictmodes yes'; then return 0; fi
+    # shellcheck disable=SC2016 # for that shell
+    if [ -n "$(run_as_account "$1" 'find -H "${1%/*}" "$1" "$1/authorized_keys" -prune -perm -002' </dev/null)" ]; then
+        failed {{ fault("key.writable", name=v("$1")) }} help {{ m("key.writable_do", name=v("$1")) }}
+    fi
+}
+
+# want_sudo NAME MODE: ensures that the account may run any command as any user, without a password.
+want_sudo() {
+    if [ "$phase" = need ]; then return 0; fi
+    set -- "$1" "$2" "$(get_sudo_file "$1")" "$1 ALL=(ALL:ALL) NOPASSWD: ALL"
+    if ! has_content "$3" "$4$line_break" "$2"; then
+        differs {{ fault("account.lacks_sudo", name=v("$1")) }} "account/$1" {{ m("account.grant_sudo") }} "+$4" \
+            write_sudo_rule "$3" "$2" "$4"
+    fi
+    expect {{ check("account.sudo", name=v("$1")) }} 0 {{ m("account.sudo_do", name=v("$1")) }} can_use_sudo "$1"
+}
+
+# describe_write_sudo_rule PATH MODE RULE: describes the rule, for a plan.
+describe_write_sudo_rule() {
+    printf '%s\n' "file $1" "mode $2"
+    print_change_difference
+}
+
+# can_use_sudo NAME: returns whether the account may start sudo, which ALT's "control sudo" restricts, and whether our
+# rule is its last one for all commands. sudo applies the last rule that matches.
+can_use_sudo() {
+    run_as_account "$1" '[ -x /usr/bin/sudo ]' </dev/null >/dev/null &&
+        COLUMNS=999 timeout 30 sudo -l -U "$1" 2>/dev/null | grep -e '^ *(.* ALL$' | tail -n 1 | grep -q -e ' NOPASSWD: '
+}
+
+# want_account_password NAME: reports a missing password, and the command that sets it.
+want_account_password() {
+    if [ "$phase" = need ]; then return 0; fi
+    password_command=$(as_typed sh "$again" secret "account/$1") actual=''
+    leave_to_people {{ fault("secret.missing", thing=v("account/$1")) }} {{ m("secret.there", thing=v("account/$1")) }} \
+        {{ m("unit.to_run", command=v("$password_command")) }} "$password_command" has_account_password "$1"
+}
+
+# set_account_secret NAME: sets the account's password, for the "secret" command.
+set_account_secret() {
+    if [ "$phase" = want ]; then
+        ask_password {{ m("secret.asks", thing=v("account/$1")) }} {{ m("secret.prompt", thing=v("account/$1")) }}
+        differs {{ m("secret.there", thing=v("account/$1")) }} {{ m("account.set_password") }} '' set_account_password "$1"
+    elif ! is_regular_account "$1"; then
+        need_failed {{ fault("account.missing", name=v("$1")) }} {{ m("account.missing_do", again=v("$again")) }}
+    fi
+}

@@ -1,0 +1,19 @@
+# ---------------------------------------------------------------------------
+# The described SSH keys of root and of accounts.
+# CHAPTER authorized-keys {{ digest }}
+
+# has_key OWNER FINGERPRINT: returns whether the key is authorized. Options that restrict it are left unchanged.
+has_key() {
+    list_keys_of "$1" | awk -v key="$2" '$1 == key { is_found = 1 } END { exit !is_found }'
+}
+
+# grant_key OWNER FINGERPRINT LINE ENTRY: reports a missing key. apply adds it, and records it as ENTRY.
+grant_key() {
+    differs {{ fault("key.missing", name=v("$1"), fingerprint=v("$2")) }} "$(name_key "$1" "$2")" {{ m("key.add") }} "+$3" \
+        add_key_of "$1" "$3" "$4"
+}
+
+# describe_add_key_of OWNER LINE ENTRY: describes a new key, for a plan.
+describe_add_key_of() {
+    describe_key_file "$1"
+}

@@ -1,0 +1,63 @@
+# ---------------------------------------------------------------------------
+# The effective settings of sshd.
+# CHAPTER sshd-settings {{ digest }}
+
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
+    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
+    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
+}
+
+# list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
+# sshd ran with the option. The address 0.0.0.0 stands for an unknown one.
+list_login_blockers() {
+    print_sshd_settings "$1" "$2" ${4:+"$4" "$5"} | awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
+        $0 == by "authentication no" { print }
+        /^permitrootlogin / && user == "root" && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
+        /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
+        /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
+        /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
+        /^(allow|deny)(users|groups) / && means_user($2) { if (/^deny/) print; else allows_user[$1] }
+        /^listenaddress .*:22$/ { allows_user[$1] }
+        END { for (list in names) if (!(list in allows_user)) print list names[list] }
+
+        # means_user(USER[@HOST,...]): returns whether the entry matches the user. A host name or an IPv6 network is
+        # assumed to allow the login (OpenSSH, match_user in match.c).
+        function means_user(entry,    part, host, i, is_meant) {
+            split(entry, part, "@")
+            if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : user !~ "^" pattern(part[1]) "$") return 0
+            for (i = split(part[2], host, ","); i > 0; i--) {
+                is_excepted = sub(/^!/, "", host[i])
+                is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
+                if (!is_it && (host[i] ~ /[a-zA-Z:]/ || from == "0.0.0.0"))
+                    is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
+                if (is_it && is_excepted) return 0
+                if (is_it) is_meant = 1
+            }
+            return part[2] == "" || is_meant
+        }
+        function is_within(address, network,    one, other, i, size) {
+            if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
+            for (i = 1; i <= 4; i++) {
+                for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
+                if (int(one[i] / size) != int(other[i] / size)) return 0
+            }
+            return 1
+        }
+        function pattern(text) {
+            gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
+            gsub(/[?]/, "[^ ]", text)
+            gsub(/[*]/, "[^ ]*", text)
+            return text
+        }'
+}
+
+# note_login_blockers USER: warns if sshd seems to reject the user's keys. It is no failure, because a Match block may
+# allow them from some addresses.
+note_login_blockers() {
+    if [ "$phase" != want ] || ! id "$1" >/dev/null 2>&1; then return 0; fi
+    set -- "$1" "$(list_login_blockers "$1" 0.0.0.0 pubkey | paste -s -d ';' -)"
+    if [ -n "$2" ]; then note "also: "{{ m("key.blocked", name=v("$1"), found=v("$2")) }}; fi
+}

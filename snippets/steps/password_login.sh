@@ -1,0 +1,3 @@
+step_password_login() {
+    want_no_password_login {{ unit }}
+}
