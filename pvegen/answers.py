@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, NamedTuple
 
 from pvegen.describe.checks.names import is_installer_timezone
-from pvegen.describe.derivation.installation import Installation, derive_installation
+from pvegen.describe.derivation.installation import LVM, Installation, derive_installation
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.targets import Target
 
@@ -92,6 +92,6 @@ def _build_disk_section(settings: Installation) -> dict[str, Any]:
         section["filter"] = dict(disk.split("=", 1) for disk in settings.disks)
     else:
         section["disk-list"] = list(settings.disks)
-    if settings.raid:
-        section[settings.filesystem] = {"raid": settings.raid}
+    if options := ({"raid": settings.raid} if settings.raid else {}) | settings.disk_options:
+        section["lvm" if settings.filesystem in LVM else settings.filesystem] = options
     return section

@@ -108,6 +108,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         ),
         "has_acme_plugins": bool(plugin_secrets),
         "has_accounts": bool(account_secrets),
+        "has_storage_keys": any(storage.encrypt for storage in description.storage),
         "has_object_secrets": bool(object_secrets),
         "has_custom_certificate": bool(custom_certificate),
         "certified_joiners": " ".join(certificate.list_joiners_with_certificates(view)) if node.creates else "",

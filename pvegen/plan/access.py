@@ -10,6 +10,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.describe.model.access import Acl, Realm, User
 from pvegen.describe.model.kinds_cluster import parse_epoch_seconds
 from pvegen.pve import access as known
+from pvegen.pve.options import format_options
 from pvegen.pve.text import escape_non_ascii, format_option_value
 from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
 from pvegen.targets import Target
@@ -88,7 +89,9 @@ def _list_user_options(view: View, user: User) -> list[str]:
 
 def _plan_realm(realm: Realm, target: Target) -> dict[str, Any]:
     fixed = known.REALMS[realm.type].fixed
-    stated = {name: getattr(realm, name) for name in realm.KEYS if name not in ("name", "type", *known.SYNC)}
+    stated = {
+        name: getattr(realm, name) for name in realm.KEYS if name not in ("name", "type", *known.SYNC, *realm.OPTIONS)
+    }
     words = {
         known.to_realm_option_name(name): format_option_value(realm, name)
         for name, value in stated.items()
@@ -105,7 +108,8 @@ def _plan_realm(realm: Realm, target: Target) -> dict[str, Any]:
         "create": change if realm.name in ("pam", "pve") else create,
         "change": change,
         "fixed": [f"{name}={value}" for name, value in words.items() if name.replace("-", "_") in fixed],
-        "has": [f"{name}={value}" for name, value in words.items() if name.replace("-", "_") not in fixed],
+        "has": [f"{name}={value}" for name, value in words.items() if name.replace("-", "_") not in fixed]
+        + format_options("realm", realm),
     }
 
 
@@ -114,7 +118,7 @@ def _plan_realm_sync(realm: Realm) -> dict[str, Any]:
     words = [f"schedule={realm.sync_time}", f"scope={realm.sync_scope}" if realm.sync_scope else "scope?=both"]
     if realm.sync_removes is not None:
         words.append(f"remove-vanished={';'.join(sorted(realm.sync_removes)) or 'none'}")
-    return {"name": realm.name, "words": words}
+    return {"name": realm.name, "words": words + format_options("sync", realm)}
 
 
 def _plan_acl_entries(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View, find_addresses_in_network
-from pvegen.describe.model.ceph import Ceph
+from pvegen.describe.model.ceph import Ceph, Osd
 from pvegen.describe.model.storage import Storage
 from pvegen.pve.storage import CEPH_MANAGER_POOL
 from pvegen.pve.versions import get_version_range
@@ -14,7 +14,7 @@ from pvegen.targets import Target
 
 def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     """Return the template values for the script step that sets up Ceph, or nothing if the node has no role in Ceph."""
-    stated, disks = view.description.ceph, node.node.ceph_disks
+    stated, disks = view.description.ceph, node.node.osd_disks
     has = {"mon": stated.monitors, "mgr": stated.managers or stated.monitors, "mds": stated.metadata_servers}
     daemons = [daemon for daemon, nodes in has.items() if node.name in nodes]
     if stated.network is None or not (node.creates or daemons or disks):
@@ -33,6 +33,9 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
         "address_in": [str(network) for network in used if not find_addresses_in_network(node, network)],
         "daemons": daemons,
         "disks": list(disks),
+        "osds": {osd.dev: _plan_osd_settings(osd) for osd in node.node.osd},
+        "size": str(stated.size or ""),
+        "min_size": str(stated.min_size or ""),
         "pools": list(stated.pools) if node.creates else [],
         # Every Ceph node has these, because it may have to complete them.
         "pool_settings": _list_pool_settings(stated),
@@ -47,6 +50,21 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
     }
 
 
+def _plan_osd_settings(osd: Osd) -> dict[str, Any]:
+    """Return an OSD's described settings, "" for those that are not, and the options of `pveceph osd create`."""
+    options = ["--crush-device-class", osd.crush_device_class] if osd.crush_device_class else []
+    return {
+        "crush_device_class": osd.crush_device_class or "",
+        "encrypted": "" if osd.encrypted is None else str(int(osd.encrypted)),
+        "options": options + (["--encrypted", "1"] if osd.encrypted else []),
+    }
+
+
+def _format_pool_setting(key: str, value: Any) -> str:
+    """Return a pool's setting as KEY=VALUE. Ceph prints a ratio with six significant digits."""
+    return f"{key}={float(value):g}" if key == "target_size_ratio" else f"{key}={value}"
+
+
 def _list_pool_settings(ceph: Ceph) -> list[dict[str, Any]]:
     """Return the arguments of the shell function `want_ceph_pool_settings` for each [[ceph.pool]]."""
     applications = {name: "cephfs" for fs in ceph.fs for name in fs.list_pool_names()} | {CEPH_MANAGER_POOL: "mgr"}
@@ -54,7 +72,7 @@ def _list_pool_settings(ceph: Ceph) -> list[dict[str, Any]]:
         {
             "name": pool.name,
             "application": applications.get(pool.name, "rbd"),
-            "words": [f"{key}={value}" for key, value in pool.get_settings().items()],
+            "words": [_format_pool_setting(key, value) for key, value in pool.get_settings().items()],
         }
         for pool in ceph.pool
     ]

@@ -13,6 +13,7 @@ from pvegen.describe.model.storage import Storage
 from pvegen.plan import access, ceph, collections, firewall, ha, jobs
 from pvegen.plan.disks import is_provided_by_pool
 from pvegen.pve import storage as known
+from pvegen.pve.options import format_options, load_options
 from pvegen.pve.text import escape_non_ascii, format_option_value
 from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version, target_lacks_feature
 from pvegen.targets import Target
@@ -43,6 +44,8 @@ def list_secret_names(view: View) -> Iterator[str]:
     """Yield the names of the objects whose password, key or token is set with the script's `secret` command."""
     description = view.description
     for storage in description.storage:
+        if storage.encrypt:
+            yield f"storage-key/{storage.id}"
         if known.has_secret(storage):
             yield f"storage/{storage.id}"
     yield from (f"realm/{realm.name}" for realm in description.realm if realm.bind_dn or realm.type == "openid")
@@ -90,13 +93,18 @@ def _build_storage_arguments(storage: Storage, target: Target) -> dict[str, Any]
         "type": storage.type,
         "id": storage.id,
         "secret": known.has_secret(storage),
-        "fixed": fixed,
-        "words": [*words.values(), *known.format_backup_retention(storage, target)],
+        "encrypt": bool(storage.encrypt),
+        "fixed": fixed + format_options("storage", storage, fixed=True),
+        "words": [
+            *words.values(),
+            *known.format_backup_retention(storage, target),
+            *format_options("storage", storage),
+        ],
     }
 
 
-# Keys of a storage table that do not map directly to a Proxmox VE option.
-_NON_OPTION_KEYS = {"id", "type", "keyring", *known.KEEP}
+# Keys of a storage table that do not map directly to a Proxmox VE option, and those of options.toml.
+_NON_OPTION_KEYS = {"id", "type", "keyring", "encrypt", *known.KEEP, *load_options()["storage"]}
 
 
 _PORTS = {"nfs": 2049, "cifs": 445, "iscsi": 3260, "pbs": 8007}

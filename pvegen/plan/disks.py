@@ -21,7 +21,7 @@ def plan_disks(view: View, node: NodeView) -> dict[str, Any]:
         "maker": view.nodes[0].name,
         "arc_max": node.node.zfs_arc_max,
         "pools": [_plan_pool(pool) for pool in pools],
-        "distinct": [*disks, *node.node.ceph_disks] if disks else [],
+        "distinct": [*disks, *node.node.osd_disks] if disks else [],
         "storages": [pool.name for pool in pools if pool.storage],
     }
 

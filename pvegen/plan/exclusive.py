@@ -132,6 +132,8 @@ def _list_wanted_values(description: Description) -> Iterator[str]:
     for realm in description.realm:
         if realm.sync_time:
             yield f"wanted realm/{realm.name} sync 1"
+        elif realm.is_synced:
+            yield f"wanted realm/{realm.name} sync-defaults-options 1"
         if realm.autocreate is not None:
             yield f"wanted realm/{realm.name} autocreate {int(realm.autocreate)}"
         if realm.groups_claim:

@@ -7,6 +7,7 @@ from typing import Any
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.jobs import Backup, Datacenter
 from pvegen.pve import datacenter as known
+from pvegen.pve.options import format_options
 from pvegen.pve.storage import format_backup_retention
 from pvegen.pve.text import format_option_value
 from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version, target_lacks_feature
@@ -22,7 +23,8 @@ def plan_datacenter_step(view: View, target: Target) -> dict[str, Any]:
     return {
         "maker": view.nodes[0].name,
         "since": get_min_version_to_check_on_node(target, since),
-        "words": _format_datacenter_options(options, stated),
+        "words": _format_datacenter_options(options, [name for name in stated if name not in options.OPTIONS])
+        + format_options("datacenter", options),
     }
 
 
@@ -76,7 +78,7 @@ def _format_job_options(job: Backup, target: Target) -> list[str]:
     for name in ("mode", "compress", "node", "mailto", "comment", "notes_template", "enabled"):
         if getattr(job, name) is not None:
             found.append(f"{name.replace('_', '-')}={format_option_value(job, name)}")
-    return found + format_backup_retention(job, target)
+    return found + format_options("backup", job) + format_backup_retention(job, target)
 
 
 def _format_weekdays(job: Backup) -> str:

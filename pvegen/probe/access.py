@@ -12,6 +12,7 @@ from urllib.parse import unquote
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.access import Realm
 from pvegen.probe import import_message
+from pvegen.probe.options import import_declared_option
 from pvegen.probe.sections import ImportedTable, import_option, parse_config_sections
 from pvegen.pve import access as known
 
@@ -20,7 +21,7 @@ Notes = dict[Path, list[str]]
 
 
 def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]:
-    """Convert domains.cfg to [[realm]] tables, skipping the built-in realms pam and pve.
+    """Convert domains.cfg to [[realm]] tables, skipping the built-in pam and pve unless they have a second factor.
 
     Return the tables, and the realms whose type pvegen does not know.
     """
@@ -28,14 +29,14 @@ def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]
     for section in parse_config_sections("domains.cfg", lines):
         if section.type not in known.REALMS:
             others.append(f"{section.type}: {section.id}")
-        elif section.type not in ("pam", "pve"):
+        elif section.type not in ("pam", "pve") or "tfa" in dict(section.options):
             kind = known.REALMS[section.type]
             names = {known.to_realm_option_name(key): key for key in ("comment", "default", *kind.needs, *kind.takes)}
             one = ImportedTable({"name": section.id, "type": section.type}, [])
             for option, value in section.options:
                 if option == "secure":
                     one.table.setdefault("mode", "ldaps" if value == "1" else "ldap")
-                else:
+                elif not import_declared_option(one, "realm", option, value):
                     import_option(one, Realm.KEYS, names, option, value)
             found.append(one)
     return found, others
@@ -50,7 +51,7 @@ def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]
         one = next((one for one in realms if one.table["name"] == words.get("realm")), None)
         if section.type != "realm-sync" or one is None or "sync_time" in one.table:
             continue
-        daily = re.fullmatch("[0-9]{2}:[0-9]{2}", words.get("schedule", "")) and words.get("enabled") == "1"
+        daily = re.fullmatch("[0-9]{2}:[0-9]{2}", words.get("schedule", ""))
         # A node script would change a job with any other schedule or options.
         if not daily or not told <= words.keys():
             continue
@@ -58,9 +59,10 @@ def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]
         one.table.update(
             _drop_empty_values(sync_time=words["schedule"], sync_scope=words["scope"], sync_removes=removes)
         )
-        # enable-new=1 is the default, so it needs no comment.
-        more = words.keys() - told - ({"enable-new"} if words.get("enable-new") == "1" else set())
-        one.left.extend(f"{section.type} {option}" for option in sorted(more))
+        for option in sorted(words.keys() - told | {"enabled"}):
+            is_default = option in ("enabled", "enable-new") and words[option] == "1"
+            if not is_default and not import_declared_option(one, "sync", option, words[option]):
+                one.left.append(f"{section.type} {option}")
         taken.add(section.id)
     return taken
 

@@ -20,7 +20,7 @@ Notes = dict[Path, list[str]]
 
 # A single item can be removed from these lists. In any other list, that would change the meaning of the rest.
 _APART = ("groups", "users", "tokens")
-_NAMES = ("name", "id", "to", "network")
+_NAMES = ("name", "id", "to", "network", "dev")
 
 
 def drop_invalid_settings(data: Data, notes: Notes, targets: Targets) -> None:

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from pvegen.describe.model.jobs import Backup, Datacenter
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
+from pvegen.probe.options import import_declared_option
 from pvegen.probe.sections import ImportedTable, convert_to_toml_value, import_option, parse_config_sections
 from pvegen.pve import datacenter as known
 from pvegen.pve.calendar_event import find_invalid_part
@@ -40,11 +41,13 @@ _NAMES = {
 def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:
     """Return the [datacenter] table for the lines of datacenter.cfg."""
     found = ImportedTable({}, [])
-    keys = {(option.name, option.part): key for key, option in known.OPTIONS.items()}
+    keys = {(option.name, option.part): key for key, option in known.OPTIONS.items() if key not in Datacenter.OPTIONS}
     for line in lines:
         name, _, text = (part.strip() for part in line.partition(":"))
         if not is_harmless("datacenter.cfg", name, text):
             found.left.append(import_message("hidden", option=name.partition(" ")[0]))
+            continue
+        if import_declared_option(found, "datacenter", name, text):
             continue
         if name == "description":
             text = "\n".join(other.partition(": ")[2] for other in lines if other.startswith("description:"))
@@ -100,7 +103,9 @@ def _import_backup_job(job: _Job, number: int, names: Mapping[str, str]) -> Impo
         return None
     found = ImportedTable({"id": job.id or f"job{number}", **schedule}, [])
     for option, text in job.options:
-        if option != "schedule" and (option, text) not in (("all", "1"), ("enabled", "1")):
+        if option == "schedule" or (option, text) in (("all", "1"), ("enabled", "1")):
+            continue
+        if not import_declared_option(found, "backup", option, text):
             import_option(found, Backup.KEYS, names, option, text)
     return found
 

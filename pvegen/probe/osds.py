@@ -1,9 +1,9 @@
-"""Imports a node's OSDs into `ceph_disks`, and names in comments how a new OSD on the same disk would differ."""
+"""Imports a node's OSDs into `ceph_disks` and `[[node.osd]]`, with comments on what a new OSD would lack."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.describe.model.kinds_cluster import CEPH_DISK
@@ -23,16 +23,18 @@ class _Volume(NamedTuple):
     device_class: str
 
 
-def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[list[str], list[str]]:
-    """Returns the node's `ceph_disks` and the comments on them. CEPH has the node's Ceph facts by their first word."""
+def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[dict[str, Any], list[str]]:
+    """Returns the node's keys for its OSDs, and comments. CEPH has its Ceph facts by their first word."""
     volumes = [_Volume(*words) for line in ceph.get("volume", ()) if len(words := line.split()) == len(_Volume._fields)]
     # Older probes printed only "disk".
     disks = list(ceph.get("disk", ()))
     comments = []
+    settings: dict[str, dict[str, Any]] = {}
     for partition in ceph.get("partition", ()):
         disks.append(find_whole_disk(facts, partition))
         comments.append(import_message("osd_of_ceph_disk", node=facts.node, device=partition))
     hosts = {words[0]: words[1] for line in ceph.get("osd-host", ()) if len(words := line.split()) == 2}
+    classes = {words[0]: words[1] for line in ceph.get("osd-class", ()) if len(words := line.split()) == 2}
     for volume in volumes:
         if owner := find_other_member(facts, hosts.get(volume.osd, "")):
             comments.append(import_message("osd_of_other_node", node=facts.node, owner=owner, **volume._asdict()))
@@ -41,9 +43,22 @@ def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[list[str], li
         comments += [import_message(key, node=facts.node, **volume._asdict()) for key in differences]
         if {"osd_auxiliary", "osd_in_group"}.isdisjoint(differences):
             disks.append(volume.device)
+            settings[volume.device] = _get_settings(volume, classes)
     usable = {disk: is_valid_for_value_type(CEPH_DISK, disk) for disk in disks}
     comments += [import_message("osd_unstable", node=facts.node, device=disk) for disk in usable if not usable[disk]]
-    return [disk for disk in usable if usable[disk]], comments
+    keys = {
+        "ceph_disks": [disk for disk in usable if usable[disk] and not settings.get(disk)],
+        "osd": [{"dev": disk, **settings[disk]} for disk in usable if usable[disk] and settings.get(disk)],
+    }
+    return {key: value for key, value in keys.items() if value}, comments
+
+
+def _get_settings(volume: _Volume, classes: dict[str, str]) -> dict[str, Any]:
+    """Returns the settings that were chosen for an OSD. Its class may have changed since, which CLASSES shows."""
+    settings: dict[str, Any] = {}
+    if volume.device_class not in ("-", "None"):
+        settings["crush_device_class"] = classes.get(volume.osd, volume.device_class)
+    return settings | ({"encrypted": True} if volume.encrypted == "1" else {})
 
 
 def _list_differences(volume: _Volume, volumes: list[_Volume]) -> Iterator[str]:
@@ -56,7 +71,3 @@ def _list_differences(volume: _Volume, volumes: list[_Volume]) -> Iterator[str]:
         yield "osd_in_group"
     elif any(one.device == volume.device and one.osd != volume.osd for one in volumes):
         yield "osd_shares_disk"
-    if volume.encrypted == "1":
-        yield "osd_encrypted"
-    if volume.device_class not in ("-", "None"):
-        yield "osd_class"

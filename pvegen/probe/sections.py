@@ -86,6 +86,6 @@ def convert_to_toml_value(kind: Kind | ListOf | MapOf | type, text: str) -> Any:
     base = kind.base if isinstance(kind, Kind) else ""
     if "boolean" in base and text.lower() in _SWITCH:
         return _SWITCH[text.lower()]
-    if base == "integer" and text.isascii() and text.isdecimal():
+    if base == "integer" and re.fullmatch("-?[0-9]{1,18}", text):
         return int(text)
     return unquote(text) if isinstance(kind, Kind) and kind.free else text

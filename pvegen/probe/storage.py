@@ -6,7 +6,8 @@ import re
 from collections.abc import Sequence
 
 from pvegen.describe.model.storage import Storage
-from pvegen.probe.sections import ImportedTable, import_option, parse_config_sections
+from pvegen.probe.options import import_declared_option
+from pvegen.probe.sections import ImportedTable, Section, import_option, parse_config_sections
 from pvegen.pve import storage as known
 from pvegen.targets import Target
 
@@ -30,13 +31,23 @@ def import_storages(lines: Sequence[str], target: Target) -> tuple[list[Imported
         for option, text in section.options:
             # Redundant slashes do not change a path.
             value = re.sub(r"/+", "/", text).rstrip("/") or "/" if option in ("path", "export") else text
-            # The default mount point is omitted.
-            if section.type in ("dir", "btrfs") or (option, value) != ("path", f"/mnt/pve/{section.id}"):
+            if (option, value) == _get_default_mount_point(section):
+                continue
+            if (section.type, option) == ("pbs", "encryption-key"):
+                one.table["encrypt"] = True
+            elif not import_declared_option(one, "storage", option, value):
                 import_option(one, Storage.KEYS, names, option, value)
         if section.id in known.OWN and one.table.pop("path", "") and _is_installer_default_storage(one):
             continue
         found.append(one)
     return found, others
+
+
+def _get_default_mount_point(section: Section) -> tuple[str, str] | None:
+    """Return the option and the value that Proxmox VE itself adds to a new storage of this type."""
+    if section.type == "zfspool":
+        return "mountpoint", f"/{dict(section.options).get('pool')}"
+    return None if section.type in ("dir", "btrfs") else ("path", f"/mnt/pve/{section.id}")
 
 
 def _is_installer_default_storage(one: ImportedTable) -> bool:

@@ -8,6 +8,8 @@ from __future__ import annotations
 import re
 from typing import Any, NamedTuple
 
+from pvegen.pve.options import list_keys_of_type, load_options
+
 
 class Realm(NamedTuple):
     """The settings that one type of authentication realm, such as LDAP, supports.
@@ -29,10 +31,10 @@ class Realm(NamedTuple):
 _SERVERS = {"server2": "4.0", "port": "4.0", "mode": "4.0", "verify": "5.1", "bind_dn": "6.2", "filter": "6.2",
             "case_sensitive": "6.3", "sync_time": "8.0", "sync_scope": "8.0", "sync_removes": "8.0"}  # fmt: skip
 
-REALMS: dict[str, Realm] = {
+_REALMS: dict[str, Realm] = {
     "pam": Realm("4.0", (), (), {}),
     "pve": Realm("4.0", (), (), {}),
-    "ad": Realm("4.0", ("domain", "server1"), (), _SERVERS, "bind_dn"),
+    "ad": Realm("4.0", ("domain", "server1"), (), _SERVERS | {"base_dn": "6.2", "user_attr": "6.2"}, "bind_dn"),
     "ldap": Realm("4.0", ("base_dn", "user_attr", "server1"), (), _SERVERS | {"bind_dn": "4.0"}, "bind_dn"),
     "openid": Realm(
         "7.0",
@@ -40,6 +42,10 @@ REALMS: dict[str, Realm] = {
         ("username_claim",),
         {"username_claim": "7.0", "autocreate": "7.0", "scopes": "7.2", "groups_claim": "8.4"},
     ),
+}
+REALMS = {
+    name: kind._replace(takes=kind.takes | list_keys_of_type("realm", name) | list_keys_of_type("sync", name))
+    for name, kind in _REALMS.items()
 }
 
 # The version that introduced `mode`. Earlier versions use `secure`: 1 for ldaps, 0 for ldap.
@@ -52,7 +58,7 @@ CASE_SINCE = "8.4"
 NESTED_SINCE = "8.1"
 
 # The keys that configure a separate sync job.
-SYNC = ("sync_time", "sync_scope", "sync_removes")
+SYNC = ("sync_time", "sync_scope", "sync_removes", *load_options()["sync"])
 
 # The keys that Proxmox VE spells with a hyphen. It uses the underscore for all others.
 HYPHENS = {"issuer_url", "client_id", "username_claim", "groups_claim", "case_sensitive"}
@@ -173,4 +179,6 @@ def get_acl_path_versions(path: str) -> tuple[str, str]:
 
 def to_realm_option_name(key: str) -> str:
     """Return Proxmox VE's option name for a key of `[[realm]]`."""
+    if option := load_options()["realm"].get(key):
+        return option.name
     return key.replace("_", "-") if key in HYPHENS else key

@@ -9,6 +9,7 @@ from functools import cache
 from typing import Any
 
 from pvegen.cache import parse_toml_cached
+from pvegen.pve.options import FILES, load_options
 
 HIDDEN = "<hidden>"
 """The text that replaces a value that is not harmless. No form matches it."""
@@ -16,9 +17,15 @@ HIDDEN = "<hidden>"
 
 @cache
 def load_declaration() -> dict[str, Any]:
-    """Return the content of harmless.toml."""
+    """Return the content of harmless.toml, completed by the options that options.toml declares."""
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "harmless.toml"), "rb") as file:
-        return parse_toml_cached("harmless", file.read())
+        declaration = parse_toml_cached("harmless", file.read())
+    for kind, options in load_options().items():
+        for option in options.values():
+            names = declaration["files"][FILES[kind]].setdefault(option.harmless, [])
+            if option.name not in names:
+                names.append(option.name)
+    return declaration
 
 
 @cache

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
+from pvegen.pve.options import list_fixed_keys, list_keys_of_type, load_options
 from pvegen.pve.versions import parse_version, target_lacks_feature
 
 
@@ -39,7 +40,7 @@ class StorageType(NamedTuple):
 _FILES = ("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import")
 _DISKS = ("images", "rootdir")
 
-TYPES: dict[str, StorageType] = {
+_TYPES: dict[str, StorageType] = {
     "dir": StorageType(
         "4.0", ("path",), ("path",), {"is_mountpoint": "4.0", "shared": "4.0"}, _DISKS, (*_FILES, "none")
     ),
@@ -97,7 +98,7 @@ TYPES: dict[str, StorageType] = {
         "5.3",
         (),
         (),
-        {"monhost": "5.3", "username": "5.3", "keyring": "5.3", "subdir": "5.3", "fuse": "5.3", "fs_name": "7.1"},
+        dict.fromkeys(("monhost", "username", "keyring", "subdir", "fuse", "options"), "5.3") | {"fs_name": "7.1"},
         ("backup",),
         ("backup", "iso", "vztmpl", "snippets", "import"),
         ("mount.ceph", {"dpkg": "ceph-common", "rpm": "ceph-common"}),
@@ -107,12 +108,18 @@ TYPES: dict[str, StorageType] = {
         "6.2",
         ("server", "datastore", "username"),
         ("server", "datastore"),
-        {"fingerprint": "6.2", "port": "6.3", "namespace": "7.3"},
+        {"fingerprint": "6.2", "port": "6.3", "namespace": "7.3", "encrypt": "6.3"},
         ("backup",),
         ("backup", "none"),
         ("proxmox-backup-client", {"dpkg": "proxmox-backup-client", "rpm": "proxmox-backup-client"}),
         "username",
     ),
+}
+TYPES = {
+    name: kind._replace(
+        takes=kind.takes | list_keys_of_type("storage", name), fixed=(*kind.fixed, *list_fixed_keys("storage", name))
+    )
+    for name, kind in _TYPES.items()
 }
 
 # Content types that were added later, with the version that introduced each.
@@ -151,6 +158,8 @@ _INSTALLED = ("backup", "iso", "vztmpl")
 
 def to_storage_option_name(key: str) -> str:
     """Return Proxmox VE's option name for a key of `[[storage]]`."""
+    if option := load_options()["storage"].get(key):
+        return option.name
     return key if key in ("is_mountpoint",) else key.replace("_", "-")
 
 

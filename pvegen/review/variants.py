@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf
+from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf, is_valid_for_value_type
 from pvegen.targets import Target, validation
 
 # How many characters of an example are changed, one at a time, to find another valid value.
@@ -31,7 +31,10 @@ class Leaf(NamedTuple):
 
 
 def list_leaf_keys(table: Table, path: Path = ()) -> Iterator[Leaf]:
-    """Yields every TOML key of a cluster description that takes a plain value, including unset keys."""
+    """Yields every TOML key of a cluster description that takes a plain value, including unset keys.
+
+    Unset options of options.toml are left out: they are many, and none of them has a default that reaches a script.
+    """
     for name, key in table.KEYS.items():
         value = getattr(table, name)
         if key.many:
@@ -39,7 +42,7 @@ def list_leaf_keys(table: Table, path: Path = ()) -> Iterator[Leaf]:
                 yield from list_leaf_keys(item, (*path, name, number))
         elif isinstance(key.kind, type):
             yield from list_leaf_keys(value or key.kind(), (*path, name))
-        else:
+        elif value is not None or name not in table.OPTIONS:
             yield Leaf((*path, name), key, value)
 
 
@@ -80,7 +83,8 @@ def _pick_alternative_value(kind: Kind, value: Any, example: Any, quoted: list[s
     if kind.base == "integer":
         low, high = kind.schema["minimum"], kind.schema["maximum"]
         near = low if value is None else value + 1 if value < high else value - 1
-        return near if low <= near <= high and near != value else None
+        candidates = (near, example) if low <= near <= high else ()
+        return next((one for one in candidates if one != value and is_valid_for_value_type(kind, one)), None)
     if kind.schema.get("enum"):
         return next((word for word in kind.schema["enum"] if word != value), None)
     if isinstance(value, ipaddress.IPv4Interface | ipaddress.IPv6Interface):

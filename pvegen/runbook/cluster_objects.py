@@ -27,7 +27,10 @@ def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
     if steps.get("firewall", {}).get("enable"):
         yield "confirm", f"sh {script.node}.sh confirm", ""
     access = steps.get("access", {"secrets": [], "users": [], "tokens": []})
-    names = [f"storage/{one['id']}" for one in steps.get("storage", {"storages": []})["storages"] if one["secret"]]
+    storages = steps.get("storage", {"storages": []})["storages"]
+    for name in (one["id"] for one in storages if one["encrypt"]):
+        yield "storage_key", f"sh {script.node}.sh secret storage-key/{name} --data-file {name}.key", name
+    names = [f"storage/{one['id']}" for one in storages if one["secret"]]
     names += access["secrets"]
     names += [f"user/{one['name']}" for one in access["users"] if one["secret"] == "needed"]
     things = [thing for values in steps.values() for thing in values.get("things", ())]

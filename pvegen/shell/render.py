@@ -19,6 +19,7 @@ from pvegen.describe.model.description import Limits
 from pvegen.plan import Script, Step, site_steps
 from pvegen.plan.script import NO_NETWORK
 from pvegen.pve.harmless import format_harmless_options, load_declaration
+from pvegen.pve.options import list_options_that_keep_volumes
 from pvegen.pve.units import NEEDED_UNITS
 from pvegen.shell import awk, quote, site_code, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
@@ -64,7 +65,13 @@ _OPTIONS = {
     "token_file": (("has_object_secrets",), "option_token_file"),
     "cert_file": (("has_custom_certificate",), "option_cert_file"),
     "key_file": (("has_custom_certificate",), "option_key_file"),
-    "data_file": (("has_acme_plugins",), "option_data_file"),
+    "data_file": (
+        (
+            "has_storage_keys",
+            "has_acme_plugins",
+        ),
+        "option_data_file",
+    ),
     "secret": (("secrets",), "option_secret"),
 }
 
@@ -153,6 +160,7 @@ class Renderer:
             "t": self.messages.format_plain_message,
             "v": quote.mark_for_variable_expansion,
             "awk": awk.quote_awk_program,
+            "safe_storage_options": " ".join(list_options_that_keep_volumes()),
             "harmless_options": "\n".join(format_harmless_options(load_declaration()["files"])),
         }
         environment.filters |= {

@@ -70,6 +70,22 @@ list_osd_map() {
         }'
 }
 
+# list_pool_tuning: prints "pg_num=N pg_num_min=N target_size_bytes=N target_size_ratio=N NAME" for each pool; 0 means
+# unset. While Ceph splits or merges placement groups, pg_num is the number that it aims at (pg_pool_t in osd_types.cc).
+list_pool_tuning() {
+    ask_ceph osd dump | awk -v quote="'" '
+        function get_setting(key) { return key "=" (key in setting ? setting[key] : 0) }
+        $1 == "pool" && match($0, quote " (replicated|erasure) ") {
+            name = substr($0, index($0, quote) + 1, RSTART - index($0, quote) - 1)
+            $0 = substr($0, RSTART + 2)
+            split("", setting)
+            for (i = 2; i < NF; i++) setting[$i] = $(i + 1)
+            if ("pg_num_target" in setting) setting["pg_num"] = setting["pg_num_target"]
+            print get_setting("pg_num"), get_setting("pg_num_min"), get_setting("target_size_bytes"),
+                get_setting("target_size_ratio"), name
+        }'
+}
+
 # list_osd_tree df|'': prints "ID HOST CLASS up|down in|out ROOT SIZE USED" for each OSD below a host. An OSD without a
 # weight counts as out. SIZE and USED are in KiB; they need "df" and an active manager.
 list_osd_tree() {

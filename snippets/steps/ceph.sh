@@ -7,6 +7,9 @@ step_ceph() {
     need {{ check("ceph.address", network=network) }} {{ m("ceph.address_do") }} has_address_in {{ network }}
 {% endfor %}
     made_by {{ maker }}
+{% if size or min_size %}
+    ceph_size={{ size }} ceph_min_size={{ min_size }}
+{% endif %}
     want_ceph {{ network }}{{ " " | sh if cluster_network }}{{ cluster_network if cluster_network else "" | sh }}
 {% if (daemons or disks) and node != maker %}
     # Each node creates its own daemons and OSDs.
@@ -19,7 +22,17 @@ step_ceph() {
     want_ceph_daemon {{ daemon }}
 {% endfor %}
 {% for disk in disks %}
+{% if disk in osds %}
+    want_ceph_disk {{ [disk] + osds[disk].options }}
+{% if osds[disk].crush_device_class %}
+    expect_osd_class {{ disk }} {{ osds[disk].crush_device_class }}
+{% endif %}
+{% if osds[disk].encrypted %}
+    expect_osd_encryption {{ disk }} {{ osds[disk].encrypted }}
+{% endif %}
+{% else %}
     want_ceph_disk {{ disk }}
+{% endif %}
 {% endfor %}
 {% if "mds" in daemons %}
     want_ceph_mds

@@ -25,12 +25,18 @@ step_storage() {
     fi
 {% endfor %}
 {% for storage in storages %}
+{% if storage.encrypt %}
+    want_storage_key {{ storage.id }}
+{% endif %}
 {% if storage.cephfs %}
     want_cephfs_storage {{ storage.cephfs }} {{ storage.id }} \
 {% else %}
     {{ ("want_secret_storage" if storage.secret else "want_storage") | sh }} {{ storage.type }} {{ storage.id }}{{ " " | sh if storage.fixed }}{{ storage.fixed }} \
 {% endif %}
         --{{ " " | sh if storage.words }}{{ storage.words }}
+{% if storage.encrypt %}
+    want_no_pending_key {{ storage.id }}
+{% endif %}
 {% endfor %}
 {% if pool_storages %}
     # The nodes add these storages in their step "disks".

@@ -18,8 +18,11 @@ from scripts.disks_support import format_pool_table
 
 from pvegen import __version__, catalogue, targets
 from pvegen.describe.derivation.views import View, derive_cluster_settings
+from pvegen.describe.model.access import Realm
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.jobs import Backup, Datacenter
+from pvegen.describe.model.storage import Storage
 from pvegen.report.changes import DiffReport, format_diff_markdown, format_diff_text
 from pvegen.review import variants as vary
 from pvegen.review.baseline import Baseline
@@ -42,6 +45,13 @@ WITH_POOLS = (
 WITH_CEPH = workstation.describe_small_cluster(target="pve-9") + (
     '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1", "pve2"]\nmetadata_servers = ["pve1"]\n[[ceph.fs]]\nname = "files"\n'
     '[[ceph.pool]]\nname = "fast"\nsize = 3\nmin_size = 2\npg_autoscale_mode = "warn"\ndevice_class = "ssd"\n'
+    '[[node.osd]]\ndev = "/dev/disk/by-id/ata-one"\n'
+)
+WITH_OPTIONS = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + (
+    '[datacenter]\ntag_style_shape = "full"\n[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "example.org"\n'
+    'server1 = "10.0.0.9"\nsslversion = "tlsv1_3"\n[[backup]]\nid = "job"\nstorage = "pbs"\ntime = "02:00"\nionice = 8\n'
+    '[[storage]]\nid = "pbs"\ntype = "pbs"\nserver = "10.0.0.9"\ndatastore = "main"\nusername = "pve@pbs"\n'
+    "encrypt = true\nmax_protected_backups = 9\n"
 )
 WITH_ACME = (
     workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
@@ -134,8 +144,9 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
         workstation.load_view_from_text(WITH_POOLS, tmp_path), only=("Zfs", "LvmThin", "Directory")
     )
     seen |= check_changed_keys_are_reported(
-        workstation.load_view_from_text(WITH_CEPH, tmp_path), only=("CephPool", "CephFs")
+        workstation.load_view_from_text(WITH_CEPH, tmp_path), only=("CephPool", "CephFs", "Osd")
     )
+    seen |= check_changed_keys_are_reported(workstation.load_view_from_text(WITH_OPTIONS, tmp_path), own=True)
     seen |= check_changed_keys_are_reported(
         workstation.load_view_from_text(WITH_ACME, tmp_path), only=("AcmeAccount", "NodeAcme", "AcmeDomain")
     )
@@ -145,7 +156,10 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in list_model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}
     one_value = {("SdnDns", "type"), ("SdnZone", "dhcp")}
-    assert list_model_keys() - seen - gone - one_value == {("Description", "format")}
+    # These are all handled alike, so one key of each table stands for the others.
+    declared = {(table.__name__, name) for table in (Storage, Realm, Backup, Datacenter) for name in table.OPTIONS}
+    assert {table for table, _ in seen & declared} == {table for table, _ in declared}
+    assert list_model_keys() - seen - gone - one_value - declared == {("Description", "format")}
 
 
 def test_every_risk_has_a_message_and_every_step_has_metadata() -> None:

@@ -36,7 +36,7 @@ CREDENTIALS = {
 _FREE_KINDS = ("text", "line", "word", "pattern")
 _OTHER_FILES = {
     "datacenter.cfg": "#HARMLESSnotes\nkeyboard: de\nhttp_proxy: http://me:PLANTEDproxy/x@10.0.0.3:3128\n"
-    "webauthn: rp=PLANTEDwebauthn\nfuture: PLANTEDdatacenter\n",
+    "webauthn: rp=HARMLESSwebauthn\nfuture: PLANTEDdatacenter\n",
     "user.cfg": "user:root@pam:1:0:::::x!PLANTEDroot:\n"
     "user:anna@pve:1:0:HARMLESSfirst:HARMLESSlast:anna@example.org:HARMLESSuser:PLANTEDkeys:\n"
     "token:anna@pve!ci:0:1:HARMLESStoken:\ngroup:admins:anna@pve:HARMLESSgroup:\npool:web:HARMLESSpool:::\n",

@@ -30,7 +30,7 @@ def decode_arguments(has: list[str]) -> dict[str, str]:
     """Returns a step's KEY=VALUE arguments as PVE's commands receive them for a new object, with text decoded."""
     from pve.sections import decode_text
 
-    return {name.rstrip("+?"): decode_text(value) for name, _, value in (word.partition("=") for word in has)}
+    return {name.rstrip("+?:"): decode_text(value) for name, _, value in (word.partition("=") for word in has)}
 
 
 def load_view(text: str) -> Any:

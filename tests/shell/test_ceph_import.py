@@ -80,7 +80,7 @@ def test_pool_settings_file_systems_and_metadata_servers_are_described(tmp_path:
     table = tomllib.loads(text)["ceph"]
     assert (table["pools"], table["metadata_servers"]) == (["guests", "spread"], ["pve1"])
     assert table["pool"] == [
-        {"name": "fast", "size": 3, "min_size": 2, "pg_autoscale_mode": "warn", "device_class": "hdd"},
+        {"name": "fast", "size": 3, "min_size": 2, "pg_autoscale_mode": "warn", "device_class": "hdd", "pg_num": 8},
         {"name": "files_metadata", "size": 4, "min_size": 2, "pg_autoscale_mode": "on"},
     ]
     assert table["fs"] == [{"name": "files"}, {"name": "other"}]

@@ -124,10 +124,10 @@ def test_unreadable_guest_configurations_are_refused(pve: Path) -> None:
 
 
 def test_diff_and_scripts_agree_on_the_keys_that_are_always_safe(pve: Path) -> None:
-    keys = [key for key in Storage.KEYS if key not in ("id", "type", "keyring", *KEEP)]
+    keys = [key for key in Storage.KEYS if key not in ("id", "type", "keyring", "encrypt", *KEEP)]
     refusals = list_refusals(pve, "ceph", " ".join(f"{to_storage_option_name(key)}=other" for key in keys))
     accepted = {key for key in keys if not any(f" {to_storage_option_name(key)} of " in one for one in refusals)}
-    assert accepted == set(SAFE_KEYS) - {"keyring", *KEEP}
+    assert accepted == set(SAFE_KEYS) - {"keyring", "encrypt", *KEEP}
 
 
 @pytest.mark.parametrize(

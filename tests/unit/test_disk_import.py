@@ -19,6 +19,7 @@ POOL = [
     "ceph pool-settings guests 3 2 on 0",
     "ceph rule 0 r take default chooseleaf_firstn 0 host emit",
 ]
+ENCRYPTED_OSD = f"ceph volume block 0 {B} ceph-1 1 fast"
 # Each name maps to the facts, and to the words that a comment must contain.
 UNDESCRIBABLE = {
     "other data": ([f"disk device /dev/sdb crypto_LUKS {B} /dev/sdb"], [B, "crypto_LUKS"]),
@@ -30,8 +31,6 @@ UNDESCRIBABLE = {
     "db device": ([*CEPH, OSD, f"ceph volume db 0 {A} ceph-2 0 -"], ["osd.0", "db", A]),
     "two osds": ([*CEPH, OSD, f"ceph volume block 1 {B} ceph-1 0 -"], ["osd.1", B]),
     "system group": ([*CEPH, f"ceph volume block 0 {B}-part3 pve 0 -"], ["osd.0", "pve"]),
-    "encrypted": ([*CEPH, f"ceph volume block 0 {B} ceph-1 1 -"], ["osd.0", "encrypted"]),
-    "device class": ([*CEPH, f"ceph volume block 0 {B} ceph-1 0 fast"], ["osd.0", "fast"]),
     "unstable name": ([*CEPH, OSD, "ceph volume block 1 /dev/vdb ceph-2 0 -"], ["/dev/vdb"]),
     "ceph-disk": ([*CEPH, f"ceph partition {B}-part1"], [B, "ceph-disk"]),
     "ceph option": ([*CEPH, "ceph option osd_memory_target"], ["osd_memory_target"]),
@@ -74,12 +73,21 @@ def test_only_the_data_disks_of_osds_are_described(name: str, disks: list[str] |
     assert node.get("ceph_disks") == disks
 
 
+def test_an_osd_with_settings_is_described_with_its_present_class() -> None:
+    node = tomllib.loads(import_and_validate(extend_facts(*CEPH, ENCRYPTED_OSD, "ceph osd-class 0 nvme")))["node"][0]
+    assert (node.get("ceph_disks"), node["osd"]) == (
+        None,
+        [{"dev": B, "crush_device_class": "nvme", "encrypted": True}],
+    )
+
+
 @pytest.mark.parametrize("seed", range(15))
 def test_any_mixture_of_these_facts_builds(seed: int) -> None:
     chance = random.Random(seed)
     lines = {line for facts, _ in UNDESCRIBABLE.values() for line in facts}
     lines |= {f"disk lvmthin thin thin {B}", f"disk directory local btrfs {A}-part1", "ceph fs f f_metadata f_data"}
     lines |= {"ceph mds a", "ceph cluster none", "ceph pool a/b", "ceph pool-settings guests 1 2 x 9", "disk arc 1"}
+    lines |= {ENCRYPTED_OSD}
     facts = extend_facts(*chance.sample(sorted(lines), chance.randrange(len(lines))))
     import_and_validate(facts)
 

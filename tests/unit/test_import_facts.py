@@ -406,7 +406,7 @@ VZDUMP_OPTIONS = "--all 1 --mode snapshot --compress lzo --storage local --prune
         (f"5 7 * * 6 root vzdump 101 100 {VZDUMP_OPTIONS[8:]}", {"time": "07:05", "days": ["sat"], "guests": [101, 100]}, ""),
         (f"0 21 * * 1-5 root vzdump {VZDUMP_OPTIONS}", {"time": "21:00", "days": ["mon", "tue", "wed", "thu", "fri"]}, ""),
         (f"0 21 * * * root vzdump {VZDUMP_OPTIONS.replace('prune-backups keep-last=3', 'maxfiles 3')}", {"time": "21:00"}, ""),
-        (f"0 21 * * * root vzdump {VZDUMP_OPTIONS} --bwlimit 9000", {"time": "21:00"}, "bwlimit 9000"),
+        (f"0 21 * * * root vzdump {VZDUMP_OPTIONS} --stop 1", {"time": "21:00"}, "stop 1"),
         (f"0 21 * * * root vzdump {VZDUMP_OPTIONS} --exclude '9'", {"time": "21:00"}, "exclude = [9]: 9 is out of range for exclude."),
         # No key can express these schedules.
         (f"0 21 * * 5-1 root vzdump {VZDUMP_OPTIONS}", None, "Left unchanged: vzdump: 5-1 21:00"),

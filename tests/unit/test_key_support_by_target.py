@@ -17,7 +17,7 @@ import pytest
 from pvegen import targets
 from pvegen.describe.load import load_description_text
 from pvegen.describe.model.acme import AcmeDomain, NodeAcme
-from pvegen.describe.model.ceph import Ceph, CephFs, CephPool
+from pvegen.describe.model.ceph import Ceph, CephFs, CephPool, Osd
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.disks import Directory, LvmThin, Zfs
@@ -59,7 +59,8 @@ def supports_vlan_aware(system: Target) -> bool:
 
 
 CEPH = "\n".join([
-    f"ceph_disks = {Node.KEYS['ceph_disks'].example}", f"[ceph] {HERE}", 'network = "10.0.0.0/24"',
+    f"ceph_disks = {Node.KEYS['ceph_disks'].example}",
+    "[[node.osd]]", *(f"{name} = {key.example}" for name, key in Osd.KEYS.items()), f"[ceph] {HERE}", 'network = "10.0.0.0/24"',
     'cluster_network = "10.8.0.0/24"', 'monitors = ["pve1"]', 'managers = ["pve1", "pve2"]', 'pools = ["guests"]',
     'metadata_servers = ["pve1"]', "[[ceph.fs]]", 'name = "cephfs"',
     "[[ceph.pool]]", *(f"{name} = {key.example}" for name, key in CephPool.KEYS.items()),
@@ -114,7 +115,7 @@ TARGET_DEPENDENT = {
     },
     **{
         key: [KeyCase('joins = "pve1"', CEPH, "PVE841", lambda one: not target_lacks_feature(one, CEPH_MADE_SINCE))]
-        for key in ("node.ceph_disks", *(f"{kind.__name__.lower()}.{name}" for kind in (Ceph, CephPool, CephFs) for name, key in kind.KEYS.items() if not key.many))
+        for key in ("node.ceph_disks", *(f"{kind.__name__.lower()}.{name}" for kind in (Ceph, CephPool, CephFs, Osd) for name, key in kind.KEYS.items() if not key.many))
     },
     **{
         f"{kind.__name__.lower()}.{name}": [

@@ -8,6 +8,7 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.local_pools import find_pool_storages
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.access import Acl, Pool, Realm, User
+from pvegen.describe.model.kinds_cluster import NEVER
 from pvegen.diagnostic import LineReference
 from pvegen.pve import access as known
 from pvegen.pve.versions import get_version_range, parse_version
@@ -139,7 +140,7 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
     """Check a user's realm and groups. Proxmox VE accepts an unknown realm but may then fail to delete the user."""
     if not context.is_valid((*here, "name")):
         return
-    if user.name == "root@pam" and (user.groups or user.enable is False or user.expire):
+    if user.name == "root@pam" and (user.groups or user.enable is False or user.expire not in (None, NEVER)):
         context.report("PVE634", (*here, "name"))
     realm = user.name.rpartition("@")[2]
     if realm not in _list_known_realms(context) and context.is_valid(("realm",)):

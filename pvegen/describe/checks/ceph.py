@@ -5,8 +5,9 @@ from __future__ import annotations
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.storage import check_node_is_described
 from pvegen.describe.document.source import Path
-from pvegen.pve.storage import CEPH_COPIES, CEPH_MANAGER_POOL, SEVERAL_CEPHFS_SINCE
+from pvegen.describe.model.ceph import Ceph, CephPool
 from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
+from pvegen.pve.storage import CEPH_MANAGER_POOL, SEVERAL_CEPHFS_SINCE
 
 
 def check_ceph(context: CheckContext) -> None:
@@ -15,6 +16,7 @@ def check_ceph(context: CheckContext) -> None:
     here: Path = ("ceph",)
     stated = ceph.list_explicit_keys()
     disks: list[Path] = [(*node.path, "ceph_disks") for node in context.view.nodes if node.node.ceph_disks]
+    disks += [(*node.path, "osd", 0) for node in context.view.nodes if node.node.osd]
     if not stated and not disks:
         return
     place = here if stated else disks[0]
@@ -34,6 +36,7 @@ def check_ceph(context: CheckContext) -> None:
         context.report("PVE930", (*here, "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
     _check_pool_names(context)
     _check_pool_sizes(context)
+    _check_placement_groups(context)
     _check_file_systems(context)
     if not missing:
         _check_nodes_with_disks(context)
@@ -58,19 +61,31 @@ def _check_pool_names(context: CheckContext) -> None:
 
 def _check_pool_sizes(context: CheckContext) -> None:
     """Report a min_size above size, and warn about sizes that risk data or availability."""
-    for number, pool in enumerate(context.description.ceph.pool):
-        size_path, min_size_path = ("ceph", "pool", number, "size"), ("ceph", "pool", number, "min_size")
-        if not context.is_valid(size_path, min_size_path):
+    ceph = context.description.ceph
+    tables: list[tuple[Path, str, Ceph | CephPool]] = [(("ceph",), "(default)", ceph)]
+    tables += [(("ceph", "pool", number), pool.name, pool) for number, pool in enumerate(ceph.pool)]
+    usual_size, usual_min_size = ceph.get_new_pool_sizes()
+    for here, name, table in tables:
+        size_path, min_size_path = (*here, "size"), (*here, "min_size")
+        if not context.is_valid(size_path, min_size_path, ("ceph", "size"), ("ceph", "min_size")):
             continue
-        size = pool.size or CEPH_COPIES
-        if pool.min_size and pool.min_size > size:
-            context.report("PVE875", min_size_path, min_size=pool.min_size, size=size)
-        elif pool.min_size == 1:
-            context.report("PVE933", min_size_path, pool=pool.name)
-        elif size == 2:
-            context.report("PVE934", size_path, pool=pool.name)
-        elif pool.min_size == size:
-            context.report("PVE935", min_size_path, pool=pool.name, size=size)
+        size = table.size or usual_size
+        if table.min_size and table.min_size > size:
+            context.report("PVE875", min_size_path, min_size=table.min_size, size=size)
+        elif table.size and not table.min_size and usual_min_size > size:
+            context.report("PVE875", size_path, min_size=usual_min_size, size=size)
+        elif table.min_size == 1:
+            context.report("PVE933", min_size_path, pool=name)
+        elif table.size == 2:
+            context.report("PVE934", size_path, pool=name)
+        elif table.min_size == size:
+            context.report("PVE935", min_size_path, pool=name, size=size)
+
+
+def _check_placement_groups(context: CheckContext) -> None:
+    for number, pool in enumerate(context.description.ceph.pool):
+        if pool.pg_num and pool.pg_num < (pool.pg_num_min or 0):
+            context.report("PVE646", ("ceph", "pool", number, "pg_num"), pg_num=pool.pg_num)
 
 
 def _check_nodes_with_disks(context: CheckContext) -> None:
@@ -78,14 +93,15 @@ def _check_nodes_with_disks(context: CheckContext) -> None:
     ceph, nodes = context.description.ceph, context.view.nodes
     if not nodes or not all(context.is_valid((*node.path, "ceph_disks")) for node in nodes):
         return
-    copies: dict[Path, int] = {("ceph", "pools"): CEPH_COPIES} if ceph.pools else {}
+    usual, _ = ceph.get_new_pool_sizes()
+    copies: dict[Path, int] = {("ceph", "pools"): usual} if ceph.pools else {}
     for number, pool in enumerate(ceph.pool):
         if context.is_valid(("ceph", "pool", number, "size")):
-            copies["ceph", "pool", number, "size" if pool.size else "name"] = pool.size or CEPH_COPIES
+            copies["ceph", "pool", number, "size" if pool.size else "name"] = pool.size or usual
     for number, fs in enumerate(ceph.fs):
         if not set(fs.list_pool_names()) <= {pool.name for pool in ceph.pool}:
-            copies["ceph", "fs", number, "name"] = CEPH_COPIES
-    count = sum(bool(node.node.ceph_disks) for node in nodes)
+            copies["ceph", "fs", number, "name"] = usual
+    count = sum(bool(node.node.osd_disks) for node in nodes)
     for path, needed in copies.items():
         if count < needed and context.is_valid(path):
             context.report("PVE931", path, copies=needed, count=count)

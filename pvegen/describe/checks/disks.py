@@ -88,6 +88,9 @@ def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPoo
     named: dict[Path, str] = {}
     if context.is_valid((*node.path, "ceph_disks")):
         named = {(*node.path, "ceph_disks", number): disk for number, disk in enumerate(node.node.ceph_disks)}
+    for number, osd in enumerate(node.node.osd):
+        if context.is_valid((*node.path, "osd", number, "dev")):
+            named[*node.path, "osd", number, "dev"] = osd.dev
     for path, disk in (named | _list_valid_disks(context, pools)).items():
         identity = disks.identify_disk(disk)
         visible = (use for use in uses if use.node == node.name or identity.is_unique)

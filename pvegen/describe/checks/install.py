@@ -17,7 +17,7 @@ from pvegen.describe.derivation.installation import (
 )
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
-from pvegen.describe.model.install import Install
+from pvegen.describe.model.install import ZFS_OPTIONS, Install
 from pvegen.describe.model.kinds_install import NicName
 from pvegen.describe.model.lookup import format_table_name
 from pvegen.describe.model.network import Network
@@ -45,6 +45,7 @@ def check_installer_settings(context: CheckContext) -> None:
         _check_required_install_keys(context, node, found)
         _check_installer_network(context, node)
         _check_install_disks(context, node, found, serials)
+        _check_zfs_options(context, node, found)
         _check_nic_names(context, node, found, macs)
 
 
@@ -121,6 +122,15 @@ def _check_raid_disk_count(context: CheckContext, node: NodeView, found: Install
         context.report("PVE811", path, **facts)
     elif count < LEAST_DISKS[found.raid] or (found.raid == "raid10" and count % 2):
         context.report("PVE813", disks, least=LEAST_DISKS[found.raid], **facts)
+
+
+def _check_zfs_options(context: CheckContext, node: NodeView, found: Installation) -> None:
+    """Report the options of ZFS on a node that is installed on another file system."""
+    if found.filesystem == "zfs" or not _are_install_keys_valid(context, node, "filesystem"):
+        return
+    for key in (key for key in ZFS_OPTIONS if key in found.disk_options):
+        path = locate_install_key(context.view, node, key)
+        context.report("PVE647", path, "key", key=key, filesystem=found.filesystem)
 
 
 def _check_nic_names(context: CheckContext, node: NodeView, found: Installation, macs: dict[str, Path]) -> None:

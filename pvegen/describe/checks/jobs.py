@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from pvegen.describe.checks.access import check_unique_names
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.storage import check_node_is_described, check_retention_support
@@ -52,16 +54,17 @@ def _check_datacenter_options(context: CheckContext) -> None:
     lower = options.next_id_lower or 100
     if options.next_id_upper is not None and options.next_id_upper <= lower and context.is_valid(path):
         context.report("PVE664", path, value=options.next_id_upper, lower=lower)
-    path = ("datacenter", "migration_network")
-    if options.migration_network is None or not context.is_valid(path):
+    for name in ("migration_network", "replication_network"):
+        _check_transfer_network(context, ("datacenter", name), getattr(options, name))
+
+
+def _check_transfer_network(context: CheckContext, path: Path, network: Any) -> None:
+    """Check that each node has exactly one address in the network for migration or replication."""
+    if network is None or not context.is_valid(path):
         return
     for node in context.view.nodes:
-        if (
-            node.host_address
-            and len(find_addresses_in_network(node, options.migration_network)) != 1
-            and context.is_valid(node.path)
-        ):
-            context.report("PVE665", path, value=options.migration_network, node=node.name)
+        if node.host_address and len(find_addresses_in_network(node, network)) != 1 and context.is_valid(node.path):
+            context.report("PVE665", path, value=network, node=node.name)
             return
 
 

@@ -104,6 +104,6 @@ def is_from_directory(one: ClusterObject, description: Description) -> bool:
     realms = [
         realm.name
         for realm in description.realm
-        if realm.sync_time or realm.autocreate or (realm.groups_claim and one.kind.name == "group")
+        if realm.is_synced or realm.autocreate or (realm.groups_claim and one.kind.name == "group")
     ]
     return separator is not None and any(one.id.endswith(separator + realm) for realm in realms)

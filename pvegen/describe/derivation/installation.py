@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.document.source import Path
-from pvegen.describe.model.install import Install
+from pvegen.describe.model.install import ZFS_OPTIONS, Install
 
 LVM = ("ext4", "xfs")
 # get_min_disks of proxmox-installer-common.
@@ -30,6 +30,7 @@ class Installation(NamedTuple):
     - `nic`: the name or MAC address of the NIC that has the node's IP address until the node's setup script has run.
     - `disks`: device names or PROPERTY=VALUE filters.
     - `raid`: the RAID level; None if the description must set it, and "" if the file system has no RAID.
+    - `disk_options`: the described options of the file system.
     """
 
     country: str | None
@@ -41,6 +42,7 @@ class Installation(NamedTuple):
     nic: str
     nic_names: tuple[Any, ...]
     first_boot: str | None
+    disk_options: dict[str, Any]
 
 
 def derive_installation(view: View, node: NodeView) -> Installation:
@@ -58,6 +60,7 @@ def derive_installation(view: View, node: NodeView) -> Installation:
         _select_installer_nic(node, found["nic_names"]),
         found["nic_names"],
         found["first_boot"],
+        {name: found[name] for name in ("hdsize", *ZFS_OPTIONS) if found[name] is not None},
     )
 
 

@@ -6,6 +6,7 @@ from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
+from pvegen.describe.model.options import declare_options
 from pvegen.pve import access as known
 
 
@@ -13,6 +14,7 @@ class Realm(Table):
     """An authentication source, such as Active Directory, LDAP or the nodes' system accounts."""
 
     FILE = "`/etc/pve/domains.cfg`: "
+    OPTIONS = declare_options("realm", "sync")
 
     name: str = declare_toml_key(
         own.REALM_NAME, "The realm name. Users log in as name@realm.", "`<type>: <name>`", '"corp"'
@@ -49,12 +51,12 @@ class Realm(Table):
     )
     base_dn: str | None = declare_optional_key(
         own.DIRECTORY,
-        "`ldap`: where in the directory to search for users.",
+        "`ldap`, optional for `ad`: where in the directory to search for users.",
         '"ou=people,dc=example,dc=org"',
         unmanaged=False,
     )
     user_attr: str | None = declare_optional_key(
-        own.ATTRIBUTE, "`ldap`: the attribute that holds the login.", '"uid"', unmanaged=False
+        own.ATTRIBUTE, "`ldap`, optional for `ad`: the attribute that holds the login.", '"uid"', unmanaged=False
     )
     bind_dn: str | None = declare_optional_key(
         own.DIRECTORY,
@@ -128,6 +130,11 @@ class Realm(Table):
         '"groups"',
         "`groups-claim`",
     )
+
+    @property
+    def is_synced(self) -> bool:
+        """Whether the realm has a sync job, or defaults for a manual sync."""
+        return any(key == "sync_time" or key.startswith("sync_defaults_") for key in self.list_explicit_keys())
 
 
 class Role(Table):

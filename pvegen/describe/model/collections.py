@@ -5,32 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.model import kinds
-from pvegen.describe.model import kinds_cluster as own
 from pvegen.describe.model.declarations import REQUIRED, Key, Table, declare_table_array, declare_toml_key
 from pvegen.describe.model.declarations import declare_table as inner
-from pvegen.describe.model.kinds import Kind, ListOf
+from pvegen.describe.model.named_kinds import resolve_kind
 from pvegen.pve.collections import Collection, load_cluster_object_kinds
-
-_KINDS = {
-    "boolean": kinds.BOOLEAN, "text": own.TEXT, "line": own.LINE, "word": own.WORD, "id": own.CONFIG_ID,
-    "node": kinds.NODE_NAME, "server": kinds.SERVER, "mail": own.MAIL, "user": own.USER_NAME, "guest": own.GUEST,
-    "node:priority": own.NODE_PRIORITY, "replication": own.REPLICATION,
-    "short": own.SHORT, "path": own.STORAGE_PATH, "pattern": own.DIRECTORY, "fingerprint": kinds.FINGERPRINT,
-    "mac": kinds.MAC, "network": kinds.NETWORK,
-}  # fmt: skip
-
-
-def _resolve_value_type_name(text: str) -> Kind | ListOf:
-    """Return the value type (a parser and its schema) that a type name in collections.toml stands for."""
-    first, _, rest = text.partition(" ")
-    if first in ("list", "many"):
-        item = _resolve_value_type_name(rest)
-        assert isinstance(item, Kind)
-        return ListOf(item, at_least=1)
-    if first == "number":
-        low, high = map(int, rest.split())
-        return kinds.make_integer_value_type(low, high)
-    return _KINDS[text] if text in _KINDS else kinds.make_enum_value_type(*text.split("|"))
 
 
 def _declare_cluster_object_keys(collection: Collection) -> dict[str, Key]:
@@ -44,7 +22,7 @@ def _declare_cluster_object_keys(collection: Collection) -> dict[str, Key]:
         needed = known.is_needed or name == collection.id
         where = f"{lands}`{'<type>: <' + name + '>' if name == collection.id else name}`"
         found[name] = declare_toml_key(
-            _resolve_value_type_name(known.kind),
+            resolve_kind(known.kind),
             known.doc,
             where,
             known.example,

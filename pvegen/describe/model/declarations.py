@@ -55,9 +55,11 @@ class Table:
     """The file that stores the table's values. A key's `lands` then gives only the option name, if it differs."""
     ALONE: ClassVar[dict[str, Any]] = {}
     """The values that an empty table implies. Explicit keys override them."""
+    OPTIONS: ClassVar[dict[str, Key]] = {}
+    """Further keys, which are generated from data. They follow the table's own."""
 
     def __init_subclass__(cls) -> None:
-        cls.KEYS = {name: value for name, value in vars(cls).items() if isinstance(value, Key)}
+        cls.KEYS = {name: value for name, value in vars(cls).items() if isinstance(value, Key)} | cls.OPTIONS
         for name, known in cls.KEYS.items() if cls.FILE else ():
             if not known.lands.startswith("`/"):
                 cls.KEYS[name] = known._replace(lands=cls.FILE + (known.lands or f"`{name}`"))

@@ -15,15 +15,20 @@ POOL_NAME = kinds.make_regex_value_type("pool name", "[A-Za-z][A-Za-z0-9_.-]*[A-
 WHOLE_DISK = kinds.make_regex_value_type(
     "whole disk in /dev/disk/by-id", "/dev/disk/by-id/(?!.*-part[0-9]+$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*", "PVE861", 250
 )
-_SIZE = "([1-9][0-9]{0,6}) ?([MGT])(?:iB)?"
+SIZE = "([1-9][0-9]{0,6}) ?([MGT])(?:iB)?"
 _LARGEST_ARC = 1 << 50
 
 
+def parse_size(value: int | str) -> int:
+    """Returns the number of bytes of an integer or of a text such as "8GiB", or -1 for another text."""
+    if isinstance(value, int):
+        return value
+    found = re.fullmatch(SIZE, value)
+    return int(found[1]) << {"M": 20, "G": 30, "T": 40}[found[2]] if found else -1
+
+
 def _parse_arc_size(value: int | str) -> int:
-    """Returns the number of bytes of an integer or of a text such as "8GiB"."""
-    size = value if isinstance(value, int) else 0
-    if isinstance(value, str) and (found := re.fullmatch(_SIZE, value)):
-        size = int(found[1]) << {"M": 20, "G": 30, "T": 40}[found[2]]
+    size = parse_size(value)
     if not disks.MINIMUM_ARC <= size <= _LARGEST_ARC:
         raise InvalidValue("PVE862", value=value)
     return size
@@ -33,7 +38,7 @@ ARC_SIZE = Kind(
     'size such as "8GiB", or bytes; at least 64 MiB',
     "integer or string",
     _parse_arc_size,
-    {"type": ["integer", "string"], "minimum": disks.MINIMUM_ARC, "maximum": _LARGEST_ARC, "pattern": f"^(?:{_SIZE})$"},
+    {"type": ["integer", "string"], "minimum": disks.MINIMUM_ARC, "maximum": _LARGEST_ARC, "pattern": f"^(?:{SIZE})$"},
 )
 
 

@@ -10,6 +10,12 @@ from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 
 _ANSWER = "the answer file: "
+ZFS_OPTIONS = ("ashift", "compress", "checksum", "copies")
+
+
+def _declare_disk_option(kind: kinds.Kind, doc: str, name: str, example: str) -> Any:
+    lands = _ANSWER + f"`disk-setup.{'zfs' if name in ZFS_OPTIONS else '<zfs, btrfs or lvm>'}.{name}`"
+    return declare_toml_key(kind, doc, lands, example, default=None, derived="the installer's default")
 
 
 class Install(Table):
@@ -63,6 +69,27 @@ class Install(Table):
         '["ID_SERIAL=Samsung_SSD_870_S5RX01"]',
         default=(),
         derived="required by the installer",
+    )
+    hdsize: int | None = _declare_disk_option(
+        kinds.make_integer_value_type(8, 1000000, "GiB"), "How much of each system disk is used.", "hdsize", "100"
+    )
+    ashift: int | None = _declare_disk_option(
+        kinds.make_integer_value_type(9, 16), "`zfs`: the sector size as a power of two.", "ashift", "13"
+    )
+    compress: str | None = _declare_disk_option(
+        kinds.make_enum_value_type("on", "off", "lzjb", "lz4", "zle", "gzip", "zstd"),
+        "`zfs`: the compression algorithm.",
+        "compress",
+        '"zstd"',
+    )
+    checksum: str | None = _declare_disk_option(
+        kinds.make_enum_value_type("on", "fletcher4", "sha256"),
+        "`zfs`: the checksum algorithm.",
+        "checksum",
+        '"sha256"',
+    )
+    copies: int | None = _declare_disk_option(
+        kinds.make_integer_value_type(1, 3), "`zfs`: how many copies of each block are stored.", "copies", "2"
     )
     nic_names: tuple[Any, ...] = declare_toml_key(
         ListOf(own.NIC_NAME),

@@ -8,6 +8,7 @@ from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
+from pvegen.describe.model.options import declare_options
 from pvegen.pve import datacenter as known
 
 
@@ -15,6 +16,7 @@ class Datacenter(Table):
     """Cluster-wide options. Options that you omit are left unchanged."""
 
     FILE = "`/etc/pve/datacenter.cfg`: "
+    OPTIONS = declare_options("datacenter")
 
     language: str | None = declare_optional_key(
         kinds.make_enum_value_type(*known.LANGUAGES), "Language of the web interface.", '"ru"'
@@ -122,6 +124,7 @@ class Backup(Table):
     """A scheduled backup job for all guests or for a selection of them."""
 
     FILE = "`/etc/pve/jobs.cfg`, before PVE 7.1 `vzdump.cron`: "
+    OPTIONS = declare_options("backup")
 
     id: str = declare_toml_key(
         own.JOB_ID, "The job ID. Before Proxmox VE 7.1, jobs have no ID.", "`vzdump: <id>`", '"nightly"'
@@ -182,7 +185,9 @@ class Backup(Table):
         '"pve1"',
         derived="a new job runs on every node, each for its own guests",
     )
-    mailto: str | None = declare_optional_key(own.MAIL, "The mail address for notifications.", '"ops@example.org"')
+    mailto: str | None = declare_optional_key(
+        own.MAIL_ADDRESSES, "The mail addresses for notifications.", '"ops@example.org"'
+    )
     comment: str | None = declare_optional_key(own.TEXT, "A comment.", '"Every night"')
     notes_template: str | None = declare_optional_key(
         own.LINE,

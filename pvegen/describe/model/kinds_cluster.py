@@ -14,6 +14,7 @@ from pvegen.describe.model.kinds import (
     SERVER,
     InvalidValue,
     Kind,
+    is_valid_for_value_type,
     make_enum_value_type,
     make_integer_value_type,
     make_regex_value_type,
@@ -123,6 +124,24 @@ TOKEN_ID = make_regex_value_type(
 RIGHTS_PATH = make_regex_value_type("permission path", "|".join(PATHS), "PVE624", 200)
 PRIVILEGE = make_enum_value_type(*sorted(PRIVILEGES))
 MAIL = make_regex_value_type("mail address", r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "PVE602", 254)
+
+
+def _parse_mail_addresses(value: str | list[Any]) -> str:
+    """Parse a list of mail addresses, or a string with several, and join them with commas."""
+    addresses = value if isinstance(value, list) else re.split("[,; ]+", value)
+    for address in addresses or [""]:
+        if not isinstance(address, str) or address.startswith("-") or not is_valid_for_value_type(MAIL, address):
+            raise InvalidValue("PVE670", value=str(address), form="mail address, such as ops@example.org")
+    return ",".join(dict.fromkeys(addresses))
+
+
+_ADDRESS = MAIL.schema["pattern"][1:-1]
+MAIL_ADDRESSES = Kind(
+    "mail address, or a list of them",
+    "string or array",
+    _parse_mail_addresses,
+    {"type": ["string", "array"], "pattern": f"^{_ADDRESS}(?:[,; ]+{_ADDRESS})*$", "items": MAIL.schema, "minItems": 1},
+)
 # Values for other programs can contain spaces and commas. Human-readable text can use any alphabet.
 _FREE: dict[str, Any] = {"type": "string", "minLength": 1}
 LINE = make_regex_value_type("printable ASCII text", "[ -~]+", "PVE602", 1000)
@@ -135,46 +154,49 @@ ATTRIBUTE = make_regex_value_type("name of an attribute", "[A-Za-z0-9._;-]{2,}",
 TEXT = Kind("text, in any alphabet", "string", lambda value: value, _FREE, free=True)
 
 
+NEVER = "never"
 _MOMENT = "[0-9]{4}-[0-9]{2}-[0-9]{2}(?:T[0-9]{2}:[0-9]{2}:[0-9]{2}Z)?"
 
 
 def parse_epoch_seconds(moment: str) -> int:
-    """Convert a date or UTC timestamp to seconds since 1970. Raises ValueError if it is invalid."""
+    """Convert a date or UTC timestamp to seconds since 1970, and NEVER to 0. Raises ValueError if it is invalid."""
+    if moment == NEVER:
+        return 0
     return int(datetime.fromisoformat(moment.removesuffix("Z")).replace(tzinfo=UTC).timestamp())
 
 
-def _parse_timestamp(value: str) -> str:
-    """Validate a date or a UTC timestamp after 1970, and return it unchanged."""
+def _parse_timestamp(value: str | int) -> str:
+    """Validate a date or a UTC timestamp after 1970, and return it unchanged. Proxmox VE writes NEVER as 0."""
+    if value in (NEVER, 0, "0"):
+        return NEVER
     try:
-        if re.fullmatch(_MOMENT, value) and parse_epoch_seconds(value) > 0:
+        if isinstance(value, str) and re.fullmatch(_MOMENT, value) and parse_epoch_seconds(value) > 0:
             return value
     except ValueError:
         pass
-    raise InvalidValue("PVE625", value=value)
+    raise InvalidValue("PVE625", value=str(value))
 
 
 MOMENT = Kind(
-    "date, such as 2027-01-31, or UTC timestamp, such as 2027-01-31T18:00:00Z",
-    "string",
+    'date, such as 2027-01-31, UTC timestamp, such as 2027-01-31T18:00:00Z, or "never"',
+    "string or integer",
     _parse_timestamp,
-    {"type": "string", "pattern": f"^{_MOMENT}$"},
+    {"type": ["string", "integer"], "pattern": f"^(?:{_MOMENT}|{NEVER}|0)$", "minimum": 0, "maximum": 0},
 )
 
 # ------------------------------------------------------------ guests
 
 
-def _make_formatted_string_type(name: str, shape: str) -> Kind:
+def make_formatted_string_type(name: str, shape: str) -> Kind:
     """Return a value type for strings in a fixed format. Its error message shows `name` as the expected format."""
     return make_regex_value_type(name, shape, "PVE670", form=name)
 
 
 _NUMBER = "[1-9][0-9]{2,8}"
-GUEST = _make_formatted_string_type("guest type and ID, such as vm:100", f"(?:vm|ct):{_NUMBER}")
-REPLICATION = _make_formatted_string_type("guest ID and job number, such as 100-0", f"{_NUMBER}-[0-9]{{1,9}}")
-SHORT = _make_formatted_string_type(
-    "2 to 8 lower-case letters and digits, starting with a letter", "[a-z][a-z0-9]{1,7}"
-)
-NODE_PRIORITY = _make_formatted_string_type(
+GUEST = make_formatted_string_type("guest type and ID, such as vm:100", f"(?:vm|ct):{_NUMBER}")
+REPLICATION = make_formatted_string_type("guest ID and job number, such as 100-0", f"{_NUMBER}-[0-9]{{1,9}}")
+SHORT = make_formatted_string_type("2 to 8 lower-case letters and digits, starting with a letter", "[a-z][a-z0-9]{1,7}")
+NODE_PRIORITY = make_formatted_string_type(
     "node name with an optional priority, such as pve1:2", "[A-Za-z0-9-]{1,63}(?::[0-9]{1,4})?"
 )
 

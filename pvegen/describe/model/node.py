@@ -8,6 +8,7 @@ from typing import Any
 from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.accounts import NodeSsh
 from pvegen.describe.model.acme import AcmeDomain, NodeAcme
+from pvegen.describe.model.ceph import Osd
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.disks import ARC_SIZE, Directory, LvmThin, Zfs
 from pvegen.describe.model.install import Install
@@ -178,6 +179,7 @@ class Node(Table):
         default=(),
         risk_rule="ceph",
     )
+    osd: tuple[Osd, ...] = declare_table_array(Osd, "A Ceph OSD with a device class or encryption.", risk_rule="ceph")
     zfs_arc_max: int | None = declare_toml_key(
         ARC_SIZE,
         "Limit of the memory that ZFS uses as a cache (the ARC).",
@@ -213,3 +215,8 @@ class Node(Table):
         NodePackages, "This node's packages, in addition to those in `[packages]`.", risk_rule="packages"
     )
     install: Install = declare_table(Install, "Installer settings for this node, which override those in `[install]`.")
+
+    @property
+    def osd_disks(self) -> tuple[str, ...]:
+        """The disks of all OSDs: those of `ceph_disks` and of [[node.osd]]."""
+        return (*self.ceph_disks, *(osd.dev for osd in self.osd))

@@ -6,6 +6,7 @@ from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
+from pvegen.describe.model.options import declare_options
 from pvegen.pve import storage as known
 
 
@@ -13,6 +14,7 @@ class Storage(Table):
     """A storage, which is defined once for the cluster and used by all nodes or by the listed ones."""
 
     FILE = "`/etc/pve/storage.cfg`: "
+    OPTIONS = declare_options("storage")
 
     id: str = declare_toml_key(
         own.STORAGE_ID, "The storage ID. It cannot be changed later.", "`<type>: <id>`", '"backup"'
@@ -90,7 +92,8 @@ class Storage(Table):
     share: str | None = declare_optional_key(own.SHARE, "`cifs`: the share.", '"pve"', unmanaged=False)
     options: str | None = declare_optional_key(
         own.MOUNT_OPTIONS,
-        "`nfs`, `cifs`: mount options. A server with NFS 4 only needs `vers=4.2`, and Proxmox VE 6.4 or later.",
+        "`nfs`, `cifs`, `cephfs`: mount options. A server with NFS 4 only needs `vers=4.2`, and Proxmox VE 6.4 or "
+        "later.",
         '"vers=4.2"',
     )
     portal: str | None = declare_optional_key(own.PORTAL, "`iscsi`: the server.", '"10.0.0.9"', unmanaged=False)
@@ -116,6 +119,15 @@ class Storage(Table):
         "`cifs`, `pbs`, `rbd`, `cephfs`: the account on the server. For `pbs`, include the realm and, for an API "
         "token, the token name. The password is not part of the description.",
         '"pve@pbs"',
+    )
+    encrypt: bool | None = declare_optional_key(
+        kinds.BOOLEAN,
+        "`pbs`: whether the storage needs an encryption key. `sh <node>.sh secret storage-key/<id> --data-file FILE` "
+        "sets it once. **Keep a copy: no backup can be restored without it.** If false, an existing key stays in use.",
+        "true",
+        "`/etc/pve/priv/storage/<id>.enc`",
+        derived="false",
+        unmanaged=False,
     )
     domain: str | None = declare_optional_key(own.WORD, "`cifs`: the account's domain.", '"EXAMPLE"')
     smbversion: str | None = declare_optional_key(

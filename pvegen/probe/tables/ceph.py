@@ -15,7 +15,8 @@ from pvegen.probe.osds import import_osds
 from pvegen.probe.tables import Notes
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MANAGER_POOL, CEPH_MIN_COPIES
 
-_NEW_POOL: dict[str, Any] = {"size": CEPH_COPIES, "min_size": CEPH_MIN_COPIES, "pg_autoscale_mode": "on"}
+_DEFAULT_SIZES = {"size": CEPH_COPIES, "min_size": CEPH_MIN_COPIES}
+_DEFAULT_SIZE_OPTION = re.compile(r"osd_pool_default_(size|min_size)=([1-7])")
 # size, min_size, pg_autoscale_mode and the ID of the CRUSH rule.
 _POOL_SETTINGS = re.compile(r"([0-9]{1,2}) ([0-9]{1,2}) (\S+) (\S+)")
 # The steps of a rule that puts each copy on another host, with its device class.
@@ -24,7 +25,7 @@ _STANDARD_RULE = re.compile(r"take default(?:~(\S+))? chooseleaf_firstn 0 host e
 _STANDARD_OPTION = re.compile(
     r"auth_(client|cluster|service)_required|(public|cluster)_network|fsid|mon_(allow_pool_delete|host|addr)|keyring"
     r"|ms_bind_ipv[46]|public_addr|host|mds_standby_for_name|auth_allow_insecure_global_id_reclaim"
-    rf"|osd_mclock_max_capacity_iops_(hdd|ssd)|osd_pool_default_(size={CEPH_COPIES}|min_size={CEPH_MIN_COPIES})"
+    rf"|osd_mclock_max_capacity_iops_(hdd|ssd)|{_DEFAULT_SIZE_OPTION.pattern}"
 )
 # "ceph fs new" sets these for the metadata pool (FsNewHandler in FSCommands.cc).
 _METADATA_OPTIONS = {"pg_autoscale_bias", "pg_num_min", "recovery_priority"}
@@ -47,6 +48,9 @@ def _import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
     table: dict[str, Any] = {"network": _normalize_network(first["public"][0])}
     if "cluster" in first and (cluster := _normalize_network(first["cluster"][0])) != table["network"]:
         table["cluster_network"] = cluster
+    for option in first.get("option", ()):
+        if (found := _DEFAULT_SIZE_OPTION.fullmatch(option)) and int(found[2]) != _DEFAULT_SIZES[found[1]]:
+            table[found[1]] = int(found[2])
     table["monitors"] = [name for name, one in own.items() if "mon" in one]
     managers = [name for name, one in own.items() if "mgr" in one]
     if managers and managers != table["monitors"]:
@@ -57,10 +61,9 @@ def _import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
     comments = _import_pools(pool_facts, table)
     data["ceph"] = table
     for facts, node in zip(ordered, data["node"], strict=True):
-        disks, osd_comments = import_osds(facts, own[facts.node])
+        osd_keys, osd_comments = import_osds(facts, own[facts.node])
         comments += osd_comments
-        if disks:
-            node["ceph_disks"] = disks
+        node |= osd_keys
     options = {name for one in own.values() for name in one.get("option", ()) if not _STANDARD_OPTION.fullmatch(name)}
     if options:
         comments.append(import_message("ceph_options", names=", ".join(sorted(options))))
@@ -89,8 +92,13 @@ def _import_pools(facts: dict[str, list[str]], table: dict[str, Any]) -> list[st
         comments += [import_message("ceph_fs_pool", pool=pool, fs=fs) for pool in pools if pool not in own_pools]
     if CEPH_MANAGER_POOL in settings:
         names.append(CEPH_MANAGER_POOL)
+    metadata_pools = {pool for pools in file_systems.values() for pool in pools[:1]}
+    tunings, options_by_pool = (_index_by_first_word(facts.get(key, ())) for key in ("pool-tuning", "pool-options"))
+    for pool in metadata_pools & options_by_pool.keys():
+        options_by_pool[pool] = [name for name in options_by_pool[pool] if name not in _METADATA_OPTIONS]
+    new_pool = {key: table.get(key, size) for key, size in _DEFAULT_SIZES.items()} | {"pg_autoscale_mode": "on"}
     for name in names:
-        described = dict(_NEW_POOL)
+        described = dict(new_pool)
         if found := _POOL_SETTINGS.fullmatch(" ".join(settings.get(name, ()))):
             described = {"size": int(found[1]), "min_size": int(found[2]), "pg_autoscale_mode": found[3]}
             rule, *steps = rules.get(found[4]) or [found[4]]
@@ -98,23 +106,32 @@ def _import_pools(facts: dict[str, list[str]], table: dict[str, Any]) -> list[st
                 comments.append(import_message("ceph_custom_rule", pool=name, rule=rule))
             elif standard[1]:
                 described["device_class"] = standard[1]
+        described |= _take_pool_tuning(tunings.get(name, []), options_by_pool.get(name, []))
         if name == CEPH_MANAGER_POOL:
             # Ceph chooses its other settings.
             described = {key: value for key, value in described.items() if key == "device_class"}
-        if described and described != _NEW_POOL:
+        if described and described != new_pool:
             table.setdefault("pool", []).append({"name": name, **described})
         elif name in guest_pools:
             table.setdefault("pools", []).append(name)
     named = {*names, *(pool for pools in file_systems.values() for pool in pools)}
     comments += [import_message("ceph_other_pool", pool=pool) for pool in settings if pool not in named]
-    metadata_pools = {pool for pools in file_systems.values() for pool in pools[:1]}
-    for pool, options in _index_by_first_word(facts.get("pool-options", ())).items():
-        chosen = [name for name in options if pool not in metadata_pools or name not in _METADATA_OPTIONS]
+    for pool, chosen in options_by_pool.items():
         if chosen and pool in names and pool != CEPH_MANAGER_POOL:
             comments.append(import_message("ceph_pool_options", pool=pool, names=", ".join(chosen)))
     if file_systems:
         table["fs"] = [{"name": name} for name in file_systems]
     return comments
+
+
+def _take_pool_tuning(words: list[str], options: list[str]) -> dict[str, Any]:
+    """Return the keys for those of a pool's chosen `options` that have a value in `words`, and remove them there."""
+    taken: dict[str, Any] = {}
+    for name, _, value in (word.partition("=") for word in words):
+        if name in options and re.fullmatch("[0-9]+(?:[.][0-9]+)?", value):
+            options.remove(name)
+            taken[name.removesuffix("_bytes")] = int(value) if value.isdigit() else value
+    return taken
 
 
 def _index_by_first_word(lines: Iterable[str]) -> dict[str, list[str]]:

@@ -15,6 +15,7 @@ print_ceph() {
         { printf '%s\n' "$volumes" && list_ceph_daemons; } | awk '
             $2 == "volume" && $3 == "block" { is_here[$4] }
             $1 == "osd" && $3 in is_here { print "ceph osd-host", $3, $2 }'
+        list_osd_tree '' | awk '$3 != "-" { print "ceph osd-class", $1, $3 }'
     else
         fact ceph silent yes
     fi
@@ -55,6 +56,7 @@ print_ceph_pools() {
             options = ($7 == "on" ? "" : ",pg_num") ($9 == "-" ? "" : "," $9)
             if (gsub(/,/, " ", options)) print "ceph pool-options", $10 options
         }'
+    list_pool_tuning | awk 'NF == 5 { print "ceph pool-tuning", $5, $1, $2, $3, $4 }'
     list_crush_rules | cut -d ' ' -f 1,2,5- | sed 's/^/ceph rule /'
     ask_ceph config dump --format json-pretty | sed -n 's/^ *"name": "\([A-Za-z0-9_/]*\)".*/ceph option \1/p' | sort -u
     list_file_system_pools | awk '

@@ -17,7 +17,7 @@ DATA_RISKS = ("ceph_minimum", "ceph_moves", "ceph_copies")
 
 
 def assess(edit: Edit) -> list[ChangedStep]:
-    """Returns the changed steps for an edit of [ceph], or of a node's `ceph_disks`."""
+    """Returns the changed steps for an edit of [ceph], or of a node's `ceph_disks` or [[node.osd]]."""
     if edit.path[0] == "ceph":
         nodes = [node for node in edit.new.scripts if node in edit.old.scripts]
     else:
@@ -58,6 +58,14 @@ def _list_risks(path: Path, name: str, old: Script | None, new: Script) -> Itera
                 yield "shared"
         elif was.get(key) and not now.get(key):
             yield "left"
+    elif key in ("size", "min_size") and not name:
+        if now.get(key) != was.get(key):
+            yield "ceph_manual" if now.get(key) else "left"
+    elif "osd" in path:
+        yield from _list_risks_of_list("ceph_disks", was, now)
+        kept = set(was.get("disks", ())) & set(now.get("disks", ()))
+        if any(was["osds"].get(disk) != now["osds"].get(disk) for disk in kept):
+            yield "ceph_manual"
     elif not name:
         yield from _list_risks_of_list(key, was, now)
 
@@ -94,7 +102,7 @@ def _list_pool_risks(path: Path, name: str, was: Mapping[str, Any], now: Mapping
         elif key == "min_size":
             yield "ceph_copies" if int(new) < int(old or CEPH_MIN_COPIES) else "ceph_minimum"
         else:
-            yield "ceph_moves" if key == "device_class" or new == "on" else "shared"
+            yield "ceph_moves" if key != "pg_autoscale_mode" or new == "on" else "shared"
 
 
 def _get_pool_settings(values: Mapping[str, Any], name: str) -> dict[str, str] | None:

@@ -8,12 +8,14 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.pve import storage as known
 from pvegen.pve.immutable import is_immutable_setting
+from pvegen.pve.options import load_options
 from pvegen.review.edit import ChangedStep, Edit
 
-# The keys that `is_storage_change_safe` in the chapter storage-volumes always accepts, and one that is not an option.
+# The keys that `is_storage_change_safe` in the chapter storage-volumes always accepts, and those that are no options.
 SAFE_KEYS = (
     *known.KEEP, "sparse", "blocksize", "nocow", "saferemove", "data_pool", "shared", "krbd", "fuse", "options",
-    "smbversion", "port", "fingerprint", "keyring",
+    "smbversion", "port", "fingerprint", "keyring", "encrypt",
+    *(key for key, option in load_options()["storage"].items() if option.keeps_volumes),
 )  # fmt: skip
 _GUEST_CONTENT = {"images", "rootdir", "iso", "snippets"}
 

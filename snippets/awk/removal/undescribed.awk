@@ -53,7 +53,8 @@ function find_directories(    i, name) {
 
 # A realm that is synced manually has no job, but the default options of a sync.
 function creates_users(realm) {
-    if (Present[realm, "sync-defaults-options"] != "" || (realm, "sync") in Wanted) return 1
+    if (Present[realm, "sync-defaults-options"] != "" || (realm, "sync-defaults-options") in Wanted) return 1
+    if ((realm, "sync") in Wanted) return 1
     return is_enabled(get_value(realm, "autocreate"))
 }
 

@@ -3,7 +3,7 @@
 # CHAPTER ceph-pools {{ digest }}
 
 # want_ceph_pool_settings NAME rbd|cephfs|mgr KEY=VALUE...: ensures that the pool has these settings. The keys are
-# size, min_size, pg_autoscale_mode and device_class. A missing rbd pool is created; want_cephfs and Ceph create the others.
+# those of [[ceph.pool]]. A missing rbd pool is created; want_cephfs and Ceph create the others.
 want_ceph_pool_settings() {
     if [ "$phase" = need ]; then return 0; fi
     ceph_pool=$1 pool_application=$2 thing={{ m("ceph.pool", pool=v("$1")) }}
@@ -36,15 +36,24 @@ has_pool_appeared() {
 }
 
 # read_described_pool KEY=VALUE...: sets $new_size, $new_min_size, $new_autoscale and $new_class; empty if not described.
+# $new_tuning gets the settings of the autoscaler under Ceph's names, and $first_pg_num the number for a new pool.
 read_described_pool() {
-    new_size='' new_min_size='' new_autoscale='' new_class=''
+    new_size='' new_min_size='' new_autoscale='' new_class='' new_tuning='' first_pg_num=''
     for pool_word in "$@"; do
         case $pool_word in
             size=*) new_size=${pool_word#*=} ;;
             min_size=*) new_min_size=${pool_word#*=} ;;
             pg_autoscale_mode=*) new_autoscale=${pool_word#*=} ;;
             device_class=*) new_class=${pool_word#*=} ;;
+            pg_num=*) first_pg_num=${pool_word#*=} ;;
+            target_size=*) new_tuning="$new_tuning target_size_bytes=${pool_word#*=}" ;;
+            *) new_tuning="$new_tuning $pool_word" ;;
         esac
+    done
+    # Otherwise the autoscaler may own pg_num.
+    case $new_autoscale in off | warn) new_tuning="$new_tuning${first_pg_num:+ pg_num=$first_pg_num}" ;; esac
+    for pool_word in $new_tuning; do
+        if [ "${pool_word%=*}" = pg_num_min ] && [ "${pool_word#*=}" -gt "${first_pg_num:-32}" ]; then first_pg_num=${pool_word#*=}; fi
     done
 }
 
@@ -66,6 +75,9 @@ list_possible_pool_commands() {
     for pool_setting in "$@" ${new_class:+'crush_rule <RULE>'} ${new_autoscale:+"pg_autoscale_mode $new_autoscale"}; do
         printf 'ceph -c /etc/pve/ceph.conf osd pool %s\n' "set $ceph_pool $pool_setting"
     done
+    for pool_setting in $new_tuning; do
+        printf 'ceph -c /etc/pve/ceph.conf osd pool %s\n' "set $ceph_pool ${pool_setting%=*} ${pool_setting#*=}"
+    done
 }
 
 # want_new_pool KEY=VALUE...: handles a missing pool, and succeeds only if it has created it.
@@ -80,22 +92,22 @@ want_new_pool() {
         report_waiting {{ fault("ceph.pool_missing", pool=v("$ceph_pool")) }} {{ m("ceph.manager_pool_do", maker=v("$maker")) }}
         return 1
     fi
-    pool_commands='' pool_rule=''
+    pool_commands='' pool_rule='' first_size=${new_size:-${ceph_size:-}} first_min_size=${new_min_size:-${ceph_min_size:-}}
     if [ -n "$new_class" ]; then
         # Ceph refuses a rule for a class without OSDs. With too few of them the pool would be inactive, which is
         # acceptable only while the cluster is being built.
         pool_hosts=1
-        if have_all_nodes_joined; then pool_hosts=${new_size:-3}; fi
+        if have_all_nodes_joined; then pool_hosts=${first_size:-3}; fi
         if ! has_enough_hosts "$new_class" "$pool_hosts"; then
             report_waiting {{ fault("ceph.pool_waits", pool=v("$ceph_pool")) }} "$pool_obstacle"
             return 1
         fi
         choose_class_rule || return 1
     fi
-    pool_options="${new_size:+ --size $new_size}${new_min_size:+ --min_size $new_min_size}${pool_rule:+ --crush_rule $pool_rule}"
+    pool_options="${first_size:+ --size $first_size}${first_min_size:+ --min_size $first_min_size}${pool_rule:+ --crush_rule $pool_rule}"
     if ! package_older pve-manager 6.2-13; then pool_options="$pool_options --pg_autoscale_mode ${new_autoscale:-on}"; fi
     # For the number of placement groups, see want_ceph_pool.
-    add_pool_command "pveceph pool create $ceph_pool$pool_options --pg_num 32"
+    add_pool_command "pveceph pool create $ceph_pool$pool_options --pg_num ${first_pg_num:-32}"
     is_made_here || return 1
     differs {{ fault("ceph.pool_missing", pool=v("$ceph_pool")) }} "$thing" {{ m("ceph.pool_create") }} \
         "$(printf '+%s\n' application=rbd "$@")" change_ceph_pool
@@ -182,8 +194,31 @@ is_pool_as_described() {
     if [ "$new_autoscale" = on ]; then pool_risk={{ m("ceph.risk_autoscale") }}; fi
     compare_pool_setting pg_autoscale_mode "$old_autoscale" "$new_autoscale" "$pool_risk"
     compare_pool_setting device_class "${rule_class#-}" "$new_class" {{ m("ceph.risk_class", class=v("$new_class")) }}
+    compare_pool_tuning
     thing_lacks=$pool_difference
     [ -z "$pool_difference" ]
+}
+
+# compare_pool_tuning: records the differences of $new_tuning, and sets $changed_tuning to the settings that differ.
+compare_pool_tuning() {
+    changed_tuning=''
+    if [ -z "$new_tuning" ]; then return 0; fi
+    old_tuning=$(list_pool_tuning | pool=$ceph_pool awk 'NF == 5 && $5 "" == ENVIRON["pool"] { print $1, $2, $3, $4 }')
+    for tuning_word in $new_tuning; do
+        if is_word "$tuning_word" "$old_tuning"; then continue; fi
+        tuning_risk={{ m("ceph.risk_autoscale") }} tuning_key=${tuning_word%=*}
+        if [ "$tuning_key" = pg_num ]; then tuning_risk={{ m("ceph.risk_pg_num") }}; fi
+        case $pool_risks in *"$tuning_risk"*) tuning_risk='' ;; esac
+        compare_pool_setting "$tuning_key" "$(printf '%s\n' "$old_tuning" | tr ' ' '\n' | sed -n "s/^$tuning_key=//p")" \
+            "${tuning_word#*=}" "$tuning_risk"
+        # Ceph keeps pg_num_min <= pg_num, so a higher pg_num comes first, and a lower one last.
+        old_pg_num=${old_tuning%% *}
+        if [ "$tuning_key" = pg_num ] && [ -n "$old_pg_num" ] && [ "${tuning_word#*=}" -gt "${old_pg_num#*=}" ]; then
+            changed_tuning="$tuning_word $changed_tuning"
+        else
+            changed_tuning="$changed_tuning $tuning_word"
+        fi
+    done
 }
 
 # compare_pool_setting KEY OLD NEW RISK: records the difference and its risk, unless NEW is empty or equal to OLD.
@@ -202,6 +237,7 @@ list_pool_commands() {
     if [ "$final_size $final_min_size" != "$old_size $old_min_size" ]; then add_pool_command "$1 set $ceph_pool min_size $final_min_size"; fi
     if [ "${new_class:-$rule_class}" != "$rule_class" ]; then add_pool_command "$1 set $ceph_pool crush_rule $pool_rule"; fi
     if [ "${new_autoscale:-$old_autoscale}" != "$old_autoscale" ]; then add_pool_command "$1 set $ceph_pool pg_autoscale_mode $new_autoscale"; fi
+    for tuning_word in $changed_tuning; do add_pool_command "$1 set $ceph_pool ${tuning_word%=*} ${tuning_word#*=}"; done
 }
 
 # add_pool_command COMMAND: appends a line to $pool_commands. No word in it has a blank or a pattern character.

@@ -7,15 +7,27 @@ has_address_in() {
     [ -n "$(ip -o address show to "$1")" ]
 }
 
-# want_ceph NETWORK [CLUSTER-NETWORK]: ensures that Ceph is initialized with these networks.
+# want_ceph NETWORK [CLUSTER-NETWORK]: ensures that Ceph is initialized with these networks. $ceph_size and
+# $ceph_min_size are the described defaults of new pools.
 want_ceph() {
     ceph_maker=$maker
     if [ "$phase" = need ] || ! in_its_cluster ceph; then return 0; fi
     thing={{ m("ceph.set_up") }}
-    make_so has_ceph pveceph init --network "$1" ${2:+--cluster-network "$2"}
+    make_so has_ceph pveceph init --network "$1" ${2:+--cluster-network "$2"} \
+        ${ceph_size:+--size "$ceph_size"} ${ceph_min_size:+--min_size "$ceph_min_size"}
     has_ceph || return 0
     want_ceph_network public_network "$1"
     if [ -n "${2:-}" ]; then want_ceph_network cluster_network "$2"; fi
+    want_ceph_default osd_pool_default_size "${ceph_size:-}"
+    want_ceph_default osd_pool_default_min_size "${ceph_min_size:-}"
+}
+
+# want_ceph_default SETTING VALUE: compares the setting, unless VALUE is empty. No command of Proxmox VE changes it.
+want_ceph_default() {
+    if [ -z "$2" ]; then return 0; fi
+    actual=$(get_ceph_setting "$1")
+    leave_to_people {{ check("ceph.default", key=v("$1"), value=v("$2")) }} {{ m("ceph.default_todo") }} \
+        {{ m("ceph.default_do") }} test "$actual" = "$2"
 }
 
 # has_ceph: returns whether Ceph has been initialized for the cluster.
@@ -70,6 +82,8 @@ want_ceph_pool() {
     ceph_pool=$1 thing={{ m("ceph.pool", pool=v("$1")) }}
     # pveceph's default of 128 placement groups is too many for a second pool on three disks. Ceph's default is 32.
     if package_older pve-manager 6.2-13; then set -- "$1"; else set -- "$1" --pg_autoscale_mode on; fi
+    # It also ignores the default sizes in ceph.conf (createpool in PVE::API2::Ceph::Pool).
+    set -- "$@" ${ceph_size:+--size "$ceph_size"} ${ceph_min_size:+--min_size "$ceph_min_size"}
     thing_lacks=''
     if has_ceph_pool; then
         same "$thing"

@@ -1,7 +1,8 @@
 # --- OSDs. "ceph-volume lvm create" registers an OSD, creates its logical volume, tags it, formats it and activates it,
 # in this order (ceph_volume/devices/lvm/prepare.py, prepare; create.py, create). A power cut may end it anywhere.
 
-# want_ceph_disk DISK: creates an OSD on the disk and keeps it running. A disk with anything else on it is refused.
+# want_ceph_disk DISK [OPTION...]: creates an OSD on the disk and keeps it running. A disk with anything else on it is
+# refused. The options are those of "pveceph osd create".
 want_ceph_disk() {
     ceph_disk=$1 thing={{ m("ceph.osd", disk=v("$1")) }}
     if [ "$phase" = need ]; then
@@ -10,7 +11,7 @@ want_ceph_disk() {
     fi
     can_use_ceph || return 0
     if [ "$call" = apply ] && ! has_ceph_data; then stop_unless_disk_is_empty "$1" Ceph; fi
-    irreversible with_planned_disk "$1" make_so has_ceph_data pveceph osd create "$1"
+    irreversible with_planned_disk "$1" make_so has_ceph_data pveceph osd create "$@"
     # An interrupted run may leave an OSD that is formatted but not started.
     if [ -z "$(list_osd_volumes)" ]; then conditionally differs "$thing" {{ m("ceph.osd_start") }} '' start_osd; fi
     for running_volume in $(list_osd_volumes); do

@@ -37,7 +37,8 @@ finish_cephfs() {
     thing_lacks=''
     for ceph_pool in "${cephfs}_data" "${cephfs}_metadata"; do
         if ! has_ceph_pool; then
-            set -- pveceph pool create "$ceph_pool" --application cephfs --pg_num 32
+            set -- pveceph pool create "$ceph_pool" --application cephfs --pg_num 32 \
+                ${ceph_size:+--size "$ceph_size"} ${ceph_min_size:+--min_size "$ceph_min_size"}
             if ! package_older pve-manager 6.2-13; then set -- "$@" --pg_autoscale_mode on; fi
             change_thing "$@"
         fi

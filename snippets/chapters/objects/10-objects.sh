@@ -5,6 +5,7 @@
 # want_thing OBJECT CREATE CHANGE [FIXED... --] WORD...: ensures that the cluster object exists with these options. Each
 # WORD is one of:
 #   KEY=VALUE   the option has this value; a list may be in any order
+#   KEY:=VALUE  the option is stored with exactly this value, even if that is its default
 #   KEY+=PARTS  the list or property string contains these parts; its other parts are kept
 #   KEY?=VALUE  the value for a new object; an existing one may have any value
 #   whole       an update also passes all existing options, because Proxmox VE would drop them or reject it
@@ -89,7 +90,7 @@ value_of() {
 # want_cluster_options WORD...: ensures that the datacenter options have these values. See want_thing.
 want_cluster_options() {
     want_thing options 'pvesh set /cluster/options' 'pvesh set /cluster/options' "$@"
-    described=$described$(printf ' options/%s ' "$@" | sed 's/[+?]*=[^ ]* / /g')
+    described=$described$(printf ' options/%s\n' "$@" | sed 's/[+?:]*=.*/ /' | tr -d '\n')
     tell_others options
 }
 

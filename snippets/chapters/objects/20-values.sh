@@ -32,6 +32,13 @@ thing_is() {
             my $bytes = Socket::inet_pton($address =~ /:/ ? Socket::AF_INET6() : Socket::AF_INET(), $address);
             return "network=" . unpack "B$prefix", $bytes || "";
         }
+        # Normalizes one part of a property string. A list within it is separated by semicolons.
+        sub even_part {
+            my ($name, $value) = mask_network($_[0]) =~ /^\s*([^=]*=?)(.*?)\s*$/;
+            $value =~ s/^(on|yes|true)$/1/;
+            $value =~ s/^(off|no|false)$/0/;
+            return $name . join ";", sort split /;/, $value;
+        }
         sub evened { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
         sub format_options {
             my ($key, $is_hidden, @values) = @_;
@@ -41,27 +48,28 @@ thing_is() {
         # An option with several values is repeated.
         for (@words) { push @{$wants{$1}}, $2 if /^(.+?)=(.*)/ }
         my ($whole) = grep { $_ eq "whole" } @words;
-        my %described = map { /^([^+?=]+)/ => 1 } @words;
+        my %described = map { /^([^+?:=]+)/ => 1 } @words;
         for (@words) {
             if ($_ eq "--") {
                 if ($type && @lacks) { print "other ", join(", ", map { /^-(.*)/ } @lacks), "\n"; exit }
                 # A built-in object may be missing from the file.
                 @lacks = @options = () if $there;
             }
-            my ($key, $how) = /^(.+?)([+?]?)=/ or next;
+            my ($key, $how) = /^(.+?)([+?:]?)=/ or next;
             my $wanted = delete $wants{"$key$how"} or next;
-            my ($value, $actual) = ($$wanted[0], join "\n", @{$has{$key} || [$usual{$key} || ""]});
+            my ($value, $actual) = ($$wanted[0], join "\n", @{$has{$key} || [$how ne ":" && $usual{$key} || ""]});
             # A boolean has several spellings.
             if ($value =~ /^[01]$/) { $actual =~ s/^(on|yes|true)$/1/; $actual =~ s/^(off|no|false)$/0/ }
             my $holds = $how eq "?" || evened(split /\n/, $actual || 0) eq evened(@$wanted);
             $holds = $actual eq $value if $key =~ /^(comment|.*name|description|notes-template|maxfiles|.*_dn|filter)$/;
+            $holds = $has{$key} && join("\n", sort split /\n/, $actual) eq join("\n", sort @$wanted) if $how eq ":";
             if ($how eq "+") {
                 my @parts = split /,/, $value;
-                my %there = map { mask_network($_) => 1 } split /[,; ]+/, $actual;
+                my %there = map { even_part($_) => 1 } split /,/, $actual;
                 my %named = map { /^([^=]*)/ => 1 } @parts, "keep-all";
-                $holds = !grep { !$there{mask_network($_)} } @parts;
-                # The migration option requires a type.
-                $actual ||= "type=secure" if $key eq "migration";
+                $holds = !grep { !$there{even_part($_)} } @parts;
+                # These options require a type.
+                $actual ||= "type=secure" if $key =~ /^(migration|replication)$/;
                 my @others = grep { /^([^=]*)/ && !$named{$1} } split /,/, $actual;
                 $$wanted[0] = join ",", @parts, @others;
             }
@@ -157,6 +165,7 @@ print_object_values() {
                 ($key, $value) = ("mode", $value =~ /^(1|on|yes|true)$/i ? "ldaps" : "ldap");
             }
             $value = days($value) if $key eq "dow";
+            $value =~ s/(^|,)(?=[^,=]+(,|$))/$1enabled=/ if $key eq "fleecing";
             if ($key eq "schedule" && $file eq "jobs.cfg") {
                 tells($thing, "schedule-as-written", $value);
                 $value =~ s/^([a-z]\S*) /days($1) . " "/e;
@@ -213,10 +222,11 @@ print_object_values() {
                 }
             } elsif ($file eq "datacenter.cfg") {
                 $notes .= "\\n$1" if /^#(.*)/;
-                my ($key, $value) = /^\s*([a-z_-]+):\s*(.*?)\s*$/ or next;
+                my ($key, $value) = /^\s*([a-z0-9_-]+):\s*(.*?)\s*$/ or next;
                 # The Proxmox VE 4 form of this option (read in PVE::DataCenterConfig).
                 ($key, $value) = ("migration", $value ? "insecure" : "secure") if $key eq "migration_unsecure";
-                tells("options", $key, $key eq "migration" && $value !~ /^[^,]*=/ ? "type=$value" : $value);
+                $value =~ s/(^|,)(?=[^,=]+(,|$))/$1type=/ if $key =~ /^(migration|replication)$/;
+                tells("options", $key, $value);
             } else {
                 my ($type, $id, $key, $value) = split / /, $_, 4;
                 # Realm syncs are in jobs.cfg.

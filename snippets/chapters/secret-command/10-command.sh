@@ -16,7 +16,11 @@ call_secret() {
     call_typed="secret $(as_typed "$secret")"
     call=apply
     only=${secret%%[./]*}
-    case $secret in realm/* | user/* | token/*) only=access ;; status.cfg/*) only=metrics ;; esac
-    case $secret in account/*) only=accounts ;; esac
+    case $secret in
+        realm/* | user/* | token/*) only=access ;;
+        status.cfg/*) only=metrics ;;
+        storage-key/*) only=storage ;;
+        account/*) only=accounts ;;
+    esac
     run_call
 }

@@ -47,6 +47,10 @@ give_storage_secret() {
         # shellcheck disable=SC2086 # split into words on purpose
         hand_over pvesm set "$2" ${value:+--username "$value"} $storage_option
     else
+        # The key has waited there since "secret storage-key/ID".
+        if [ "$1" = pbs ] && [ -s "/etc/pve/priv/storage/$2.enc.pending" ]; then
+            storage_option="--encryption-key /etc/pve/priv/storage/$2.enc.pending $storage_option"
+        fi
         thing_more=$storage_option thing_by=with_secret
     fi
 }

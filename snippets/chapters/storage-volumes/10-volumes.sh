@@ -80,7 +80,7 @@ is_storage_change_safe() {
             [ -n "${secret:-}" ] || grep -q -s -x -F -e "[client.$3]" "/etc/pve/priv/ceph/$storage_id.keyring" ||
                 [ "$storage_type $2 $3" = 'cephfs  admin' ]
             ;;
-        *) return 1 ;;
+        *) is_word "$1" {{ safe_storage_options }} ;;
     esac
 }
 

@@ -11,11 +11,14 @@ from .settings import die, setting, version
 USAGE = "pvesh <COMMAND> [ARGS] [OPTIONS]"
 OPTIONS = {
     "language", "keyboard", "console", "email_from", "http_proxy", "mac_prefix", "max_workers", "migration", "ha", "next-id",
-    "crs", "description", "delete",
+    "crs", "description", "delete", "bwlimit", "consent-text", "fencing", "location", "notify", "registered-tags",
+    "replication", "tag-style", "u2f", "user-tag-access", "webauthn",
 }  # fmt: skip
 JOB = {
     "id", "schedule", "starttime", "dow", "storage", "mode", "compress", "all", "vmid", "pool", "exclude", "node", "mailto",
-    "comment", "notes-template", "prune-backups", "maxfiles", "enabled", "quiet", "delete",
+    "comment", "notes-template", "prune-backups", "maxfiles", "enabled", "quiet", "delete", "bwlimit", "fleecing",
+    "ionice", "lockwait", "mailnotification", "notification-mode", "pbs-change-detection-mode", "performance", "pigz",
+    "protected", "remove", "repeat-missed", "script", "stdexcludes", "stopwait", "tmpdir", "zstd", "exclude-path",
 }  # fmt: skip
 SYNC = {"schedule", "scope", "remove-vanished", "enable-new", "comment", "enabled", "delete"}
 LOCKS = Path("/var/lock/pve-manager")
@@ -26,7 +29,7 @@ SHORT = {"migration": "type="}
 
 def read_options(text: str) -> dict[str, str]:
     """Parses datacenter.cfg. Lines that start with # form the description."""
-    found = dict(line.split(": ", 1) for line in text.splitlines() if re.match(r"[a-z_-]+: ", line))
+    found = dict(line.split(": ", 1) for line in text.splitlines() if re.match(r"[a-z0-9_-]+: ", line))
     notes = [sections.decode_text(line[1:]) for line in text.splitlines() if line.startswith("#")]
     return found | ({"description": "\n".join(notes)} if notes else {})
 

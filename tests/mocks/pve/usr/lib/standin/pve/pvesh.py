@@ -10,7 +10,9 @@ USAGE = "pvesh <COMMAND> [ARGS] [OPTIONS]"
 REALM = {
     "realm", "type", "comment", "default", "domain", "server1", "server2", "port", "mode", "secure", "verify", "base_dn",
     "user_attr", "bind_dn", "filter", "case-sensitive", "issuer-url", "client-id", "username-claim", "autocreate", "scopes",
-    "groups-claim", "client-key", "delete",
+    "groups-claim", "client-key", "delete", "tfa", "capath", "cert", "certkey", "sslversion", "user_classes",
+    "group_classes", "group_dn", "group_filter", "group_name_attr", "sync_attributes", "sync-defaults-options",
+    "acr-values", "audiences", "groups-autocreate", "groups-overwrite", "prompt", "query-userinfo",
 }  # fmt: skip
 OWN_REALMS = {"pam": "Linux PAM standard authentication", "pve": "Proxmox VE authentication server"}
 

@@ -24,7 +24,12 @@ MORE = {
     "pbs": ["username", "fingerprint", "port", "namespace"],
 }  # fmt: skip
 CONTENT = dict.fromkeys(("lvm", "nfs", "cifs", "rbd", "iscsi"), "images") | {"pbs": "backup", "cephfs": "backup"}
-COMMON = ["content", "nodes", "disable", "prune-backups", "maxfiles"]
+# From "bwlimit" on, the mock only stores the options, and does not check that the type has them.
+COMMON = [
+    "content", "nodes", "disable", "prune-backups", "maxfiles", "bwlimit", "content-dirs", "create-base-path",
+    "create-subdirs", "format", "max-protected-backups", "mountpoint", "preallocation", "saferemove-stepsize",
+    "saferemove_throughput", "snapshot-as-volume-chain", "tagged_only",
+]  # fmt: skip
 SECRETS = frozenset({"password"})
 
 

@@ -1,0 +1,36 @@
+"""Checks the options that `pvegen/pve/options.toml` declares. Types and versions are checked with their tables."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.local_pools import find_pool_storages
+from pvegen.describe.document.source import Path
+from pvegen.pve.options import Option, load_options
+from pvegen.pve.storage import OWN
+
+
+def check_declared_options(context: CheckContext) -> None:
+    """Check the declared options of each storage, realm and backup job, and of the datacenter."""
+    description = context.description
+    tables: list[tuple[Path, Any]] = [(("datacenter",), description.datacenter)]
+    for kind in ("storage", "realm", "backup"):
+        tables += [((kind, number), table) for number, table in enumerate(getattr(description, kind))]
+    for here, table in tables:
+        for key, option in load_options()[str(here[0])].items():
+            if getattr(table, key) is not None and context.is_valid((*here, key)):
+                _check_option(context, here, table, key, option)
+
+
+def _check_option(context: CheckContext, here: Path, table: Any, key: str, option: Option) -> None:
+    path, value = (*here, key), getattr(table, key)
+    missing = [other for other in option.needs if getattr(table, other) is None and context.is_valid((*here, other))]
+    if missing and value is not False:
+        context.report("PVE644", path, "key", key=key, keys=missing)
+    if value in option.only and table.type in option.types and table.type not in option.only[value]:
+        context.report("PVE645", path, value=value, type=table.type, types=option.only[value])
+    if option.kind == "storage" and context.is_valid(("storage",)):
+        described = {*OWN, *(storage.id for storage in context.description.storage), *find_pool_storages(context.view)}
+        if value not in described:
+            context.report_undescribed_object(path, "storage", value)

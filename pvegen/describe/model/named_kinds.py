@@ -1,0 +1,85 @@
+"""The kinds of values by the names that `pvegen/pve/collections.toml` and `options.toml` use for them."""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model.characters import find_invalid_free_text_characters
+from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
+from pvegen.describe.model.kinds_cluster import make_formatted_string_type
+
+# PVE_TAG_RE in PVE::JSONSchema.
+_TAG = "[A-Za-z0-9_][A-Za-z0-9_+.-]*"
+_DIRECTORY = "[A-Za-z0-9_][A-Za-z0-9_-]*(?:[.][A-Za-z0-9_-]+)*"
+_KINDS = {
+    "boolean": kinds.BOOLEAN, "text": own.TEXT, "line": own.LINE, "word": own.WORD, "id": own.CONFIG_ID,
+    "node": kinds.NODE_NAME, "server": kinds.SERVER, "mail": own.MAIL, "user": own.USER_NAME, "guest": own.GUEST,
+    "node:priority": own.NODE_PRIORITY, "replication": own.REPLICATION,
+    "short": own.SHORT, "path": own.STORAGE_PATH, "pattern": own.DIRECTORY, "fingerprint": kinds.FINGERPRINT,
+    "mac": kinds.MAC, "network": kinds.NETWORK, "domain": kinds.DOMAIN, "storage": own.STORAGE_ID,
+    "ldap": own.DIRECTORY, "attribute": make_formatted_string_type("LDAP name, such as cn", "[A-Za-z0-9]+"),
+    "bandwidth": kinds.make_integer_value_type(0, 1000000000, "KiB/s"),
+    "glob": make_formatted_string_type("path or shell pattern", "[ -~]{1,1000}")._replace(
+        faults=find_invalid_free_text_characters
+    ),
+    "item": make_formatted_string_type("word without commas", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+=-]*"),
+    # A comma would end the part of a property string.
+    "label": make_formatted_string_type("ASCII text without commas, semicolons and %", "[ -$&-+./0-:<-~-]{1,128}"),
+    "origin": make_formatted_string_type(
+        "URL, such as https://pve.example.org:8006", "https?://[A-Za-z0-9.-]+(?::[0-9]{1,5})?(?:/[A-Za-z0-9._/-]*)?"
+    ),
+    "tag": make_formatted_string_type("tag, such as prod", _TAG),
+    "tag-color": make_formatted_string_type(
+        "tag with its background and an optional text color, such as prod:ff0000:ffffff",
+        f"{_TAG}(?::[0-9A-Fa-f]{{6}}){{1,2}}",
+    ),
+    "content-dir": make_formatted_string_type(
+        "content type and subdirectory, such as backup=dumps",
+        f"(?:images|rootdir|vztmpl|iso|backup|snippets|import)=/?{_DIRECTORY}(?:/{_DIRECTORY})*",
+    ),
+    "user-attribute": make_formatted_string_type(
+        "user property and LDAP attribute, such as email=mail", "[a-z]+=[A-Za-z0-9._-]+"
+    ),
+}  # fmt: skip
+
+
+def make_decimal_value_type(low: int, high: int) -> Kind:
+    """Return a value type for numbers from `low` to `high`. The result is text, as Proxmox VE stores it."""
+    name, shape = f"number from {low} to {high}, such as 0.5", "-?[0-9]{1,9}(?:[.][0-9]{1,17})?"
+
+    def parse(value: float | str) -> str:
+        if not re.fullmatch(shape, str(value)) or not low <= float(value) <= high:
+            raise InvalidValue("PVE670", value=str(value), form=name)
+        return str(value)
+
+    schema = {"type": ["number", "string"], "minimum": low, "maximum": high, "pattern": f"^{shape}$"}
+    return Kind(name, "float or integer or string", parse, schema)
+
+
+def _make_number_choice_type(numbers: list[int]) -> Kind:
+    name = "one of " + ", ".join(map(str, numbers))
+
+    def parse(value: int) -> int:
+        if value not in numbers:
+            raise InvalidValue("PVE643", value=value, numbers=", ".join(map(str, numbers)))
+        return value
+
+    schema = {"type": "integer", "minimum": min(numbers), "maximum": max(numbers)}
+    return Kind(name, "integer", parse, schema | {"anyOf": [{"const": number} for number in numbers]})
+
+
+def resolve_kind(text: str) -> Kind | ListOf:
+    """Return the value type that a name such as "list node" or "number 1 10" stands for."""
+    first, _, rest = text.partition(" ")
+    if first in ("list", "many"):
+        item = resolve_kind(rest)
+        assert isinstance(item, Kind)
+        return ListOf(item, at_least=1)
+    if first in ("number", "decimal"):
+        low, high = map(int, rest.split())
+        return kinds.make_integer_value_type(low, high) if first == "number" else make_decimal_value_type(low, high)
+    if first == "numbers":
+        return _make_number_choice_type([int(number) for number in rest.split()])
+    return _KINDS[text] if text in _KINDS else kinds.make_enum_value_type(*text.split("|"))

@@ -1,0 +1,19 @@
+"""Adds the options that `pvegen/pve/options.toml` declares to the tables of a description."""
+
+from __future__ import annotations
+
+from pvegen.describe.model.declarations import Key, declare_optional_key
+from pvegen.describe.model.named_kinds import resolve_kind
+from pvegen.pve.options import FILES, load_options
+
+
+def declare_options(*kinds: str) -> dict[str, Key]:
+    """Declare the keys for the options of these kinds of object, such as "storage"."""
+    keys = {}
+    for kind in kinds:
+        for name, option in load_options()[kind].items():
+            types = ", ".join(f"`{one}`" for one in option.types)
+            lands = f"`/etc/pve/{FILES[kind]}`: `{option.name}`" + (f": `{option.part}`" if option.part else "")
+            doc = f"{types}: {option.doc}" if types else option.doc
+            keys[name] = declare_optional_key(resolve_kind(option.kind), doc, option.example, lands)
+    return keys

@@ -1,0 +1,75 @@
+"""Answers what has become of an option of Proxmox VE's API that is not a key of the same name."""
+
+from __future__ import annotations
+
+import os
+from functools import cache
+from typing import Any, NamedTuple
+
+from pvegen.cache import parse_toml_cached
+from pvegen.pve import datacenter
+from pvegen.pve.collections import load_cluster_object_kinds
+from pvegen.pve.options import load_options
+
+
+class ApiOption(NamedTuple):
+    """An option that a description has under other `keys`, that is a secret, or that it lacks for a `reason`."""
+
+    keys: tuple[str, ...] = ()
+    is_secret: bool = False
+    reason: str = ""
+
+
+def normalize_option_name(name: str) -> str:
+    """Return the name in lower case, with "_" for "-" and for the dot before a part of a property string."""
+    return name.lower().replace("-", "_").replace(".", "_")
+
+
+def find_api_option(table: str, name: str) -> ApiOption | None:
+    """Return the facts about an option in a table such as "ceph.pool". None means that it is a key, or unknown."""
+    return _load_api_options().get(table, {}).get(normalize_option_name(name))
+
+
+def list_api_option_names(table: str) -> list[str]:
+    """Return the normalized names that `find_api_option` knows for a table."""
+    return list(_load_api_options().get(table, {}))
+
+
+@cache
+def _load_api_options() -> dict[str, dict[str, ApiOption]]:
+    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "api_options.toml"), "rb") as file:
+        data = parse_toml_cached("api_options", file.read())
+    found: dict[str, dict[str, ApiOption]] = {}
+
+    def add(table: str, name: str, option: ApiOption) -> None:
+        found.setdefault(table, {})[normalize_option_name(name)] = option
+
+    for (table, name), keys in _collect_keys_of_declared_options().items():
+        if keys != [normalize_option_name(name)]:
+            add(table, name, ApiOption(tuple(keys)))
+    for table, renamed in data["renamed"].items():
+        for name, keys in renamed.items():
+            add(table, name, ApiOption(tuple(keys)))
+    for table, names in (
+        {one.name: one.secret for one in load_cluster_object_kinds().values()} | data["secret"]
+    ).items():
+        for name in names:
+            add(table, name, ApiOption(is_secret=True))
+    for exception in data["exception"]:
+        for table, names in exception["options"].items():
+            for name in names:
+                add(table, name, ApiOption(reason=exception["reason"]))
+    return found
+
+
+def _collect_keys_of_declared_options() -> dict[tuple[str, str], list[str]]:
+    """Map (table, option) and (table, option.part) to the keys, for options.toml and the datacenter."""
+    declared: dict[str, dict[str, Any]] = {**load_options(), "datacenter": datacenter.OPTIONS}
+    found: dict[tuple[str, str], list[str]] = {}
+    for kind, options in declared.items():
+        table = "realm" if kind == "sync" else kind
+        for key, option in options.items():
+            found.setdefault((table, option.name), []).append(key)
+            if option.part:
+                found[table, f"{option.name}.{option.part}"] = [key]
+    return found

@@ -1,0 +1,114 @@
+"""Loads options.toml, and converts the values of its options to the form in Proxmox VE's files."""
+
+from __future__ import annotations
+
+import os
+from base64 import b64encode
+from collections.abc import Iterator
+from functools import cache
+from typing import Any, NamedTuple
+
+from pvegen.cache import parse_toml_cached
+from pvegen.pve.text import escape_non_ascii
+
+FILES = {
+    "storage": "storage.cfg", "realm": "domains.cfg", "sync": "jobs.cfg", "backup": "jobs.cfg",
+    "datacenter": "datacenter.cfg",
+}  # fmt: skip
+"""The file below /etc/pve for each kind of object in options.toml."""
+
+
+class Option(NamedTuple):
+    """One key of a description: the option `name` of Proxmox VE, or one `part` of it.
+
+    options.toml explains the fields. `needs` holds keys here, not parts.
+    """
+
+    name: str
+    part: str
+    kind: str
+    example: str
+    doc: str
+    since: str
+    harmless: str
+    types: tuple[str, ...] = ()
+    only: dict[str, list[str]] = {}  # noqa: RUF012 - never modified
+    fixed: tuple[str, ...] = ()
+    off_if_unset: bool = False
+    keeps_volumes: bool = False
+    unnamed: str = ""
+    needs: tuple[str, ...] = ()
+    separator: str = ","
+    base64: bool = False
+
+    @property
+    def is_repeated(self) -> bool:
+        """Whether Proxmox VE stores each item in a line of its own."""
+        return self.kind.startswith("many ")
+
+
+@cache
+def load_options() -> dict[str, dict[str, Option]]:
+    """Return the declared options of each kind of object, such as "storage", by their keys."""
+    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "options.toml"), "rb") as file:
+        data = parse_toml_cached("options", file.read())
+    return {
+        kind: dict(key for name, fields in options.items() for key in _parse_option(name, dict(fields)))
+        for kind, options in data.items()
+    }
+
+
+def _parse_option(name: str, fields: dict[str, Any]) -> Iterator[tuple[str, Option]]:
+    """Yield the key of an option, or the keys of its parts."""
+    prefix, needs, first = fields.pop("key", name), fields.pop("needs", {}), fields.pop("since")
+    parts = fields.pop("parts", None) or {"": fields.pop("value")}
+    keys = {part: f"{prefix}_{part}".rstrip("_").replace("-", "_") for part in parts}
+    fields = {field: tuple(value) if isinstance(value, list) else value for field, value in fields.items()}
+    for part, (kind, example, doc, *since) in parts.items():
+        needed = tuple(keys[other] for other in needs.get(part, ()))
+        yield keys[part], Option(name, part, kind, example, doc, since[0] if since else first, needs=needed, **fields)
+
+
+def list_keys_of_type(kind: str, object_type: str) -> dict[str, str]:
+    """Map the declared keys of one type of storage or realm to the versions that introduced them."""
+    return {key: option.since for key, option in load_options()[kind].items() if object_type in option.types}
+
+
+def list_fixed_keys(kind: str, object_type: str) -> list[str]:
+    """Return the declared keys that cannot be changed on an existing storage or realm of this type."""
+    return [key for key, option in load_options()[kind].items() if object_type in option.fixed]
+
+
+def list_options_that_keep_volumes() -> list[str]:
+    """Return the declared storage options that can be changed without making a volume unreachable."""
+    return sorted({option.name for option in load_options()["storage"].values() if option.keeps_volumes})
+
+
+def format_options(kind: str, table: Any, *, fixed: bool = False) -> list[str]:
+    """Return a table's declared options as arguments for the shell function `want_thing`.
+
+    `fixed` selects those that cannot be changed later, instead of the others. A property string includes only the
+    described parts.
+    """
+    words: list[str] = []
+    parts: dict[str, list[str]] = {}
+    for key, option in load_options()[kind].items():
+        value = getattr(table, key)
+        if value is None or (getattr(table, "type", "") in option.fixed) != fixed:
+            continue
+        if option.part:
+            parts.setdefault(option.name, []).append(f"{option.part}={_format_value(option, value)}")
+        elif option.is_repeated:
+            words += [f"{option.name}:={_format_value(option, item)}" for item in value]
+        else:
+            operator = "=" if option.off_if_unset or isinstance(value, tuple) else ":="
+            words.append(f"{option.name}{operator}{_format_value(option, value)}")
+    return words + [f"{name}+={','.join(sorted(described))}" for name, described in parts.items()]
+
+
+def _format_value(option: Option, value: Any) -> str:
+    if isinstance(value, bool):
+        return str(int(value))
+    if isinstance(value, tuple):
+        return (";" if option.part else option.separator).join(sorted(value))
+    return b64encode(value.encode()).decode() if option.base64 else escape_non_ascii(str(value))
