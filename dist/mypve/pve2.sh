@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ec501d7fe3767cf2ab8a84a1713b56e65c7501a73f60e561e68f3ef6abfd06bd'
+digest='e6ca55d08a1769a03ecb8e08f3b28c7fb00c47d56312b493fd593cec0b8e4176'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1653,7 +1653,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet c26fa29b643fd3c3d9ebc29382caf0bca1a36765b86da82d43a82a6b71a972eb
+# RUNTIME 0.5.0 etcnet 9cca04f58fe1a6b9dde141315806ef677756e5ede91595dd4295ee28a12501d9
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1661,7 +1661,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 6590c3767161a743089355553eb306b60f56c3f34212041c8ad794b4eaed8f8f
+# HANDS 441a33dd40df4d3ea3ce2a69d9253480441dacffbaba6cb090c723987c909982
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2066,6 +2066,65 @@ adopt_entry() {
     if is_changing; then record_entry "$@"; fi
 }
 
+# --- The kernel command line, the boot entries and the initramfs
+
+# note_running_kernel MODULES: notes the settings that the running kernel has, before they change; see
+# list_reboot_reasons. This covers MODULES, and those that the last script configured.
+note_running_kernel() {
+    if [ ! -e /run/pvegen/kernel ]; then
+        add_kernel_note "parameters $(get_described_parameters)"
+        if is_outdated initramfs || is_outdated boot-entries; then add_kernel_note interrupted; fi
+    fi
+    for noted_module in $1 $(read_modprobe_settings | awk '$1 ~ /\/zz-pvegen[.]conf$/ { print $2 }'); do
+        if grep -q -e "^module $noted_module " /run/pvegen/kernel; then continue; fi
+        if grep -q -s -e "^$noted_module " /proc/modules; then
+            add_kernel_note "module $noted_module $(get_module_settings "$noted_module")"
+        fi
+    done
+}
+
+# add_kernel_note LINE: appends a line to the notes on the running kernel, which a reboot removes.
+add_kernel_note() {
+    printf '%s\n' "$1" >>/run/pvegen/kernel || cannot_write /run/pvegen/kernel
+}
+
+# edit_kernel_cmdline PATH SELECTORS PARAMETERS: merges the parameters into the file, and records what they replace.
+edit_kernel_cmdline() {
+    for_each_line record_replaced_words "$(merge_kernel_cmdline replaced "$2" "$3")"
+    cmdline_text=$(merge_kernel_cmdline text "$2" "$3") || return 1
+    cmdline_first=$(cat "$(existing "$state_dir/first$1")")
+    # Replaced words come back at the end of the line. The original has them in their places.
+    if [ -z "$3$(list_missing_words "$cmdline_text" "$cmdline_first")" ] &&
+        [ -z "$(list_missing_words "$cmdline_first" "$cmdline_text")" ]; then
+        mark_pending boot-entries
+        restore_original "$1"
+    else
+        write_file "$1" "$cmdline_text$line_break"
+    fi
+}
+
+# record_replaced_words 'SELECTOR WORD...': records the words that a described parameter replaces.
+record_replaced_words() {
+    record_entry "${1%% *}" "${1#* }"
+}
+
+# update_boot_files initramfs|boot-entries COMMAND...: runs the command. Until it has succeeded, each apply repeats it.
+update_boot_files() {
+    mark_pending "$1"
+    run "$@" || return 1
+    # These programs leave their files in the page cache.
+    sync -f /boot/. 2>/dev/null || flush /boot/.
+    if [ "$1" = boot-entries ]; then add_kernel_note updated; fi
+    forget_pending "$1"
+}
+
+# make_all_initrds: rebuilds the initramfs of each kernel on ALT Linux, where make-initrd takes one at a time.
+make_all_initrds() {
+    for initrd_kernel in /lib/modules/*; do
+        if [ -e "/boot/vmlinuz-${initrd_kernel##*/}" ]; then make-initrd -k "${initrd_kernel##*/}" || return 1; fi
+    done
+}
+
 # write_password_block PATH LINES: writes the sshd configuration with these lines as the block for password logins.
 write_password_block() {
     new_sshd_config=$(print_with_password_block "$1" "$2") || return 1
@@ -2097,6 +2156,18 @@ write_key_file_of() {
     if { printf '%s\n' "$2" >"$1.$node" && mv -f "$1.$node" "$1"; } 2>/dev/null; then return 0; fi
     note '/etc/pve is read-only without quorum. See: pvecm status'
     return 1
+}
+
+# --- Settings of the running kernel
+
+# write_sysctl KEY VALUE: sets a value. Fails if the kernel rejects it.
+write_sysctl() {
+    printf '%s\n' "$2" >"$(get_sysctl_path "$1")"
+} 2>/dev/null
+
+# restore_sysctl KEY: sets the recorded value. Some settings, such as kernel.kexec_load_disabled, cannot be reverted.
+restore_sysctl() {
+    write_sysctl "$1" "$(read_entry "$1")" || differs_how='no longer set; the kernel keeps the value until a reboot'
 }
 
 # --- Changing and restoring the units of [[service]]
@@ -3610,7 +3681,8 @@ function get_harmless_keywords(path) {
         return "servers?|pool|peer|(fallback)?ntp|allow|restrict|driftfile|makestep|rtcsync|(log|conf|source)dir" \
             "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile"
     if (path ~ /^\/etc\/(sysconfig|default)\//)
-        return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]"
+        return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]" \
+            "|pvegen-parameters"
     if (path ~ /^\/etc\/systemd\//)
         return "type|oncalendar|randomizeddelaysec|persistent|wantedby|after|before|originalname|macaddresspolicy"
     if (path ~ /\/corosync[.]conf$/)
@@ -3620,7 +3692,8 @@ function get_harmless_keywords(path) {
     if (path == "/etc/resolv.conf") return "nameserver|search|domain|options"
     if (path == "/etc/timezone")
         return "utc|gmt|etc|us|africa|america|antarctica|arctic|asia|atlantic|australia|europe|indian|pacific"
-    if (path ~ /^\/etc\/modprobe[.]d\//) return "options"
+    if (path ~ /^\/etc\/(sysctl[.]d\/zz-|modules-load[.]d\/)pvegen[.]conf$/) return "[a-z0-9.-]+"
+    if (path ~ /^\/etc\/modprobe[.]d\//) return "options|blacklist"
     return path ~ /^\/etc\/sysctl[.]/ ? "net[.][a-z0-9.-]+" : ""
 }
 
@@ -4836,6 +4909,184 @@ print_account_field() {
     if [ "$2" = -s ]; then get_account_field passwd "$1" 7; else get_account_field passwd "$1" 5; fi
 }
 
+# --- The part of the step "kernel" that also undoes it. Its entries are the selectors of the parameters that it has
+# put into /etc/kernel/cmdline, each with the words that were replaced.
+
+# shellcheck disable=SC2016 # awk text
+awk_cmdline='
+# --- awk/kernel/cmdline.awk
+# Merges parameters into /etc/kernel/cmdline, of which only the first line counts (update_esps in zz-proxmox-boot).
+#
+# A selector is a name, which stands for all words of that name, or one whole word. The environment has:
+#   parameters  the described words
+#   selectors   the words that they replace
+#   gone        a line "SELECTOR WORD..." for each parameter that is no longer described, with the words to put back
+#
+# The variable "output" selects what is printed:
+#   text        the new file
+#   changes     "-NAME" for each parameter that leaves, and "+PARAMETERS" if those differ; nothing if the file is right
+#   replaced    a line "SELECTOR WORD..." for each selector, with the words that the file has for it
+
+function get_name(word) {
+    sub(/=.*/, "", word)
+    return word
+}
+
+function get_selector(word) {
+    if (word in is_described || word in former) return word
+    word = get_name(word)
+    gsub(/-/, "_", word)
+    return word
+}
+
+BEGIN {
+    selector_count = split(ENVIRON["selectors"], selectors, " ")
+    for (i = 1; i <= selector_count; i++) is_described[selectors[i]]
+    gone_count = split(ENVIRON["gone"], gone, "\n")
+    for (i = 1; i <= gone_count; i++) {
+        text = gone[i]
+        sub(/ .*/, "", gone[i])
+        former[gone[i]] = substr(text, length(gone[i]) + 1)
+        sub(/ +$/, "", former[gone[i]])
+    }
+}
+
+NR > 1 { other_lines = other_lines "\n" $0 }
+
+# Double quotes protect spaces (next_arg in the kernel'\''s cmdline.c).
+NR == 1 {
+    for (text = $0; match(text, /([^ \t"]|"[^"]*"|"[^"]*$)+/); text = substr(text, RSTART + RLENGTH)) {
+        word = substr(text, RSTART, RLENGTH)
+        selector = get_selector(word)
+        present[selector] = present[selector] " " word
+        if (selector in is_described) described = described " " word
+        else if (!(selector in former)) line = line " " word
+    }
+}
+
+END {
+    for (i = gone_count; i; i--) {
+        line = line former[gone[i]]
+        if (present[gone[i]] != former[gone[i]]) changes = changes "-" get_name(gone[i]) "\n"
+    }
+    if (substr(described, 2) != ENVIRON["parameters"]) changes = changes "+" ENVIRON["parameters"] "\n"
+    if (ENVIRON["parameters"] != "") line = line " " ENVIRON["parameters"]
+    if (output == "text") print substr(line, 2) other_lines
+    if (output == "changes") printf "%s", changes
+    for (i = 1; output == "replaced" && i <= selector_count; i++) print selectors[i], substr(present[selectors[i]], 2)
+}
+'
+
+# undo_kernel: takes out all described parameters and module settings. Loaded modules stay.
+undo_kernel() {
+    begin_kernel_step ''
+    on_change boot-entries
+    want_no_grub_block
+    want_kernel_cmdline '' ''
+    finish_kernel_step ''
+}
+
+# begin_kernel_step MODULES [KEPT-PATH...]: removes the files that are no longer described. MODULES are those that get
+# options or are blacklisted.
+begin_kernel_step() {
+    if is_changing; then note_running_kernel "$1"; fi
+    shift
+    undo_paths /etc/kernel/cmdline /etc/sysconfig/grub2 "$@"
+}
+
+# want_no_grub_block: removes the parameters from the GRUB settings of ALT Linux.
+want_no_grub_block() {
+    want_no_block /etc/sysconfig/grub2 kernel
+}
+
+# get_boot_tool: prints the program that copies kernels to the EFI system partitions, if the node uses it. It had
+# another name before Proxmox VE 6.4.
+get_boot_tool() {
+    if [ -f /etc/kernel/proxmox-boot-uuids ]; then
+        echo proxmox-boot-tool
+    elif [ -f /etc/kernel/pve-efiboot-uuids ]; then
+        echo pve-efiboot-tool
+    fi
+}
+
+# want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters, and none that an earlier
+# description had. The output shows no other word of the file, which may be a secret.
+want_kernel_cmdline() {
+    if [ ! -f /etc/kernel/cmdline ] || [ -z "$(get_boot_tool)" ]; then set -- '' ''; fi
+    # shellcheck disable=SC2086 # split into words
+    gone_selectors=$(list_gone_entries $1)
+    if [ -z "$1$gone_selectors" ]; then return 0; fi
+    cmdline_change=$(merge_kernel_cmdline changes "$@")
+    if [ -n "$cmdline_change" ]; then
+        path_differs /etc/kernel/cmdline 'change' "$cmdline_change" edit_kernel_cmdline /etc/kernel/cmdline "$@" ||
+            return 0
+    elif [ "$phase" = want ]; then
+        same /etc/kernel/cmdline
+    fi
+    # shellcheck disable=SC2086 # split into words
+    undo_entries true $1
+}
+
+# merge_kernel_cmdline text|changes|replaced SELECTORS PARAMETERS: see the awk program.
+merge_kernel_cmdline() {
+    gone=$gone_selectors selectors=$2 parameters=$3 awk -v output="$1" "$awk_cmdline" "$(existing /etc/kernel/cmdline)"
+}
+
+# finish_kernel_step PARAMETERS: updates the boot files if their sources have changed, in this run or in one that was
+# killed, and reports a pending reboot.
+finish_kernel_step() {
+    if [ "$phase" != want ]; then return 0; fi
+    if is_outdated initramfs; then
+        # shellcheck disable=SC2046 # split into words
+        differs --fault 'kernel.old_initramfs' 'the initramfs lacks the described module settings' initramfs 'rebuild; a loaded module keeps its settings until a reboot' '' update_boot_files initramfs $(get_initramfs_command)
+    fi
+    boot_command=$(get_boot_tool)
+    boot_command=${boot_command:+$boot_command refresh}
+    if is_outdated boot-entries || ! has_grub_entry "$1"; then
+        # shellcheck disable=SC2086 # split into words
+        differs --fault 'kernel.old_entries' 'the boot entries do not have the described kernel parameters' 'boot entries' 'update; the parameters take effect after a reboot' '' \
+            update_boot_files boot-entries ${boot_command:-update-grub}
+    fi
+    if ! is_changing || ! is_outdated boot-entries; then
+        if [ -z "$(list_gone_entries)" ]; then release_path /etc/kernel/cmdline; fi
+        if ! grep -q -s -e '^pvegen_parameters=' /etc/sysconfig/grub2; then release_path /etc/sysconfig/grub2; fi
+    fi
+    report_pending_reboot
+}
+
+# is_outdated initramfs|boot-entries: returns whether these boot files have yet to be updated.
+is_outdated() {
+    [ -e "$state_dir/pending/$1" ] || { ! is_changing && is_word "$1" "$touched"; }
+}
+
+# has_grub_entry PARAMETERS: returns false if the node boots by /boot/grub/grub.cfg, and no entry there has them all.
+has_grub_entry() {
+    if [ -z "$1" ] || [ -n "$(get_boot_tool)" ]; then return 0; fi
+    grep -s -E -e '^[[:space:]]*linux(16|efi)?[[:space:]]' /boot/grub/grub.cfg | sed 's/$/ /' | grep -q -F -e " $1 "
+}
+
+# get_initramfs_command: prints the command that rebuilds the initramfs of each kernel. With proxmox-boot-tool, its hook
+# proxmox-boot-sync then copies them to the EFI system partitions.
+get_initramfs_command() {
+    if command -v make-initrd >/dev/null; then echo make_all_initrds; else echo 'update-initramfs -u -k all'; fi
+}
+
+# describe_update_boot_files NAME COMMAND...: describes the update of the initramfs or the boot entries, for a plan.
+describe_update_boot_files() {
+    describe_run "$@"
+}
+
+# report_pending_reboot: reports the changes that are not in effect yet, and sets $reboot_reasons.
+report_pending_reboot() {
+    reboot_reasons=$(list_reboot_reasons | paste -s -d ' ' -)
+    if [ -z "$reboot_reasons" ]; then return 0; fi
+    case $call in
+        verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
+        rollback) point ok "a reboot is pending for: $reboot_reasons" ;;
+        *) point 'not ok' "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
+    esac
+}
+
 # --- Undoing [packages]: further repositories and their keys are removed, but packages stay
 
 # undo_repositories [KEPT-PATH...]: removes the other source files and keys that the step has written.
@@ -5015,6 +5266,48 @@ describe_remove_keys_of() {
 describe_key_file() {
     if [ "$1" = root ]; then echo 'file /etc/pve/priv/authorized_keys'; else echo "file ~$1/.ssh/authorized_keys"; fi
     print_change_difference
+}
+
+# --- Undoing the step "sysctl". Its entries are the described keys, each with the value that it had before.
+
+# undo_sysctl: removes the file, and restores the running values.
+undo_sysctl() {
+    undo_paths
+    undo_entries undo_sysctl_value
+}
+
+# undo_sysctl_value KEY VALUE: gives a key that is no longer described its earlier value.
+undo_sysctl_value() {
+    # The key disappears with its module or interface.
+    sysctl_found=$(read_sysctl "$1") || return 0
+    if [ "$sysctl_found" = "$2" ] || is_set_by_network "$1" "$sysctl_found"; then return 0; fi
+    differs --fault "sysctl.undescribed|key=$1" "$1 is no longer described, but does not have its earlier value" "$1" 'restore the earlier value' \
+        "$(format_sysctl_change "$sysctl_found" "$2")" restore_sysctl "$1"
+}
+
+# get_sysctl_path KEY: prints the key's file. A slash in a key stands for a dot (sysctl.d(5)).
+get_sysctl_path() {
+    printf '%s\n' "$1" | tr ./ /. | sed 's|^|/proc/sys/|'
+}
+
+# read_sysctl KEY: prints the running value, with single spaces between its words. Fails if it cannot be read.
+read_sysctl() {
+    sysctl_text=$(cat "$(get_sysctl_path "$1")" 2>/dev/null) || return 1
+    printf '%s\n' "$sysctl_text" | paste -s -d ' ' - | awk '{ $1 = $1; print }'
+}
+
+# is_set_by_network KEY VALUE: returns whether the network configuration has this setting too, as it has IP forwarding
+# for guests.
+is_set_by_network() {
+    cat /etc/network/interfaces /etc/net/ifaces/*/sysctl.conf 2>/dev/null | sed 's/#.*//; s/ *= */=/' | tr / . |
+        grep -q -w -F -e "$(printf '%s\n' "$1=$2" | tr / .)"
+}
+
+# format_sysctl_change OLD NEW: prints both values for a report. Text that is not a number may be a secret.
+format_sysctl_change() {
+    case $1 in *[!0-9\ -]*) set -- '(hidden)' "$2" ;; esac
+    case $2 in *[!0-9\ -]*) set -- "$1" '(hidden)' ;; esac
+    printf '%s\n' "from $1 to $2"
 }
 
 # --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change
@@ -9989,6 +10282,62 @@ load_corosync_conf() {
     done
     # A script may not need these, and ShellCheck would report them as unused.
     : "$corosync_cluster" "$corosync_qdevice"
+}
+
+# get_described_parameters: prints the kernel parameters that a node script has configured.
+get_described_parameters() {
+    sed -n "s/^pvegen_parameters='\(.*\)'\$/\1/p" /etc/default/grub.d/zz-pvegen.cfg /etc/sysconfig/grub2 2>/dev/null
+}
+
+# list_missing_words WORDS TEXT: prints each of WORDS that is not a word of TEXT.
+list_missing_words() {
+    words=$1 text=$2 awk 'BEGIN {
+        for (i = split(ENVIRON["text"], word); i; i--) has[word[i]]
+        for (count = split(ENVIRON["words"], word); ++i <= count;) if (!(word[i] in has)) print word[i]
+    }'
+}
+
+# read_modprobe_settings: prints "FILE MODULE blacklist" and "FILE MODULE OPTION" for modprobe's configuration. A file
+# hides those of the same name in later directories (conf_files_insert_sorted in libkmod-config.c).
+read_modprobe_settings() {
+    find /etc/modprobe.d/ /run/modprobe.d/ /usr/local/lib/modprobe.d/ /lib/modprobe.d/ -maxdepth 1 -name '*.conf' \
+        2>/dev/null | awk -F / '
+        seen[$NF]++ { next }
+        {
+            while ((getline line <$0) > 0) {
+                while (sub(/\\$/, "", line) && (getline rest <$0) > 0) line = line rest
+                count = split(line, word, " ")
+                gsub(/-/, "_", word[2])
+                if (word[1] == "blacklist") print $0, word[2], "blacklist"
+                for (i = 3; word[1] == "options" && i <= count; i++) print $0, word[2], word[i]
+            }
+            close($0)
+        }'
+}
+
+# get_module_settings MODULE: prints the module's options, and "blacklist" if it is blacklisted, in one sorted line.
+get_module_settings() {
+    read_modprobe_settings | awk -v module="$1" '$2 == module { print $3 }' | sort -u | paste -s -d ' ' -
+}
+
+# list_reboot_reasons: prints the name of each parameter and module whose change is waiting for a reboot.
+list_reboot_reasons() {
+    [ -r /run/pvegen/kernel ] || return 0
+    while read -r boot_note boot_subject boot_settings; do
+        case $boot_note in
+            parameters)
+                # The parameters that are no longer described, except those that the kernel does not have anyway.
+                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$(get_described_parameters)")
+                list_missing_words "$boot_removed" "$(list_missing_words "$boot_removed" "$(cat /proc/cmdline)")"
+                ;;
+            updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;
+            interrupted) echo /boot ;;
+            *)
+                if grep -q -e "^$boot_subject " /proc/modules &&
+                    [ "$(get_module_settings "$boot_subject")" != "$boot_settings" ]; then echo "$boot_subject"; fi
+                ;;
+        esac
+    done </run/pvegen/kernel | awk -F = '!seen[$1]++ { print $1 }'
 }
 
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.

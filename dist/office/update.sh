@@ -1376,6 +1376,8 @@ drop_expected_failures() {
         /\t[a-z]+: watch[.]up[|]/ { next }
         # The DNS or time server may be a guest that has yet to start. return_guests reports HA guests that stay off.
         /\t[a-z-]+: (net[.]nameserver_responds|peers[.]clock|ha[.]error)([|]|$)/ { next }
+        # This run is what reboots the node.
+        /\tkernel: kernel[.]reboot([|]|$)/ { next }
         # This run is what finishes the upgrade.
         /\trequirements: [a-z-]+: upgrade[.]overdue$/ { next }
         NF'
@@ -1457,6 +1459,8 @@ describe_packages() {
         say 'repair packages are being installed'
     elif is_partly_installed; then
         say 'repair packages are partly installed'
+    elif has_outdated_boot_files; then
+        say "! the update of its boot files is unfinished. Run there: sh $here.sh apply"
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else
@@ -1467,6 +1471,12 @@ describe_packages() {
             describe_pinned_kernel
         } | join_lines '; ')" "$(say "$repository_faults" | select_value error | join_lines '; ')"
     fi
+}
+
+# has_outdated_boot_files: whether a node script has yet to finish the boot entries or the initramfs. proxmox-boot-tool
+# copies them in place, so the node may be unable to boot.
+has_outdated_boot_files() {
+    find /var/lib/pvegen/*/pending -name boot-entries -o -name initramfs 2>/dev/null | grep -q .
 }
 
 is_installing() {
@@ -1602,6 +1612,8 @@ describe_reboot_reason() {
     kernel=$(get_next_kernel)
     if [ -n "$kernel" ] && [ "$kernel" != "$(uname -r)" ]; then
         say "kernel $(uname -r) is running, $kernel is installed"
+    elif [ -n "$(list_reboot_reasons)" ]; then
+        say "these kernel settings have changed: $(list_reboot_reasons | join_lines ', ')"
     elif [ -e /run/reboot-required ]; then
         say 'a package has created /run/reboot-required'
     else
@@ -2644,6 +2656,62 @@ read_json() {
 # select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
 select_value() {
     sed -n "s|^$1 ||p"
+}
+
+# get_described_parameters: prints the kernel parameters that a node script has configured.
+get_described_parameters() {
+    sed -n "s/^pvegen_parameters='\(.*\)'\$/\1/p" /etc/default/grub.d/zz-pvegen.cfg /etc/sysconfig/grub2 2>/dev/null
+}
+
+# list_missing_words WORDS TEXT: prints each of WORDS that is not a word of TEXT.
+list_missing_words() {
+    words=$1 text=$2 awk 'BEGIN {
+        for (i = split(ENVIRON["text"], word); i; i--) has[word[i]]
+        for (count = split(ENVIRON["words"], word); ++i <= count;) if (!(word[i] in has)) print word[i]
+    }'
+}
+
+# read_modprobe_settings: prints "FILE MODULE blacklist" and "FILE MODULE OPTION" for modprobe's configuration. A file
+# hides those of the same name in later directories (conf_files_insert_sorted in libkmod-config.c).
+read_modprobe_settings() {
+    find /etc/modprobe.d/ /run/modprobe.d/ /usr/local/lib/modprobe.d/ /lib/modprobe.d/ -maxdepth 1 -name '*.conf' \
+        2>/dev/null | awk -F / '
+        seen[$NF]++ { next }
+        {
+            while ((getline line <$0) > 0) {
+                while (sub(/\\$/, "", line) && (getline rest <$0) > 0) line = line rest
+                count = split(line, word, " ")
+                gsub(/-/, "_", word[2])
+                if (word[1] == "blacklist") print $0, word[2], "blacklist"
+                for (i = 3; word[1] == "options" && i <= count; i++) print $0, word[2], word[i]
+            }
+            close($0)
+        }'
+}
+
+# get_module_settings MODULE: prints the module's options, and "blacklist" if it is blacklisted, in one sorted line.
+get_module_settings() {
+    read_modprobe_settings | awk -v module="$1" '$2 == module { print $3 }' | sort -u | paste -s -d ' ' -
+}
+
+# list_reboot_reasons: prints the name of each parameter and module whose change is waiting for a reboot.
+list_reboot_reasons() {
+    [ -r /run/pvegen/kernel ] || return 0
+    while read -r boot_note boot_subject boot_settings; do
+        case $boot_note in
+            parameters)
+                # The parameters that are no longer described, except those that the kernel does not have anyway.
+                boot_removed=$(list_missing_words "$boot_subject $boot_settings" "$(get_described_parameters)")
+                list_missing_words "$boot_removed" "$(list_missing_words "$boot_removed" "$(cat /proc/cmdline)")"
+                ;;
+            updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;
+            interrupted) echo /boot ;;
+            *)
+                if grep -q -e "^$boot_subject " /proc/modules &&
+                    [ "$(get_module_settings "$boot_subject")" != "$boot_settings" ]; then echo "$boot_subject"; fi
+                ;;
+        esac
+    done </run/pvegen/kernel | awk -F = '!seen[$1]++ { print $1 }'
 }
 
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan.accounts import plan_login_steps
+from pvegen.plan.kernel import plan_kernel_step, plan_sysctl_step
 from pvegen.plan.script import Step
 from pvegen.plan.site_steps import plan_site_steps
 from pvegen.plan.units import plan_units
@@ -17,6 +18,8 @@ _PLANNERS: tuple[Callable[[View, Target, NodeView], list[Step]], ...] = (
     plan_login_steps,
     # Files precede the modules and services that read them.
     # The kernel's modules precede sysctl, because they bring settings of their own.
+    plan_kernel_step,
+    plan_sysctl_step,
     # Services start once they are configured.
     plan_units,
     # The site's own steps can rely on all of the above.

@@ -8,6 +8,7 @@ from typing import Any
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Table
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.kinds import MapOf
 from pvegen.describe.model.spelling import spell_key
 from pvegen.diagnostic import Diagnostic
 from pvegen.probe import import_message
@@ -98,7 +99,7 @@ def _drop_setting(
         return False
     if key in table and not _is_required(path, key):
         value = table[key]
-        if path[:1] == ("acl",) and key in _APART and item is not None:
+        if item is not None and ((path[:1] == ("acl",) and key in _APART) or path[-1:] == ("kernel",)):
             value = value.pop(item)
         if value is table.get(key) or not table[key]:
             del table[key]
@@ -132,6 +133,8 @@ def _is_required(path: Path, key: str) -> bool:
     kind: Any = Description
     for part in path:
         kind = kind.KEYS[part].kind if isinstance(part, str) else kind
+    if isinstance(kind, MapOf):
+        return False
     assert issubclass(kind, Table)
     return key in kind.KEYS and kind.KEYS[key].default is REQUIRED
 

@@ -36,6 +36,7 @@ SOURCES = {
                 chapters/secret-command/10-command.sh chapters/exclusive/20-listing.sh
                 chapters/ha/10-services.sh chapters/objects/10-objects.sh awk/removal/verdicts.awk""",
             HANDLES: "awk/probe/options.awk chapters/sdn/10-sdn.sh dead_cluster.sh update/inspect/health.sh",
+            "names GRUB's files": "chapters/kernel/10-kernel.sh runtime/inspect/35-undo-kernel.sh pvegen/probe/host/kernel.sh",
             "tests whether HA's command queue is empty": "update/inspect/ha.sh",
             "searches all files for an address": "runtime/inspect/network/61-network-users.sh",
             "reads other formats: cloud.cfg and shadow.cfg": "runtime/inspect/70-names.sh chapters/secrets/10-secrets.sh",
@@ -62,7 +63,7 @@ SOURCES = {
         {
             FEEDS: f"""chapters/creating/10-create.sh chapters/joining/10-join.sh
                 chapters/unmanaged-hosts/10-hosts.sh qdevice_host.sh runtime/inspect/90-cluster.sh steps/create.sh
-                update/inspect/identity.sh {CHANGE}/frame.sh""",
+                update/inspect/identity.sh chapters/sysctl/10-sysctl.sh {CHANGE}/frame.sh""",
             HANDLES: """chapters/membership/10-membership.sh chapters/membership/20-change.sh dead_cluster.sh
                 chapters/sysconfig/10-sysconfig.sh chapters/watch/11-old-findings.sh runtime/inspect/36-rollback.sh
                 update/inspect/cluster.sh pvegen/remote/programs/greet.sh""",

@@ -38,7 +38,6 @@ MODIFYING_COMMANDS = {
     "mkfifo",
     "mknod",
     "mktemp",
-    "modprobe",
     "mount",
     "mv",
     "network",
@@ -62,6 +61,7 @@ MODIFYING_COMMANDS = {
 # The read-only subcommands and options of these commands. Any other use counts as a change.
 READ_ONLY_ARGUMENTS = {
     "ip": {"show", "list", "get"},
+    "modprobe": {"-n"},
     "pveceph": {"status"},
     "pvecm": {"status", "nodes", "expected-votes"},
     "pvesh": {"get", "ls", "usage"},
@@ -95,6 +95,7 @@ DIRECTLY_CALLABLE = {
     "adopt_entry", "run", "save_plan", "stage_file", "take_over",
     "begin_sharing", "save_findings", "save_watch_receipt", "mail_root", "need_place_for_token", "wait_for_other_runs",
     "confirm_switch", "forget_receipts", "restore_output", "switch_part", "tidy", "write_receipt",
+    "note_running_kernel", "record_entry",
     "finish_restoring", "forget_entry", "forget_pending", "release_path", "roll_back_edited_path",
 }  # fmt: skip
 # Parameter expansions that the parser cannot read. They contain no commands.

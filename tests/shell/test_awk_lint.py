@@ -22,6 +22,7 @@ ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "edit_co
 REMOVAL = ("model", "undescribed", "verdicts", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
+    "kernel-cmdline": ("kernel/cmdline",),
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/filter"),
     "removals": ("common/harmless", *(f"removal/{name}" for name in REMOVAL)),
     "unsafe-packages": ("packages/unsafe",),

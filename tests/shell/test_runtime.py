@@ -76,6 +76,9 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         workstation.describe_small_cluster(target="pve-6").replace("[network]", 'names = "dns"\n[network]') + behind,
         tmp_path,
     )
+    kernel = workstation.load_view_from_text(
+        workstation.describe_small_cluster() + '[kernel]\nmodules = ["dummy"]\n[sysctl]\nvm.swappiness = 1\n', tmp_path
+    )
     exclusive = workstation.load_view_from_text(
         workstation.describe_small_cluster() + '[exclusive]\ntables = ["user"]\n', tmp_path
     )
@@ -117,6 +120,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         old_jobs,
         classic,
         by_keys,
+        kernel,
         exclusive,
         workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/existing_network.toml"),
         *(workstation.load_view(path) for path in workstation.EXAMPLES),

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='76796c5d46a63ffbc68fe19094d5279a93453faa18a7b4e86758d3e9aca8d828'
+digest='9c638b51cc41b7cd89018d1dd6720c6c36c611fe66d0a5658a23cf811610fcdf'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ec501d7fe3767cf2ab8a84a1713b56e65c7501a73f60e561e68f3ef6abfd06bd'
+digest='e6ca55d08a1769a03ecb8e08f3b28c7fb00c47d56312b493fd593cec0b8e4176'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2a24281c9196bf3e210d703ad2283746c4c761ba16ba8aee1177d518b22830e4'
+digest='6851b5e3e3032171bb35c7ebe82da7b6cb3f259c001cca2c90a0cc9863db4d94'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5fdf809b0e4ceffb196ac65ccac8cd2ee775d3bd9f1081d5b87c40ab0cfec0f1'
+digest='f497f2cab2830e841afa79f8892c237fa0448490a1bcf1b8d67eacef2cffab6f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='51494512b8f6b9ee8b8963351a5236eb27ea077fb4311b1f473e55abe5848487'
+digest='cb82412e70862b2f3ba0923fd2f7870c00bc481778c6939f13ace1b466ea0379'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

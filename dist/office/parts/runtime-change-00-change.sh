@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 434706f52041f1c0c0da41230a06f9e74f69658f24f6dd365e56d406bd25052e
+# HANDS 46522ca1e488dfac2a3b10ec1e53a534363319903ad9b89827a35915a11261a2
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

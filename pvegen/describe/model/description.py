@@ -19,6 +19,7 @@ from pvegen.describe.model.exclusive import Exclusive
 from pvegen.describe.model.firewall import Firewall
 from pvegen.describe.model.install import Install
 from pvegen.describe.model.jobs import Backup, Datacenter
+from pvegen.describe.model.kernel import Kernel, declare_sysctl_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.node import Node
@@ -265,6 +266,8 @@ class Description(Table):
         Service, "The state of systemd services, timers and other units."
     )
     account: tuple[Account, ...] = declare_table_array(Account, "Linux accounts, with their SSH keys and sudo.")
+    kernel: Kernel = declare_table(Kernel, "Kernel parameters and modules.")
+    sysctl: Any = declare_sysctl_key("Settings of the running kernel, by the names that `sysctl -a` shows.")
     web: Web = declare_table(Web, "Access rules for the web interface.")
     watch: Watch = declare_table(
         Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."

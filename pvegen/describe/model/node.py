@@ -12,6 +12,7 @@ from pvegen.describe.model.ceph import Osd
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.disks import ARC_SIZE, Directory, LvmThin, Zfs
 from pvegen.describe.model.install import Install
+from pvegen.describe.model.kernel import Kernel, declare_sysctl_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.network import (
     ETCNET_ADDRESS,
@@ -189,6 +190,12 @@ class Node(Table):
         unmanaged=True,
         risk_rule="disks",
         risk="zfs_tuning",
+    )
+    sysctl: Any = declare_sysctl_key(
+        "Sysctl settings of this node. They add to those in `[sysctl]`, and win in a conflict."
+    )
+    kernel: Kernel = declare_table(
+        Kernel, "Kernel parameters and modules of this node. They add to those in `[kernel]`, and win in a conflict."
     )
     bond: tuple[Bond, ...] = declare_table_array(Bond, "Bonds of this node.")
     vlan: tuple[Vlan, ...] = declare_table_array(Vlan, "VLAN interfaces of this node.")

@@ -20,7 +20,8 @@ function get_harmless_keywords(path) {
         return "servers?|pool|peer|(fallback)?ntp|allow|restrict|driftfile|makestep|rtcsync|(log|conf|source)dir" \
             "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile"
     if (path ~ /^\/etc\/(sysconfig|default)\//)
-        return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]"
+        return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]" \
+            "|pvegen-parameters"
     if (path ~ /^\/etc\/systemd\//)
         return "type|oncalendar|randomizeddelaysec|persistent|wantedby|after|before|originalname|macaddresspolicy"
     if (path ~ /\/corosync[.]conf$/)
@@ -30,7 +31,8 @@ function get_harmless_keywords(path) {
     if (path == "/etc/resolv.conf") return "nameserver|search|domain|options"
     if (path == "/etc/timezone")
         return "utc|gmt|etc|us|africa|america|antarctica|arctic|asia|atlantic|australia|europe|indian|pacific"
-    if (path ~ /^\/etc\/modprobe[.]d\//) return "options"
+    if (path ~ /^\/etc\/(sysctl[.]d\/zz-|modules-load[.]d\/)pvegen[.]conf$/) return "[a-z0-9.-]+"
+    if (path ~ /^\/etc\/modprobe[.]d\//) return "options|blacklist"
     return path ~ /^\/etc\/sysctl[.]/ ? "net[.][a-z0-9.-]+" : ""
 }
 

@@ -22,6 +22,8 @@ describe_packages() {
     elif has_stale_repositories; then
         say "repair its APT repositories have not been switched to $suite yet"
 {% endif %}
+    elif has_outdated_boot_files; then
+        say "! the update of its boot files is unfinished. Run there: sh $here.sh apply"
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else
@@ -32,6 +34,12 @@ describe_packages() {
             describe_pinned_kernel
         } | join_lines '; ')" "$(say "$repository_faults" | select_value error | join_lines '; ')"
     fi
+}
+
+# has_outdated_boot_files: whether a node script has yet to finish the boot entries or the initramfs. proxmox-boot-tool
+# copies them in place, so the node may be unable to boot.
+has_outdated_boot_files() {
+    find /var/lib/pvegen/*/pending -name boot-entries -o -name initramfs 2>/dev/null | grep -q .
 }
 
 is_installing() {
@@ -170,6 +178,8 @@ describe_reboot_reason() {
     kernel=$(get_next_kernel)
     if [ -n "$kernel" ] && [ "$kernel" != "$(uname -r)" ]; then
         say "kernel $(uname -r) is running, $kernel is installed"
+    elif [ -n "$(list_reboot_reasons)" ]; then
+        say "these kernel settings have changed: $(list_reboot_reasons | join_lines ', ')"
     elif [ -e /run/reboot-required ]; then
         say 'a package has created /run/reboot-required'
     else

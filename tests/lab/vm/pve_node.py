@@ -23,6 +23,8 @@ from .machine import FASTER, MachineEnded, QemuProcess, build_qemu_command
 
 DISK_SIZE = 4 << 30  # A thin pool needs 2 GiB for its metadata and their spare copy.
 _SLOW_UNITS = ("networking.service", "pvebanner.service", "getty.target")
+# On a busy machine, emulated services miss systemd's usual time limits.
+_PATIENT = "systemd.default_timeout_start_sec=900 systemd.default_device_timeout_sec=900 systemd.service_watchdogs=0"
 _AGENT_UNIT = """\
 [Unit]
 Wants=pve-cluster.service zfs.target dbus.service
@@ -74,7 +76,7 @@ class PveNode:
         self._kernel = _find_kernel(root.path, self.MODULE, self.PROGRAMS)
         self._folder, self._serials = folder, serials
         self._process: QemuProcess | None = None
-        self._parameters = f"console=ttyS0 loglevel=3 panic=-1 rw net.ifnames=0 {FASTER}"
+        self._parameters = f"console=ttyS0 loglevel=3 panic=-1 rw net.ifnames=0 {FASTER} {_PATIENT}"
         self._parameters += "".join(f" systemd.mask={unit}" for unit in (() if with_services else _SLOW_UNITS))
         _create_system_disk(root.path, folder, with_services=with_services)
         for serial in serials:

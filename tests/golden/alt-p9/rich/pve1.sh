@@ -20,7 +20,7 @@ member_undoes_units='time watch'
 cluster_steps=''
 
 # The steps, in order.
-step_names='host time bridge names packages repositories install ssh root-login stub services trust create manager web watch'
+step_names='host time bridge names packages repositories install ssh root-login stub services trust create manager kernel sysctl web watch'
 each_step() {
     if step host 'host and system requirements'; then step_host; fi
     if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
@@ -36,6 +36,8 @@ each_step() {
     if step trust 'root SSH keys between the nodes'; then step_trust; fi
     if step create 'create cluster rich'; then step_create; fi
     if step manager 'web interface and its services'; then step_manager; fi
+    if step kernel 'kernel parameters and modules'; then step_kernel; fi
+    if step sysctl 'sysctl settings'; then step_sysctl; fi
     if step web 'access to the web interface'; then step_web; fi
     if step watch 'drift detection'; then step_watch; fi
 }
@@ -406,6 +408,66 @@ step_manager() {
         'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
+}
+
+# The parameters are merged into the node's own. The script never reboots and never unloads a module: it reports a
+# pending reboot.
+step_kernel() {
+    # begin_kernel_step MODULES [KEPT-PATH...]: removes the files that are no longer described
+    begin_kernel_step 'nouveau vfio_pci' /etc/modprobe.d/zz-pvegen.conf /etc/modules-load.d/pvegen.conf
+    need_boot_loader # requires a boot loader whose entries the script can update
+    need_initramfs_tool # requires a program that rebuilds the initramfs, which has its own copy of /etc/modprobe.d
+    # need_dispensable_module MODULE: requires that the node can boot and be reached without this driver
+    need_dispensable_module nouveau
+    # need_loadable_module MODULE: requires that the module is not built into the kernel
+    need_loadable_module vfio_pci
+    on_change 'initramfs'
+    want_file /etc/modprobe.d/zz-pvegen.conf 644 <<'END'
+# Written by pvegen. To change it, edit the cluster's description.
+blacklist nouveau
+options vfio_pci ids=10de:1b81
+END
+    on_change ''
+    want_file /etc/modules-load.d/pvegen.conf 644 <<'END'
+# Written by pvegen. To change it, edit the cluster's description.
+vfio_pci
+END
+    on_change boot-entries
+    want_block /etc/sysconfig/grub2 kernel end <<'END'
+pvegen_parameters='intel_iommu=on console=ttyS0'
+pvegen_drop_replaced() {
+    printf ' %s \n' "$1" | sed -E -e :a -e 's# ((intel[-_]iommu)(=([^ "]|"[^"]*")*)?|console=ttyS0) # #; ta' -e 's/^ +| +$//g'
+}
+if [ -n "${grub_mkconfig_dir:-}" ]; then
+    export GRUB_CMDLINE_LINUX="$(pvegen_drop_replaced "$GRUB_CMDLINE_LINUX")"
+    export GRUB_CMDLINE_LINUX_DEFAULT="$(pvegen_drop_replaced "$GRUB_CMDLINE_LINUX_DEFAULT") $pvegen_parameters"
+fi
+END
+    # want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters
+    want_kernel_cmdline 'intel_iommu console=ttyS0' 'intel_iommu=on console=ttyS0'
+    want_module_loaded vfio_pci # ensures that the module is loaded
+    # finish_kernel_step PARAMETERS: updates the boot files if their sources have changed
+    finish_kernel_step 'intel_iommu=on console=ttyS0'
+    # expect_kernel_parameters PARAMETERS: tests that the boot entries have them
+    expect_kernel_parameters 'intel_iommu=on console=ttyS0'
+    # expect_module_unloaded MODULE: tests that a blacklisted module is not loaded, unless it is waiting for a reboot
+    expect_module_unloaded nouveau
+}
+
+# Each value is set in the running kernel first, so that one which the kernel rejects never reaches the file for the
+# next boot.
+step_sysctl() {
+    # begin_sysctl_step [etcnet]: reads the settings of the node's other files into $other_sysctls
+    begin_sysctl_step etcnet
+    # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value
+    want_sysctl vm.swappiness 10
+    want_file /etc/sysctl.d/zz-pvegen.conf 644 <<'END'
+# Written by pvegen. To change it, edit the cluster's description.
+vm.swappiness = 10
+END
+    # undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step
+    undo_entries undo_sysctl_value \
+        vm.swappiness
 }
 
 # Only the described addresses may use the web interface and the API. The nodes are always included, because they

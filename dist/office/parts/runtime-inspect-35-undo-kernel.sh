@@ -1,0 +1,178 @@
+# --- The part of the step "kernel" that also undoes it. Its entries are the selectors of the parameters that it has
+# put into /etc/kernel/cmdline, each with the words that were replaced.
+
+# shellcheck disable=SC2016 # awk text
+awk_cmdline='
+# --- awk/kernel/cmdline.awk
+# Merges parameters into /etc/kernel/cmdline, of which only the first line counts (update_esps in zz-proxmox-boot).
+#
+# A selector is a name, which stands for all words of that name, or one whole word. The environment has:
+#   parameters  the described words
+#   selectors   the words that they replace
+#   gone        a line "SELECTOR WORD..." for each parameter that is no longer described, with the words to put back
+#
+# The variable "output" selects what is printed:
+#   text        the new file
+#   changes     "-NAME" for each parameter that leaves, and "+PARAMETERS" if those differ; nothing if the file is right
+#   replaced    a line "SELECTOR WORD..." for each selector, with the words that the file has for it
+
+function get_name(word) {
+    sub(/=.*/, "", word)
+    return word
+}
+
+function get_selector(word) {
+    if (word in is_described || word in former) return word
+    word = get_name(word)
+    gsub(/-/, "_", word)
+    return word
+}
+
+BEGIN {
+    selector_count = split(ENVIRON["selectors"], selectors, " ")
+    for (i = 1; i <= selector_count; i++) is_described[selectors[i]]
+    gone_count = split(ENVIRON["gone"], gone, "\n")
+    for (i = 1; i <= gone_count; i++) {
+        text = gone[i]
+        sub(/ .*/, "", gone[i])
+        former[gone[i]] = substr(text, length(gone[i]) + 1)
+        sub(/ +$/, "", former[gone[i]])
+    }
+}
+
+NR > 1 { other_lines = other_lines "\n" $0 }
+
+# Double quotes protect spaces (next_arg in the kernel'\''s cmdline.c).
+NR == 1 {
+    for (text = $0; match(text, /([^ \t"]|"[^"]*"|"[^"]*$)+/); text = substr(text, RSTART + RLENGTH)) {
+        word = substr(text, RSTART, RLENGTH)
+        selector = get_selector(word)
+        present[selector] = present[selector] " " word
+        if (selector in is_described) described = described " " word
+        else if (!(selector in former)) line = line " " word
+    }
+}
+
+END {
+    for (i = gone_count; i; i--) {
+        line = line former[gone[i]]
+        if (present[gone[i]] != former[gone[i]]) changes = changes "-" get_name(gone[i]) "\n"
+    }
+    if (substr(described, 2) != ENVIRON["parameters"]) changes = changes "+" ENVIRON["parameters"] "\n"
+    if (ENVIRON["parameters"] != "") line = line " " ENVIRON["parameters"]
+    if (output == "text") print substr(line, 2) other_lines
+    if (output == "changes") printf "%s", changes
+    for (i = 1; output == "replaced" && i <= selector_count; i++) print selectors[i], substr(present[selectors[i]], 2)
+}
+'
+
+# undo_kernel: takes out all described parameters and module settings. Loaded modules stay.
+undo_kernel() {
+    begin_kernel_step ''
+    on_change boot-entries
+    want_no_grub_block
+    want_kernel_cmdline '' ''
+    finish_kernel_step ''
+}
+
+# begin_kernel_step MODULES [KEPT-PATH...]: removes the files that are no longer described. MODULES are those that get
+# options or are blacklisted.
+begin_kernel_step() {
+    if is_changing; then note_running_kernel "$1"; fi
+    shift
+    undo_paths /etc/kernel/cmdline /etc/sysconfig/grub2 "$@"
+}
+
+# want_no_grub_block: removes the parameters from the GRUB settings of ALT Linux.
+want_no_grub_block() {
+    want_no_block /etc/sysconfig/grub2 kernel
+}
+
+# get_boot_tool: prints the program that copies kernels to the EFI system partitions, if the node uses it. It had
+# another name before Proxmox VE 6.4.
+get_boot_tool() {
+    if [ -f /etc/kernel/proxmox-boot-uuids ]; then
+        echo proxmox-boot-tool
+    elif [ -f /etc/kernel/pve-efiboot-uuids ]; then
+        echo pve-efiboot-tool
+    fi
+}
+
+# want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters, and none that an earlier
+# description had. The output shows no other word of the file, which may be a secret.
+want_kernel_cmdline() {
+    if [ ! -f /etc/kernel/cmdline ] || [ -z "$(get_boot_tool)" ]; then set -- '' ''; fi
+    # shellcheck disable=SC2086 # split into words
+    gone_selectors=$(list_gone_entries $1)
+    if [ -z "$1$gone_selectors" ]; then return 0; fi
+    cmdline_change=$(merge_kernel_cmdline changes "$@")
+    if [ -n "$cmdline_change" ]; then
+        path_differs /etc/kernel/cmdline 'change' "$cmdline_change" edit_kernel_cmdline /etc/kernel/cmdline "$@" ||
+            return 0
+    elif [ "$phase" = want ]; then
+        same /etc/kernel/cmdline
+    fi
+    # shellcheck disable=SC2086 # split into words
+    undo_entries true $1
+}
+
+# merge_kernel_cmdline text|changes|replaced SELECTORS PARAMETERS: see the awk program.
+merge_kernel_cmdline() {
+    gone=$gone_selectors selectors=$2 parameters=$3 awk -v output="$1" "$awk_cmdline" "$(existing /etc/kernel/cmdline)"
+}
+
+# finish_kernel_step PARAMETERS: updates the boot files if their sources have changed, in this run or in one that was
+# killed, and reports a pending reboot.
+finish_kernel_step() {
+    if [ "$phase" != want ]; then return 0; fi
+    if is_outdated initramfs; then
+        # shellcheck disable=SC2046 # split into words
+        differs --fault 'kernel.old_initramfs' 'the initramfs lacks the described module settings' initramfs 'rebuild; a loaded module keeps its settings until a reboot' '' update_boot_files initramfs $(get_initramfs_command)
+    fi
+    boot_command=$(get_boot_tool)
+    boot_command=${boot_command:+$boot_command refresh}
+    if is_outdated boot-entries || ! has_grub_entry "$1"; then
+        # shellcheck disable=SC2086 # split into words
+        differs --fault 'kernel.old_entries' 'the boot entries do not have the described kernel parameters' 'boot entries' 'update; the parameters take effect after a reboot' '' \
+            update_boot_files boot-entries ${boot_command:-update-grub}
+    fi
+    if ! is_changing || ! is_outdated boot-entries; then
+        if [ -z "$(list_gone_entries)" ]; then release_path /etc/kernel/cmdline; fi
+        if ! grep -q -s -e '^pvegen_parameters=' /etc/sysconfig/grub2; then release_path /etc/sysconfig/grub2; fi
+    fi
+    report_pending_reboot
+}
+
+# is_outdated initramfs|boot-entries: returns whether these boot files have yet to be updated.
+is_outdated() {
+    [ -e "$state_dir/pending/$1" ] || { ! is_changing && is_word "$1" "$touched"; }
+}
+
+# has_grub_entry PARAMETERS: returns false if the node boots by /boot/grub/grub.cfg, and no entry there has them all.
+has_grub_entry() {
+    if [ -z "$1" ] || [ -n "$(get_boot_tool)" ]; then return 0; fi
+    grep -s -E -e '^[[:space:]]*linux(16|efi)?[[:space:]]' /boot/grub/grub.cfg | sed 's/$/ /' | grep -q -F -e " $1 "
+}
+
+# get_initramfs_command: prints the command that rebuilds the initramfs of each kernel. With proxmox-boot-tool, its hook
+# proxmox-boot-sync then copies them to the EFI system partitions.
+get_initramfs_command() {
+    if command -v make-initrd >/dev/null; then echo make_all_initrds; else echo 'update-initramfs -u -k all'; fi
+}
+
+# describe_update_boot_files NAME COMMAND...: describes the update of the initramfs or the boot entries, for a plan.
+describe_update_boot_files() {
+    describe_run "$@"
+}
+
+# report_pending_reboot: reports the changes that are not in effect yet, and sets $reboot_reasons.
+report_pending_reboot() {
+    reboot_reasons=$(list_reboot_reasons | paste -s -d ' ' -)
+    if [ -z "$reboot_reasons" ]; then return 0; fi
+    case $call in
+        verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
+        rollback) point ok "a reboot is pending for: $reboot_reasons" ;;
+        *) point 'not ok' "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
+    esac
+}
+

@@ -1,0 +1,41 @@
+# --- Undoing the step "sysctl". Its entries are the described keys, each with the value that it had before.
+
+# undo_sysctl: removes the file, and restores the running values.
+undo_sysctl() {
+    undo_paths
+    undo_entries undo_sysctl_value
+}
+
+# undo_sysctl_value KEY VALUE: gives a key that is no longer described its earlier value.
+undo_sysctl_value() {
+    # The key disappears with its module or interface.
+    sysctl_found=$(read_sysctl "$1") || return 0
+    if [ "$sysctl_found" = "$2" ] || is_set_by_network "$1" "$sysctl_found"; then return 0; fi
+    differs {{ fault("sysctl.undescribed", key=v("$1")) }} "$1" {{ m("sysctl.restore") }} \
+        "$(format_sysctl_change "$sysctl_found" "$2")" restore_sysctl "$1"
+}
+
+# get_sysctl_path KEY: prints the key's file. A slash in a key stands for a dot (sysctl.d(5)).
+get_sysctl_path() {
+    printf '%s\n' "$1" | tr ./ /. | sed 's|^|/proc/sys/|'
+}
+
+# read_sysctl KEY: prints the running value, with single spaces between its words. Fails if it cannot be read.
+read_sysctl() {
+    sysctl_text=$(cat "$(get_sysctl_path "$1")" 2>/dev/null) || return 1
+    printf '%s\n' "$sysctl_text" | paste -s -d ' ' - | awk '{ $1 = $1; print }'
+}
+
+# is_set_by_network KEY VALUE: returns whether the network configuration has this setting too, as it has IP forwarding
+# for guests.
+is_set_by_network() {
+    cat /etc/network/interfaces /etc/net/ifaces/*/sysctl.conf 2>/dev/null | sed 's/#.*//; s/ *= */=/' | tr / . |
+        grep -q -w -F -e "$(printf '%s\n' "$1=$2" | tr / .)"
+}
+
+# format_sysctl_change OLD NEW: prints both values for a report. Text that is not a number may be a secret.
+format_sysctl_change() {
+    case $1 in *[!0-9\ -]*) set -- '(hidden)' "$2" ;; esac
+    case $2 in *[!0-9\ -]*) set -- "$1" '(hidden)' ;; esac
+    printf '%s\n' "from $1 to $2"
+}

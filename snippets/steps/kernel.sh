@@ -1,0 +1,37 @@
+step_kernel() {
+    begin_kernel_step {{ configured | string }}{% for file in files %} {{ file.path }}{% endfor %}
+
+{% if parameters %}
+    need_boot_loader
+{% endif %}
+{% if configured %}
+    need_initramfs_tool
+{% endif %}
+{% for module in blacklist %}
+    need_dispensable_module {{ module }}
+{% endfor %}
+{% for module in with_options %}
+    need_loadable_module {{ module }}
+{% endfor %}
+{% for file in files %}
+    on_change {{ file.follow_up | string }}
+    want_file {{ file.path }} 644 {{ file.text | heredoc }}
+{% endfor %}
+    on_change boot-entries
+{% if grub_block %}
+    want_block {{ grub_block.path }} kernel end {{ grub_block.text | heredoc }}
+{% else %}
+    want_no_grub_block
+{% endif %}
+    want_kernel_cmdline {{ selectors | string }} {{ parameters | string }}
+{% for module in modules %}
+    want_module_loaded {{ module }}
+{% endfor %}
+    finish_kernel_step {{ parameters | string }}
+{% if parameters %}
+    expect_kernel_parameters {{ parameters | string }}
+{% endif %}
+{% for module in blacklist %}
+    expect_module_unloaded {{ module }}
+{% endfor %}
+}
