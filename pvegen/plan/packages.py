@@ -62,13 +62,16 @@ def _plan_further_repositories(
     files = [file for repository in repositories for file in _list_repository_files(repository, target)]
     # Only the node knows which format its entries for the base system have.
     copies = [f"{_SOURCES}components.{suffix}" for suffix in ("list", "sources")] if components or backports else []
+    paths = [file["path"] for file in files]
+    # The step itself removes a repository's file in the format of earlier releases.
+    paths += [path.removesuffix(".sources") + ".list" for path in paths if path.endswith(".sources")]
     values = {
         "suite": target.packages["suite"],
         "security": target.packages["security"],
         "components": components,
         "backports": backports,
         "files": files,
-        "paths": [*copies, *(file["path"] for file in files)],
+        "paths": [*copies, *paths],
     }
     return Step("repositories", "repositories", values)
 

@@ -116,6 +116,8 @@ def test_a_requirement_is_met_by_a_package_of_the_same_run(node: Node) -> None:
 def test_one_plan_adds_a_repository_and_installs_from_it(node: Node) -> None:
     box, lines = node.box, f'install = ["agent"]\nremove = ["os-prober"]\n{VENDOR}'
     box.put("/etc/agent.conf", "edited\n")
+    former = VENDOR_FILES[0].replace(".sources", ".list")
+    box.put(former, "deb [signed-by=/old.gpg] file:///media/repo vendor main\n")
     state = box.tree("/etc/apt", "/var/lib/apt", "/var/lib/dpkg", "/var/cache/apt", "/var/log/apt")
     node.run(lines, "plan", "/root/plan", "--from", "repositories").expect(2)
     assert box.tree("/etc/apt", "/var/lib/apt", "/var/lib/dpkg", "/var/cache/apt", "/var/log/apt") == state
@@ -129,12 +131,14 @@ def test_one_plan_adds_a_repository_and_installs_from_it(node: Node) -> None:
     box.run("dpkg -i /media/repo/pool/old/os-prober*.deb").check()
 
     support.run(box, *apply).expect(0)
+    assert not box.exists(former)
     assert [node.is_installed(name) for name in ("agent", "extra", "os-prober")] == [True, False, False]
     assert box.read("/etc/agent.conf") == "edited\n" and box.run("ls -d /run/pvegen-lists.*").stdout == ""
 
     # Nothing differs, so no repository is needed.
     box.run("mv /media/repo /media/away").check()
-    support.run(box, "check", "--from", "repositories").expect(0)
+    for step in ("repositories", "install"):
+        support.run(box, "check", "--only", step).expect(0)
     box.run("dpkg -r agent && dpkg -i /media/away/pool/old/os-prober*.deb").check()
     drift = support.run(box, "verify", "--only", "install").expect(1)
     assert drift.failure_ids == ["packages.missing|name=agent", "packages.unwanted|name=os-prober"]
@@ -186,3 +190,30 @@ def test_components_follow_the_mirror_and_dropped_ones_are_named(node: Node) -> 
     box.put("/etc/apt/sources.list", MIRROR)
     support.run(box, "rollback", "--only", "repositories").expect(0)
     assert not box.exists("/etc/apt/sources.list.d/pvegen-components.sources")
+
+
+# Follows DoInstall and pkgSimulate in apt-rpm 0.5.15, for a repository in which sudo requires libsudo.
+ALT_APT = """#!/bin/sh
+case " $* " in
+    *" update "* | *" --download-only "*) ;;
+    *" -s "*)
+        for name in libsudo sudo; do echo "Inst $name (1:1.9-alt1:p11+1.1.1.1@1 p11:p11/branch/x86_64)"; done
+        case " $* " in *" tzdata- "*) printf 'Remv %s (1-alt1 p11:p11/branch/noarch)\\n' pve-manager tzdata ;; esac
+        ;;
+    *) printf '%s 1.9-alt1\\n' libsudo sudo >>/var/lib/standin/packages ;;
+esac
+"""
+
+
+def test_alt_installs_from_a_plan_and_keeps_proxmox_ve() -> None:
+    text = NODE.replace("pve-9", "alt-p11") + '[packages]\ninstall = ["sudo"]\n'
+    with Sandbox(
+        "alt-p11", "pve1", files={"/usr/bin/apt-get": (ALT_APT, 0o755)}, held=["pve-cluster", "pveproxy"]
+    ) as box:
+        box.put(support.PLACE, build_script(f'{text}remove = ["tzdata"]\n'))
+        assert support.apply(box, "--only", "install").expect(78).failure_ids == ["packages.vital|names=pve-manager"]
+        box.put(support.PLACE, build_script(text))
+        support.run(box, "plan", "/root/plan", "--only", "install").expect(2)
+        assert "\n+libsudo (1:1.9-alt1:p11+1.1.1.1@1)\n" in box.read("/root/plan")
+        assert support.apply(box, "--only", "install", "--plan", "/root/plan").expect(0).changes == 1
+        support.run(box, "verify", "--only", "install").expect(0)

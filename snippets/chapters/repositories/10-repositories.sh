@@ -8,6 +8,8 @@ awk_lacking_components={{ awk("packages/components") }}
 # want_repository_file PATH <<END: ensures that the source file or signing key has this content.
 want_repository_file() {
     repository_text=$(cat && printf x) || repository_text=''
+    # The upgrade to Proxmox VE 9 changes the format, and update.sh edits the old file, so undo_paths would keep it.
+    case $1 in *.sources) if is_there "${1%.*}.list"; then want_absent "${1%.*}.list"; fi ;; *) ;; esac
     want_further_sources "$1" "$repository_text"
 }
 
