@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cb82412e70862b2f3ba0923fd2f7870c00bc481778c6939f13ace1b466ea0379'
+digest='176e2ca9061426e2866ff86c73ee1ed1b46b1b1395c21e4d5b9ebcfa2eb078aa'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1588,7 +1588,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 9c746477973752e779e53f3994421aecbccbcff58b62eaeca5d62d9bd1ffad28
+# RUNTIME 0.5.0 ifupdown2 f4d7563aee735459248b87bbe44ed942d1eb1b8aa66818df0cb65e7fd6d470aa
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1596,7 +1596,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 46522ca1e488dfac2a3b10ec1e53a534363319903ad9b89827a35915a11261a2
+# HANDS 3d6906965cd41553258174678927330871ff2d24edc8aa40bc2ccbbdfe310593
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1780,6 +1780,13 @@ tidy() {
 # written. An "edited" file is shared with other programs or users. Fails if they have changed our lines in it: the
 # caller still writes CONTENT, but it is not recorded, and a rollback leaves the file alone.
 keep() {
+    keep_original "$1"
+    if [ -n "${3:-}" ]; then merge_into_first "$1" edited || return 1; fi
+    record_content "$1" "$2"
+}
+
+# keep_original PATH: backs up the file unless the store lists it, and marks the service of on_change as pending.
+keep_original() {
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
     if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
         # An unlisted backup was left by a run that was killed before it changed the file.
@@ -1792,14 +1799,17 @@ keep() {
         '' | network) ;; # the network change reloads these files itself
         *) true >"$state_dir/pending/$on_change" || cannot_write ;;
     esac
-    if [ -n "${3:-}" ]; then merge_into_first "$1" edited || return 1; fi
-    record_content "$1" "$2"
 }
 
 # record_content PATH CONTENT: adds the SHA-256 of CONTENT to "paths". A file with that checksum counts as written by
 # us.
 record_content() {
-    add_line paths "$step ${on_change:--} $(printf '%s' "$2" | sha256sum | cut -c -64) $1"
+    record_checksum "$1" "$(printf '%s' "$2" | sha256sum | cut -c -64)"
+}
+
+# record_checksum PATH SHA-256: works like record_content, given the checksum.
+record_checksum() {
+    add_line paths "$step ${on_change:--} $2 $1"
 }
 
 # take_over PATH CONTENT: records a file as ours after an administrator has given it the described content manually.
@@ -1999,6 +2009,35 @@ close_account() {
 # undone when it leaves the description.
 adopt_entry() {
     if is_changing; then record_entry "$@"; fi
+}
+
+# --- State-changing functions for undoing [[file]]
+
+# set_attributes PATH MODE OWNER: sets those that are not empty. Without the leading zeros, chmod would keep the setgid
+# bit of a directory.
+set_attributes() {
+    if [ -n "$3" ]; then chown "$3" "$1" || return 1; fi
+    if [ -n "$2" ]; then chmod "0000$2" "$1" || return 1; fi
+}
+
+# set_directory_attributes PATH MODE OWNER: works like set_attributes, but fails if a user has put a link into PATH.
+set_directory_attributes() {
+    (cd -P "$1" && { [ "$PWD" = "$1" ] || [ "$PWD" = "/usr$1" ]; } && set_attributes . "$2" "$3")
+}
+
+# remove_empty_directory PATH: removes the directory, unless it has contents or is a mount point.
+remove_empty_directory() {
+    rmdir "$1" 2>/dev/null || true
+}
+
+# load_unit_files NAME [UNIT]: makes systemd read the unit files, restarts UNIT if it runs, and marks NAME as done.
+load_unit_files() {
+    run systemd systemctl daemon-reload || return 1
+    if [ -n "${2:-}" ]; then
+        look_at_unit "$2"
+        if [ "$unit_load" = loaded ]; then run "$2" systemctl try-restart "$2" || return 1; fi
+    fi
+    forget_pending "$1"
 }
 
 # --- The kernel command line, the boot entries and the initramfs
@@ -4482,6 +4521,8 @@ need_replaceable() {
     # A user who can write to any parent directory can replace the directories below it.
     above=/
     directory=$(cd -P "$place/" && pwd -P)
+    # A [[file]] may be directly in a user's directory, because write_host_file follows no link there.
+    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then directory=${directory%/*}; fi
     while [ -n "${directory%/}" ]; do
         above="$above $directory"
         directory=${directory%/*}
@@ -4576,7 +4617,7 @@ print_without_blocks() {
 # that the store records for the step, except KEPT. The step itself passes what is still described. If the script has no
 # such step, and in a rollback, nothing is kept.
 
-undo_steps='units sysctl kernel files password-login root-keys accounts install repositories'
+undo_steps='units sysctl kernel files password-login root-keys accounts install repositories apt-files'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.
@@ -4682,7 +4723,9 @@ is_restored() {
 # report_edited_path PATH SERVICE: reports a file that stays because someone has edited it. A rollback tries to take
 # our lines out of it.
 report_edited_path() {
-    if [ "$call" = rollback ]; then
+    if [ "$call ${step#apt-}" = 'rollback files' ]; then
+        report_edited_file "$1"
+    elif [ "$call" = rollback ]; then
         roll_back_edited_path "$1" "$2"
     elif [ "$phase" = want ]; then
         actual=''
@@ -4726,7 +4769,7 @@ list_changed_services() {
 # reload_changed_services: makes each service whose files the step has changed load them, if it is running.
 reload_changed_services() {
     if [ "$phase" != want ]; then return 0; fi
-    for changed_service in $(list_changed_services); do
+    for changed_service in $(list_changed_services | grep -v -e '^daemon-reload'); do
         look_at_unit "$changed_service"
         case $unit_load in
             # systemctl fails for these. In check, the unit may come with an earlier change.
@@ -4845,6 +4888,62 @@ set_account_field() {
 # print_account_field NAME -s|-c: prints the account's shell or comment.
 print_account_field() {
     if [ "$2" = -s ]; then get_account_field passwd "$1" 7; else get_account_field passwd "$1" 5; fi
+}
+
+# --- Undoing [[file]]. The entries of these steps are directories: "PATH created" or "PATH MODE OWNER"
+
+# undo_files: undoes all files and directories.
+undo_files() {
+    undo_other_files
+    reload_after_files
+}
+
+# undo_apt_files: undoes all files and directories of APT.
+undo_apt_files() {
+    undo_files
+}
+
+# undo_other_files PATH...: restores the files and directories that are no longer described, which is all but these.
+undo_other_files() {
+    undo_entries undo_directory "$@"
+    undo_paths "$@"
+}
+
+# undo_directory PATH created|'MODE OWNER': reports a directory that we have created or changed. undo_paths tries to
+# remove it again, after our files in it.
+undo_directory() {
+    if [ ! -d "$1" ] || [ -L "$1" ]; then
+        return 0
+    elif [ "$2" = created ]; then
+        differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'remove if empty' '' remove_empty_directory "$1"
+    elif [ "$(stat -c '%a %u:%g' "$1")" != "$2" ]; then
+        differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'restore its mode and owner' '' \
+            set_directory_attributes "$1" "${2% *}" "${2#* }"
+    fi
+}
+
+# report_edited_file PATH: reports that a rollback leaves an edited file. It may be binary or secret, so nothing is
+# merged, and no diff is shown.
+report_edited_file() {
+    failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
+}
+
+# reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name
+# "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted.
+reload_after_files() {
+    if [ "$phase" != want ]; then return 0; fi
+    for changed_name in $(list_changed_services | grep -e '^daemon-reload'); do
+        set -- "${changed_name#daemon-reload}"
+        set -- "${1#+}" "systemctl daemon-reload${1:+; systemctl try-restart ${1#+}}"
+        differs --fault "unit.outdated|unit=systemd|command=$2" "systemd has not loaded its changed configuration; to fix: $2" \
+            systemd "run $2" '' load_unit_files "$changed_name" "$1"
+    done
+    reload_changed_services
+}
+
+# describe_load_unit_files NAME [UNIT]: describes the reload of systemd, for a plan.
+describe_load_unit_files() {
+    printf '%s\n' "unit ${2:-systemd}" 'run systemctl daemon-reload' ${2:+"run systemctl try-restart $2"}
 }
 
 # --- The part of the step "kernel" that also undoes it. Its entries are the selectors of the parameters that it has

@@ -12,6 +12,7 @@ from pvegen.plan import node as own
 from pvegen.plan.accounts import list_account_secrets
 from pvegen.plan.disks import plan_disks
 from pvegen.plan.exclusive import has_exclusive_sdn, plan_exclusive_step
+from pvegen.plan.files import list_file_secrets, plan_apt_files
 from pvegen.plan.host import plan_host_steps
 from pvegen.plan.membership import needs_ssh_trust
 from pvegen.plan.packages import plan_package_steps
@@ -38,6 +39,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     steps = [own.plan_host_checks(view, target, node), own.plan_time_sync(view, target, node)]
     steps += network.plan_network_steps(view, target, node)
     steps.append(own.plan_host_names(view, target, node))
+    steps += plan_apt_files(view, target, node)
     steps += plan_package_steps(view, target, node)
     if view.is_cluster:
         steps.append(membership.plan_ssh_config_step(target))
@@ -89,6 +91,8 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     limits = description.limits
     object_secrets = list(cluster.list_secret_names(view))
     account_secrets = list_account_secrets(view, node)
+    file_secrets = list_file_secrets(view, node)
+    node_secrets = [*account_secrets, *file_secrets, *([certificate.NAME] if custom_certificate else [])]
     values = {
         "node": node.name,
         "cluster": description.cluster.name,
@@ -103,12 +107,11 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "fingerprints": view.is_cluster and joins_through_api(view),
         "by_api": view.is_cluster and joins_through_api(view) and not node.creates,
         "admits": bool(node.joined_by) and description.ssh.trust == "password" and not joins_through_api(view),
-        "secrets": " ".join(
-            [*object_secrets, *account_secrets, *plugin_secrets, *([certificate.NAME] if custom_certificate else [])]
-        ),
+        "secrets": " ".join([*object_secrets, *plugin_secrets, *node_secrets]),
         "has_acme_plugins": bool(plugin_secrets),
         "has_accounts": bool(account_secrets),
         "has_storage_keys": any(storage.encrypt for storage in description.storage),
+        "has_file_secrets": bool(file_secrets),
         "has_object_secrets": bool(object_secrets),
         "has_custom_certificate": bool(custom_certificate),
         "certified_joiners": " ".join(certificate.list_joiners_with_certificates(view)) if node.creates else "",

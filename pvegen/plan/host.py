@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan.accounts import plan_login_steps
+from pvegen.plan.files import plan_files
 from pvegen.plan.kernel import plan_kernel_step, plan_sysctl_step
 from pvegen.plan.script import Step
 from pvegen.plan.site_steps import plan_site_steps
@@ -17,6 +18,7 @@ _PLANNERS: tuple[Callable[[View, Target, NodeView], list[Step]], ...] = (
     # Accounts and root's keys come first, because an account may own a file.
     plan_login_steps,
     # Files precede the modules and services that read them.
+    plan_files,
     # The kernel's modules precede sysctl, because they bring settings of their own.
     plan_kernel_step,
     plan_sysctl_step,

@@ -126,7 +126,7 @@ def compare_clusters(
         steps = correct_removal_steps(edit, correct_network_steps(edit, assess_edit(edit)), made, dropped)
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same]
-        was, now = (value.label if isinstance(value, SourceFile) else value for value in (was, now))
+        was, now = _summarize_content(was), _summarize_content(now)
         changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported)))
     if left := [step for step in all_steps if (step.node, step.step) not in explained]:
         changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(left)))
@@ -137,6 +137,13 @@ def compare_clusters(
     changed = {step.node for step in all_steps if (step.node, step.step) not in left_alone}
     run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in changed or node.name not in before]
     return Comparison(changes, run, [n for n in after if n not in before], [n for n in before if n not in after])
+
+
+def _summarize_content(value: Any) -> Any:
+    """Returns a value for the report, in which a checksum stands for a source file or a text of several lines."""
+    if isinstance(value, str) and "\n" in value.rstrip("\n"):
+        value = SourceFile(f"{len(value.splitlines())} lines", value.encode())
+    return value.label if isinstance(value, SourceFile) else value
 
 
 def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, list[str]]:

@@ -280,7 +280,7 @@ def find_differing_lines(old: list[str], new: list[str]) -> dict[int, bool]:
 def format_key_path(path: Path, description: Description) -> str:
     """Formats a key path for users, such as node[pve2].vlan[1].id.
 
-    Tables other than nodes and Ceph pools are numbered from 1.
+    Tables other than nodes, files and Ceph pools are numbered from 1.
     """
     words: list[str] = []
     for i, part in enumerate(path):
@@ -288,6 +288,8 @@ def format_key_path(path: Path, description: Description) -> str:
             name = description.node[part].name if path[0] == "node" and i == 1 else str(part + 1)
             if path[:i] == ("ceph", "pool"):
                 name = description.ceph.pool[part].name
+            if path[:i] == ("file",):
+                name = description.file[part].path
             words[-1] += f"[{name}]"
         else:
             words.append(part)

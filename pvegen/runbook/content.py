@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from typing import Any
 
 from pvegen import __version__
@@ -159,6 +160,11 @@ def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
         found.append(Task("close", member.node, f"sh {member.node}.sh close", node))
     if script.values["has_custom_certificate"]:
         found.append(Task("certificate", node, certificate.format_install_command(node)))
+    found += [
+        Task("file_secret", node, f"sh {name} secret {shlex.quote(secret)} --data-file FILE")
+        for secret in script.values["secrets"].split()
+        if secret.startswith("file/")
+    ]
     found.append(Task("verify", node, f"sh {name} verify"))
     return found
 

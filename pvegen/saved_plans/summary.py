@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from pvegen.pve.host_paths import get_validating_program
 from pvegen.receipts.summary import Build
 from pvegen.saved_plans import plan_error, plan_message
 from pvegen.saved_plans.parser import Change, SavedPlan
@@ -103,6 +104,8 @@ def assess_risk(change: Change) -> str:
         return "irreversible"
     if change.kind == "network":
         return "network"
+    if change.step == "files" and get_validating_program(change.object):
+        return "access"
     step = load_step_metadata().get(change.step)
     return _LEVEL_OF_STEP_RISK.get(step.risk, "unknown") if step else "unknown"
 

@@ -65,13 +65,7 @@ _OPTIONS = {
     "token_file": (("has_object_secrets",), "option_token_file"),
     "cert_file": (("has_custom_certificate",), "option_cert_file"),
     "key_file": (("has_custom_certificate",), "option_key_file"),
-    "data_file": (
-        (
-            "has_storage_keys",
-            "has_acme_plugins",
-        ),
-        "option_data_file",
-    ),
+    "data_file": (("has_acme_plugins", "has_storage_keys", "has_file_secrets"), "option_data_file"),
     "secret": (("secrets",), "option_secret"),
 }
 

@@ -13,7 +13,7 @@ from pvegen.runbook.change import MARKDOWN, render_change_runbook
 from pvegen.runbook.content import list_node_tasks
 
 TARGET = targets.load_builtin_target("pve-9")
-CHAPTERS = {"own-certificate", "web-certificate", "secret-files", "secret-command", "keyless-copies"}
+CHAPTERS = {"own-certificate", "web-certificate", "secret-files", "path-options", "secret-command", "keyless-copies"}
 
 
 def describe(folder: Path, custom: bool) -> View:

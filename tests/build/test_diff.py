@@ -64,6 +64,9 @@ WITH_ACME = (
 WITH_EXCLUSIVE = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + (
     '[[user]]\nname = "ci@pve"\nneeds_password = false\n[exclusive]\ntables = ["user"]\nexcept = ["user/a@pve"]\n'
 )
+WITH_FILES = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]) + (
+    '[[file]]\npath = "/etc/motd"\ncontent = "a"\n'
+)
 MYPVE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
@@ -115,6 +118,7 @@ def check_changed_keys_are_reported(
             report = format_comparison(comparison, rich)
             key = [one for one in comparison.changes if one.key.split(".")[-1] == leaf.path[-1]]
             identifiers = ("name", "parent", "id", "network", "to", "domain", "user", "sid", "rule", "group")
+            identifiers += ("path",) * (table == "File")
             is_sdn_id = leaf.path[0] == "sdn" and leaf.path[-1] == leaf.path[1]
             if (leaf.path[-1] in identifiers or is_sdn_id) and table not in ("Cluster",):
                 # Changing the key that identifies a table makes it a different table.
@@ -153,6 +157,7 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
     seen |= check_changed_keys_are_reported(
         workstation.load_view_from_text(WITH_EXCLUSIVE, tmp_path), own=True, only=("User", "Exclusive")
     )
+    seen |= check_changed_keys_are_reported(workstation.load_view_from_text(WITH_FILES, tmp_path), only=("File",))
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in list_model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}
     one_value = {("SdnDns", "type"), ("SdnZone", "dhcp")}

@@ -41,6 +41,9 @@ ROLES = {
     "disks-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + DISKS,
     "exclusive-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
     + '[exclusive]\ntables = ["user"]\n',
+    "files-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
+    + "".join(f'[[file]]\npath = "/etc/{name}.d/a"\ncontent = ""\n' for name in ("ssh/sshd_config", "sudoers"))
+    + '[[file]]\npath = "/etc/relay"\nsecret = true\n',
     "single-alt-p8": workstation.describe_small_cluster(target="alt-p8", nodes=["pve1"]),
     "single-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]),
     "chain-alt-p8": workstation.describe_small_cluster(target="alt-p8") + CHAIN,

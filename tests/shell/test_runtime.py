@@ -108,7 +108,10 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     tables = format_table("[ssh]", root_keys=[make_key("anna")], disable_password_login=True) + declare_account("anna")
     tables += format_table("[exclusive]", tables=["account"])
     logins = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
+    files = "".join(f'[[file]]\npath = "/etc/{name}.d/a"\ncontent = ""\n' for name in ("ssh/sshd_config", "sudoers"))
+    files += '[[file]]\npath = "/etc/relay"\nsecret = true\n'
     for view in (
+        workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + files, tmp_path),
         logins,
         packages,
         acme,

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9c638b51cc41b7cd89018d1dd6720c6c36c611fe66d0a5658a23cf811610fcdf'
+digest='04da121f5cfffd55093a632ea96bf8d281a1c02c23ff6117c48d4d445bfe4062'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

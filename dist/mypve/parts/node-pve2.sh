@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e6ca55d08a1769a03ecb8e08f3b28c7fb00c47d56312b493fd593cec0b8e4176'
+digest='850c798dad5ddda113e93f64bbdd100c5e8b0fcc08c50f1f5cb828e5e3bff3fd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -41,6 +41,13 @@ tidy() {
 # written. An "edited" file is shared with other programs or users. Fails if they have changed our lines in it: the
 # caller still writes CONTENT, but it is not recorded, and a rollback leaves the file alone.
 keep() {
+    keep_original "$1"
+    if [ -n "${3:-}" ]; then merge_into_first "$1" edited || return 1; fi
+    record_content "$1" "$2"
+}
+
+# keep_original PATH: backs up the file unless the store lists it, and marks the service of on_change as pending.
+keep_original() {
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
     if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
         # An unlisted backup was left by a run that was killed before it changed the file.
@@ -53,14 +60,17 @@ keep() {
         '' | network) ;; # the network change reloads these files itself
         *) true >"$state_dir/pending/$on_change" || cannot_write ;;
     esac
-    if [ -n "${3:-}" ]; then merge_into_first "$1" edited || return 1; fi
-    record_content "$1" "$2"
 }
 
 # record_content PATH CONTENT: adds the SHA-256 of CONTENT to "paths". A file with that checksum counts as written by
 # us.
 record_content() {
-    add_line paths "$step ${on_change:--} $(printf '%s' "$2" | sha256sum | cut -c -64) $1"
+    record_checksum "$1" "$(printf '%s' "$2" | sha256sum | cut -c -64)"
+}
+
+# record_checksum PATH SHA-256: works like record_content, given the checksum.
+record_checksum() {
+    add_line paths "$step ${on_change:--} $2 $1"
 }
 
 # take_over PATH CONTENT: records a file as ours after an administrator has given it the described content manually.

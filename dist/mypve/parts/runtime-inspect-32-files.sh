@@ -162,6 +162,8 @@ need_replaceable() {
     # A user who can write to any parent directory can replace the directories below it.
     above=/
     directory=$(cd -P "$place/" && pwd -P)
+    # A [[file]] may be directly in a user's directory, because write_host_file follows no link there.
+    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then directory=${directory%/*}; fi
     while [ -n "${directory%/}" ]; do
         above="$above $directory"
         directory=${directory%/*}

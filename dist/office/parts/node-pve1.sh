@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6851b5e3e3032171bb35c7ebe82da7b6cb3f259c001cca2c90a0cc9863db4d94'
+digest='d6e9a5843f9def1632a54bf6b7a53962d3f5f42f2241ddf9eeb9edab2a34aa24'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f497f2cab2830e841afa79f8892c237fa0448490a1bcf1b8d67eacef2cffab6f'
+digest='1174aa6873153ca2ed0dd966bf98dea6bc8df2c53e454cec37dda56c35b628b1'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cb82412e70862b2f3ba0923fd2f7870c00bc481778c6939f13ace1b466ea0379'
+digest='176e2ca9061426e2866ff86c73ee1ed1b46b1b1395c21e4d5b9ebcfa2eb078aa'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

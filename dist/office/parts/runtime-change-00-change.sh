@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 46522ca1e488dfac2a3b10ec1e53a534363319903ad9b89827a35915a11261a2
+# HANDS 3d6906965cd41553258174678927330871ff2d24edc8aa40bc2ccbbdfe310593
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

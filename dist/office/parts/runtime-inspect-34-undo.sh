@@ -2,7 +2,7 @@
 # that the store records for the step, except KEPT. The step itself passes what is still described. If the script has no
 # such step, and in a rollback, nothing is kept.
 
-undo_steps='units sysctl kernel files password-login root-keys accounts install repositories'
+undo_steps='units sysctl kernel files password-login root-keys accounts install repositories apt-files'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.
@@ -108,7 +108,9 @@ is_restored() {
 # report_edited_path PATH SERVICE: reports a file that stays because someone has edited it. A rollback tries to take
 # our lines out of it.
 report_edited_path() {
-    if [ "$call" = rollback ]; then
+    if [ "$call ${step#apt-}" = 'rollback files' ]; then
+        report_edited_file "$1"
+    elif [ "$call" = rollback ]; then
         roll_back_edited_path "$1" "$2"
     elif [ "$phase" = want ]; then
         actual=''
@@ -152,7 +154,7 @@ list_changed_services() {
 # reload_changed_services: makes each service whose files the step has changed load them, if it is running.
 reload_changed_services() {
     if [ "$phase" != want ]; then return 0; fi
-    for changed_service in $(list_changed_services); do
+    for changed_service in $(list_changed_services | grep -v -e '^daemon-reload'); do
         look_at_unit "$changed_service"
         case $unit_load in
             # systemctl fails for these. In check, the unit may come with an earlier change.

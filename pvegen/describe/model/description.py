@@ -16,6 +16,7 @@ from pvegen.describe.model.ceph import Ceph
 from pvegen.describe.model.collections import declare_cluster_object_tables as collection
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.exclusive import Exclusive
+from pvegen.describe.model.files import File
 from pvegen.describe.model.firewall import Firewall
 from pvegen.describe.model.install import Install
 from pvegen.describe.model.jobs import Backup, Datacenter
@@ -269,6 +270,7 @@ class Description(Table):
     kernel: Kernel = declare_table(Kernel, "Kernel parameters and modules.")
     sysctl: Any = declare_sysctl_key("Settings of the running kernel, by the names that `sysctl -a` shows.")
     web: Web = declare_table(Web, "Access rules for the web interface.")
+    file: tuple[File, ...] = declare_table_array(File, "Files and directories on the nodes.", risk_rule="files")
     watch: Watch = declare_table(
         Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."
     )

@@ -2,13 +2,6 @@
 # The credentials of ACME DNS plugins. They are read from a file, and reach Proxmox VE on standard input.
 # CHAPTER acme-credentials {{ digest }}
 
-data_file=''
-
-# option_data_file FILE: parses --data-file, the file with the credentials of a DNS plugin.
-option_data_file() {
-    read_path_option "$1" && data_file=$option_path
-}
-
 # want_acme_credentials ID: ensures that the DNS plugin has credentials. Only "secret acme/ID" sets them.
 want_acme_credentials() {
     thing=acme/$1

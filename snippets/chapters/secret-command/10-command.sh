@@ -21,6 +21,8 @@ call_secret() {
         status.cfg/*) only=metrics ;;
         storage-key/*) only=storage ;;
         account/*) only=accounts ;;
+        file/etc/apt/*) only=apt-files ;;
+        file/*) only=files ;;
     esac
     run_call
 }

@@ -2,11 +2,6 @@
 # Secrets that are given as files. Each is read once, so a pipe works too, and stays in this shell's memory.
 # CHAPTER secret-files {{ digest }}
 
-# read_path_option FILE: sets $option_path to the absolute path of an option's file. Fails if FILE names no file.
-read_path_option() {
-    case $1 in '' | -* | */) false ;; /*) option_path=$1 ;; *) option_path=$PWD/${1#./} ;; esac
-}
-
 # read_secret_file PATH: sets $file_text to the file's text, with Unix line ends and no byte order marks. If that
 # fails, $wrong is the fault and $wrong_do the fix. A terminal is refused, because it would echo the secret.
 read_secret_file() {

@@ -1,0 +1,56 @@
+# --- Undoing [[file]]. The entries of these steps are directories: "PATH created" or "PATH MODE OWNER"
+
+# undo_files: undoes all files and directories.
+undo_files() {
+    undo_other_files
+    reload_after_files
+}
+
+# undo_apt_files: undoes all files and directories of APT.
+undo_apt_files() {
+    undo_files
+}
+
+# undo_other_files PATH...: restores the files and directories that are no longer described, which is all but these.
+undo_other_files() {
+    undo_entries undo_directory "$@"
+    undo_paths "$@"
+}
+
+# undo_directory PATH created|'MODE OWNER': reports a directory that we have created or changed. undo_paths tries to
+# remove it again, after our files in it.
+undo_directory() {
+    if [ ! -d "$1" ] || [ -L "$1" ]; then
+        return 0
+    elif [ "$2" = created ]; then
+        differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'remove if empty' '' remove_empty_directory "$1"
+    elif [ "$(stat -c '%a %u:%g' "$1")" != "$2" ]; then
+        differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'restore its mode and owner' '' \
+            set_directory_attributes "$1" "${2% *}" "${2#* }"
+    fi
+}
+
+# report_edited_file PATH: reports that a rollback leaves an edited file. It may be binary or secret, so nothing is
+# merged, and no diff is shown.
+report_edited_file() {
+    failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
+}
+
+# reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name
+# "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted.
+reload_after_files() {
+    if [ "$phase" != want ]; then return 0; fi
+    for changed_name in $(list_changed_services | grep -e '^daemon-reload'); do
+        set -- "${changed_name#daemon-reload}"
+        set -- "${1#+}" "systemctl daemon-reload${1:+; systemctl try-restart ${1#+}}"
+        differs --fault "unit.outdated|unit=systemd|command=$2" "systemd has not loaded its changed configuration; to fix: $2" \
+            systemd "run $2" '' load_unit_files "$changed_name" "$1"
+    done
+    reload_changed_services
+}
+
+# describe_load_unit_files NAME [UNIT]: describes the reload of systemd, for a plan.
+describe_load_unit_files() {
+    printf '%s\n' "unit ${2:-systemd}" 'run systemctl daemon-reload' ${2:+"run systemctl try-restart $2"}
+}
+

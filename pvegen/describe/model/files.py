@@ -1,0 +1,125 @@
+"""The [[file]] table."""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.describe.model import characters, kinds
+from pvegen.describe.model.declarations import Table, declare_toml_key
+from pvegen.describe.model.kinds import Kind, make_regex_value_type
+from pvegen.describe.model.node_scope import declare_nodes_key
+from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile, reject_private_key
+
+# systemd writes some characters of a unit's name as \xHH (systemd-escape(1)).
+_ESCAPE = r"\\x[0-9a-f]{2}"
+_NAME = rf"(?!\.\.?(?:/|$))(?:[A-Za-z0-9_@+=,:.-]|{_ESCAPE}){{1,100}}"
+
+
+def _find_invalid_path_characters(text: str) -> list[characters.Fault]:
+    return characters.find_invalid_characters(re.sub(_ESCAPE, "xxxx", text))
+
+
+def _parse_content(text: str) -> str:
+    reject_private_key(text.encode())
+    return text
+
+
+PATH = make_regex_value_type("absolute path", f"(?:/{_NAME})+", "PVE770", 240)._replace(
+    faults=_find_invalid_path_characters
+)
+CONTENT = Kind("any text", "string", _parse_content, {"type": "string"}, faults=lambda _: [])
+MODE = make_regex_value_type("octal mode", "[0-7]{3,4}", "PVE771", make=lambda found: found[0].zfill(4))
+OWNER = make_regex_value_type("name or number", "[A-Za-z_][A-Za-z0-9_.-]{0,31}|0|[1-9][0-9]{0,8}", "PVE772")
+UNIT = make_regex_value_type("systemd unit", "[A-Za-z0-9][A-Za-z0-9_@.-]*(?<![@.])", "PVE773", 100)
+
+
+class File(Table):
+    """A file or directory on the nodes. It needs exactly one of `source`, `content`, `secret` and `directory`.
+
+    If the entry is deleted, the next `apply` restores the original file.
+    """
+
+    ID_KEY = "path"
+
+    path: str = declare_toml_key(
+        PATH,
+        "The path on the node. Missing parent directories are created. A path that pvegen or Proxmox VE manages is "
+        "refused, and so is one that leads through a symbolic link.",
+        "the file",
+        '"/etc/fail2ban/jail.d/proxmox.conf"',
+    )
+    source: SourceFile | None = declare_toml_key(
+        SOURCE_FILE,
+        "The file to copy, byte for byte. It must be inside the description's folder, and can have up to 1 MiB; all "
+        "source files together can have 4 MiB. Mark it `-text` in `.gitattributes` if git might convert its line ends.",
+        "the file",
+        '"files/jail.conf"',
+        default=None,
+        derived="none",
+    )
+    content: str | None = declare_toml_key(
+        CONTENT,
+        "The text of the file, in UTF-8. No final newline is added. Line breaks in the description are always LF.",
+        "the file",
+        '"[sshd]\\nenabled = true\\n"',
+        default=None,
+        derived="none",
+    )
+    secret: bool = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether the content comes from `sh NODE.sh secret file/PATH --data-file FILE`. It can have up to 1 MiB. "
+        "`verify` fails until it has been given, and after a manual edit.",
+        "the file",
+        "true",
+        default=False,
+    )
+    directory: bool = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether the path is a directory, such as a mount point. It is removed again only if it is empty.",
+        "`mkdir`",
+        "true",
+        default=False,
+    )
+    mode: str | None = declare_toml_key(
+        MODE,
+        "The permissions.",
+        "`chmod`",
+        '"0644"',
+        default=None,
+        derived='a new file gets `"0644"` and a new directory `"0755"`. A secret always gets `"0600"`, and a file for '
+        'sudo `"0440"` (on ALT `"0400"`)',
+        unmanaged=True,
+    )
+    owner: str | None = declare_toml_key(
+        OWNER,
+        "The user who owns it. An `[[account]]` or a package may create the user in the same run.",
+        "`chown`",
+        '"anna"',
+        default=None,
+        derived="a new file belongs to root",
+        unmanaged=True,
+    )
+    group: str | None = declare_toml_key(
+        OWNER,
+        "The group that owns it.",
+        "`chown`",
+        '"adm"',
+        default=None,
+        derived="a new file belongs to the group root",
+        unmanaged=True,
+    )
+    reload: str | None = declare_toml_key(
+        UNIT,
+        "The unit to reload or restart after the file has changed, if it is running. After a change of a unit file, "
+        "systemd always reads it again, and this unit is restarted.",
+        "`systemctl reload-or-try-restart`",
+        '"fail2ban"',
+        default=None,
+        derived="sshd for its own files, otherwise none",
+    )
+    nodes: tuple[str, ...] = declare_nodes_key()
+
+    @property
+    def data(self) -> bytes:
+        """The described content. It is empty for a secret and for a directory."""
+        return self.source.data if self.source else (self.content or "").encode()

@@ -1,0 +1,47 @@
+"""Encodes the content of a file as printable lines for a script. Text stays readable.
+
+The shell functions print_text, print_escaped_text and print_binary decode them.
+"""
+
+from __future__ import annotations
+
+import base64
+import re
+from typing import NamedTuple
+
+# The shell function is_text has the same rule.
+_BINARY = re.compile(rb"[\x00-\x08\x0e-\x1a\x1c-\x1f]")
+_UNUSUAL = re.compile(r"[^\t\n -~]")
+
+
+class EncodedContent(NamedTuple):
+    """A content as lines with a margin. `kind` is "text", "escaped_text" or "binary"."""
+
+    kind: str
+    text: str
+
+
+def encode_content(data: bytes) -> EncodedContent:
+    """Return the most readable encoding that reproduces the content exactly."""
+    if _BINARY.search(data):
+        return EncodedContent("binary", _add_margin(base64.encodebytes(data).decode()))
+    text = data.decode(errors="surrogateescape")
+    ending = "\\\n" if text and not text.endswith("\n") else ""
+    if not ending and _UNUSUAL.sub(_escape_unprintable, text) == text:
+        return EncodedContent("text", _add_margin(text))
+    escaped = _UNUSUAL.sub(_escape_unprintable, re.sub(r"\\(?=x|$)", r"\\x5c", text, flags=re.MULTILINE))
+    return EncodedContent("escaped_text", _add_margin(escaped + ending))
+
+
+def _escape_unprintable(found: re.Match[str]) -> str:
+    """Return a character, or the escapes for its bytes if a reviewer might not see it."""
+    import unicodedata
+
+    # Newer characters are always escaped, so that the script does not depend on the version of Python.
+    if found[0].isprintable() and unicodedata.ucd_3_2_0.category(found[0]) != "Cn":
+        return found[0]
+    return "".join(f"\\x{byte:02x}" for byte in found[0].encode(errors="surrogateescape"))
+
+
+def _add_margin(text: str) -> str:
+    return "".join(f"| {line}\n" if line else "|\n" for line in text.split("\n")[:-1])

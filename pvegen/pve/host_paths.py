@@ -1,0 +1,65 @@
+"""Classifies the paths on a node that [[file]] may name: who manages them, and which program reads them."""
+
+from __future__ import annotations
+
+import os
+import re
+from fnmatch import fnmatchcase
+from functools import cache
+from typing import NamedTuple
+
+from pvegen.cache import parse_toml_cached
+
+_UNIT_PATH = re.compile(r"(?:/etc|/usr/local/lib)/systemd/system(?:\.control)?/([^/]+?)(?:\.d)?(?:/.*)?")
+
+
+class Reservation(NamedTuple):
+    """A group of paths that [[file]] refuses. It has either what to `use` instead, or the `owner` that manages them."""
+
+    paths: list[str]
+    use: str = ""
+    owner: str = ""
+
+
+@cache
+def _load_reservations() -> list[Reservation]:
+    path = os.path.join(os.path.dirname(__file__), "reserved_paths.toml")
+    with open(path, "rb") as stream:
+        return [Reservation(**entry) for entry in parse_toml_cached("reserved-paths", stream.read())["reserved"]]
+
+
+def normalize_path(path: str) -> str:
+    """Return the one spelling of a path that has several, because of the merged /usr or ALT's SSH directory."""
+    return re.sub("^/etc/openssh(?=/|$)", "/etc/ssh", re.sub("^/lib(?=/|$)", "/usr/lib", path))
+
+
+def find_reservation(path: str) -> Reservation | None:
+    """Return the reservation that covers a path, or None if it is free."""
+    below = normalize_path(path) + "/"
+    found = (one for one in _load_reservations() if any(fnmatchcase(below, f"{other}/*") for other in one.paths))
+    return next(found, None)
+
+
+def is_system_directory(path: str) -> bool:
+    """Return whether a path is a parent of a reserved one. Another mode or owner there could break the system."""
+    below = normalize_path(path) + "/"
+    return any(other.startswith(below) for one in _load_reservations() for other in one.paths)
+
+
+def get_configured_unit(path: str) -> str:
+    """Return the name of the systemd unit for a unit file or a drop-in, such as "ssh.service", or else ""."""
+    found = _UNIT_PATH.fullmatch(path)
+    return found[1] if found else ""
+
+
+def get_validating_program(path: str) -> str:
+    """Return "sshd" or "sudo" if that program may read the path as configuration, or else ""."""
+    path = normalize_path(path)
+    if path.startswith("/etc/ssh/") and not path.startswith("/etc/ssh/ssh_config.d"):
+        return "sshd"
+    return "sudo" if path.startswith("/etc/sudoers") else ""
+
+
+def is_apt_path(path: str) -> bool:
+    """Return whether a path is written before packages are installed. call_secret in the scripts has the same rule."""
+    return path.startswith("/etc/apt/")

@@ -1,0 +1,63 @@
+# ---------------------------------------------------------------------------
+# Files whose content comes from "secret file/PATH". The store has its checksum, but no copy.
+# CHAPTER host-file-secrets {{ digest }}
+
+# want_secret_file PATH MODE [OWNER]: ensures that the file has the content that "secret" has given it.
+want_secret_file() {
+    set -- "$1" "$2" "${3:-}"
+    secret_do="$(as_typed secret "file$1") --data-file FILE"
+    secret_do="sh $again $secret_do"
+    if [ "$phase $secret" = "need file$1" ]; then need_secret_content; fi
+    if [ "$secret" = "file$1" ]; then
+        want_secret_content "$1" print_given_secret "$(print_given_secret | sha256sum | cut -c -64)" "$2" "$3"
+    elif has_given_secret "$1"; then
+        want_secret_content "$1" cat "$(sum_of "$1")" "$2" "$3"
+    elif [ "$phase" = want ]; then
+        actual=''
+        if [ -f "$1" ] && is_recorded_secret "$1"; then actual={{ m("files.secret_edited") }}; fi
+        leave_to_people {{ fault("secret.missing", thing=v("file$1")) }} \
+            "file$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
+    fi
+}
+
+# want_secret_content PATH FUNCTION SHA-256 MODE OWNER: works like want_host_file, but shows and stores no content.
+want_secret_content() {
+    if has_given_secret "$1" && has_checksum "$1" "$3" && has_attributes "$1" "$4" "$5"; then
+        if [ "$phase" = want ]; then same "$1"; fi
+        return 0
+    fi
+    require_twice need_host_file "$1" "$5"
+    if [ "$phase" = want ]; then
+        path_differs "$1" {{ m("file.change") }} "$(print_attribute_diff "$1" "$4" "$5")" write_host_file "$@" secret
+    fi
+}
+
+# has_given_secret PATH: returns whether the file has a content that has come from "secret".
+has_given_secret() {
+    [ -f "$1" ] && [ ! -L "$1" ] && is_recorded_secret "$1" &&
+        grep -q -e " $(sum_of "$1")$(print_path_pattern "$1")" "$state_dir/paths"
+}
+
+# need_secret_content: reads --data-file into $given_secret, in base64. A terminal is refused, because it would echo
+# the secret. A descriptor is duplicated, because it cannot be opened again if it is a socket.
+need_secret_content() {
+    # shellcheck disable=SC3045 # all supported shells have it
+    ulimit -c 0 # a core file would contain the secret
+    # shellcheck disable=SC2016 # for perl
+    given_secret=$(timeout --foreground "$limit_password" perl -e '
+        my @source = $ARGV[0] =~ m{^/dev/(?:stdin|fd/([0-9]))$} ? ("<&=", $1 || 0) : ("<", $ARGV[0]);
+        open(my $file, $source[0], $source[1]) or exit 1;
+        -f $file || -p $file || -S $file or exit 1;
+        defined read($file, $_, 1 << 20) && eof $file or exit 1;
+        print' "$data_file" 2>/dev/null | base64 -w 0)
+    if [ -z "$data_file" ]; then
+        need_failed {{ fault("files.no_data_file") }} "$secret_do"
+    elif [ -z "$given_secret" ]; then
+        need_failed {{ fault("files.no_data", file=v("$data_file"), seconds=v("$limit_password")) }} {{ m("secret.unreadable_do") }}
+    fi
+}
+
+# print_given_secret: prints the content that need_secret_content has read.
+print_given_secret() {
+    printf '%s' "$given_secret" | base64 -d
+}

@@ -1,0 +1,119 @@
+# ---------------------------------------------------------------------------
+# The files and directories of [[file]]. A content may be binary, so it is never in a variable: a function prints it.
+# An empty MODE or OWNER is left unchanged. OWNER is USER, USER:GROUP or :GROUP.
+# CHAPTER host-files {{ digest }}
+
+# want_host_file PATH FUNCTION SHA-256 [MODE [OWNER]]: ensures that the file has the content that FUNCTION prints.
+want_host_file() {
+    set -- "$1" "$2" "$3" "${4:-}" "${5:-}"
+    if has_checksum "$1" "$3" && has_attributes "$1" "$4" "$5"; then
+        if [ "$phase" = want ]; then same "$1"; fi
+        # A manual edit has since been added to the description.
+        if is_changing && ! is_ours "$1"; then record_host_file "$1" "$2" "$3"; fi
+        return 0
+    fi
+    require_twice need_host_file "$1" "$5"
+    if [ "$phase" = need ]; then
+        if [ -z "$overwrite" ] && ! has_checksum "$1" "$3"; then need_unedited "$1"; fi
+        return 0
+    fi
+    if is_there "$1"; then host_how={{ m("file.change") }}; else host_how={{ m("file.create") }}; fi
+    host_diff=$(print_attribute_diff "$1" "$4" "$5" && print_content_diff "$1" "$2" "$3")
+    path_differs "$1" "$host_how" "$host_diff" write_host_file "$@"
+    if [ "$call" = check ] && "$2" | is_text; then remember_planned_file "$1" "$("$2")$line_break"; fi
+}
+
+# want_host_directory PATH [MODE [OWNER]]: ensures that the directory exists. Its contents are left unchanged.
+want_host_directory() {
+    set -- "$1" "${2:-}" "${3:-}"
+    if [ -d "$1" ] && [ ! -L "$1" ] && has_attributes "$@"; then
+        if [ "$phase" = want ]; then same "$1"; fi
+        return 0
+    fi
+    require_twice need_host_directory "$1" "$3"
+    if [ "$phase" = need ]; then
+        return 0
+    elif [ -d "$1" ]; then
+        differs {{ fault("file.differs", path=v("$1")) }} "$1" {{ m("file.change") }} \
+            "$(print_attribute_diff "$@")" set_host_directory "$@"
+    else
+        differs {{ fault("file.missing", path=v("$1")) }} "$1" {{ m("file.create") }} '' set_host_directory "$@"
+    fi
+}
+
+# has_checksum PATH SHA-256: returns whether PATH is a regular file with this checksum.
+has_checksum() {
+    [ ! -L "$1" ] && [ "$(sum_of "$1")" = "$2" ]
+}
+
+# has_attributes PATH MODE OWNER: returns whether PATH exists with this mode and owner.
+has_attributes() {
+    split_owner "$3"
+    [ -n "$(find "$1" -prune ${2:+-perm "$2"} ${owner_user:+-user "$owner_user"} \
+        ${owner_group:+-group "$owner_group"} 2>/dev/null)" ]
+}
+
+# split_owner OWNER: sets $owner_user and $owner_group.
+split_owner() {
+    owner_user=${1%%:*} owner_group=''
+    case $1 in *:*) owner_group=${1#*:} ;; esac
+}
+
+# require_twice COMMAND...: runs a command that tests requirements. apply repeats it just before the change, because
+# the earlier steps may have added packages and accounts.
+require_twice() {
+    if [ "$phase" != need ] && ! is_changing; then return 0; fi
+    failures_so_far=$bad
+    "$@"
+    if is_changing && [ "$bad" != "$failures_so_far" ]; then stop {{ m("files.stopped") }} {{ m("files.stopped_do") }}; fi
+}
+
+# need_host_file PATH OWNER: requires that the file can be written, and that its owner exists.
+need_host_file() {
+    if need_real_path "$1"; then need_safe "$1"; fi
+    need_owner "$1" "$2"
+}
+
+# need_host_directory PATH OWNER: requires that the directory can be created or changed, and that its owner exists.
+need_host_directory() {
+    if [ -L "$1" ] || { [ -e "$1" ] && [ ! -d "$1" ]; }; then
+        need_failed {{ fault("files.no_directory", path=v("$1")) }} {{ m("files.no_directory_do", path=v("$1")) }}
+    elif need_real_path "$1" && [ ! -d "$1" ]; then
+        need_replaceable "$1"
+    fi
+    need_owner "$1" "$2"
+}
+
+# need_real_path PATH: requires that no parent of PATH is a link, and returns whether that is so. The build has tested
+# only the described path for being managed by others. It knows that /lib may be /usr/lib.
+need_real_path() {
+    real_path=$(readlink -m "${1%/*}/")
+    real_path=${real_path%/}/${1##*/}
+    case $1:$real_path in "$1:$1" | /lib/*":/usr$1") return 0 ;; esac
+    need_failed {{ fault("files.linked", path=v("$1"), real=v("$real_path")) }} {{ m("files.linked_do", real=v("$real_path")) }}
+    return 1
+}
+
+# need_owner PATH OWNER: requires that the user and the group exist, or that an earlier step may create them.
+need_owner() {
+    if will_install_any; then return 0; fi
+    split_owner "$2"
+    if ! is_known_owner passwd "$owner_user" || ! is_known_owner group "$owner_group"; then
+        need_failed {{ fault("files.no_owner", path=v("$1"), owner=v("$2")) }} {{ m("files.no_owner_do") }}
+    fi
+}
+
+# is_known_owner passwd|group NAME: returns whether NAME is empty, a number, in that database, or a future account.
+is_known_owner() {
+    case $2 in *[!0-9]*) ;; *) return 0 ;; esac
+    if getent "$1" "$2" >/dev/null; then return 0; fi
+    [ "$phase $step" = 'need files' ] && is_word "$2" "${described_accounts:-}" && comes_to accounts
+}
+
+# need_unedited PATH: requires that nobody has edited the file since we wrote it.
+need_unedited() {
+    if is_ours "$1"; then return 0; fi
+    manual_edits=''
+    if may_show_content "$1"; then manual_edits=$(print_manual_edits "$1" '' | shorten_diff); fi
+    need_failed {{ fault("file.by_hand", path=v("$1")) }} {{ m("file.by_hand_do", again=v("$again")) }} "$manual_edits"
+}

@@ -1,0 +1,73 @@
+# --- Showing a change. The described content is in the script anyway, but the node's content may be secret
+
+# may_show_content PATH: returns whether PATH is a world-readable text file that has not come from "secret".
+may_show_content() {
+    [ -f "$1" ] && [ ! -L "$1" ] && ! is_private_file "$1" && ! is_recorded_secret "$1" && is_text <"$1"
+}
+
+# is_recorded_secret PATH: returns whether the store lists the file without a copy of its content.
+is_recorded_secret() {
+    [ ! -e "$state_dir/written$1" ] && grep -q -s -e "$(print_path_pattern "$1")" "$state_dir/paths"
+}
+
+# print_content_diff PATH FUNCTION SHA-256: prints the filtered diff from the file to the described content.
+print_content_diff() {
+    if has_checksum "$1" "$3"; then return 0; fi
+    diff_from=/dev/null own_signs='+ '
+    if [ -f "$1" ] && cmp -s "$1" "$state_dir/written$1" && is_text <"$1"; then
+        diff_from=$state_dir/written$1 own_signs='-+ ' # this is from an earlier description
+    elif may_show_content "$1"; then
+        diff_from=$1
+    elif is_there "$1"; then
+        printf '\\ %s (hidden)\n' {{ m("files.present_content") }}
+    fi
+    if "$2" | is_text; then
+        "$2" | diff_to_input 3 "$diff_from" | hide_secrets diff "$1" "$own_signs" | shorten_diff
+    else
+        printf '\\ %s\n' {{ m("files.binary", checksum=v("$3")) }}
+    fi
+}
+
+# shorten_diff <DIFF: prints at most 500 lines of 1000 bytes, which limits the size of logs, receipts and plans.
+shorten_diff() {
+    awk -v more={{ m("files.more_lines") }} '
+        NR <= 500 { print (length($0) > 1000 ? substr($0, 1, 1000) "..." : $0) }
+        END { if (NR > 500) print "\\", more, NR - 500 }'
+}
+
+# print_attribute_diff PATH MODE OWNER: prints how the mode and the owner of an existing path differ.
+print_attribute_diff() {
+    if [ ! -e "$1" ]; then return 0; fi
+    if ! has_attributes "$1" "$2" ''; then printf '\\ mode %04d -> %s\n' "$(stat -c %a "$1")" "$2"; fi
+    if ! has_attributes "$1" '' "$3"; then printf '\\ owner %s -> %s\n' "$(stat -c %U:%G "$1")" "$3"; fi
+}
+
+# describe_write_host_file PATH FUNCTION SHA-256 MODE OWNER: describes a new content, for a plan.
+describe_write_host_file() {
+    printf 'file %s\n' "$1"
+    if ! is_there "$1" && will_install_any; then
+        printf 'mark unknown\n' # a package may bring the file
+    elif ! is_unknown_in_plan "$1"; then
+        host_sum=$(sum_of "$1")
+        if [ -n "$host_sum" ]; then host_sum=$(print_salted_checksum "$host_sum"); fi
+        printf 'before %s\n' "${host_sum:-none}"
+    fi
+    printf '%s\n' "after $(print_salted_checksum "$3")" ${4:+"mode $4"} ${5:+"owner $5"}
+    # The checksums bind apply to the plan. The diff is only for its reader.
+    if [ -z "$plan_from" ] && [ -n "$change_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$change_difference"; fi
+}
+
+# is_unknown_in_plan PATH: returns whether the given plan could not know the content that apply finds in the file.
+is_unknown_in_plan() {
+    printf '%s\n' "${approved_plan:-}" | heading="change $step file $1" awk '
+        /^change / { is_inside = $0 == ENVIRON["heading"] }
+        is_inside && $0 == "mark unknown" { is_unknown = 1 }
+        END { exit !is_unknown }'
+}
+
+# describe_set_host_directory PATH MODE OWNER: describes a new or changed directory, for a plan.
+describe_set_host_directory() {
+    describe_make_directory "$1"
+    if [ -n "$3" ]; then print_plan_command run chown "$3" "$1"; fi
+    if [ -n "$2" ]; then print_plan_command run chmod "$2" "$1"; fi
+}

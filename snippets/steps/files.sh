@@ -1,0 +1,1 @@
+{% include "steps/files/step.sh" %}

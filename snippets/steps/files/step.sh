@@ -1,0 +1,38 @@
+step_{{ function | sh }}() {
+{% if accounts %}
+    described_accounts={{ accounts | string }} # these may own files before they exist
+{% endif %}
+{% if validated.sshd %}
+    need_valid_sshd_files{% for file in validated.sshd %} \
+        {{ file.path }} {{ file.function | sh }}{% endfor %}
+
+{% endif %}
+{% if validated.sudo %}
+    need_valid_sudo_files{% for file in validated.sudo %} \
+        {{ file.path }} {{ file.function | sh }}{% endfor %}
+
+{% endif %}
+    undo_other_files{% for row in files | map(attribute="path") | rows %} \
+        {{ row }}{% endfor %}
+
+{% for file in files %}
+{% if file.on_change != ("" if loop.first else loop.previtem.on_change) %}
+    on_change {{ file.on_change }}
+{% endif %}
+{% if file.kind == "directory" %}
+    want_host_directory {{ [file.path] + file.attributes }}
+{% elif file.kind == "secret" %}
+    want_secret_file {{ [file.path] + file.attributes }}
+{% else %}
+    want_host_file {{ file.path }} {{ file.function | sh }} \
+        {{ [file.sha256] + file.attributes }}
+{% endif %}
+{% endfor %}
+    reload_after_files
+}
+{% for file in files if file.function %}
+
+{{ file.function | sh }}() {
+    print_{{ file.kind | sh }} {{ file.text | heredoc }}
+}
+{% endfor %}

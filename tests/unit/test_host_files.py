@@ -1,0 +1,108 @@
+"""The checks and the plan of [[file]]."""
+
+from __future__ import annotations
+
+import pytest
+from helpers.workstation import describe_small_cluster
+
+from pvegen import report
+from pvegen.describe.load import LoadResult, load_description_text
+from pvegen.plan import plan_node_scripts
+from pvegen.pve.host_paths import find_reservation
+from pvegen.targets import list_builtin_target_names, load_builtin_target
+
+
+def load(tables: str, target: str = "pve-9") -> LoadResult:
+    return load_description_text("x.toml", describe_small_cluster(target=target) + tables, None, lambda _: b"x")
+
+
+def list_codes(tables: str, target: str = "pve-9") -> list[str]:
+    return [one.code for one in load(tables, target).mistakes if not one.is_warning]
+
+
+def format_file(path: str, keys: str = 'content = "x"') -> str:
+    return f"[[file]]\npath = '{path}'\n{keys}\n"
+
+
+PATHS = {
+    "": [
+        "/etc/motd", "/root/.bashrc", "/lib/firmware/a.bin", "/usr/share/kvm/a.rom", "/etc/apt/apt.conf.d/90proxy",
+        "/etc/vzdump.conf", "/var/lib/vz/snippets/hook", "/etc/systemd/system/mnt-a\\x2db.mount", "/tank",
+        "/etc/systemd/system/fan@.service", "/etc/systemd/system/postfix.service.d/a.conf", "/etc/pvefoo",
+        "/etc/network/if-up.d/a", "/etc/default/grub.d/a.cfg",
+    ],
+    "PVE770": ["etc/motd", "/", "/etc/", "//etc/motd", "/etc/x/../pve/a", "/etc/./passwd", "/etc/a b", "/etc/*"],
+    "PVE776": [
+        "/etc/passwd", "/etc/shadow", "/root/.ssh/authorized_keys", "/home/a/.ssh/authorized_keys2", "/etc/hosts",
+        "/etc/pve/storage.cfg", "/proc/sys/vm/swappiness", "/sys/a", "/var/run/a", "/etc/network/interfaces.d/a",
+        "/etc/openssh/sshd_config", "/etc/sudoers", "/etc/apt/sources.list.d/a.list", "/lib/systemd/system/a.service",
+        "/etc/systemd/system/multi-user.target.wants/a.service", "/etc/sysctl.d/zz-pvegen.conf",
+    ],
+    "PVE777": ["/etc/pve", "/etc/pve/a", "/dev/sda", "/proc/1/root/etc/a", "/var/lib/pvegen/a", "/etc/.a.pvegen"],
+    "PVE778": ["/etc", "/root", "/root/.ssh", "/lib", "/var/lib", "/etc/systemd/system"],
+    "PVE779": [
+        f"/etc/systemd/system/{name}"
+        for name in (
+            "ssh.service", "ssh.socket", "corosync.service.d/a.conf", "pve-.service.d/a.conf", "service.d/a.conf",
+            "networking.service", "pve-container@100.service.d/a.conf", "multi-user.target",
+        )
+    ],
+    "PVE782": ["/etc/sudoers.d/ops.conf", "/etc/openssh/sshd_config.d/a.conf"],
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("code", PATHS)
+def test_path_is_accepted_or_refused(code: str) -> None:
+    assert {path: list_codes(format_file(path)) for path in PATHS[code]} == dict.fromkeys(PATHS[code], code.split())
+
+
+@pytest.mark.parametrize("name", list_builtin_target_names())
+def test_the_files_that_a_target_names_are_reserved(name: str) -> None:
+    target = load_builtin_target(name)
+    paths = [*target.time["config"].values(), f"{target.ssh['config']}/sshd_config", target.rrdcached["sysconfig"]]
+    assert [path for path in paths if path and not find_reservation(path)] == []
+
+
+@pytest.mark.parametrize(
+    ("tables", "code"),
+    [
+        (format_file("/a", 'content = ""\nmode = "u+x"'), "PVE771"),
+        (format_file("/a", 'content = ""\nowner = "a:b"'), "PVE772"),
+        (format_file("/a", 'content = ""\nreload = "systemctl restart a"'), "PVE773"),
+        (format_file("/a", "secret = false"), "PVE774"),
+        (format_file("/a", 'source = "a"\ncontent = ""'), "PVE775"),
+        (format_file("/a", 'directory = true\nreload = "a"'), "PVE775"),
+        (format_file("/a", 'secret = true\nmode = "644"'), "PVE780"),
+        (format_file("/a", 'content = ""\nreload = "corosync"'), "PVE781"),
+        (format_file("/a", 'content = ""\nreload = "pve-guests.service"'), "PVE781"),
+        (format_file("/a", 'content = ""\nreload = "pveproxy"'), ""),
+        (format_file("/etc/sudoers.d/a", "secret = true"), "PVE783"),
+        (format_file("/etc/ssh/sshd_config.d/a.conf", 'content = ""\nmode = "666"'), "PVE784"),
+        (format_file("/a") + format_file("/a/b/c"), "PVE785"),
+        (format_file("/a", "directory = true") + format_file("/a/b/c"), ""),
+        (format_file("/lib/firmware/a") + format_file("/usr/lib/firmware/a"), "PVE785"),
+        (format_file("/etc/apt/apt.conf.d/a", "content = 'Hook { \"/opt/a\"; };'") + format_file("/opt/a"), "PVE786"),
+        (format_file("/a", 'source = "../a"'), "PVE760"),
+    ],
+)
+def test_entry_is_accepted_or_refused(tables: str, code: str) -> None:
+    assert list_codes(tables) == code.split()
+
+
+def test_private_key_in_content_is_refused_and_not_printed() -> None:
+    loaded = load(format_file("/a", f'content = "-----BEGIN PRIVATE KEY-----\\n{"Q" * 64}"'))
+    text = report.render_report([(loaded.source, loaded.mistakes)])
+    assert "PVE766" in text and "QQQ" not in text
+
+
+def test_each_node_gets_its_own_files_and_those_for_apt_come_first() -> None:
+    tables = format_file("/etc/apt/preferences.d/pin") + format_file("/etc/sudoers.d/a") + format_file("/a")
+    tables += format_file("/a", 'secret = true\nnodes = ["pve2"]') + '[packages]\nsystem = "http://10.0.0.9/m"\n'
+    view = load(tables, "alt-p11").view
+    assert view is not None
+    first, second, _ = plan_node_scripts(view, load_builtin_target("alt-p11"))
+    names = [step.name for step in second.steps]
+    assert names.index("apt-files") < names.index("packages") < names.index("files")
+    assert (first.values["secrets"], second.values["secrets"]) == ("", "file/a")
+    files = second.steps[names.index("files")].values["files"]
+    assert [(file["kind"], file["attributes"]) for file in files] == [("secret", ["0600"]), ("escaped_text", ["0400"])]
