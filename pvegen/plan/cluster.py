@@ -37,7 +37,7 @@ def plan_cluster_steps(view: View, target: Target, node: NodeView) -> Iterator[t
     for name, values in collections.plan_cluster_object_steps(view, target):
         yield name, (values | {"ha_services": ha.list_required_services(view, node)} if name == "ha" else values)
     if firewall.is_firewall_step_needed(view.description.firewall):
-        yield "firewall", firewall.plan_firewall_step(view)
+        yield "firewall", firewall.plan_firewall_step(view, target)
 
 
 def list_secret_names(view: View) -> Iterator[str]:

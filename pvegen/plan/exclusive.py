@@ -46,6 +46,7 @@ def plan_exclusive_step(view: View) -> dict[str, Any]:
     tables = description.exclusive.object_tables
     if not tables:
         return {}
+    # The firewall step removes its own objects, so "firewall" adds no kind here.
     kinds = _list_needed_kinds(tables)
     exclusive = [kind for kind in kinds if kind.table in tables]
     prefixes = {kind.prefix for kind in exclusive}

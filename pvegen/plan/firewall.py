@@ -2,17 +2,25 @@
 
 from __future__ import annotations
 
+import ipaddress
 from collections.abc import Iterator
 from typing import Any
 
 from pvegen.describe.derivation.acme import uses_http_challenge
 from pvegen.describe.derivation.views import View, assign_link_numbers, find_addresses_in_network
 from pvegen.describe.model.firewall import Firewall
+from pvegen.describe.model.kinds_firewall import format_network
+from pvegen.plan.firewall_lines import list_described_lines
 from pvegen.pve.acme import HTTP_PORT
 from pvegen.pve.collections import list_described_objects
+from pvegen.pve.firewall import OWN, SCOPES_SINCE
+from pvegen.pve.versions import get_min_version_to_check_on_node
+from pvegen.targets import Target
 
-# By default, Proxmox VE accepts only the "management" IP set (ssh, 8006, consoles, migration), and ports 5404:5405 for
-# the first two corosync links (PVE::Firewall, enable_host_firewall). Everything else needs a rule.
+# Proxmox VE accepts these ports from the "management" IP set, and ports 5404:5405 for corosync, but only after all
+# rules (PVE::Firewall, enable_host_firewall). They are SSH, the SPICE proxy, consoles, the API and migration.
+_NODE_PORTS = "22,3128,5900:5999,8006,60000:60050"
+_QDEVICE_PORTS = "22,5403"
 _CEPH_PORTS = ("3300", "6789", "6800:7300")
 
 
@@ -24,7 +32,7 @@ def is_firewall_step_needed(stated: Firewall) -> bool:
     return bool(stated.management) or stated.enable is False
 
 
-def plan_firewall_step(view: View) -> dict[str, Any]:
+def plan_firewall_step(view: View, target: Target | None = None) -> dict[str, Any]:
     """Return the template values for the script step that configures the Proxmox VE firewall.
 
     - `members`: the entries of the management IP set.
@@ -33,11 +41,14 @@ def plan_firewall_step(view: View) -> dict[str, Any]:
     - `are_all`: whether the description lists all rules, so that other rules are removed.
     - `has_ceph`: whether the rules include Ceph's ports.
     - `is_new`: whether to enable the firewall only if it has never been configured.
+    - `described`: all other lines of cluster.fw and host.fw. Without `target`, their names have no scope.
     """
     stated = view.description.firewall
+    scope = "dc/" if target and not get_min_version_to_check_on_node(target, SCOPES_SINCE) else ""
     rules = dict.fromkeys(
         [*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view), *_list_acme_rules(view)]
     )
+    described = [*list_cluster_traffic_lines(view, scope), *list_described_lines(view.description, scope)]
     for port in stated.allow or ():
         ports = f"{port.first}:{port.last}" if port.last != port.first else str(port.first)
         rules[_format_firewall_rule(port.source, port.protocol, ports)] = None
@@ -50,12 +61,55 @@ def plan_firewall_step(view: View) -> dict[str, Any]:
         "has_ceph": any(" 6789" in rule for rule in rules),
         "enable": int(stated.enable is not False),
         "is_new": stated.enable is None,
+        "described": described if stated.management else [],
     }
+
+
+def list_cluster_traffic_lines(view: View, scope: str = "") -> Iterator[str]:
+    """Yield the IP set of the nodes, and the rules for their own traffic that are not among the open ports."""
+    rules = []
+    if view.is_cluster:
+        addresses = dict.fromkeys(_list_cluster_addresses(view))
+        yield from (f"[IPSET {OWN}]", "@complete", *map(str, addresses))
+        protocols = dict.fromkeys("icmp" if address.version == 4 else "ipv6-icmp" for address in addresses)
+        for way in (f"IN ACCEPT -source +{scope}{OWN}", f"OUT ACCEPT -dest +{scope}{OWN}"):
+            rules += [f"{way} -p tcp -dport {_NODE_PORTS}", *(f"{way} -p {protocol}" for protocol in protocols)]
+        # Corosync 2 sends to a multicast address.
+        rules += [
+            f"{way} -p udp -dport {_COROSYNC_PORTS}" for way in (f"IN ACCEPT -source +{scope}{OWN}", "OUT ACCEPT")
+        ]
+        if device := view.description.qdevice.address:
+            rules.append(f"OUT ACCEPT{_format_destination(str(device))} -p tcp -dport {_QDEVICE_PORTS}")
+    for peer, protocol, ports in map(str.split, [*_list_ceph_rules(view), *_list_sdn_rules(view)]):
+        # A DHCP server answers to the client's port.
+        rules.append(f"OUT ACCEPT{_format_destination(peer)} -p {protocol} -dport {'68' if ports == '67' else ports}")
+    if rules:
+        yield from (f"[group {OWN}]", *dict.fromkeys(rules))
+
+
+def _format_destination(peer: str) -> str:
+    """Format the option that limits a rule to an address or network. A host name, or "any", gives none."""
+    try:
+        return f" -dest {format_network(ipaddress.ip_network(peer))}"
+    except ValueError:
+        return ""
+
+
+def _list_cluster_addresses(view: View) -> Iterator[Any]:
+    """Yield the addresses with which nodes reach each other, also those of nodes that have yet to join."""
+    yield from _list_node_addresses(view)
+    for node in view.nodes:
+        for link in view.description.link:
+            yield from find_addresses_in_network(node, link.network)
+        if node.host_address is None:
+            yield from (address.ip for interface in node.interfaces for address in interface.first_addresses)
 
 
 def list_management_networks(view: View) -> list[str]:
     """Return the entries of the management IP set: the described networks, and the nodes' addresses outside them."""
-    networks = view.description.firewall.management
+    # An IP set cannot contain the prefix length 0.
+    stated = view.description.firewall.management
+    networks = [part for network in stated for part in ([network] if network.prefixlen else network.subnets())]
     outside = [node for node in _list_node_addresses(view) if not any(node in network for network in networks)]
     return list(dict.fromkeys(map(_format_ipset_member, [*networks, *outside] if networks else ())))
 
@@ -67,7 +121,7 @@ def _format_cluster_fw_line(source: str, protocol: str, ports: str) -> str:
 
 def _format_ipset_member(network: Any) -> str:
     """Format a network as Proxmox VE writes it: a single address has no prefix length."""
-    return str(network).removesuffix("/32").removesuffix("/128")
+    return str(network).removesuffix("/128" if ":" in str(network) else "/32")
 
 
 def _format_firewall_rule(source: Any, protocol: str, ports: str) -> str:

@@ -95,7 +95,6 @@ def _import_cluster(
         made.table |= _import_node_id_and_votes(configuration, facts.node, number + 1)
         data["node"].append(made.table)
         notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
-    # The firewall's rules depend on the ACME domains.
     notes |= import_acme(ordered, data)
     _import_cluster_objects(ordered[0], data, notes, targets, with_all_users=with_all_users)
     notes |= import_tables(ordered, data)
@@ -110,6 +109,8 @@ def _import_cluster(
                 values = ", ".join(table.pop(key))
                 notes.setdefault(("node", number), []).append(import_message("own_dns", key=key, values=values))
     drop_invalid_settings(data, notes, targets)
+    # The rules for the cluster's own traffic depend on most other tables.
+    notes[("firewall",)] = import_firewall(ordered, data, targets)
     return data, notes
 
 
@@ -306,10 +307,6 @@ def _import_cluster_objects(
     _add_imported_tables("backup", import_backup_jobs(facts, target, synced), data, notes)
     for path, lines in import_section_config_objects(facts.lines["object"], data).items():
         notes.setdefault(path, []).extend(lines)
-    if table := import_firewall(facts.lines["firewall"], data, targets):
-        data["firewall"] = table
-    elif facts.lines["firewall"]:
-        notes[("firewall",)] = [import_message("other_thing", thing="firewall")]
     notes[()] += [import_message("other_thing", thing=_format_other_file(line)) for line in facts.lines["other"]]
 
 

@@ -1,76 +1,181 @@
-"""Imports cluster.fw as [firewall], if it already allows everything that node scripts would allow."""
+"""Imports cluster.fw as [firewall], and each host.fw as [node.firewall]. Comments do not leave the nodes."""
 
 from __future__ import annotations
 
+import ipaddress
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
 
-from pvegen.plan.firewall import plan_firewall_step as planned
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.firewall import Firewall, NodeFirewall
+from pvegen.describe.model.kinds import ListOf
+from pvegen.plan.firewall import list_cluster_traffic_lines, plan_firewall_step
+from pvegen.plan.firewall_lines import RULE_OPTIONS
+from pvegen.probe import import_message
+from pvegen.probe.facts import Facts
 from pvegen.probe.validation import validate_imported_data
+from pvegen.pve.firewall import MACROS, MANAGEMENT, OWN
 from pvegen.targets import Targets
 
-_HEAD = re.compile(r"\[(\w+)(?: +([^\] ]+))? *\]")
-# The form of the rules that node scripts create in the security group pvegen.
-_RULE = re.compile(r"IN ACCEPT(?: -source (\S+))? -p (tcp|udp) -dport ([0-9:]+)")
+Data = dict[str, Any]
+Sections = dict[str, list[str]]
 
+_HEAD = re.compile(r"\[(\w+)(?:\s+([^\] ]+))?\]")
+# The form of the rules that the key `allow` gives.
+_OPEN_PORT = re.compile(r"IN ACCEPT(?: -source ([0-9a-f.:/]+))? -p (tcp|udp) -dport ([0-9:]+)")
+_RULE_KEYS = {option.lstrip("-"): key for key, option in RULE_OPTIONS.items()} | {"proto": "proto"}
+_MACROS = {name.lower(): name for name in MACROS}
+_OWN_RULE = f"GROUP {OWN}"
 # A documentation address (RFC 5737), which no node has.
 _NOBODY = "192.0.2.1/32"
 
 
-def import_firewall(lines: Sequence[str], data: Mapping[str, Any], targets: Targets) -> dict[str, Any] | None:
-    """Convert an existing cluster.fw to a [firewall] table, or return None if applying the table would change it.
+def import_firewall(all_facts: Sequence[Facts], data: Data, targets: Targets) -> list[str]:
+    """Add the firewall's tables to the description `data`, and return the notes about them.
 
-    `lines` are the lines of cluster.fw, and `data` is the rest of the description.
+    `all_facts` are in the order of the nodes.
     """
-    found = _parse_firewall_sections(lines)
-    members, group = found.get("ipset management", []), found.get("group pvegen", [])
-    rules = [_RULE.fullmatch(line) for line in group]
-    if "enable: 1" not in found.get("options", []) or not members or None in rules:
-        return None
-    there = [f"{rule[1] or 'any'} {rule[2]} {rule[3]}" for rule in rules if rule]
-    # Find what scripts allow by default, which the table need not list.
-    first = _preview_firewall_for_table({"management": [_NOBODY]}, data, targets)
-    if first is None:
-        return None
-    stated = [member for member in members if member not in first["members"]] or members
-    table: dict[str, Any] = {"management": [_add_prefix_length(member) for member in stated]}
-    if own := [_format_allow_entry(rule) for rule in there if rule not in first["rules"]]:
-        table["allow"] = own
-    last = _preview_firewall_for_table(table, data, targets)
-    if last is None or not set(last["members"]) <= set(members) or set(last["rules"]) != set(there):
-        return None
-    return table if not there or "GROUP pvegen" in found.get("rules", []) else None
+    cluster = _parse_sections(all_facts[0].lines["firewall"])
+    hosts = [_parse_sections(facts.lines["host-firewall"]) for facts in all_facts]
+    if not any(lines for sections in (cluster, *hosts) for lines in sections.values()):
+        return []
+    view = validate_imported_data({**data, "firewall": {"management": [_NOBODY]}}, targets).view
+    implied, own_lines = plan_firewall_step(view), list(list_cluster_traffic_lines(view))
+    left: list[str] = []
+    table = _import_access(cluster, implied["members"], [*implied["lines"], *own_lines], left)
+    if not table["management"]:
+        # Proxmox VE itself allows the node's subnet (local_network in PVE::Firewall).
+        own = view.nodes[0].host_address
+        subnets = [one.value.network for one in all_facts[0].addresses if one.value.ip == own] or [own]
+        table["management"] = [str(one) for one in subnets[:1] if one]
+    data["firewall"] = table | _import_options(cluster, Firewall) | _import_objects(cluster)
+    if data["firewall"].pop("enable", False) is not True:
+        data["firewall"]["enable"] = False
+    for node, sections in zip(data["node"], hosts, strict=True):
+        if host := _import_options(sections, NodeFirewall) | _import_rules(sections.get("rules", [])):
+            node["firewall"] = host
+    _drop_invalid_entries(data, targets, left)
+    notes = [import_message("other_thing", thing=f"firewall {thing}".strip()) for thing in left]
+    if "firewall" in data and _lacks_own_entries(cluster, hosts, data, targets):
+        notes.append(import_message("firewall_additions"))
+    return notes
 
 
-def _parse_firewall_sections(lines: Sequence[str]) -> dict[str, list[str]]:
-    """Group the lines of cluster.fw by section: "options", "ipset NAME", "rules" or "group NAME"."""
-    found: dict[str, list[str]] = {}
+def _parse_sections(lines: Sequence[str]) -> Sections:
+    """Group the lines of a file by section: "options", "aliases", "rules", "ipset NAME" or "group NAME"."""
+    found: Sections = {}
     section: list[str] = []
     for line in lines:
         if head := _HEAD.fullmatch(line):
-            section = found.setdefault(" ".join(filter(None, (head[1].lower(), head[2]))), [])
+            section = found.setdefault(" ".join(filter(None, head.groups())).lower(), [])
         else:
-            section.append(line)
+            section.append(re.sub(r"(^|[ +!])dc/", r"\1", " ".join(line.split())).removesuffix(" -log nolog"))
     return found
 
 
-def _add_prefix_length(member: str) -> str:
-    """Add /32 or /128 to an IP set member that has no prefix length."""
-    return member if "/" in member else f"{member}/128" if ":" in member else f"{member}/32"
+def _import_access(cluster: Sections, members: list[str], rules: list[str], left: list[str]) -> Data:
+    """Return the keys `management` and `allow`, without the `members` and `rules` that scripts add by themselves."""
+    aliases = {name.lower(): cidr for name, _, cidr in (line.partition(" ") for line in cluster.get("aliases", []))}
+    present = cluster.get(f"ipset {MANAGEMENT}", [])
+    networks = []
+    for member in [member for member in present if member not in members] or present:
+        try:
+            networks.append(str(ipaddress.ip_network(aliases.get(member.lower(), member), strict=False)))
+        except ValueError:
+            left.append(f"{MANAGEMENT} {member}")
+    table: Data = {"management": networks}
+    further = [line for line in cluster.get(f"group {OWN}", []) if line not in rules]
+    ports = [port for port in map(_OPEN_PORT.fullmatch, further) if port]
+    # With `allow`, scripts would remove the other rules of the group. Without its rule, the group has no effect.
+    if len(ports) < len(further) or not any(line.startswith(_OWN_RULE) for line in cluster.get("rules", [])):
+        left += [f"group {OWN}: {line}" for line in further]
+    elif ports:
+        table["allow"] = [f"{port[3]}/{port[2]}" + (f" from {port[1]}" if port[1] else "") for port in ports]
+    return table
 
 
-def _format_allow_entry(rule: str) -> str:
-    """Convert a rule "SOURCE PROTOCOL PORTS" into an entry of the `allow` key."""
-    source, protocol, ports = rule.split(" ")
-    return f"{ports}/{protocol}" + ("" if source == "any" else f" from {_add_prefix_length(source)}")
+def _import_options(sections: Sections, kind: type[Table]) -> Data:
+    found: Data = {}
+    for name, _, text in (line.partition(":") for line in sections.get("options", [])):
+        name, text = name.lower(), text.strip()
+        key = kind.KEYS.get(name)
+        if key is None or isinstance(key.kind, type) or name in ("management", "allow"):
+            continue
+        if isinstance(key.kind, ListOf):
+            found[name] = text.split(",")
+        elif re.fullmatch("[0-9]{1,10}", text) and name != "log_ratelimit":
+            found[name] = text == "1" if getattr(key.kind, "base", "") == "boolean" else int(text)
+        else:
+            found[name] = text.upper() if name.startswith("policy_") else text
+    return {name: found[name] for name in kind.KEYS if name in found}
 
 
-def _preview_firewall_for_table(
-    table: dict[str, Any], data: Mapping[str, Any], targets: Targets
-) -> dict[str, Any] | None:
-    """Return the firewall configuration that a [firewall] table would produce, or None if the table has errors."""
-    come_to = validate_imported_data({**data, "firewall": table}, targets)
-    if any(path[:1] == ("firewall",) for path in come_to.invalid_tables):
-        return None
-    return planned(come_to.view)
+def _import_objects(cluster: Sections) -> Data:
+    aliases = (line.partition(" ") for line in cluster.get("aliases", []))
+    found: Data = {"alias": [{"name": name, "cidr": cidr} for name, _, cidr in aliases], "ipset": [], "group": []}
+    for section, lines in cluster.items():
+        kind, _, name = section.partition(" ")
+        if kind == "ipset" and name not in (MANAGEMENT, OWN):
+            found[kind].append({"name": name, "cidr": list(lines)})
+        elif kind == "group" and name != OWN:
+            found[kind].append({"name": name} | _import_rules(lines))
+    return {name: tables for name, tables in found.items() if tables} | _import_rules(cluster.get("rules", []))
+
+
+def _import_rules(lines: Sequence[str]) -> Data:
+    rules = [_parse_rule(line) for line in lines if line.lstrip("|").split()[:2] != _OWN_RULE.split()]
+    return {"rule": rules} if rules else {}
+
+
+def _parse_rule(line: str) -> Data:
+    """Convert a rule to a table (parse_fw_rule in PVE::Firewall). A malformed rule gives an invalid table."""
+    kind, action, *words = [*line.removeprefix("|").split(), "", ""]
+    rule: Data = {"type": kind.lower(), "action": action}
+    if macro := re.fullmatch(r"(.+)\((\w+)\)", action):
+        rule |= {"action": macro[2], "macro": _MACROS.get(macro[1].lower(), macro[1])}
+    for option, value in zip(words[::2], words[1::2], strict=False):
+        if option and (option, value) != ("-log", "nolog"):
+            key = _RULE_KEYS.get(option.lstrip("-"), "unknown")
+            rule[key] = int(value) if key.endswith("port") and re.fullmatch("[1-9][0-9]{0,4}", value) else value
+    return rule | ({"enable": False} if line.startswith("|") else {})
+
+
+def _drop_invalid_entries(data: Data, targets: Targets, left: list[str]) -> None:
+    """Remove what cannot be built. A rule is removed as a whole, because it would match more without a key."""
+    while paths := [one.path for one in validate_imported_data(data, targets).mistakes if "firewall" in one.path]:
+        *parents, last = _find_entry(paths[0])
+        owner: Any = data
+        for part in parents:
+            owner = owner[part]
+        if last == "firewall" or (isinstance(owner, dict) and last not in owner):
+            for table in (data, *data["node"]):
+                table.pop("firewall", None)
+            left[:] = [""]
+            return
+        dropped = owner.pop(last)
+        words = dropped.values() if isinstance(dropped, dict) else [dropped]
+        left.append(f"{parents[-1] if isinstance(last, int) else last} {' '.join(map(str, words))}")
+
+
+def _find_entry(path: Path) -> Path:
+    """Return the path of the rule, object or option that contains an invalid value."""
+    start = path.index("firewall")
+    if "rule" in path[start:]:
+        return path[: path.index("rule", start) + 2]
+    # An IP set without `cidr` keeps its members.
+    is_member = path[1:2] == ("ipset",) and path[3:4] == ("cidr",)
+    return path[: start + (4 if is_member else 3 if path[1:2] in (("alias",), ("ipset",), ("group",)) else 2)]
+
+
+def _lacks_own_entries(cluster: Sections, hosts: Sequence[Sections], data: Data, targets: Targets) -> bool:
+    """Return whether scripts would add management networks, or entries for the cluster's own traffic."""
+    view = validate_imported_data(data, targets).view
+    planned = plan_firewall_step(view)
+    wanted = _parse_sections([f"[group {OWN}]", *planned["lines"], *list_cluster_traffic_lines(view)])
+    wanted[f"ipset {MANAGEMENT}"] = planned["members"]
+    if any(set(lines) - {"@complete", *cluster.get(section, [])} for section, lines in wanted.items()):
+        return True
+    lists = [cluster.get("rules") or [""], *(host["rules"] for host in hosts if host.get("rules"))]
+    return bool(wanted[f"group {OWN}"]) and any(rules[0] != _OWN_RULE for rules in lists)

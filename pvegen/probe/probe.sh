@@ -214,6 +214,8 @@ print_cluster_objects() {
     print_options cron cron /etc/pve/vzdump.cron jobs.cfg
     [ ! -r /etc/pve/firewall/cluster.fw ] ||
         sed -e 's/[[:blank:]]*#.*//' -e '/^$/d' -e 's/^/firewall /' /etc/pve/firewall/cluster.fw
+    [ ! -r /etc/pve/local/host.fw ] ||
+        sed -e 's/[[:blank:]]*#.*//' -e '/^$/d' -e 's/^/host-firewall /' /etc/pve/local/host.fw
     print_options option datacenter /etc/pve/datacenter.cfg
     read_user_entries | sed 's/^/account /'
     # High availability, notifications and so on.

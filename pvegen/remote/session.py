@@ -11,6 +11,7 @@ from pvegen.catalogue import escape_unprintable
 from pvegen.errors import UserError
 from pvegen.remote import run_error, run_message
 from pvegen.remote.change import find_manual_change
+from pvegen.remote.firewall import TRIAL_MARKER, confirm_firewall_change
 from pvegen.remote.join_access import grant_temporary_ssh_access
 from pvegen.remote.login import Login, check_login, explain_failed_logins
 from pvegen.remote.nodes import Cluster, Node
@@ -230,11 +231,24 @@ class Session:
     @contextlib.contextmanager
     def _create_interruptible_script_run(self, node: Node, print_line: Callable[[str], None]) -> Iterator[ScriptRun]:
         """Provide a ScriptRun for a `with` block, and register it so that Ctrl+C stops the script on the node."""
-        run = self._active_runs[node.name] = ScriptRun(node.ssh, node.name, print_line)
+
+        def handle_line(line: str) -> None:
+            if self._action == "apply" and line.startswith(TRIAL_MARKER):
+                self._confirm_firewall_change(node, line.split()[1:], print_line)
+            else:
+                print_line(line)
+
+        run = self._active_runs[node.name] = ScriptRun(node.ssh, node.name, handle_line)
         try:
             yield run
         finally:
             del self._active_runs[node.name]
+
+    def _confirm_firewall_change(self, node: Node, names: Sequence[str], print_line: Callable[[str], None]) -> None:
+        """Test the nodes with these names, as far as they accepted a login at the start, and confirm the change."""
+        if not self._is_stopped:
+            logins = [login for name, login in self._logins.items() if name in names and not login.error]
+            confirm_firewall_change(node, [login.node for login in logins], print_line)
 
     def _get_running_marker_path(self, node: Node) -> Path | None:
         return self._marker_folder and self._marker_folder / f".{node.name}.running"

@@ -15,16 +15,20 @@ from pvegen.describe.derivation.cluster_objects import (
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.plan.firewall import list_management_networks
+from pvegen.plan.firewall_lines import format_rule
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
 from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
+from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.pve.text import escape_non_ascii
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.review.variants import copy_with_value
 from pvegen.targets import get_builtin_targets
 
 MANAGEMENT = "management"
-"""The kind of an entry in the firewall's management IP set. No table can make these entries exclusive."""
+"""The kind of an entry in the firewall's management IP set."""
+FIREWALL_RULE = "firewall.rule"
+"""The kind of a firewall rule. No command names one, because Proxmox VE addresses rules by their position."""
 MEMBER = "member"
 """The kind of a user's membership in a group. It belongs to the table `group`."""
 
@@ -34,7 +38,7 @@ Fate = Literal["removed", "stays", "excepted", "undone", "installed", "not-undon
 class DroppedObject(NamedTuple):
     """An object that only the old description has.
 
-    - `kind`: a name from removal.toml, MEMBER, MANAGEMENT, or the key of a host table.
+    - `kind`: a name from removal.toml, MEMBER, MANAGEMENT, "firewall.TABLE", or the key of a host table.
     - `name`: its name in plans.
     - `fate`: "removed" by the next plan; "stays" until it is removed manually; or "excepted", which stays on purpose.
       A host entry is "undone" by the next apply, stays "installed", or is a site's step, which is "not-undone".
@@ -67,7 +71,7 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
         if one.kind.name != "acl" or one.id.rpartition(":")[0] not in holders
     ]
     memberships = _list_dropped_memberships(old.description, description, dropped)
-    return [*memberships, *dropped, *_list_dropped_management_networks(old, new)]
+    return [*memberships, *dropped, *_list_dropped_management_networks(old, new), *_list_dropped_firewall(old, new)]
 
 
 def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
@@ -152,4 +156,39 @@ def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedO
     kept = {*list_management_networks(new), *(str(node.host_address) for node in new.nodes)}
     for network in (network for network in list_management_networks(old) if network not in kept):
         name = f"ipset/management/{network}"
-        yield DroppedObject(MANAGEMENT, network, name, "stays", ("pvesh", "delete", f"/cluster/firewall/{name}"))
+        found = DroppedObject(MANAGEMENT, network, name, "stays", ("pvesh", "delete", f"/cluster/firewall/{name}"))
+        if "firewall" in new.description.exclusive.tables:
+            found = _decide_firewall_fate(found._replace(name=f"firewall/{name}"), new.description)
+        yield found
+
+
+def _list_dropped_firewall(old: View, new: View) -> Iterator[DroppedObject]:
+    """Yield the rules, groups, IP sets and aliases that only the old description has."""
+    kept = {one.name.replace("/|", "/") for one in _list_firewall_objects(new.description, new.description)}
+    for one in _list_firewall_objects(old.description, new.description):
+        if one.name.replace("/|", "/") not in kept:
+            yield _decide_firewall_fate(one, new.description)
+
+
+def _list_firewall_objects(old: Description, new: Description) -> Iterator[DroppedObject]:
+    """Yield the firewall objects of `old`, named as in snippets/awk/pve_firewall/merge.awk.
+
+    The rules of a group or node that `new` lacks are not listed: they go, or stay, with it.
+    """
+    groups, nodes = {one.name.lower() for one in new.firewall.group}, {one.name for one in new.node}
+    lists = [("rule", old.firewall.rule)]
+    lists += [(f"node/{one.name}", one.firewall.rule) for one in old.node if one.name in nodes]
+    lists += [(f"group/{one.name.lower()}", one.rule) for one in old.firewall.group if one.name.lower() in groups]
+    for owner, rules in lists:
+        for line in (format_rule(rule).replace(" ", "_") for rule in rules):
+            yield DroppedObject(FIREWALL_RULE, line, f"firewall/{owner}/{line}", "stays", ())
+    for table, path in (("group", "groups"), ("ipset", "ipset"), ("alias", "aliases")):
+        for name in (one.name.lower() for one in getattr(old.firewall, table)):
+            command = ("pvesh", "delete", f"/cluster/firewall/{path}/{name}")
+            yield DroppedObject(f"firewall.{table}", name, f"firewall/{table}/{name}", "stays", command)
+
+
+def _decide_firewall_fate(one: DroppedObject, new: Description) -> DroppedObject:
+    if "firewall" not in new.exclusive.tables:
+        return one._replace(exclusive_tables=(*new.exclusive.tables, "firewall"))
+    return one._replace(fate="excepted" if matches_any_pattern(one.name, new.exclusive.exceptions) else "removed")

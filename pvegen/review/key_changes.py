@@ -10,6 +10,8 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.access import Acl, Token
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.firewall import FirewallRule
+from pvegen.plan.firewall_lines import format_rule
 from pvegen.review import variants as vary
 from pvegen.review.trace import format_key_path
 
@@ -62,8 +64,9 @@ def _compare_table_arrays(
 ) -> Iterator[KeyChange]:
     """Yields the changes in an array of tables. Tables are matched by their identifying keys, or by position."""
     repeated = _find_repeated_identifiers(old) | _find_repeated_identifiers(new)
-    before = {name: i for i, name in enumerate(_list_toml_table_identifiers(old, len(old) == len(new), repeated))}
-    after = {name: i for i, name in enumerate(_list_toml_table_identifiers(new, len(old) == len(new), repeated))}
+    by_place = len(old) == len(new) or _are_firewall_rules_reordered(old, new)
+    before = {name: i for i, name in enumerate(_list_toml_table_identifiers(old, by_place, repeated))}
+    after = {name: i for i, name in enumerate(_list_toml_table_identifiers(new, by_place, repeated))}
     for name, i in before.items():
         here = (*path, i)
         if name in after:
@@ -85,6 +88,12 @@ def _compare_table_arrays(
             yield KeyChange("added", _format_table_name(added, name, made), added, None, name, made)
 
 
+def _are_firewall_rules_reordered(old: tuple[Any, ...], new: tuple[Any, ...]) -> bool:
+    """Returns whether the rules that both arrays have are in another order. Matching by content would hide that."""
+    was, now = ([format_rule(one) for one in items if isinstance(one, FirewallRule)] for items in (old, new))
+    return [line for line in was if line in now] != [line for line in now if line in was]
+
+
 def _find_repeated_identifiers(items: tuple[Any, ...]) -> set[str]:
     counts = Counter(_get_toml_table_identifier(item, number) for number, item in enumerate(items))
     return {name for name, count in counts.items() if count > 1}
@@ -93,7 +102,7 @@ def _find_repeated_identifiers(items: tuple[Any, ...]) -> set[str]:
 def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool, repeated: set[str]) -> Iterator[str]:
     """Yields a unique identifier for each table in a TOML array, with which old and new tables are matched.
 
-    `by_place` is true if the old and the new array have the same length. Entries of a host table whose name is
+    With `by_place`, tables without a name are matched by position. Entries of a host table whose name is
     `repeated` are told apart by their nodes.
     """
     seen: Counter[str] = Counter()
@@ -102,6 +111,8 @@ def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool, repeate
         # ACL entries have no name. Matching them by content keeps later entries stable when one is added or removed.
         if isinstance(item, Acl) and not by_place:
             name = " ".join([item.path, *item.groups, *item.users, *item.tokens])
+        elif isinstance(item, FirewallRule) and not by_place:
+            name = format_rule(item)
         if name in repeated and getattr(item, "nodes", None):
             name = f"{name} on {', '.join(sorted(item.nodes))}"
         seen[name] += 1

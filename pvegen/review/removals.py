@@ -71,7 +71,7 @@ def _only_drops(edit: Edit) -> bool:
 
 def _makes_changes(step: ChangedStep, edit: Edit) -> bool:
     """Returns whether the step has the risk of creating or changing the edited objects."""
-    return step.risk in (("firewall",) if edit.path[0] == "firewall" else ("shared", "guests"))
+    return step.risk in (("firewall",) if "firewall" in edit.path else ("shared", "guests"))
 
 
 def _widens_exclusive(edit: Edit) -> bool:

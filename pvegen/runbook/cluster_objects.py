@@ -11,6 +11,7 @@ from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan import Script
 from pvegen.plan.acme import format_credentials_command
 from pvegen.plan.cluster import get_storage_server
+from pvegen.plan.firewall_lines import format_rule
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.storage import get_content_types
 from pvegen.runbook.tree import Row, load_diagram_labels
@@ -76,8 +77,19 @@ def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
     ]
     found += [("ACME account", one.name, _join_nonempty(one.directory, *one.contact)) for one in described.acme.account]
     for kind, table in (("datacenter", described.datacenter), ("firewall", described.firewall)):
-        found += [(kind, name, _format_value(getattr(table, name))) for name in table.list_explicit_keys()]
-    return [*found, *_list_ha_sdn_and_similar_objects(view)]
+        keys = [name for name in table.list_explicit_keys() if not table.KEYS[name].many]
+        found += [(kind, name, _format_value(getattr(table, name))) for name in keys]
+    return [*found, *_list_firewall_objects(view), *_list_ha_sdn_and_similar_objects(view)]
+
+
+def _list_firewall_objects(view: View) -> Iterator[tuple[str, str, str]]:
+    """Yield the type, name and a summary of each alias, IP set and rule. A rule is named by its list."""
+    firewall = view.description.firewall
+    yield from (("firewall alias", one.name, str(one.cidr)) for one in firewall.alias)
+    yield from (("firewall IP set", one.name, _join_nonempty(*one.cidr or ())) for one in firewall.ipset)
+    lists = [(node.name, node.firewall.rule) for node in view.description.node]
+    lists += [("cluster", firewall.rule), *((f"group {one.name}", one.rule) for one in firewall.group)]
+    yield from (("firewall rule", name, format_rule(rule)) for name, rules in lists for rule in rules)
 
 
 def _list_ha_sdn_and_similar_objects(view: View) -> Iterator[tuple[str, str, str]]:

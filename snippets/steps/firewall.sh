@@ -9,5 +9,8 @@ step_firewall() {
     {{ ("want_only_ports" if are_all else "want_ports") | sh }}{{ " " | sh if lines }}{{ lines }}
 {% endif %}
 {% endif %}
+{% if described %}
+    want_firewall_lines {{ described | join("\n") | lines }}
+{% endif %}
     want_firewall {{ enable }}{{ " unless-off" | sh if is_new }}
 }

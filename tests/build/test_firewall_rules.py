@@ -9,8 +9,11 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.diff_support import compare_views, format_comparison
+from helpers.removal_descriptions import declare_exclusive, load_view
 
 from pvegen.plan.firewall import plan_firewall_step
+from pvegen.targets import load_builtin_target
 
 FIREWALL = '[firewall]\nmanagement = ["10.0.5.0/24"]\n'
 EVPN = '[[sdn.controller]]\ncontroller = "evpn"\ntype = "evpn"\nasn = 65000\npeers = ["10.0.0.1", "10.0.0.2"]\n'
@@ -36,3 +39,48 @@ def test_sdn_zones_open_the_ports_that_they_need(tmp_path: Path, tables: str, wa
         workstation.describe_small_cluster(target="pve-9") + FIREWALL + tables, tmp_path
     )
     assert plan_firewall_step(view)["lines"] == [f"IN ACCEPT {rule}" for rule in wanted]
+
+
+def plan_lines(text: str, tmp_path: Path) -> list[str]:
+    view = workstation.load_view_from_text(text, tmp_path)
+    lines: list[str] = plan_firewall_step(view, load_builtin_target(view.description.cluster.target))["described"]
+    return lines
+
+
+def test_the_clusters_own_traffic_is_allowed_in_both_directions(tmp_path: Path) -> None:
+    cluster = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+    lines = plan_lines(cluster + FIREWALL + EVPN + '[qdevice]\naddress = "10.0.0.99"\n', tmp_path)
+    assert lines[:2] == ["[IPSET pvegen]", "@complete"] and lines[4] == "[group pvegen]"
+    assert {
+        "IN ACCEPT -source +dc/pvegen -p udp -dport 5404:5412",
+        "OUT ACCEPT -p udp -dport 5404:5412",
+        "IN ACCEPT -source +dc/pvegen -p tcp -dport 22,3128,5900:5999,8006,60000:60050",
+        "OUT ACCEPT -dest +dc/pvegen -p tcp -dport 22,3128,5900:5999,8006,60000:60050",
+        "OUT ACCEPT -dest 10.0.0.99 -p tcp -dport 22,5403",
+        "OUT ACCEPT -dest 10.0.0.2 -p tcp -dport 179",
+    } <= set(lines)
+
+
+@pytest.mark.parametrize(("target", "name"), [("pve-7", "+management"), ("pve-8", "+dc/management")])
+def test_a_name_has_a_scope_only_where_proxmox_ve_knows_scopes(tmp_path: Path, target: str, name: str) -> None:
+    rule = '[[node.firewall.rule]]\ntype = "in"\naction = "ACCEPT"\nsource = "+dc/Management"\n'
+    lines = plan_lines(workstation.describe_small_cluster(target=target, nodes=["pve1"]) + rule + FIREWALL, tmp_path)
+    assert lines == ["@file node/pve1", "[RULES]", f"IN ACCEPT -source {name}"]
+
+
+RULE = '[[firewall.rule]]\ntype = "in"\naction = "DROP"\nproto = "tcp"\ndport = {}\n'
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "risks"),
+    [
+        ("", RULE.format(23), {"firewall"}),
+        (RULE.format(23) + RULE.format(25), RULE.format(25) + RULE.format(23), {"firewall"}),
+        (RULE.format(23) + RULE.format(25), RULE.format(25), {"left"}),
+        (RULE.format(23) + declare_exclusive("firewall"), declare_exclusive("firewall"), {"removes"}),
+    ],
+)
+def test_diff_shows_the_risk_of_a_changed_rule(old: str, new: str, risks: set[str]) -> None:
+    comparison = compare_views(load_view(FIREWALL + old), load_view(FIREWALL + new))
+    found = {effect.risk for change in comparison.changes for effect in change.effects}
+    assert found - {"harmless"} == risks, format_comparison(comparison, load_view(FIREWALL + old))

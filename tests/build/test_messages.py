@@ -17,11 +17,13 @@ SHELL_SOURCES = "\n".join(path.read_text("utf-8") for path in sorted(SNIPPETS.rg
 ALL_SOURCES = SHELL_SOURCES + (ROOT / "pvegen/shell/render.py").read_text("utf-8")
 # Message keys that are assembled when they are used.
 COMPUTED_KEYS = re.compile(r"usage\..*|cluster\.ports_\d")
+# Message keys that only released translations have.
+RETIRED_KEYS = {"firewall.let_in", "firewall.port", "firewall.group", "firewall.extra_rule"}
 STEPS = {path.stem: tomllib.loads(path.read_text("utf-8")) for path in (SNIPPETS / "steps").glob("*.toml")}
 
 
 def test_every_message_is_used() -> None:
-    named = set(re.findall(r'"([a-z_.0-9]+)"', ALL_SOURCES))
+    named = set(re.findall(r'"([a-z_.0-9]+)"', ALL_SOURCES)) | RETIRED_KEYS
     named |= {f"{name}_failed" for name in re.findall(r'\b(?:check|fault)\("([a-z_.0-9]+)"', SHELL_SOURCES)}
     assert [name for name in MESSAGES if name not in named and not COMPUTED_KEYS.fullmatch(name)] == []
 

@@ -3,5 +3,7 @@
 from __future__ import annotations
 
 CLUSTER_FW = "/etc/pve/firewall/cluster.fw"
-# During the trial, "enable" is the time at which the firewall was enabled. After 60 seconds it counts as disabled.
-ON_TRIAL = f"until grep -q '^enable: ....' {CLUSTER_FW}; do sleep 0.1; done"
+TRIAL = "/etc/pve/pvegen-firewall"
+GUARD = "/etc/pvegen-firewall.sh"
+ON_TRIAL = f"until [ -s {TRIAL}/ready ]; do sleep 0.1; done"
+"""Waits until a firewall change can be confirmed."""

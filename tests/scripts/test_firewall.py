@@ -1,13 +1,14 @@
-"""The cluster firewall stays enabled only if it is confirmed from a login that started after it was enabled."""
+"""A firewall change that can lock somebody out stays only if a login that started after it confirms it."""
 
 from __future__ import annotations
 
+import re
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from sandbox import Sandbox
 
-from scripts.firewall_support import CLUSTER_FW, ON_TRIAL
+from scripts.firewall_support import CLUSTER_FW, GUARD, ON_TRIAL, TRIAL
 
 from . import support
 from .conftest import Make
@@ -16,7 +17,7 @@ from .join_support import restore_pair
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 FIREWALL = (
-    support.ONE.format(target="alt-p11")
+    support.ONE.format(target="pve-9")
     + """
 [firewall]
 management = ["10.0.5.0/24"]
@@ -29,123 +30,110 @@ def read_enable_option(box: Sandbox) -> str:
     return box.run("sed -n 's/^enable: //p' /etc/pve/firewall/cluster.fw").stdout.strip()
 
 
+DROP_SSH = '[[firewall.rule]]\ntype = "in"\naction = "DROP"\nmacro = "SSH"\n'
+STEP = ("--only", "firewall")
+
+
+def make_node(make: Make, text: str = FIREWALL, *, is_enabled: bool = False) -> Sandbox:
+    box = make(text, system="pve-9:iso")
+    if is_enabled:
+        box.run("pvesh set /cluster/firewall/options --enable 1").check()
+    return box
+
+
+def list_fault_ids(run: support.Run) -> list[str]:
+    return re.findall(r"# id: (\S+)", run.stdout)
+
+
 def test_the_firewall_is_confirmed_by_a_new_login_and_its_rules_are_maintained(make: Make) -> None:
-    box = make(FIREWALL)
+    box = make_node(make)
     # Without a terminal there is no prompt, and everything else is applied.
-    assert (
-        "TODO enabling the firewall needs a terminal: run sh /root/pve1.sh apply --only firewall"
-        in support.apply(box).expect(0).stdout
-    )
-    assert read_enable_option(box) == ""
+    assert "run sh /root/pve1.sh apply --only firewall" in support.apply(box).expect(0).stdout
+    assert read_enable_option(box) == "" and "-dport 9100" in box.read(CLUSTER_FW)
     with ThreadPoolExecutor() as pool:
-        run = pool.submit(support.apply, box, "--only", "firewall")
+        run = pool.submit(support.apply, box, *STEP)
         box.run(ON_TRIAL, timeout=90).check()
-        # Pretend that the firewall was enabled after this login.
-        began = f'sed -i "s/^enable: .*/enable: $(($(date +%s) + {{}}))/" {CLUSTER_FW}'
+        # Pretend that the rules were loaded after this login.
+        began = f"echo $(($(date +%s) + {{}})) >{TRIAL}/ready"
         old = box.run("; ".join([began.format(9), "sh /root/pve1.sh confirm", began.format(0)]))
-        assert "This login began before the firewall was enabled" in old.stderr
+        assert "This login began before" in old.stderr
         # A new tmux window is not a new login: its parent process is older.
         box.run("cp /bin/dash /tmp/tmux").check()
         window = f"until [ $(ps -o etimes= -p $$) -ge 2 ]; do sleep 0.1; done; {began.format(0)}; setsid -w sh /root/pve1.sh confirm"
-        assert (
-            "This login began before the firewall was enabled" in box.run(["/tmp/tmux", "-c", f"{window}; exit"]).stderr
-        )
+        assert "This login began before" in box.run(["/tmp/tmux", "-c", f"{window}; exit"]).stderr
         kept = support.run(box, "confirm", tap=False)
         assert (kept.status, kept.stdout) == (0, "The firewall stays enabled.\n")
         run.result().expect(0)
     assert read_enable_option(box) == "1"
-    # The traffic that the cluster needs was allowed first.
-    calls = [" ".join(words) for words in box.calls("pvesh")]
-    assert [call for call in calls if "--enable 2" in call] == calls[-2:-1]
-    assert support.apply(box).expect(0).changes == 0
-    support.verify(box).expect(0)
+    assert support.apply(box, *STEP).expect(0).changes == 0
 
     # Other management networks are kept and reported.
     box.run("pvesh create /cluster/firewall/ipset/management --cidr 10.9.0.0/24").check()
-    assert (
-        "not in the description, but also allowed management access: 10.9.0.0/24"
-        in support.verify(box).expect(0).stdout
-    )
+    assert "also allowed management access: 10.9.0.0/24" in support.run(box, "verify", *STEP).expect(0).stdout
 
-    # A port that is open beyond those described is closed.
+    # A port that is open beyond those described is closed. No login uses it, so that needs no trial.
     more = "pvesh create /cluster/firewall/groups/pvegen --type in --action ACCEPT --proto tcp --dport 23 --enable 1"
     box.run(more).check()
-    # Proxmox VE does not count a line that it cannot read.
-    box.run(f"sed -i 's/^.group pvegen.$/&\\n\\nIN ACCEPT -p tcp -port 25/' {CLUSTER_FW}").check()
-    assert "IN ACCEPT -p tcp -dport 23" in support.check(box).expect(2).stdout
-    assert support.apply(box).expect(0).changes == 1
-    rules = box.read("/etc/pve/firewall/cluster.fw")
+    assert support.apply(box, *STEP).expect(0).changes == 1
+    rules = box.read(CLUSTER_FW)
     assert "-dport 23" not in rules and "IN ACCEPT -source 10.0.6.0/24 -p tcp -dport 9100" in rules
 
-    # The open ports and the enabled state are left unchanged if the description does not specify them.
-    box.run(f"{more}; pvesh set /cluster/firewall/options --enable 0").check()
+    # Settings that the description omits are left unchanged, but verify fails if they leave the node unfiltered.
+    box.run(f"{more}; pvesh set /cluster/firewall/options --enable 0 --policy_in ACCEPT").check()
+    box.put("/etc/pve/nodes/pve1/host.fw", "[OPTIONS]\n\nenable: 0\n")
     box.put("/root/pve1.sh", support.build(FIREWALL[: FIREWALL.index("allow")])["pve1"], 0o755)
-    assert "the firewall was disabled manually" in support.apply(box).expect(0).stdout
-    assert read_enable_option(box) == "0" and "-dport 23" in box.read("/etc/pve/firewall/cluster.fw")
+    assert "the firewall was disabled manually" in support.apply(box, *STEP).expect(0).stdout
+    assert read_enable_option(box) == "0" and "-dport 23" in box.read(CLUSTER_FW)
+    faults = list_fault_ids(support.run(box, "verify", *STEP).expect(1))
+    assert faults == ["firewall.disabled", "firewall.accepts", "firewall.host_off|node=pve1"]
+    box.run("pvesh set /cluster/firewall/options --enable 1").check()
+    described = FIREWALL[: FIREWALL.index("allow")] + 'policy_in = "ACCEPT"\n[node.firewall]\nenable = false\n'
+    box.put("/root/pve1.sh", support.build(described)["pve1"], 0o755)
+    support.run(box, "verify", *STEP).expect(0)
 
 
-def test_the_prompt_can_be_answered_at_once(make: Make) -> None:
-    box = make(FIREWALL)
-    support.apply(box).expect(0)
-    # The real pvesh takes seconds to start. This one notes whether the prompt has come before it.
-    early = 'grep -q \'Open a new login\' /root/output && [ "$*" != "${*%--enable 2}" ] && touch /root/too-early'
-    box.put("/usr/sbin/pvesh", f'#!/bin/sh\n{early}\nexec /usr/bin/pvesh "$@"\n', 0o755)
-    with ThreadPoolExecutor() as pool:
-        run = pool.submit(box.run, "sh /root/pve1.sh apply --only firewall >/root/output", timeout=90)
-        box.run("until grep -q -s 'Open a new login' /root/output; do sleep 0.05; done", timeout=90).check()
-        assert support.run(box, "confirm", tap=False).expect(0).stdout == "The firewall stays enabled.\n"
-        run.result().check()
-    assert not box.exists("/root/too-early")
-
-
-def test_there_is_no_prompt_if_the_firewall_was_not_turned_on(make: Make) -> None:
-    box = make(FIREWALL)
-    support.apply(box).expect(0)
-    box.put("/usr/sbin/pvesh", "#!/bin/sh\necho 'cannot lock clusterfw' >&2\nexit 255\n", 0o755)
-    stopped = support.apply(box, "--only", "firewall").expect(1)
-    assert "Open a new login" not in stopped.stdout
-    assert "cannot lock clusterfw" in stopped.tap.failures()[0].yaml["found"]
-
-
-def test_a_late_confirmation_explains_how_to_try_again(make: Make) -> None:
-    box = make(FIREWALL)
-    support.apply(box).expect(0)
-    support.edit(box, ("within 55 ", "within 1 "))
-    unanswered = support.apply(box, "--only", "firewall").expect(1)
-    assert "The firewall was not confirmed from a new login" in unanswered.stdout and read_enable_option(box) == ""
+def test_an_unconfirmed_change_restores_the_previous_files(make: Make) -> None:
+    box = make_node(make, FIREWALL + DROP_SSH + "[node.firewall]\ntcpflags = true\n", is_enabled=True)
+    before = box.read(CLUSTER_FW)
+    support.edit(box, ("within 60 is_firewall_trial_over", "within 0 is_firewall_trial_over"))
+    assert "The change was not confirmed from a new login" in support.apply(box, *STEP).expect(1).stdout
+    assert box.read(CLUSTER_FW) == before and not box.exists("/etc/pve/nodes/pve1/host.fw")
     late = support.run(box, "confirm", tap=False)
     assert late.status == 1 and "Too late" in late.stderr and "sh /root/pve1.sh apply --only firewall" in late.stderr
-    assert "the cluster firewall is not enabled" in support.verify(box).expect(1).stdout
-    # A timeout does not count as a decision to disable the firewall.
-    assert "run sh /root/pve1.sh apply --only firewall" in support.apply(box).expect(0).stdout
 
 
-def test_the_firewall_trial_is_refused_if_a_node_uses_nftables(make: Make) -> None:
-    """With nftables, "enable 2" filters nothing, and "enable 1" would lock out every client that is not allowed."""
-    box = make(FIREWALL)
-    support.apply(box).expect(0)
-    box.put("/etc/pve/nodes/pve1/host.fw", "[OPTIONS]\n\nnftables: 1\n\n")
-    refused = support.apply(box).expect(78)
-    assert refused.failures == [
-        "firewall: the firewall cannot be tested safely, because these nodes use nftables: pve1"
-    ]
-    # If an administrator has enabled or disabled it, no trial is needed, and Ceph's ports are their responsibility.
+def test_the_guard_reverts_a_change_whose_script_was_killed(make: Make) -> None:
+    box = make_node(make, FIREWALL + DROP_SSH, is_enabled=True)
+    before = box.read(CLUSTER_FW)
+    support.edit(box, ("within 60 is_firewall_trial_over", "kill -9 $$"), ("now + 65", "now + 1"))
+    box.run("sh /root/pve1.sh apply --only firewall", timeout=90)
+    box.run(f"while [ -e {GUARD} ]; do sleep 0.2; done", timeout=60).check()
+    assert box.read(CLUSTER_FW) == before and not box.exists(TRIAL)
+    box.run(f"mkdir {TRIAL} && touch {TRIAL}/pending").check()
+    assert list_fault_ids(support.apply(box, *STEP).expect(78)) == ["firewall.on_trial"]
+
+
+def test_only_a_plan_removes_an_exclusive_object(make: Make) -> None:
+    box = make_node(make, FIREWALL + 'enable = false\n[exclusive]\ntables = ["firewall"]\n')
+    box.run("mkdir -p /etc/pve/firewall").check()
+    box.put(CLUSTER_FW, "[RULES]\nIN DROP -p tcp -dport 23\n")
+    name = "firewall/rule/IN_DROP_-p_tcp_-dport_23"
+    assert f"{name} # TODO by plan" in support.apply(box, *STEP).stdout and "-dport 23" in box.read(CLUSTER_FW)
+    support.run(box, "verify", *STEP).expect(1)
+    support.run(box, "plan", "/root/plan", "--from", "firewall").expect(2)
+    assert f"\nchange firewall removal {name}\n" in box.read("/root/plan")
+    support.apply(box, "--from", "firewall", "--plan", "/root/plan").expect(0)
+    assert "-dport 23" not in box.read(CLUSTER_FW)
+
+
+def test_the_firewall_is_not_enabled_if_it_would_block_ceph_or_could_not_be_tested(make: Make) -> None:
+    """While pve-firewall is stopped nothing is filtered, so the trial would prove nothing."""
+    box = make_node(make)
     box.put("/etc/pve/ceph.conf", "[global]\n")
-    assert len(support.apply(box).expect(78).failures) == 2
-    for enable in ("1", "0"):
-        box.run(f"pvesh set /cluster/firewall/options --enable {enable}").check()
-        support.apply(box).expect(0)
-
-
-def test_the_firewall_is_not_enabled_while_pve_firewall_is_stopped(make: Make) -> None:
-    """Nothing would be filtered yet, so the trial would prove nothing."""
-    box = make(FIREWALL)
-    support.apply(box).expect(0)
-    box.run("systemctl stop pve-firewall").check()
-    done = support.apply(box, "--only", "firewall")
-    assert done.status == 1
-    assert "pve-firewall is not running on: pve1" in done.stdout
-    assert read_enable_option(box) in ("", "0")
+    assert list_fault_ids(support.apply(box, *STEP).expect(78)) == ["firewall.ceph"]
+    box.run("rm /etc/pve/ceph.conf && systemctl stop pve-firewall").check()
+    assert "pve-firewall is not running on: pve1" in support.apply(box, *STEP).expect(1).stdout
+    assert not box.exists(CLUSTER_FW)
 
 
 def test_the_firewall_is_not_enabled_while_pve_firewall_is_stopped_on_a_member() -> None:

@@ -192,12 +192,12 @@ def test_a_file_that_changes_twice_is_planned_in_order(make: Make) -> None:
     apply_exactly(box, "--only", "packages")
 
 
-def test_a_firewall_rule_is_removed_by_its_later_number(make: Make) -> None:
+def test_a_plan_shows_the_changed_lines_of_the_firewall(make: Make) -> None:
     firewall = '[firewall]\nenable = false\nmanagement = ["10.0.0.0/24"]\nallow = ["{}/tcp"]\n'
     box = make(ONE + firewall.format(9100), system="pve-9:iso")
     support.apply(box, "--only", "firewall").expect(0)
     box.put(support.PLACE, support.build(ONE + firewall.format(9200))["pve1"])
-    assert "\nrun pvesh delete /cluster/firewall/groups/pvegen/1\n" in make_plan(box, "--only", "firewall")
+    assert "\n-[group pvegen] IN ACCEPT -p tcp -dport 9100\n" in make_plan(box, "--only", "firewall")
     apply_exactly(box, "--only", "firewall")
     assert re.findall(r"-dport (\d+)", box.read("/etc/pve/firewall/cluster.fw")) == ["9200"]
 

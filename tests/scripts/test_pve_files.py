@@ -87,9 +87,7 @@ def test_existing_firewall_aliases_and_group_rules_are_not_added_again(make: Mak
         "[RULES]\n\nGROUP pvegen -i vmbr0\n\n[group pvegen]\n\nIN ACCEPT -p tcp -dport 9100\n\n",
     )
     install_script(box, ONE + '[firewall]\nmanagement = ["10.0.5.0/24"]\nallow = ["9100/tcp"]\n')
-    seen = support.run(box, "check", "--only", "firewall").stdout
-    assert "--cidr 10.0.5.0/24" not in seen
-    assert "--type group" not in seen
+    assert support.run(box, "check", "--only", "firewall").expect(0).changes == 0
 
 
 HEAD = "# Automatically generated file - do not edit\n\n"

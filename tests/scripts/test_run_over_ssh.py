@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import re
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 from sandbox import Sandbox
 
 from pvegen.remote import run_message
-from scripts.firewall_support import ON_TRIAL
 from scripts.nodes import PASSWORD, Nodes, description, read_root_login_settings
 from scripts.workstation import SSHWorkstation
 
@@ -69,28 +67,22 @@ management = ["10.0.0.0/24"]
 
 
 @pytest.mark.core
-def test_run_lists_the_manual_password_and_firewall_commands_until_they_are_done(
+def test_run_confirms_the_firewall_and_lists_the_password_command_until_it_is_done(
     tmp_path: Path,
 ) -> None:
     with Nodes(description("pve-9", 2, tables=TABLES_WITH_MANUAL_TASKS), key=False) as nodes:
-        workstation, first = SSHWorkstation(nodes, tmp_path), nodes["pve1"]
-        workstation.pvegen("run", "apply", "--node", "pve1").check_returncode()
+        workstation = SSHWorkstation(nodes, tmp_path)
+        assert run_message("firewall_confirmed") in workstation.pvegen("run", "apply", "--node", "pve1").stdout
         # pve2 is up, and has not joined yet.
         assert "down" not in workstation.pvegen("run", "verify", "--node", "pve1").stdout
         done = workstation.pvegen("run", "apply")
         assert done.returncode == 0, done.stdout + done.stderr
         next_steps = " ".join(done.stdout.split("What to do next:")[1].split())
-        password, firewall = "pvegen run secret user/petr@pve", "sh /root/pve1.sh apply --only firewall"
-        assert f"run {password}" in next_steps and f"run {firewall}, and confirm it from a new login" in next_steps
-        # Until that is done, every action lists only these two commands.
+        password = "pvegen run secret user/petr@pve"
+        assert f"run {password}" in next_steps
         waits = workstation.pvegen("run", "verify")
-        assert waits.returncode == 1 and waits.stdout.split("What to do next:")[1].count("\n  - ") == 2, waits.stdout
+        assert waits.returncode == 1 and "user/petr@pve" in waits.stdout.split("What to do next:")[1], waits.stdout
         assert f"\n  {password}\n" in workstation.pvegen("run", "secret", "--node", "pve1").stderr
         workstation.pvegen(*password.split()[1:], given="Sekret12\n").check_returncode()
-        with ThreadPoolExecutor() as pool:
-            trial = pool.submit(nodes.apply, "pve1", "--only", "firewall")
-            first.run(ON_TRIAL, timeout=90).check()
-            nodes.call("pve1", "confirm", tap=False).expect(0)
-            trial.result().expect(0)
         proved = workstation.pvegen("run", "verify")
         assert proved.returncode == 0 and "Cluster complete" in proved.stdout, proved.stdout + proved.stderr

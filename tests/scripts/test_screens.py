@@ -13,13 +13,12 @@ from scripts.text_output_support import PROMPT, SCREEN
 
 from . import support
 from .conftest import Make
+from .firewall_support import ON_TRIAL
 from .nodes import LIMITS
 
 pytestmark = pytest.mark.sandbox
 
 EXAMPLES = ("company", "local", "mypve")
-ON_TRIAL = "until grep -q '^enable: ....' /etc/pve/firewall/cluster.fw; do sleep 0.2; done"
-"""Waits for the firewall trial, during which `enable` holds the time at which the firewall was turned on."""
 PROGRAMS = ("/usr/sbin/mount.nfs", "/usr/sbin/proxmox-backup-client")
 
 

@@ -27,6 +27,13 @@ PROGRAMS = {
     "removals": ("common/harmless", *(f"removal/{name}" for name in REMOVAL)),
     "unsafe-packages": ("packages/unsafe",),
     "lacking-components": ("packages/components",),
+    "pve-firewall": (
+        "common/words",
+        "common/addresses",
+        "pve_firewall/model",
+        "pve_firewall/merge",
+        "pve_firewall/effects",
+    ),
     "zpool-vdevs": ("disks/vdevs",),
     "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"etcnet/{name}" for name in ETCNET_EDITS)),
     "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),

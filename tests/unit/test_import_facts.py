@@ -438,32 +438,6 @@ def test_backup_job_is_imported_without_added_defaults(schedule: str, days: list
     ]
 
 
-MANAGED = ["[OPTIONS]", "policy_in: DROP", "enable: 1", "[IPSET management]", "10.0.0.11", "10.0.5.0/24", "10.9.9.9"]
-PORTS = ["[group pvegen]", "IN ACCEPT -source 10.0.6.7 -p tcp -dport 9100", "IN ACCEPT -p udp -dport 161"]
-
-
-@pytest.mark.parametrize(
-    ("lines", "table"),
-    [
-        (MANAGED, {"management": ["10.0.5.0/24", "10.9.9.9/32"]}),
-        ([*MANAGED, "[RULES]", "IN SSH(ACCEPT)", "GROUP pvegen", *PORTS],
-         {"management": ["10.0.5.0/24", "10.9.9.9/32"], "allow": ["9100/tcp from 10.0.6.7/32", "161/udp"]}),
-        # pvegen's rules are inactive or differ; a node is not allowed; the firewall is off; the set has no nodes.
-        ([*MANAGED, "[RULES]", *PORTS], None),
-        ([*MANAGED, "[RULES]", "GROUP pvegen", *PORTS, "IN DROP"], None),
-        ([line for line in MANAGED if line != "10.0.0.11"], None),
-        (["[OPTIONS]", "enable: 0", *MANAGED[3:]], None),
-        (["[OPTIONS]", "enable: 1", "[IPSET management]", "dc/office"], None),
-    ],
-)  # fmt: skip
-def test_firewall_is_imported_only_if_scripts_would_not_change_it(
-    lines: list[str], table: dict[str, Any] | None
-) -> None:
-    facts = extend_facts(*(f"firewall {line}" for line in lines))
-    assert import_as_dict(facts).get("firewall") == table
-    assert ("# Left unchanged: firewall\n" in import_as_toml(facts)) == (table is None)
-
-
 def test_ceph_network_monitors_pools_and_disks_are_imported() -> None:
     """The web interface stores a node's address as the network, and a disk has many names."""
     text = import_as_toml(

@@ -155,7 +155,7 @@ def _add_example_values(text: str) -> str:
     """Returns the description with an example value for each missing key that all targets support."""
     decided = {*iter_specified_keys(Description, tomllib.loads(text)), *TARGET_DEPENDENT}
     for header, kind, _ in list_tables():
-        if header.strip("[]").partition(".")[0] in CLUSTER_WIDE_TABLES:
+        if header.strip("[]").partition(".")[0] in CLUSTER_WIDE_TABLES or "node.firewall" in header:
             continue
         for name, key in kind.KEYS.items():
             full = f"{kind.__name__.lower()}.{name}"
@@ -187,7 +187,7 @@ CLUSTER_WIDE_TABLES = {
 def iter_model_keys(table: type[Table]) -> Iterator[str]:
     """Yields every key that holds a value, prefixed with its table's name, including those of nested tables."""
     for name, key in table.KEYS.items():
-        if table is Description and name in CLUSTER_WIDE_TABLES:
+        if (table is Description and name in CLUSTER_WIDE_TABLES) or name == "firewall":
             continue
         if isinstance(key.kind, type) and issubclass(key.kind, Table):
             yield from iter_model_keys(key.kind)

@@ -23,7 +23,8 @@ def check_exclusive_tables(context: CheckContext) -> None:
     for number, pattern in enumerate(exclusive.exceptions):
         path = ("exclusive", "except", number)
         is_of_host = any(can_match_host_kind(pattern, kind) for kind in HOST_KINDS.values())
-        if context.is_valid(path) and not is_of_host and not list_kinds_for_pattern(pattern):
+        is_known = is_of_host or pattern.startswith("firewall/") or list_kinds_for_pattern(pattern)
+        if context.is_valid(path) and not is_known:
             forms = [kind.prefix + kind.form for kind in _guess_kinds(pattern, exclusive.tables)]
             context.report("PVE681", path, value=pattern, forms=forms)
     if "backup" in exclusive.tables and context.target_lacks_feature(NAMED_JOBS_SINCE):

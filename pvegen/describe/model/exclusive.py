@@ -7,7 +7,7 @@ from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.pve.removal import HOST_KINDS, list_exclusive_tables
 
-_TABLE = kinds.make_enum_value_type(*list_exclusive_tables(), *HOST_KINDS)
+_TABLE = kinds.make_enum_value_type(*list_exclusive_tables(), *HOST_KINDS, "firewall")
 _PATTERN = kinds.make_regex_value_type("object name, with `*` for any text", r"\S+", "PVE680", 400)
 
 
@@ -17,7 +17,8 @@ class Exclusive(Table):
     tables: tuple[str, ...] = declare_toml_key(
         ListOf(_TABLE),
         "The tables that list all objects of their kind. With `group`, a user without `groups` is in no group. "
-        "`realm` includes the sync jobs. Built-in objects, system accounts and the nodes' own SSH keys are never "
+        "`realm` includes the sync jobs, and `firewall` its rules, aliases, IP sets and groups. "
+        "Built-in objects, system accounts and the nodes' own SSH keys are never "
         "removed.",
         "`check`, `verify` and the plan of the first node",
         '["user", "group", "token", "role", "acl"]',

@@ -10,6 +10,7 @@ from typing import Any
 from pvegen.describe.model.characters import find_invalid_free_text_characters, find_invalid_latin1_text_characters
 from pvegen.describe.model.declarations import declare_optional_key
 from pvegen.describe.model.kinds import (
+    IP,
     NETWORK,
     SERVER,
     InvalidValue,
@@ -230,6 +231,15 @@ def declare_backup_retention_setting(what: str) -> Any:
 
 # ------------------------------------------------------------ the firewall
 
+
+def _parse_network_or_host(value: str) -> Any:
+    if is_valid_for_value_type(IP, value):
+        value += "/128" if ":" in value else "/32"
+    return NETWORK.parse(value)
+
+
+NETWORK_OR_HOST = Kind("network/prefix, or one address", "string", _parse_network_or_host, NETWORK.schema)
+
 _PORT = re.compile("([0-9]{1,5})(?::([0-9]{1,5}))?/(tcp|udp)(?: from ([^ ]+))?")
 
 
@@ -254,7 +264,7 @@ def _parse_port_rule(value: str) -> Port:
     first, last = int(found[1]), int(found[2] or found[1])
     if not 0 < first <= last < 65536:
         raise InvalidValue("PVE700", value=value)
-    return Port(first, last, found[3], NETWORK.parse(found[4]) if found[4] else None)
+    return Port(first, last, found[3], NETWORK_OR_HOST.parse(found[4]) if found[4] else None)
 
 
 PORT = Kind(

@@ -11,6 +11,7 @@ from pvegen.describe.model.acme import AcmeDomain, NodeAcme
 from pvegen.describe.model.ceph import Osd
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.disks import ARC_SIZE, Directory, LvmThin, Zfs
+from pvegen.describe.model.firewall import NodeFirewall
 from pvegen.describe.model.install import Install
 from pvegen.describe.model.kernel import Kernel, declare_sysctl_key
 from pvegen.describe.model.kinds import ListOf
@@ -221,6 +222,7 @@ class Node(Table):
     packages: NodePackages = declare_table(
         NodePackages, "This node's packages, in addition to those in `[packages]`.", risk_rule="packages"
     )
+    firewall: NodeFirewall = declare_table(NodeFirewall, "The firewall options and rules of this node.")
     install: Install = declare_table(Install, "Installer settings for this node, which override those in `[install]`.")
 
     @property

@@ -54,7 +54,7 @@ def expand_description(view: View, targets: Targets | None = None) -> ExpandedDe
         "node": lambda: [_expand_node(expanded, view, node) for node in view.nodes],
         # Without management networks, the firewall is not managed.
         "firewall": lambda: (
-            _dump_scalar_values(stated.firewall)
+            _dump_explicit_values(stated.firewall)
             if stated.firewall.management or stated.firewall.enable is False
             else {}
         ),
@@ -76,7 +76,7 @@ def _dump_explicit_values(value: object) -> Any:
         }
         return _dump_scalar_values(value) | {name: tables for name, tables in inner.items() if tables}
     if isinstance(value, tuple):
-        return [_dump_scalar_values(one) for one in value]
+        return [_dump_explicit_values(one) for one in value]
     return to_plain_value(value)
 
 
@@ -161,6 +161,8 @@ def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> d
         data["acme"] = _merge_derived_values(acme, [("account", acme.account_name), ("order", acme.should_order)])
     if node.node.acmedomain:
         data["acmedomain"] = _dump_explicit_values(node.node.acmedomain)
+    if firewall := _dump_explicit_values(node.node.firewall):
+        data["firewall"] = firewall
     if node.node.install and (install := _dump_scalar_values(node.node.install)):
         data["install"] = install
     return data

@@ -1,35 +1,156 @@
 # --- State-changing functions of the firewall
 
-# try_firewall: enables the firewall for a minute, and waits for confirmation from a new login. pve-firewall loads the
-# rules: on a node where it does not run, the trial would prove nothing, and the next boot could lock everybody out.
+# change_firewall: replaces the changed files, on trial if that can lock somebody out.
+change_firewall() {
+    if needs_firewall_trial; then
+        try_firewall
+    else
+        stage_firewall_files && install_firewall_files && rm -r "$firewall_trial"
+    fi
+}
+
+# log_firewall_removal NAME: logs an object that change_firewall is about to remove.
+log_firewall_removal() {
+    note {{ m("exclusive.record", thing=v("$1")) }}
+    differs_how=''
+}
+
+# stage_firewall_files: saves the present and the new text of each changed file. An empty text stands for no file.
+stage_firewall_files() {
+    run_output={{ m("firewall.not_written") }}
+    if ! is_firewall_trial_over; then return 1; fi
+    rm -rf "$firewall_trial"
+    mkdir "$firewall_trial" && mkdir -p /etc/pve/firewall || return 1
+    for staged_file in $(list_changed_firewall_files); do
+        staged_path=/etc/pve/$(get_firewall_path "$staged_file")
+        staged_name=$(echo "$staged_file" | tr / .)
+        cat "$(existing "$staged_path")" >"$firewall_trial/old.$staged_name" || return 1
+        list_firewall_records "text $staged_file" >"$firewall_trial/new.$staged_name" || return 1
+    done
+}
+
+# install_firewall_files: moves the staged files into place, unless somebody has edited the firewall since the merge.
+install_firewall_files() {
+    if [ "$(print_firewall_checksum)" != "$firewall_checksum" ]; then
+        rm -rf "$firewall_trial"
+        run_output={{ m("firewall.edited") }}
+        return 1
+    fi
+    for staged_file in $(list_changed_firewall_files); do
+        staged_path=/etc/pve/$(get_firewall_path "$staged_file")
+        mv -f "$firewall_trial/new.$(echo "$staged_file" | tr / .)" "$staged_path" || return 1
+    done
+}
+
+# try_firewall: installs the files under the protection of a guard on each member, and waits for confirmation from a
+# new login. pve-firewall loads the rules: on a node where it does not run, the trial would prove nothing, and the next
+# boot could lock everybody out.
 try_firewall() {
-    not_running=$(list_failing_nodes 'systemctl is-active pve-firewall' 255)
+    not_running=$(makes=yes && list_failing_nodes 'systemctl is-active pve-firewall' 255)
     if [ -n "$not_running" ]; then stop {{ m("firewall.off", nodes=v("${not_running% }")) }} {{ m("firewall.off_do") }}; fi
-    run firewall pvesh set /cluster/firewall/options --enable 2
-    # The prompt comes only now: "confirm" accepts no login that is older than the trial.
-    read_firewall_state
-    if [ "${enabled:-0}" = 0 ]; then return 1; fi
-    announce {{ m("firewall.trying", script=v("$again")) }}
-    if within 55 is_firewall_enabled; then return 0; fi
-    run firewall pvesh set /cluster/firewall/options --delete enable
-    run_output={{ m("firewall.not_kept", script=v("$again")) }}
+    stage_firewall_files || return 1
+    nftables=$(grep -l -s -i -e '^nftables: *1' /etc/pve/nodes/*/host.fw | cut -d / -f 5 | tr '\n' ' ')
+    if [ -n "$nftables" ]; then
+        note "also: "{{ m("firewall.nftables", nodes=v("${nftables% }")) }}' '{{ m("firewall.nftables_do") }}
+    fi
+    if ! start_firewall_guards; then
+        rm -rf "$firewall_trial"
+        return 1
+    fi
+    if install_firewall_files && wait_for_new_rules; then
+        # The prompt comes only now: "confirm" accepts no login that is older than the rules.
+        announce {{ m("firewall.trying", script=v("$again")) }}
+        # pvegen/remote/firewall.py reads this line.
+        if is_run_from_workstation; then echo "pvegen-firewall-trial $guarded_nodes"; fi
+        within 60 is_firewall_trial_over
+        run_output={{ m("firewall.not_kept", script=v("$again")) }}
+    fi
+    mv "$firewall_trial/pending" "$firewall_trial/reverting" 2>/dev/null
+    if ! wait_for {{ m("firewall.reverted") }} 120 is_firewall_trial_over; then
+        run_output={{ m("firewall.not_reverted") }}
+        return 1
+    fi
+    if has_merged_firewall_files; then return 0; fi
+    # "pvegen run" needs a new login to fetch the receipt.
+    within 30 has_loaded_rules
     return 1
 }
 
-# keep_firewall: implements "confirm" for a firewall on trial. Established connections always pass, so only a login that
-# began during the trial counts.
+# start_firewall_guards: begins the trial, and sets $guarded_nodes. It skips members that are down.
+start_firewall_guards() {
+    print_firewall_guard >"$firewall_trial/guard.sh" || return 1
+    print_firewall_guard_unit >"$firewall_trial/guard.service" || return 1
+    touch "$firewall_trial/pending" || return 1
+    start_guard="systemctl stop pvegen-firewall 2>/dev/null
+        cp $firewall_trial/guard.sh /etc/pvegen-firewall.sh &&
+        cp $firewall_trial/guard.service /etc/systemd/system/pvegen-firewall.service &&
+        ln -sf ../pvegen-firewall.service /etc/systemd/system/multi-user.target.wants/ &&
+        systemctl daemon-reload && systemctl start pvegen-firewall"
+    run_output={{ m("firewall.no_guard", node=v("$node")) }}
+    sh -c "$start_guard" </dev/null >/dev/null 2>&1 8>&- 9>&- || return 1
+    guarded_nodes=$node unguarded_nodes=''
+    look_member
+    for other in $other_nodes; do
+        if ! is_word "${other%%=*}" "$member_nodes"; then continue; fi
+        run_output={{ m("firewall.no_guard", node=v("${other%%=*}")) }}
+        ssh_to "$other" "$start_guard" >/dev/null 2>&1
+        case $? in
+            0) guarded_nodes="$guarded_nodes ${other%%=*}" ;;
+            255) unguarded_nodes="$unguarded_nodes ${other%%=*}" ;;
+            *) return 1 ;;
+        esac
+    done
+    if [ -n "$unguarded_nodes" ]; then note "also: "{{ m("firewall.unguarded", nodes=v("${unguarded_nodes# }")) }}; fi
+    run_output={{ m("firewall.not_written") }}
+}
+
+# wait_for_new_rules: waits until each guarded node has loaded the rules, and records the time. Fails if one has not.
+wait_for_new_rules() {
+    touch "$firewall_trial/written" || return 1
+    wait_for {{ m("firewall.loaded") }} 90 is_loading_over
+    run_output={{ m("firewall.not_loaded") }}
+    [ -e "$firewall_trial/pending" ] && is_loading_over && date +%s >"$firewall_trial/ready"
+}
+
+# is_loading_over: returns whether each guard has seen the new rules on its node, or one has ended the trial.
+is_loading_over() {
+    for guarded_node in $guarded_nodes; do
+        if [ -e "$firewall_trial/pending" ] && [ ! -e "$firewall_trial/loaded.$guarded_node" ]; then return 1; fi
+    done
+}
+
+# has_loaded_rules: returns whether this node filters as its files say.
+has_loaded_rules() {
+    pve-firewall status 2>/dev/null | grep -q -e '/running$'
+}
+
+# has_merged_firewall_files: returns whether each changed file has its new text.
+has_merged_firewall_files() {
+    for staged_file in $(list_changed_firewall_files); do
+        list_firewall_records "text $staged_file" | cmp -s - "/etc/pve/$(get_firewall_path "$staged_file")" || return 1
+    done
+}
+
+# keep_firewall: implements "confirm" for a firewall change on trial. Established connections always pass, so only a
+# login that began after the rules were loaded counts.
 keep_firewall() {
-    if [ "$(id -u)" != 0 ] || is_firewall_enabled; then return 0; fi
+    if [ "$(id -u)" != 0 ]; then return 0; fi
+    if [ ! -e "$firewall_trial/pending" ]; then
+        end_call 1 {{ m("firewall.too_late", command=v("sh $again apply --only firewall"), script=v("$again")) }}
+    fi
     # The login is measured first, so that it cannot seem older than a trial that began just before it.
     login_seconds=$(get_login_age)
-    firewall_tried=$(($(date +%s) - ${enabled:-0}))
-    if [ "$firewall_tried" -ge 60 ]; then
-        end_call 1 {{ m("firewall.too_late", command=v("sh $again apply --only firewall"), script=v("$again")) }}
-    elif [ "$login_seconds" -gt "$firewall_tried" ]; then
+    rules_loaded=$(cat "$firewall_trial/ready" 2>/dev/null)
+    if [ -z "$rules_loaded" ] || [ "$login_seconds" -gt $(($(date +%s) - rules_loaded)) ]; then
         end_call 1 {{ m("firewall.old_login", script=v("$again")) }}
     fi
-    pvesh set /cluster/firewall/options --enable 1 >/dev/null 2>&1
-    is_firewall_enabled || end_call 1 {{ m("firewall.not_confirmed") }}
+    for other in $other_nodes; do
+        if [ ! -e "$firewall_trial/loaded.${other%%=*}" ]; then continue; fi
+        ssh_to "$other" 'find /etc/pve/local -prune -perm -200 | grep -q .' >/dev/null 2>&1 ||
+            end_call 1 {{ m("firewall.cut_off", node=v("${other%%=*}")) }}
+    done
+    mv "$firewall_trial/pending" "$firewall_trial/kept" 2>/dev/null || end_call 1 {{ m("firewall.not_confirmed") }}
+    rm -rf "$firewall_trial"
     say {{ m("firewall.confirmed") }}
     exit 0
 }

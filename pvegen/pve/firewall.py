@@ -1,0 +1,88 @@
+"""Facts about the firewall of Proxmox VE: the names that it accepts, and the versions that introduced them.
+
+tests/lab/test_firewall.py compares them with PVE::Firewall.
+"""
+
+from __future__ import annotations
+
+
+def _split(words: str) -> tuple[str, ...]:
+    return tuple(words.split())
+
+
+MANAGEMENT = "management"
+"""The IP set whose members can use SSH, the web interface and consoles."""
+OWN = "pvegen"
+"""The security group that allows the cluster's own traffic, and the IP set of the nodes' addresses."""
+
+SCOPES_SINCE = "8.0"
+"""Since this version, a reference to an alias or IP set can start with "dc/", which the nftables firewall needs."""
+SINCE = {
+    "ebtables": "5.2",
+    "log_nf_conntrack": "5.4",
+    "log_ratelimit": "5.4",
+    "log": "5.4",
+    "nf_conntrack_allow_invalid": "5.4",
+    "nf_conntrack_tcp_timeout_syn_recv": "6.1",
+    "protection_synflood": "6.1",
+    "protection_synflood_burst": "6.1",
+    "protection_synflood_rate": "6.1",
+    "icmp_type": "6.3",
+    "nf_conntrack_helpers": "7.4",
+    "nftables": "8.2",
+    "log_level_forward": "8.3",
+    "policy_forward": "8.3",
+}
+"""The version that introduced a key, according to the changelog of pve-firewall."""
+VALUE_SINCE = {("type", "forward"): "8.3", ("macro", "PMG"): "6.2", ("macro", "SPICEproxy"): "7.3"}
+
+EXCEPTIONS = {
+    "pos": "the order of the tables is the order of the rules",
+    "digest": "it only detects concurrent edits",
+    "delete": "an option that is not described is left unchanged",
+    "rename": "an object is identified by its name",
+    "node": "the options of a node are in its own table",
+    "group": "the name of a security group is `name`, like that of any other object",
+    "nomatch": "such a member of an IP set starts with `!`",
+}
+"""The parameters of the API that are not keys, with the reason."""
+
+LOG_LEVELS = _split("emerg alert crit err warning notice info debug nolog")
+HELPERS = _split("amanda ftp irc netbios-ns pptp sane sip snmp tftp")
+MACROS = _split("""
+    Amanda Auth BGP BitTorrent BitTorrent32 CVS Ceph Citrix DAAP DCC DHCPfwd DHCPv6 DNS Distcc FTP Finger GNUnet GRE
+    Git HKP HTTP HTTPS ICPV2 ICQ IMAP IMAPS IPIP IPsec IPsecah IPsecnat IRC Jetdirect L2TP LDAP LDAPS MDNS MSNP
+    MSSQL Mail Munin MySQL NNTP NNTPS NTP NeighborDiscovery OSPF OpenVPN PCA PMG POP3 POP3S PPtP Ping PostgreSQL
+    Printer RDP RIP RNDC Razor Rdate Rsync SANE SMB SMBswat SMTP SMTPS SNMP SPAMD SPICEproxy SSH SVN SixXS Squid
+    Submission Syslog TFTP Telnet Telnets Time Trcrt VNC VNCL Web Webcache Webmin Whois
+    """)
+ICMP_TYPES = _split("""
+    any echo-reply destination-unreachable network-unreachable host-unreachable protocol-unreachable
+    port-unreachable fragmentation-needed source-route-failed network-unknown host-unknown network-prohibited
+    host-prohibited TOS-network-unreachable TOS-host-unreachable communication-prohibited host-precedence-violation
+    precedence-cutoff source-quench redirect network-redirect host-redirect TOS-network-redirect TOS-host-redirect
+    echo-request router-advertisement router-solicitation time-exceeded ttl-zero-during-transit
+    ttl-zero-during-reassembly parameter-problem ip-header-bad required-option-missing timestamp-request
+    timestamp-reply address-mask-request address-mask-reply
+    """)
+ICMPV6_TYPES = _split("""
+    destination-unreachable no-route communication-prohibited beyond-scope address-unreachable port-unreachable
+    failed-policy reject-route packet-too-big time-exceeded ttl-zero-during-transit ttl-zero-during-reassembly
+    parameter-problem bad-header unknown-header-type unknown-option echo-request echo-reply router-solicitation
+    router-advertisement neighbor-solicitation neighbour-solicitation neighbor-advertisement neighbour-advertisement
+    redirect
+    """)
+
+# Proxmox VE looks up protocols in /etc/protocols and ports in /etc/services, and skips a rule whose name or protocol
+# number is missing there. These are the entries that every system has.
+PROTOCOLS = {
+    "icmp": 1, "igmp": 2, "ipencap": 4, "tcp": 6, "udp": 17, "dccp": 33, "ipv6": 41, "gre": 47, "esp": 50, "ah": 51,
+    "ipv6-icmp": 58, "icmpv6": 58, "eigrp": 88, "ospf": 89, "ipip": 94, "pim": 103, "vrrp": 112, "l2tp": 115,
+    "sctp": 132, "udplite": 136,
+}  # fmt: skip
+PROTOCOLS_WITH_PORTS = _split("tcp udp dccp sctp udplite 6 17 33 132 136")
+ICMP_VERSIONS = {"icmp": 4, "icmpv6": 6, "ipv6-icmp": 6}
+SERVICES = _split("""
+    bgp bootpc bootps domain ftp http https imaps ldap ldaps mysql nfs ntp openvpn pop3 pop3s postgresql rsync smtp
+    snmp ssh submission sunrpc syslog telnet tftp
+    """)

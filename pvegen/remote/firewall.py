@@ -1,0 +1,28 @@
+"""Confirms a firewall change that a node script has put on trial, by new logins from the workstation."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from pvegen.remote import run_message
+from pvegen.remote.nodes import Node
+from pvegen.remote.shell import build_remote_command
+
+TRIAL_MARKER = "pvegen-firewall-trial "
+"""Starts the line with which a script names the nodes that have loaded the new rules (try_firewall)."""
+
+
+def confirm_firewall_change(node: Node, affected: Sequence[Node], print_line: Callable[[str], None]) -> None:
+    """Confirm the change on `node` if all affected nodes accept a new login. Otherwise the nodes revert it.
+
+    Each command opens its own connection, because pvegen.remote.ssh turns connection sharing off.
+    """
+    for other in (one for one in affected if one.name != node.name):
+        if (result := other.ssh.run("true")).status:
+            print_line(run_message("firewall_locked_out", node=other.name, why=result.err.strip()))
+            return
+    result = node.ssh.run(build_remote_command("confirm", file=node.script_path))
+    if result.status:
+        print_line(run_message("firewall_locked_out", node=node.name, why=result.err.strip()))
+    else:
+        print_line(run_message("firewall_confirmed"))

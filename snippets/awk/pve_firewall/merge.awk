@@ -1,0 +1,208 @@
+# Merges the described lines into the present files. It prints these records:
+#   text FILE LINE       a line of the resulting file
+#   change FILE LINE     a difference: "-" or "+", the section in brackets, and the entry
+#   risky                some change is not known to leave all logins possible
+#   extra NETWORK        an undescribed member of the management IP set that stays
+#   precedes NAME        an undescribed rule that stays, and takes effect before a described one
+#   overrides NAME       the same, if it may also decide differently on that rule's packets
+#   undescribed NAME     an exclusive object; with IsRemoving, the resulting file lacks it
+#   used NAME            an exclusive object that stays, because something else refers to it
+# LoginPorts lists the ports of SSH and the web interface.
+
+END {
+    for (Number = 1; Number <= FileCount; Number++) parse_file(Files[Number])
+    for (Number = 1; Number <= FileCount; Number++) add_own_group(Files[Number])
+    # An object is merged after all those that can refer to it.
+    for (Number = 1; Number <= FileCount; Number++) merge_sections(Files[Number], "^(none|options|rules)$")
+    merge_sections("cluster", "^group ")
+    merge_sections("cluster", "^ipset ")
+    merge_sections("cluster", "^aliases$")
+    for (Number = 1; Number <= FileCount; Number++) print_file(Files[Number])
+}
+
+function parse_file(file,    i, section) {
+    parse_list("have" SUBSEP file SUBSEP "aliases", "aliases")
+    parse_list("want" SUBSEP file SUBSEP "aliases", "aliases")
+    for (i = 1; i <= SectionCount[file]; i++) {
+        section = Sections[file, i]
+        if (section == "aliases") continue
+        parse_list("have" SUBSEP file SUBSEP section, section)
+        parse_list("want" SUBSEP file SUBSEP section, section)
+    }
+    if (Size["want", file, "rules"]) HasDescribedRules = 1
+}
+
+# Makes "GROUP pvegen" the wanted rule 0 of the cluster, and of each node that has rules.
+function add_own_group(file,    have, want, i, has_rules) {
+    have = "have" SUBSEP file SUBSEP "rules"
+    want = "want" SUBSEP file SUBSEP "rules"
+    for (i = 1; i <= Size[have]; i++) {
+        if (Key[have, i] != "") has_rules = 1
+        # An administrator's limit to one interface stays, unless a described rule could block the other interfaces.
+        if (Value[have, i] ~ /^GROUP pvegen -i / && !HasDescribedRules) Key[have, i] = Value[have, i] = "GROUP pvegen"
+    }
+    if (!Size["want", "cluster", "group pvegen"] || file != "cluster" && !has_rules && !Size[want]) return
+    if (!((file, "rules") in IsListed)) Sections[file, ++SectionCount[file]] = "rules"
+    Header[want] = "[RULES]"
+    HasOwnGroup[want] = 1
+    parse_rule(want SUBSEP 0, Text[want, 0] = "GROUP pvegen")
+}
+
+function merge_sections(file, pattern,    i) {
+    for (i = 1; i <= SectionCount[file]; i++)
+        if (Sections[file, i] ~ pattern) merge_section(file, Sections[file, i])
+}
+
+# Sets the globals File, Section, Have and Want for the functions below.
+function merge_section(file, section,    i) {
+    File = file
+    Section = section
+    Have = "have" SUBSEP file SUBSEP section
+    Want = "want" SUBSEP file SUBSEP section
+    if (index(section, " ") && !(Want in Header)) return keep_or_remove_section()
+    merge_header()
+    match_entries()
+    if (section == "rules" || section ~ /^group / && section != "group pvegen") return merge_in_order()
+    for (i = 1; i <= Size[Want]; i++)
+        if (!((Want, i) in Match) && !((Want, i) in IsRepeated)) put_described(i, 0)
+    for (i = 1; i <= Size[Have]; i++)
+        if ((Have, i) in Match) put_described(Match[Have, i], i)
+        else put_undescribed(i, Size[Want] + 1)
+}
+
+function merge_header(    comment) {
+    comment = Want in Header ? get_comment(Header[Want]) : ""
+    if (Have in Header && (comment == "" || decode_escapes(comment) == get_comment(Header[Have]))) {
+        Result[File, Section] = Header[Have]
+        return
+    }
+    Result[File, Section] = Want in Header ? decode_escapes(Header[Want]) : ""
+    if (!index(Section, " ")) return
+    report_change("+", comment == "" ? "" : "# " comment, Have in Header || is_reserved(Section))
+}
+
+# Pairs each described entry with a present one. Of a repeated option or alias, Proxmox VE uses the last.
+function match_entries(    i, number, key) {
+    for (i = Want in HasOwnGroup ? 0 : 1; i <= Size[Want]; i++)
+        if (Key[Want, i] in number) IsRepeated[Want, i] = 1
+        else number[Key[Want, i]] = i
+    for (i = 1; i <= Size[Have]; i++) {
+        key = Key[Have, i]
+        if (key == "" || !(key in number)) continue
+        if ((Want, number[key]) in Match && Section != "options" && Section != "aliases") continue
+        Match[Have, i] = number[key]
+        Match[Want, number[key]] = i
+    }
+}
+
+# An undescribed rule stays after the described rules that are before it now. A new rule directly follows its described
+# predecessor, so that it takes effect before an older version of itself.
+function merge_in_order(    i, last, followers, numbers, count, at, has_rules) {
+    for (i = 1; i <= Size[Have]; i++) {
+        if ((Have, i) in Match) {
+            IsMoved[Have, i] = Match[Have, i] == 0 ? has_rules : Match[Have, i] < last + 0
+            if (Match[Have, i] > last + 0) last = Match[Have, i]
+        } else {
+            for (at = last + 0; at < Size[Want] && !((Want, at + 1) in Match);) at++
+            followers[at] = followers[at] " " i
+        }
+        if (Key[Have, i] != "") has_rules = 1
+    }
+    for (at = 0; at <= Size[Want]; at++) {
+        if (at || Want in HasOwnGroup) put_described(at, (Want, at) in Match ? Match[Want, at] : 0)
+        count = split(followers[at], numbers, " ")
+        for (i = 1; i <= count; i++) put_undescribed(numbers[i], at + 1)
+    }
+}
+
+# Adds a described entry to the result. PRESENT is the number of its present version, or 0.
+function put_described(number, present,    want, have, is_same, comment) {
+    want = Want SUBSEP number
+    have = Have SUBSEP present
+    comment = Comment[want]
+    is_same = present && tolower(Value[have]) == tolower(Value[want])
+    if (present && Section == "ipset management") is_same = Value[have] !~ /^!/
+    if (is_same && (comment == "" || decode_escapes(comment) == Comment[have])) put_line(Text[have], 0)
+    else put_line(decode_escapes(Text[want]) (comment == "" && Comment[have] != "" ? " # " Comment[have] : ""), 0)
+    if (is_same && !IsMoved[have]) {
+        if (comment != "" && decode_escapes(comment) != Comment[have]) report_change("+", Value[want] " # " comment, 1)
+        return
+    }
+    if (present) report_change("-", Value[have], 1)
+    report_change("+", Value[want] (comment == "" ? "" : " # " comment), is_safe_to_put(want, IsMoved[have]))
+}
+
+# Keeps or removes an undescribed entry. FOLLOWING is the number of the first described rule after it.
+function put_undescribed(number, following,    entry, fate) {
+    entry = Have SUBSEP number
+    if (Key[entry] == "" || Section == "options" || Key[entry] == "GROUP pvegen") return put_line(Text[entry], 0)
+    if ((File, Section) in IsComplete) return report_change("-", Value[entry], is_safe_to_remove(entry))
+    if (Section == "aliases") fate = decide_fate("firewall/alias/" Key[entry], Key[entry])
+    else fate = decide_fate(format_entry_name(entry), "")
+    if (fate == "removed") return report_change("-", Value[entry], 0)
+    put_line(Text[entry], fate == "pending")
+    if (fate == "pending" || Section == "aliases") return
+    if (Section == "ipset management") print "extra", Value[entry]
+    if (Section !~ /^ipset /) report_precedence(entry, Section == "group pvegen" ? 1 : following)
+}
+
+function keep_or_remove_section(    fate, name, i) {
+    name = substr(Section, 7)
+    fate = is_reserved(Section) ? "kept" : decide_fate("firewall/" substr(Section, 1, 5) "/" name, name)
+    if (fate == "removed") report_change("-", "", 0)
+    else Result[File, Section] = Header[Have]
+    for (i = 1; i <= Size[Have]; i++)
+        if (fate != "removed") put_line(Text[Have, i], fate == "pending")
+        else if (Key[Have, i] != "") report_change("-", Value[Have, i], 0)
+}
+
+# Returns "kept", "removed", or "pending" for an object that a plan would remove. Others refer to it as REFERENCE.
+function decide_fate(name, reference,    i, pattern) {
+    if (!IsExclusive) return "kept"
+    for (i = 1; i <= ExceptionCount; i++) {
+        pattern = Exceptions[i]
+        gsub(/[.+()|]/, "[&]", pattern)
+        gsub(/[*]/, ".*", pattern)
+        if (Exceptions[i] !~ /[^-A-Za-z0-9_.:,\/+()|!*]/ && name ~ "^" pattern "$") return "kept"
+    }
+    if (reference != "" && reference in IsUsed) {
+        print "used", name
+        return "kept"
+    }
+    print "undescribed", name
+    return IsRemoving ? "removed" : "pending"
+}
+
+function format_entry_name(entry,    name) {
+    name = "firewall/" (File != "cluster" ? File : Section == "rules" ? "rule" : Section) "/" Value[entry]
+    if (index(Section, " ")) sub(/ /, "/", name)
+    gsub(/ /, "_", name)
+    return name
+}
+
+function is_reserved(section) {
+    return section ~ /^(ipset management|ipset pvegen|group pvegen)$/
+}
+
+function put_line(line, is_leaving) {
+    Lines[File, Section, ++LineCount[File, Section]] = line
+    if (!is_leaving && Section != "aliases") mark_used(line)
+}
+
+function report_change(sign, text, is_safe) {
+    print "change", File, sign (File == "cluster" ? "" : File " ") "[" Section "]" (text == "" ? "" : " " text)
+    if (!is_safe) print "risky"
+}
+
+# Proxmox VE resolves a name when it reads the line, so the sections must be in this order.
+function print_file(file,    kinds, k, i, section, at) {
+    split("none options aliases ipset rules group", kinds, " ")
+    for (k = 1; k <= 6; k++)
+        for (i = 1; i <= SectionCount[file]; i++) {
+            section = Sections[file, i]
+            if (index(section, kinds[k]) != 1 || !((file, section) in Result)) continue
+            if (k > 1) print "text " file " " Result[file, section] "\ntext " file " "
+            for (at = 1; at <= LineCount[file, section]; at++) print "text", file, Lines[file, section, at]
+            print "text " file " "
+        }
+}

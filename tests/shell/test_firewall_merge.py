@@ -1,0 +1,109 @@
+"""The merge of described lines into cluster.fw and host.fw, on text."""
+
+from __future__ import annotations
+
+import pytest
+from helpers.awk_support import AWKS, run_awk
+
+PROGRAM = ("common/words", "common/addresses", "pve_firewall/model", "pve_firewall/merge", "pve_firewall/effects")
+OWN = "[group pvegen];IN ACCEPT -p tcp -dport 9100"
+WEB, TELNET, OTHER = "IN ACCEPT -p tcp -dport 80", "IN DROP -p tcp -dport 23", "IN ACCEPT -source 10.9.0.1"
+
+
+def merge(
+    wanted: str, present: str, *, host: str = "", guest: str = "", removing: str = "", awk: str = AWKS[0]
+) -> dict[str, list[str]]:
+    """Returns the records by kind, and the resulting lines under the name of their file. ";" separates lines."""
+    lines = ["@file cluster", *wanted.split(";"), f"?{guest}"]
+    for file, text in (("cluster", present), ("node/pve1", host)):
+        lines += [f"@manage {file}", f"@file {file}", *(f">{line}" for line in text.split(";"))]
+    variables = {"IsRemoving": removing, "LoginPorts": "22 8006"}
+    found: dict[str, list[str]] = {}
+    for record in run_awk(PROGRAM, stdin="\n".join(lines) + "\n", awk=awk, variables=variables).splitlines():
+        kind, _, rest = record.removeprefix("text ").partition(" ")
+        if rest or kind == "risky":
+            found.setdefault(kind, []).append(rest)
+    return found
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_the_result_has_ordered_sections_keeps_the_rest_and_is_stable(awk: str) -> None:
+    wanted = f"{OWN};[RULES];{WEB} # B%C3%BCro 100%25;[ALIASES];desk 10.0.0.1;[OPTIONS];policy_in: DROP"
+    present = f"# notes;[RULES];{OTHER} # mine;nonsense;[OPTIONS];ebtables: 0;policy_in: ACCEPT"
+    found = merge(wanted, present, host="[RULES];IN DROP", awk=awk)
+    assert found["cluster"] == [
+        "# notes", "[OPTIONS]", "ebtables: 0", "policy_in: DROP", "[ALIASES]", "desk 10.0.0.1",
+        "[RULES]", "GROUP pvegen", f"{WEB} # Büro 100%", f"{OTHER} # mine", "nonsense", *OWN.split(";"),
+    ]  # fmt: skip
+    assert found["node/pve1"] == ["[RULES]", "GROUP pvegen", "IN DROP"]
+    assert "change" not in merge(wanted, ";".join(found["cluster"]), host=";".join(found["node/pve1"]), awk=awk)
+
+
+def test_other_spellings_are_no_change() -> None:
+    wanted = "[IPSET management];10.0.5.0/24;[RULES];IN SSH(ACCEPT) -source +dc/desks -dest fd00::1"
+    present = "[ALIASES];Office 10.0.5.7/24;[ipset Management];dc/office"
+    present += ";[rules];in  ssh(ACCEPT) --dest FD00:0::1/128 -source +desks -log nolog # secret"
+    assert "change" not in merge(wanted, present)
+
+
+def test_rules_are_reordered_and_enabled_without_showing_present_comments() -> None:
+    found = merge(f"[RULES];{TELNET};{WEB}", f"[RULES];|{WEB} # secret;{OTHER};{TELNET}")
+    assert found["cluster"] == ["[RULES]", TELNET, f"{WEB} # secret", OTHER]
+    assert "risky" in found and "secret" not in str(found["change"])
+
+
+def test_the_own_group_returns_to_the_top_and_an_undescribed_rule_keeps_its_place() -> None:
+    found = merge(f"{OWN};[RULES];{TELNET}", f"[RULES];{OTHER};GROUP pvegen;{TELNET};{OWN}")
+    assert found["cluster"][:4] == ["[RULES]", "GROUP pvegen", OTHER, TELNET]
+    assert "risky" not in found and found["overrides"] == ["firewall/rule/IN_ACCEPT_-source_10.9.0.1"]
+
+
+@pytest.mark.parametrize(
+    ("present", "host", "kinds"),
+    [
+        (f"{TELNET};{OTHER}", "", set()),
+        (f"|{OTHER};OUT ACCEPT;{TELNET}", "", set()),
+        (f"{WEB};{TELNET}", "", {"precedes"}),
+        (f"GROUP theirs;{TELNET}", "", {"overrides"}),
+        (TELNET, f"[RULES];{OTHER}", {"overrides"}),
+    ],
+)
+def test_an_undescribed_rule_is_named_if_it_comes_first(present: str, host: str, kinds: set[str]) -> None:
+    assert merge(f"[RULES];{TELNET}", f"[RULES];{present}", host=host).keys() & {"precedes", "overrides"} == kinds
+
+
+@pytest.mark.parametrize(
+    ("wanted", "present", "is_risky"),
+    [
+        (f"[RULES];{WEB};[IPSET management];10.0.5.0/24;[OPTIONS];log_ratelimit: enable=0", "", False),
+        (f"{OWN};@complete", f"[group pvegen];{WEB}", False),
+        (f"{OWN};@complete", "[group pvegen];IN ACCEPT -p tcp -dport 20:30", True),
+        (OWN, "[group pvegen];IN DROP", True),
+        (f"[RULES];{TELNET}", "", True),
+        (f"[RULES];|{WEB}", f"[RULES];{WEB}", True),
+        ("[OPTIONS];enable: 1", "", True),
+        ("[ALIASES];desk 10.0.0.2", "[ALIASES];desk 10.0.0.1", True),
+        ("[IPSET banned];10.0.0.2", "[IPSET banned]", True),
+        ("[IPSET desks];@complete", "[IPSET desks];10.0.0.2", True),
+    ],
+)
+def test_only_changes_that_are_known_to_be_safe_skip_the_trial(wanted: str, present: str, is_risky: bool) -> None:
+    found = merge(wanted, present)
+    assert found["change"] and ("risky" in found) == is_risky
+
+
+def test_exclusive_removes_only_on_request_and_keeps_what_is_excepted_or_used() -> None:
+    wanted = "[IPSET management];10.0.5.0/24;@exclusive;@except firewall/rule/*+kept"
+    present = "[ALIASES];inner 10.1.0.1;old 10.2.0.1;[IPSET management];10.0.5.0/24;10.9.0.0/24;[IPSET kept];dc/inner"
+    present += ";[RULES];IN DROP -source +dc/kept;GROUP gone;[group gone];IN DROP -source old;[group guests]"
+    listed = merge(wanted, present, host="[RULES];IN DROP", guest="GROUP guests")
+    assert "change" not in listed
+    assert listed["used"] == ["firewall/group/guests", "firewall/ipset/kept", "firewall/alias/inner"]
+    assert listed["undescribed"] == [
+        "firewall/rule/GROUP_gone", "firewall/node/pve1/IN_DROP", "firewall/group/gone",
+        "firewall/ipset/management/10.9.0.0/24", "firewall/alias/old",
+    ]  # fmt: skip
+    assert merge(wanted, present, guest="GROUP guests", removing="1")["cluster"] == [
+        "[ALIASES]", "inner 10.1.0.1", "[IPSET management]", "10.0.5.0/24", "[IPSET kept]", "dc/inner",
+        "[RULES]", "IN DROP -source +dc/kept", "[group guests]",
+    ]  # fmt: skip
