@@ -101,6 +101,12 @@ def test_an_unsafe_change_is_refused(node: Node, cases: dict[str, str]) -> None:
         assert node.run(lines, "apply", "--only", "install").expect(78).failure_ids == [failure]
 
 
+def test_the_simulation_sees_a_pin_of_the_same_run(node: Node) -> None:
+    pin = 'path = "/etc/apt/preferences.d/pin"\ncontent = "Package: extra\\nPin: version 2\\nPin-Priority: -1\\n"'
+    refused = node.run(f'install = ["extra"]\n[[file]]\n{pin}', "check", "--from", "apt-files").expect(78)
+    assert refused.failure_ids == ["packages.impossible"]
+
+
 def test_a_repository_with_another_key_is_refused(node: Node) -> None:
     refused = node.run(VENDOR, "apply", "--only", "repositories", key=sign_release("")[1]).expect(78)
     assert refused.failure_ids == ["packages.usable"] and not any(map(node.box.exists, VENDOR_FILES))

@@ -19,8 +19,11 @@ copy_apt_configuration() {
         apt_copied=$apt_dir/etc/${apt_original#/etc/apt/}
         mkdir -p "${apt_copied%/*}" && read_future_apt_file "$apt_original" >"$apt_copied" || return 1
         case $apt_original in
-            *.asc | *.gpg) ;;
-            *) chmod 600 "$apt_copied" && sed -i "s,/etc/apt/keyrings/,$apt_dir/etc/keyrings/,g" "$apt_copied" || return 1 ;;
+            /etc/apt/sources.list*)
+                chmod 600 "$apt_copied" && sed -i "s,/etc/apt/,$apt_dir/etc/,g" "$apt_copied" || return 1
+                ;;
+            /etc/apt/auth.conf* | /etc/apt/apt.conf*) chmod 600 "$apt_copied" || return 1 ;;
+            *) ;;
         esac
     done
     chmod 755 "$apt_dir"
@@ -29,7 +32,7 @@ copy_apt_configuration() {
 # write_apt_options: writes a file that APT reads before the node's configuration, and one that it reads after it.
 write_apt_options() {
     printf 'Dir::Etc "%s/etc/";\n' "$apt_dir" >"$apt_dir/first.conf" || return 1
-    # The hooks of "update" would change the node. Unless it is told not to, a simulation writes to /var/log/apt.
+    # The hooks of "update" would change the node. By default, a simulation writes to /var/log/apt.
     cat >"$apt_dir/apt.conf" <<END
 Dir::Etc::SourceList "$apt_dir/etc/sources.list";
 Dir::Etc::SourceParts "$apt_dir/etc/sources.list.d/";

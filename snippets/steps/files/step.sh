@@ -26,6 +26,9 @@ step_{{ function | sh }}() {
 {% else %}
     want_host_file {{ file.path }} {{ file.function | sh }} \
         {{ [file.sha256] + file.attributes }}
+{% if function == "apt_files" %}
+    remember_apt_file {{ file.path }} {{ file.function | sh }}
+{% endif %}
 {% endif %}
 {% endfor %}
     reload_after_files
