@@ -74,7 +74,8 @@ def describe(*tables: str) -> str:
 
 def can_get_ticket(node: Node) -> bool:
     """Returns whether Proxmox VE's PAM realm accepts anna's password."""
-    program = "use PVE::RPCEnvironment; use PVE::Auth::PAM; PVE::Auth::PAM->authenticate_user({}, 'pam', 'anna', shift)"
+    program = "use PVE::RPCEnvironment; use PVE::Auth::PAM; PVE::RPCEnvironment->setup_default_cli_env();"
+    program += "PVE::Auth::PAM->authenticate_user({}, 'pam', 'anna', shift)"
     return node.run(["perl", "-e", program, SECRET]).status == 0
 
 
@@ -122,7 +123,7 @@ def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) 
 
         # The key and the account of the login stay. A plan removes what is undescribed, except the nodes' keys.
         node.run(f"useradd -m eve && echo '{stray}' >>/root/.ssh/authorized_keys").check()
-        node.run("sed -i 's/ root@pve2$/ renamed/' /etc/pve/priv/authorized_keys").check()
+        node.run("cd /etc/pve/priv && sed 's/ root@pve2$/ renamed/' authorized_keys >new && mv new authorized_keys").check()
         exclusive = format_table("[exclusive]", tables=["account", "ssh.root_keys"])
         nodes.rebuild(describe(format_table("[ssh]", root_keys=[new], disable_password_login=True), exclusive))
         apply_as("anna", "anna", "apply --only accounts")
