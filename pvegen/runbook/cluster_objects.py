@@ -18,11 +18,14 @@ from pvegen.runbook.tree import Row, load_diagram_labels
 
 
 def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
-    """Yield the commands that the administrator must run on the first node in addition to `apply`.
+    """Yield the commands that the administrator must run on a node in addition to `apply`.
 
-    Each item is (kind, command, name of the cluster object that it concerns).
+    Each item is (kind, command, name of the object that it concerns).
     """
     steps = {step.name: step.values for step in script.steps}
+    for account in steps.get("accounts", {}).get("accounts", ()):
+        if account["needs_password"]:
+            yield "secret", f"sh {script.node}.sh secret account/{account['name']}", f"account/{account['name']}"
     if not script.values["creates"]:
         return
     if steps.get("firewall", {}).get("enable"):

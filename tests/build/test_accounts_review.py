@@ -13,6 +13,7 @@ from scripts.support import load_view
 
 from pvegen.describe.model.accounts import compute_fingerprint
 from pvegen.plan import plan_node_scripts
+from pvegen.runbook.cluster_objects import list_follow_up_commands
 from pvegen.targets import load_builtin_target
 
 KEY, OTHER = make_key("anna"), make_key("other")
@@ -42,7 +43,9 @@ def test_a_node_has_only_the_steps_that_it_uses() -> None:
     ],
 )
 def test_the_account_of_a_pam_user_needs_a_password(tables: str, expected: bool) -> None:
-    assert plan_steps("pve-9", ANNA + tables)[0]["accounts"]["accounts"][0]["needs_password"] == expected
+    second = plan_node_scripts(load_view(description("pve-9", tables=ANNA + tables)), load_builtin_target("pve-9"))[1]
+    commands = [command for _, command, _ in list_follow_up_commands(second)]
+    assert commands == ["sh pve2.sh secret account/anna"] * expected
 
 
 @pytest.mark.parametrize(

@@ -82,26 +82,26 @@ def can_get_ticket(node: Node) -> bool:
 def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) -> None:
     with SudoLab(describe(), password_login=True) as nodes:
         states.formed_by_pvecm(nodes)
-        node, desk = nodes["pve1"], Workstation(nodes, tmp_path)
-        old, new, anna, stray = map(desk.create_key, ("old", "new", "anna", "stray"))
+        node, workstation = nodes["pve1"], Workstation(nodes, tmp_path)
+        old, new, anna, stray = map(workstation.create_key, ("old", "new", "anna", "stray"))
         account = declare_account("anna", keys=[anna], sudo=True, groups=["adm"], uid=1500) + PAM_USER
 
-        def apply_as(user: str, key: str, words: str = "apply --from accounts", status: int = 0) -> str:
-            done = desk.run(user, key, f"{'' if user == 'root' else 'sudo -n '}sh /root/pve1.sh {words}")
+        def run_script(user: str, key: str, words: str = "apply --from accounts", status: int = 0) -> str:
+            done = workstation.run(user, key, f"{'' if user == 'root' else 'sudo -n '}sh /root/pve1.sh {words}")
             assert (done.returncode, done.stderr) == (status, ""), done.stdout
             return done.stdout
 
         # A login by password adds the keys, and only a login by key disables passwords.
         nodes.rebuild(describe(format_table("[ssh]", root_keys=[old], disable_password_login=True), account))
-        assert "TODO by hand" in apply_as("root", "")
-        assert desk.can_log_in("root", "") and desk.can_log_in("root", "old", "pve2")
-        assert "TODO by hand" not in apply_as("anna", "anna")
-        assert not desk.can_log_in("root", "")
+        assert "TODO by hand" in run_script("root", "")
+        assert workstation.can_log_in("root", "") and workstation.can_log_in("root", "old", "pve2")
+        assert "TODO by hand" not in run_script("anna", "anna")
+        assert not workstation.can_log_in("root", "")
         nodes.call("pve1", "admit").expect(0)
-        nodes.until(lambda: desk.run("root", "", "true").returncode == 0, "admit allows the password", 30)
+        nodes.until(lambda: workstation.run("root", "", "true").returncode == 0, "admit allows the password", 30)
         nodes.call("pve1", "close").expect(0)
         nodes.call("pve1", "secret", "account/anna", "--password-fd", "0", stdin=f"{SECRET}\n").expect(0)
-        assert can_get_ticket(node) and not desk.can_log_in("root", "")
+        assert can_get_ticket(node) and not workstation.can_log_in("root", "")
         node.run("visudo -c && sshd -t && pvecm updatecerts").check()
         nodes.call("pve1", "verify", "--from", "accounts").expect(0)
         probe = build_probe_script(["accounts", "root-keys"])
@@ -123,17 +123,21 @@ def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) 
 
         # The key and the account of the login stay. A plan removes what is undescribed, except the nodes' keys.
         node.run(f"useradd -m eve && echo '{stray}' >>/root/.ssh/authorized_keys").check()
-        node.run("cd /etc/pve/priv && sed 's/ root@pve2$/ renamed/' authorized_keys >new && mv new authorized_keys").check()
+        node.run(
+            "cd /etc/pve/priv && sed 's/ root@pve2$/ renamed/' authorized_keys >new && mv new authorized_keys"
+        ).check()
         exclusive = format_table("[exclusive]", tables=["account", "ssh.root_keys"])
         nodes.rebuild(describe(format_table("[ssh]", root_keys=[new], disable_password_login=True), exclusive))
-        apply_as("anna", "anna", "apply --only accounts")
-        assert "TODO by plan" in apply_as("root", "old", "apply --only root-keys")
-        assert all(desk.can_log_in(*login) for login in (("anna", "anna"), ("root", "old"), ("root", "stray")))
-        apply_as("root", "new", "plan /root/plan --from accounts", 2)
+        run_script("anna", "anna", "apply --only accounts")
+        assert "TODO by plan" in run_script("root", "old", "apply --only root-keys")
+        assert all(workstation.can_log_in(*login) for login in (("anna", "anna"), ("root", "old"), ("root", "stray")))
+        run_script("root", "new", "plan /root/plan --from accounts", 2)
         assert sum(change.kind == "removal" for change in parse_changes(node.read("/root/plan"))) == 2
-        done = apply_as("root", "new", "apply --plan /root/plan --from accounts")
+        done = run_script("root", "new", "apply --plan /root/plan --from accounts")
         assert f"changed: root-key/{compute_fingerprint(stray)}" in done and "changed: account/eve" in done
-        assert not any(desk.can_log_in(*login) for login in (("anna", "anna"), ("root", "old"), ("root", "stray")))
+        assert not any(
+            workstation.can_log_in(*login) for login in (("anna", "anna"), ("root", "old"), ("root", "stray"))
+        )
         assert not can_get_ticket(node) and node.exists("/home/anna/.bashrc")
         assert "not allowed" in node.run("sudo -l -U anna").stdout
         for name, other in (("pve1", "pve2"), ("pve2", "pve1")):
@@ -142,8 +146,8 @@ def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) 
 
         # A described account is usable again, and a rollback on a member undoes all three steps.
         nodes.rebuild(describe(format_table("[ssh]", root_keys=[new], disable_password_login=True), account))
-        apply_as("root", "new", "apply --only accounts")
-        assert desk.run("anna", "anna", "sudo -n id -u").stdout == "0\n" and can_get_ticket(node)
+        run_script("root", "new", "apply --only accounts")
+        assert workstation.run("anna", "anna", "sudo -n id -u").stdout == "0\n" and can_get_ticket(node)
         nodes.call("pve1", "rollback").expect(0)
-        nodes.until(lambda: desk.run("root", "", "true").returncode == 0, "sshd accepts the password again", 30)
-        assert not desk.can_log_in("anna", "anna") and not desk.can_log_in("root", "new", "pve2")
+        nodes.until(lambda: workstation.run("root", "", "true").returncode == 0, "sshd accepts the password again", 30)
+        assert not workstation.can_log_in("anna", "anna") and not workstation.can_log_in("root", "new", "pve2")

@@ -38,8 +38,8 @@ can_log_in_again_by_key() {
     }
 }
 
-# is_root_key_in_use FINGERPRINT SSHD-SETTINGS: returns whether sshd still finds this key of root. A join replaces the
-# node's keys with the cluster's.
+# is_root_key_in_use FINGERPRINT SSHD-SETTINGS: returns whether sshd still finds this key of root. Another node may have
+# removed it since the login.
 is_root_key_in_use() {
     if printf '%s\n' "$2" | grep -q -e '^authorizedkeyscommand /'; then return 0; fi
     printf '%s\n' "$2" | sed -n 's/^authorizedkeysfile //p' | tr ' ' '\n' | sed 's|%u|root|; s|%h|/root|; s|^[^/]|/root/&|' |
