@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='176e2ca9061426e2866ff86c73ee1ed1b46b1b1395c21e4d5b9ebcfa2eb078aa'
+digest='7c4201eeeae7b044b8e5c73ec9b1fc3b2e48eb0cc382ba3c687aa26718c41357'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1588,7 +1588,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 f4d7563aee735459248b87bbe44ed942d1eb1b8aa66818df0cb65e7fd6d470aa
+# RUNTIME 0.5.0 ifupdown2 d5d4731d023ed88bdc5391ec675c2c4f634f900f4d1383cc9ae17446e3a6b3b8
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4959,58 +4959,63 @@ awk_cmdline='
 #   selectors   the words that they replace
 #   gone        a line "SELECTOR WORD..." for each parameter that is no longer described, with the words to put back
 #
-# The variable "output" selects what is printed:
+# Query selects what is printed:
 #   text        the new file
 #   changes     "-NAME" for each parameter that leaves, and "+PARAMETERS" if those differ; nothing if the file is right
 #   replaced    a line "SELECTOR WORD..." for each selector, with the words that the file has for it
+
+BEGIN { read_environment() }
+NR == 1 { sort_words($0) }
+NR > 1 { OtherLines = OtherLines "\n" $0 }
+END { print_result() }
+
+function read_environment(    i, line) {
+    SelectorCount = split(ENVIRON["selectors"], Selectors, " ")
+    for (i = 1; i <= SelectorCount; i++) IsDescribed[Selectors[i]] = 1
+    GoneCount = split(ENVIRON["gone"], Gone, "\n")
+    for (i = 1; i <= GoneCount; i++) {
+        line = Gone[i]
+        sub(/ +$/, "", line)
+        sub(/ .*/, "", Gone[i])
+        Former[Gone[i]] = substr(line, length(Gone[i]) + 1)
+    }
+}
+
+# Sorts the words into Described and Kept. Double quotes protect spaces (next_arg in the kernel'\''s cmdline.c).
+function sort_words(text,    word, selector) {
+    while (match(text, /([^ \t"]|"[^"]*"|"[^"]*$)+/)) {
+        word = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        selector = get_selector(word)
+        Present[selector] = Present[selector] " " word
+        if (selector in IsDescribed) Described = Described " " word
+        else if (!(selector in Former)) Kept = Kept " " word
+    }
+}
+
+function get_selector(word) {
+    if (word in IsDescribed || word in Former) return word
+    word = get_name(word)
+    gsub(/-/, "_", word)
+    return word
+}
 
 function get_name(word) {
     sub(/=.*/, "", word)
     return word
 }
 
-function get_selector(word) {
-    if (word in is_described || word in former) return word
-    word = get_name(word)
-    gsub(/-/, "_", word)
-    return word
-}
-
-BEGIN {
-    selector_count = split(ENVIRON["selectors"], selectors, " ")
-    for (i = 1; i <= selector_count; i++) is_described[selectors[i]]
-    gone_count = split(ENVIRON["gone"], gone, "\n")
-    for (i = 1; i <= gone_count; i++) {
-        text = gone[i]
-        sub(/ .*/, "", gone[i])
-        former[gone[i]] = substr(text, length(gone[i]) + 1)
-        sub(/ +$/, "", former[gone[i]])
+function print_result(    i, line, changes) {
+    line = Kept
+    for (i = GoneCount; i; i--) {
+        line = line Former[Gone[i]]
+        if (Present[Gone[i]] != Former[Gone[i]]) changes = changes "-" get_name(Gone[i]) "\n"
     }
-}
-
-NR > 1 { other_lines = other_lines "\n" $0 }
-
-# Double quotes protect spaces (next_arg in the kernel'\''s cmdline.c).
-NR == 1 {
-    for (text = $0; match(text, /([^ \t"]|"[^"]*"|"[^"]*$)+/); text = substr(text, RSTART + RLENGTH)) {
-        word = substr(text, RSTART, RLENGTH)
-        selector = get_selector(word)
-        present[selector] = present[selector] " " word
-        if (selector in is_described) described = described " " word
-        else if (!(selector in former)) line = line " " word
-    }
-}
-
-END {
-    for (i = gone_count; i; i--) {
-        line = line former[gone[i]]
-        if (present[gone[i]] != former[gone[i]]) changes = changes "-" get_name(gone[i]) "\n"
-    }
-    if (substr(described, 2) != ENVIRON["parameters"]) changes = changes "+" ENVIRON["parameters"] "\n"
+    if (substr(Described, 2) != ENVIRON["parameters"]) changes = changes "+" ENVIRON["parameters"] "\n"
     if (ENVIRON["parameters"] != "") line = line " " ENVIRON["parameters"]
-    if (output == "text") print substr(line, 2) other_lines
-    if (output == "changes") printf "%s", changes
-    for (i = 1; output == "replaced" && i <= selector_count; i++) print selectors[i], substr(present[selectors[i]], 2)
+    if (Query == "text") print substr(line, 2) OtherLines
+    if (Query == "changes") printf "%s", changes
+    for (i = 1; Query == "replaced" && i <= SelectorCount; i++) print Selectors[i], substr(Present[Selectors[i]], 2)
 }
 '
 
@@ -5066,7 +5071,7 @@ want_kernel_cmdline() {
 
 # merge_kernel_cmdline text|changes|replaced SELECTORS PARAMETERS: see the awk program.
 merge_kernel_cmdline() {
-    gone=$gone_selectors selectors=$2 parameters=$3 awk -v output="$1" "$awk_cmdline" "$(existing /etc/kernel/cmdline)"
+    gone=$gone_selectors selectors=$2 parameters=$3 awk -v Query="$1" "$awk_cmdline" "$(existing /etc/kernel/cmdline)"
 }
 
 # finish_kernel_step PARAMETERS: updates the boot files if their sources have changed, in this run or in one that was

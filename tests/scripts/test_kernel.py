@@ -1,7 +1,4 @@
-"""[kernel] and [sysctl] in a sandbox. The script reads the kernel's state from /root/kernel, and the boot tools are mocks.
-
-tests/lab/test_kernel.py has a real kernel and the real tools.
-"""
+"""[kernel] and [sysctl] in a sandbox. The kernel's state is in /root/kernel, and the boot tools are mocks."""
 
 from __future__ import annotations
 

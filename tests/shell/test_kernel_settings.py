@@ -108,3 +108,12 @@ def test_the_probe_prints_only_harmless_kernel_settings(tmp_path: Path) -> None:
         "sysctl vm.a 1 2",
         "sysctl-hidden vm.b",
     ]
+
+
+def test_a_disk_depends_on_the_drivers_of_its_controllers(tmp_path: Path) -> None:
+    for device, module in (("pci", "ahci"), ("pci/target", "sd_mod")):
+        (tmp_path / device / "driver").mkdir(parents=True)
+        (tmp_path / device / "driver/module").symlink_to(f"../../module/{module}")
+    (tmp_path / "pci/target/sda").mkdir()
+    (tmp_path / "sda").symlink_to("pci/target/sda")
+    assert run_shell(f"{read_chapters('kernel')}\nlist_device_modules {tmp_path}/sda").split() == ["sd_mod", "ahci"]

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='04da121f5cfffd55093a632ea96bf8d281a1c02c23ff6117c48d4d445bfe4062'
+digest='328df5f4c9097ed34ae485b3a50a6d9cac8a2caaa0ff4200a0a9e819f2ea2c49'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

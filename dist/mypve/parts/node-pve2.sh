@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='850c798dad5ddda113e93f64bbdd100c5e8b0fcc08c50f1f5cb828e5e3bff3fd'
+digest='0d508b544d955358c67c04ec8a6cd73aee39f909e447275b44ce07ddd4f6aab1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

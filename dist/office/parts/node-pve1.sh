@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d6e9a5843f9def1632a54bf6b7a53962d3f5f42f2241ddf9eeb9edab2a34aa24'
+digest='21bb8ff6651793bc172deb754bae6fe87b1f8fec1d2696abf290cba469d8c959'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

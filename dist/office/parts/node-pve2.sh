@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1174aa6873153ca2ed0dd966bf98dea6bc8df2c53e454cec37dda56c35b628b1'
+digest='214b8d0b973b6869cd635724a9dd8a42fa175069302bec4c9cd046adc3f38ded'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -52,14 +52,14 @@ need_dispensable_module() {
 # list_essential_devices: prints the sysfs directory of each NIC that is up, and of each disk of the root file system.
 list_essential_devices() {
     grep -s -l -x up /sys/class/net/*/operstate | sed 's|/operstate$||'
-    awk '$2 == "/" { source = $1; type = $3 } END { print source, type }' /proc/self/mounts |
-        while read -r root_source root_type; do
-            if [ "$root_type" = zfs ]; then
-                zpool list -H -v -L -P "${root_source%%/*}" | awk '$1 ~ /^\// { print $1 }'
-            else
-                printf '%s\n' "$root_source"
-            fi
-        done | while read -r root_device; do
+    # /proc/self/mounts may call the device /dev/root.
+    findmnt -n -v -o SOURCE,FSTYPE / | while read -r root_source root_type; do
+        if [ "$root_type" = zfs ]; then
+            zpool list -H -v -L -P "${root_source%%/*}" | awk '$1 ~ /^\// { print $1 }'
+        else
+            printf '%s\n' "$root_source"
+        fi
+    done | while read -r root_device; do
         lsblk -n -r -s -o KNAME "$root_device" 2>/dev/null | sed 's|^|/sys/class/block/|'
     done
 }

@@ -56,7 +56,7 @@ want_kernel_cmdline() {
 
 # merge_kernel_cmdline text|changes|replaced SELECTORS PARAMETERS: see the awk program.
 merge_kernel_cmdline() {
-    gone=$gone_selectors selectors=$2 parameters=$3 awk -v output="$1" "$awk_cmdline" "$(existing /etc/kernel/cmdline)"
+    gone=$gone_selectors selectors=$2 parameters=$3 awk -v Query="$1" "$awk_cmdline" "$(existing /etc/kernel/cmdline)"
 }
 
 # finish_kernel_step PARAMETERS: updates the boot files if their sources have changed, in this run or in one that was
