@@ -1,10 +1,10 @@
-"""Template values for the `ceph` step. The first node initializes Ceph, and each node creates its own services."""
+"""Template values for the `ceph` step. One node initializes Ceph, and each node creates its own services."""
 
 from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.derivation.views import NodeView, View, find_addresses_in_network
+from pvegen.describe.derivation.views import NodeView, View, find_addresses_in_network, sort_nodes_in_run_order
 from pvegen.describe.model.ceph import Ceph, Osd
 from pvegen.describe.model.storage import Storage
 from pvegen.pve.storage import CEPH_MANAGER_POOL
@@ -17,16 +17,18 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
     stated, disks = view.description.ceph, node.node.osd_disks
     has = {"mon": stated.monitors, "mgr": stated.managers or stated.monitors, "mds": stated.metadata_servers}
     daemons = [daemon for daemon, nodes in has.items() if node.name in nodes]
-    if stated.network is None or not (node.creates or daemons or disks):
+    if stated.network is None or not (daemons or disks):
         return {}
-    used = [stated.network] if daemons or disks else []
+    maker, order = find_ceph_maker(view), [one.name for one in sort_nodes_in_run_order(view.nodes)]
+    used = [stated.network]
     if disks and stated.cluster_network is not None:
         used.append(stated.cluster_network)
     first = "quincy" if get_version_range(target)[0] >= (8, 0) else "nautilus"
     # Before Quincy, ceph-volume is part of the ceph-osd package.
     packages = "ceph ceph-volume" if (view.description.packages.ceph_release or first) >= "quincy" else "ceph"
     return {
-        "maker": view.nodes[0].name,
+        "maker": maker,
+        "precedes_maker": order.index(node.name) < order.index(maker),
         "network": str(stated.network),
         "cluster_network": str(stated.cluster_network or ""),
         # Described addresses are configured by an earlier step, so only the other networks need a check.
@@ -36,7 +38,7 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
         "osds": {osd.dev: _plan_osd_settings(osd) for osd in node.node.osd},
         "size": str(stated.size or ""),
         "min_size": str(stated.min_size or ""),
-        "pools": list(stated.pools) if node.creates else [],
+        "pools": list(stated.pools) if node.name == maker else [],
         # Every Ceph node has these, because it may have to complete them.
         "pool_settings": _list_pool_settings(stated),
         "file_systems": [fs.name for fs in stated.fs],
@@ -48,6 +50,17 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
         "volume_packages": ["ceph-volume"] if "ceph-volume" in packages else ["ceph-volume", "ceph-osd"],
         "packages": packages + (" ceph-mds" if "mds" in daemons else ""),
     }
+
+
+def find_ceph_maker(view: View) -> str:
+    """Return the node that initializes Ceph and creates its pools and storages: the first monitor in the run order."""
+    names = [node.name for node in sort_nodes_in_run_order(view.nodes)]
+    return next((name for name in names if name in view.description.ceph.monitors), names[0])
+
+
+def is_on_own_ceph(storage: Storage) -> bool:
+    """Return whether a storage uses the cluster's own Ceph."""
+    return storage.type in ("rbd", "cephfs") and not storage.monhost
 
 
 def _plan_osd_settings(osd: Osd) -> dict[str, Any]:

@@ -60,8 +60,12 @@ def list_secret_names(view: View) -> Iterator[str]:
 def _plan_storage_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     storages = view.description.storage
     here = [one for one in storages if node.name in (one.nodes or [node.name]) and not one.disable]
+    maker, ceph_maker = view.nodes[0].name, ceph.find_ceph_maker(view)
+    # Proxmox VE copies Ceph's admin key for a new storage, and that key comes with the first monitor.
+    later = [one.id for one in storages if ceph_maker != maker and ceph.is_on_own_ceph(one)]
     return {
-        "maker": view.nodes[0].name,
+        "maker": maker,
+        **({"ceph_maker": ceph_maker, "ceph_storages": later} if later else {}),
         "needs": [
             need
             for storage in here

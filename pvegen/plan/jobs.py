@@ -107,7 +107,11 @@ def _plan_jobs_cfg_backup_job(job: Backup, target: Target) -> dict[str, Any]:
         _format_guest_selection(job) or "all?=1",
         *_format_job_options(job, target),
     ]
-    return {"id": job.id, "words": words}
+    return {
+        "id": job.id,
+        "words": words,
+        "may_ignore_mailto": bool(job.mailto) and job.notification_mode is None,
+    }
 
 
 def _plan_vzdump_cron_job(job: Backup, target: Target) -> dict[str, Any]:

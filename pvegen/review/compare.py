@@ -190,7 +190,8 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
         if was != now:
             risk = _assess_step_risk(name, was.values if was else {}, now.values if now else {})
             of_cluster = get_step_metadata(name).of_cluster
-            only_looks = of_cluster and new.values["member"] != ""
+            makes_ceph = now is not None and new.node in (now.values.get("maker"), now.values.get("ceph_maker"))
+            only_looks = of_cluster and new.values["member"] != "" and not makes_ceph
             of_tables = risk in ("shared", "guests")
             if of_cluster and was and (now is None or (of_tables and _is_subset_of_old_values(now.values, was.values))):
                 risk = "left"

@@ -8,6 +8,9 @@ step_backup() {
 {% if "enabled=0" not in job.words and "enabled=1" not in job.words %}
     note_disabled_job {{ job.id }}
 {% endif %}
+{% if job.may_ignore_mailto is defined and job.may_ignore_mailto %}
+    note_unused_mailto {{ job.id }}
+{% endif %}
 {% endfor %}
 {% if has_names %}
     tell_others job

@@ -11,7 +11,10 @@ step_ceph() {
     ceph_size={{ size }} ceph_min_size={{ min_size }}
 {% endif %}
     want_ceph {{ network }}{{ " " | sh if cluster_network }}{{ cluster_network if cluster_network else "" | sh }}
-{% if (daemons or disks) and node != maker %}
+{% if precedes_maker %}
+    can_add_ceph_services || return 0
+{% endif %}
+{% if node != maker %}
     # Each node creates its own daemons and OSDs.
     made_by {{ node }}
 {% endif %}

@@ -24,9 +24,16 @@ step_storage() {
 {% endfor %}
     fi
 {% endfor %}
+{% if ceph_storages is defined %}
+    later_storages={{ ceph_storages | join(" ") | string }} # the first node with a Ceph monitor adds these
+{% endif %}
 {% for storage in storages %}
 {% if storage.encrypt %}
     want_storage_key {{ storage.id }}
+{% endif %}
+{% set has_other_maker = ceph_storages is defined and storage.id in ceph_storages %}
+{% if has_other_maker %}
+    set_maker {{ ceph_maker }}
 {% endif %}
 {% if storage.cephfs %}
     want_cephfs_storage {{ storage.cephfs }} {{ storage.id }} \
@@ -36,6 +43,9 @@ step_storage() {
         --{{ " " | sh if storage.words }}{{ storage.words }}
 {% if storage.encrypt %}
     want_no_pending_key {{ storage.id }}
+{% endif %}
+{% if has_other_maker %}
+    set_maker {{ maker }}
 {% endif %}
 {% endfor %}
 {% if pool_storages %}

@@ -17,13 +17,21 @@ def check_acme(context: CheckContext) -> None:
     for number, plugin in enumerate(context.description.acme.plugin):
         if plugin.id == acme.STANDALONE:
             context.report("PVE893", ("acme", "plugin", number, "id"))
-        if plugin.api.startswith("dns_"):
-            path = ("acme", "plugin", number, "api")
-            context.report("PVE898", path, value=plugin.api, right=plugin.api.removeprefix("dns_"))
+        _check_dns_api(context, ("acme", "plugin", number, "api"), plugin.api)
     for node in context.view.nodes:
         if _check_node_support(context, node):
             _check_node_domains(context, node)
             _check_node_references(context, node)
+
+
+def _check_dns_api(context: CheckContext, path: Path, name: str) -> None:
+    if name in acme.DNS_APIS or not context.is_valid(path):
+        return
+    plain = name.lower().replace("-", "_").removeprefix("dns_")
+    if (right := acme.DNS_API_OF_PROVIDER.get(plain, plain)) in acme.DNS_APIS:
+        context.report("PVE898", path, value=name, right=right)
+    else:
+        context.report("PVE695", path, value=name)
 
 
 def _check_accounts(context: CheckContext) -> None:

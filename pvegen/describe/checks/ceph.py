@@ -9,6 +9,9 @@ from pvegen.describe.model.ceph import Ceph, CephPool
 from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
 from pvegen.pve.storage import CEPH_MANAGER_POOL, SEVERAL_CEPHFS_SINCE
 
+# From this version on, Proxmox VE has only Ceph 17 and later.
+_MANAGER_POOL_SINCE = "8.0"
+
 
 def check_ceph(context: CheckContext) -> None:
     """Check the [ceph] table and the nodes' Ceph disks."""
@@ -28,15 +31,15 @@ def check_ceph(context: CheckContext) -> None:
     for key in ("monitors", "managers", "metadata_servers"):
         for number, name in enumerate(getattr(ceph, key)):
             check_node_is_described(context, (*here, key, number), name)
-    first = next((node.name for node in context.view.nodes), None)
-    has_pools = ceph.pools or ceph.pool or ceph.fs
-    if has_pools and ceph.monitors and first not in (None, *ceph.monitors) and context.is_valid((*here, "monitors")):
-        context.report("PVE843", (*here, "monitors"), node=first)
+    for number, name in enumerate(ceph.metadata_servers):
+        if name[:1].isdigit():  # createmds in PVE::API2::Ceph::MDS
+            context.report("PVE694", (*here, "metadata_servers", number), value=name)
     if len(ceph.monitors) == 2:
         context.report("PVE930", (*here, "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
     _check_pool_names(context)
     _check_pool_sizes(context)
     _check_placement_groups(context)
+    _check_device_classes(context)
     _check_file_systems(context)
     if not missing:
         _check_nodes_with_disks(context)
@@ -86,6 +89,26 @@ def _check_placement_groups(context: CheckContext) -> None:
     for number, pool in enumerate(context.description.ceph.pool):
         if pool.pg_num and pool.pg_num < (pool.pg_num_min or 0):
             context.report("PVE646", ("ceph", "pool", number, "pg_num"), pg_num=pool.pg_num)
+
+
+def _check_device_classes(context: CheckContext) -> None:
+    """Warn if only some pools have a device class. The autoscaler skips pools whose CRUSH roots overlap."""
+    ceph = context.description.ceph
+    keys = [("ceph", "pool", number, key) for number in range(len(ceph.pool)) for key in ("name", "device_class")]
+    if not context.is_valid(*keys) or not (classed := [pool for pool in ceph.pool if pool.device_class]):
+        return
+    names = [
+        *ceph.pools,
+        *(pool.name for pool in ceph.pool),
+        *(name for fs in ceph.fs for name in fs.list_pool_names()),
+    ]
+    if set(names) <= {pool.name for pool in ceph.pool if pool.pg_autoscale_mode == "off"}:
+        return
+    if not context.target_lacks_feature(_MANAGER_POOL_SINCE):
+        names.append(CEPH_MANAGER_POOL)
+    if others := [name for name in dict.fromkeys(names) if name not in {pool.name for pool in classed}]:
+        path = ("ceph", "pool", ceph.pool.index(classed[0]), "device_class")
+        context.report("PVE945", path, "key", pool=classed[0].name, others=others)
 
 
 def _check_nodes_with_disks(context: CheckContext) -> None:

@@ -31,6 +31,7 @@ def check_storages(context: CheckContext) -> None:
         _check_storage_keys(context, here, storage)
         _check_version_supports_storage(context, here, storage)
         _check_content_types(context, here, storage)
+        _check_mount_point(context, here, storage)
         if context.is_valid(here, *((*here, name) for name in known.PLACE)):
             _check_storage_location_unique(context, here, storage, places)
 
@@ -104,6 +105,15 @@ def _check_content_types(context: CheckContext, here: Path, storage: Storage) ->
             context.report("PVE606", path, key=content, since=since)
         elif content == "none" and len(storage.content) > 1:
             context.report("PVE613", path, value=content)
+
+
+def _check_mount_point(context: CheckContext, here: Path, storage: Storage) -> None:
+    """Warn about a directory that looks like a mounted disk, if all nodes of a cluster would use it without one."""
+    is_on_disk = storage.type == "dir" and str(storage.path).startswith(("/mnt/", "/media/"))
+    is_unguarded = storage.is_mountpoint is None and not storage.nodes and not storage.disable
+    keys = [(*here, key) for key in ("path", "is_mountpoint", "nodes")]
+    if is_on_disk and is_unguarded and context.view.is_cluster and context.is_valid(*keys):
+        context.report("PVE946", (*here, "path"), id=storage.id, value=storage.path)
 
 
 def _check_storage_location_unique(

@@ -47,14 +47,14 @@ def _list_risks(path: Path, name: str, old: Script | None, new: Script) -> Itera
     key = str(path[-1])
     if name and now:
         # The other nodes change no pool that has data.
-        may_apply = new.values["creates"]
+        may_apply = new.node == now["maker"]
         risks = _list_pool_risks(path, name, was, now) if path[1] == "pool" else _list_fs_risks(name, now)
         yield from dict.fromkeys(risk if may_apply or risk == "left" else "harmless" for risk in risks)
     elif key in ("network", "cluster_network"):
         if now.get(key) and now[key] != was.get(key):
             if was:
                 yield "ceph_network"
-            elif new.values["creates"]:
+            elif new.node == now["maker"]:
                 yield "shared"
         elif was.get(key) and not now.get(key):
             yield "left"

@@ -54,6 +54,17 @@ get_network_address() {
         { print }'
 }
 
+# can_add_ceph_services: returns whether Ceph has a monitor. If not, it reports that this node, whose script runs before
+# that of the first monitor, needs another apply.
+can_add_ceph_services() {
+    if [ "$phase" = need ] || has_ceph_monitor || is_cluster_state_unknown; then return 0; fi
+    actual='' ceph_command=$(as_typed sh "$again" apply --only ceph)
+    leave_to_people {{ fault("ceph.no_monitor", node=v("$node")) }} "$thing" \
+        {{ m("ceph.no_monitor_todo", maker=v("$maker"), command=v("$ceph_command")) }} \
+        {{ m("ceph.no_monitor_do", maker=v("$maker")) }} false
+    return 1
+}
+
 # want_ceph_daemon mon|mgr: ensures that this node runs a Ceph monitor or manager. The first monitor also creates a
 # manager.
 want_ceph_daemon() {

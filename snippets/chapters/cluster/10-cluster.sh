@@ -11,9 +11,14 @@ stop_without_quorum() {
 
 # made_by NODE: names the node whose script applies this step. Sets $makes on that node, and on any node with --only.
 made_by() {
-    maker=$1 makes=''
+    set_maker "$1"
     described=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
     described=$described'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone ' # built into Proxmox VE
+}
+
+# set_maker NODE: like made_by, for the following objects of a step.
+set_maker() {
+    maker=$1 makes=''
     if [ "$node" = "$maker" ] || [ "$only" = "$step" ]; then makes=yes; fi
 }
 
@@ -21,7 +26,9 @@ made_by() {
 in_its_cluster() {
     # The "secret" command handles only the object that it names.
     if [ -n "${secret:-}" ] && [ "$secret" != "$1" ]; then return 1; fi
-    if [ "$node" = "$maker" ] || is_member; then return 0; fi
+    # The maker of Ceph may be a node that joins. Its check plans for the time after the join.
+    if [ "$node" = "$maker" ] && { [ "$call" != apply ] || ! is_word join "$step_names"; }; then return 0; fi
+    if is_member; then return 0; fi
     if [ "$call" != verify ] && [ -n "$1" ]; then point ok "$1" {{ m("thing.after_join") }}; fi
     return 1
 }

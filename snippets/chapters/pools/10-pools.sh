@@ -27,6 +27,10 @@ want_in_pool() {
     shift
     for pool_storage in "$@"; do
         thing={{ m("pool.storage", pool=v("$pool"), storage=v("$pool_storage")) }}
+        if [ "$call" = apply ] && is_word "$pool_storage" "${later_storages:-}" && is_new_storage "$pool_storage"; then
+            point ok "$thing" {{ m("thing.after", what=v("storage/$pool_storage")) }}
+            continue
+        fi
         # shellcheck disable=SC2086 # split into words on purpose
         make_so is_in_pool $pool_set --storage "$pool_storage"
     done

@@ -1,0 +1,32 @@
+"""Checks that Proxmox VE will accept the described HA rules together."""
+
+from __future__ import annotations
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.pve.collections import list_described_objects
+from pvegen.pve.ha_rules import Rule, find_conflicts, parse_node_priorities
+
+_CODES = {
+    "two_node_rules": "PVE685",
+    "one_resource": "PVE686",
+    "priorities": "PVE687",
+    "too_few_nodes": "PVE688",
+    "too_few_allowed_nodes": "PVE689",
+    "together_in_two_node_rules": "PVE690",
+    "together_and_apart": "PVE691",
+}
+
+
+def check_ha_rules(context: CheckContext) -> None:
+    """Report each conflict at the last of its rules, which is the one that Proxmox VE would refuse to create."""
+    rules, numbers = [], {}
+    for number, table in enumerate(list_described_objects(context.description, "ha.rule")):
+        kind = table.affinity if table.type == "resource-affinity" else "node" if table.nodes else None
+        if kind and not table.disable and context.is_valid(*(("ha", "rule", number, key) for key in table.KEYS)):
+            rules.append(Rule(table.rule, kind, frozenset(table.resources), parse_node_priorities(table.nodes or ())))
+            numbers[table.rule] = number
+    count = len(context.view.nodes)
+    for conflict in find_conflicts(rules, count) if count else ():
+        names = sorted((rule.name for rule in conflict.rules), key=numbers.__getitem__)
+        path = ("ha", "rule", numbers[names[-1]], "resources")
+        context.report(_CODES[conflict.reason], path, rules=names, guests=sorted(conflict.resources), count=count)

@@ -1,0 +1,84 @@
+"""Checks that notification matchers are valid and can match, and that backup jobs notify as described."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
+from pvegen.describe.document.toml import format_toml_value
+from pvegen.describe.model.spelling import spell_key
+from pvegen.pve.collections import list_described_objects
+
+# Severity and FieldMatcher in proxmox-notify.
+_SEVERITIES = ("info", "notice", "warning", "error", "unknown")
+_FIELD = re.compile(r"(exact|regex):([A-Za-z0-9_][A-Za-z0-9._-]*)=(.*)")
+
+
+def check_notifications(context: CheckContext) -> None:
+    """Check each matcher, and the `mailto` of each backup job."""
+    enabled = []
+    for number, matcher in enumerate(list_described_objects(context.description, "notifications.matcher")):
+        _check_severities(context, ("notifications", "matcher", number, "match-severity"), matcher)
+        _check_fields(context, ("notifications", "matcher", number, "match-field"), matcher)
+        if not matcher.disable and _may_match_backups(matcher):
+            enabled.append(matcher.name)
+    # send_notification in PVE::VZDump uses either mailto or the matchers.
+    for number, job in enumerate(context.description.backup):
+        path: Path = ("backup", number, "mailto")
+        if not job.mailto or not context.is_valid(path, ("backup", number, "notification_mode")):
+            continue
+        if job.notification_mode == "notification-system":
+            context.report("PVE943", path, "key", id=job.id)
+        elif job.notification_mode != "legacy-sendmail" and enabled:
+            context.report("PVE944", path, "key", id=job.id, matchers=enabled)
+
+
+def _split_values(text: str) -> list[str]:
+    return [value.strip() for value in text.split(",")]
+
+
+def _list_exact_values(matcher: Any) -> dict[str, list[list[str]]]:
+    """Return the values of each `exact:` condition, by field."""
+    values: dict[str, list[list[str]]] = {}
+    for condition in getattr(matcher, "match-field") or ():
+        if (found := _FIELD.fullmatch(condition)) and found[1] == "exact":
+            values.setdefault(found[2], []).append(_split_values(found[3]))
+    return values
+
+
+def _may_match_backups(matcher: Any) -> bool:
+    is_restricted = matcher.mode != "any" and not getattr(matcher, "invert-match")
+    return not is_restricted or all("vzdump" in types for types in _list_exact_values(matcher).get("type", ()))
+
+
+def _check_severities(context: CheckContext, path: Path, matcher: Any) -> None:
+    if not context.is_valid(path):
+        return
+    conditions = [_split_values(condition) for condition in getattr(matcher, "match-severity") or ()]
+    for number, severities in enumerate(conditions):
+        if unknown := [severity for severity in severities if severity not in _SEVERITIES]:
+            context.report("PVE692", (*path, number), value=unknown[0], known=_SEVERITIES)
+            return
+    _check_conditions_can_hold(context, path, matcher, "", conditions)
+
+
+def _check_fields(context: CheckContext, path: Path, matcher: Any) -> None:
+    if not context.is_valid(path):
+        return
+    for number, condition in enumerate(getattr(matcher, "match-field") or ()):
+        if not _FIELD.fullmatch(condition):
+            context.report("PVE693", (*path, number), value=condition)
+    for field, conditions in _list_exact_values(matcher).items():
+        _check_conditions_can_hold(context, path, matcher, f"exact:{field}=", conditions)
+
+
+def _check_conditions_can_hold(
+    context: CheckContext, path: Path, matcher: Any, prefix: str, conditions: list[list[str]]
+) -> None:
+    """Warn if all conditions must hold, and no value satisfies them all (check_matches in proxmox-notify)."""
+    must_all_hold = matcher.mode != "any" and context.is_valid((*path[:-1], "mode"))
+    if must_all_hold and conditions and not set(conditions[0]).intersection(*conditions):
+        joined = ",".join(dict.fromkeys(value for values in conditions for value in values))
+        context.report("PVE942", path, key=spell_key(str(path[-1])), right=format_toml_value(prefix + joined))

@@ -1,0 +1,88 @@
+"""Tests the errors for settings that Proxmox VE rejects, and the warnings for those that cannot do what was meant."""
+
+from __future__ import annotations
+
+import pytest
+
+from pvegen.describe.load import load_description_text
+
+HEAD = 'format = 1\n[cluster]\nname = "lab"\ntarget = "pve-9"\ndomain = "example.org"\n' + "".join(
+    f'[[node]]\nname = "{name}"\naddress = "10.0.0.{number}/24"\n'
+    for number, name in enumerate(("pve1", "pve2", "3rd"), 1)
+)
+GUESTS = "".join(f'[[ha.resource]]\nsid = "vm:{number}"\n' for number in range(101, 105))
+JOB = '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "02:00"\nkeep_last = 3\nmailto = "ops@example.org"\n'
+MATCHER = '[[notifications.matcher]]\nname = "failures"\n'
+CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve2"]\n'
+FAST = '[[ceph.pool]]\nname = "fast"\ndevice_class = "ssd"\n'
+MANAGER_POOL = '[[ceph.pool]]\nname = ".mgr"\ndevice_class = "hdd"\n'
+DIRECTORY = '[[storage]]\nid = "usb"\ntype = "dir"\npath = "/mnt/disk/dumps"\n'
+PLUGIN = '[[acme.plugin]]\nid = "zone"\napi = '
+
+
+def list_codes(tables: str) -> list[str]:
+    """Returns the codes of a description's diagnostics, except for the warning about too few Ceph disks."""
+    return [found.code for found in load_description_text("t.toml", HEAD + tables).mistakes if found.code != "PVE931"]
+
+
+def describe_rules(*rules: str) -> str:
+    """Returns the tables for rules such as "negative 101 102" and "pve1:2,pve2 101"."""
+    text = GUESTS
+    for number, (kind, *guests) in enumerate(map(str.split, rules)):
+        text += f'[[ha.rule]]\nrule = "rule{number}"\nresources = {[f"vm:{guest}" for guest in guests]}\n'
+        if kind in ("positive", "negative"):
+            text += f'type = "resource-affinity"\naffinity = "{kind}"\n'
+        else:
+            text += f'type = "node-affinity"\nnodes = {kind.split(",")}\n'
+    return text
+
+
+@pytest.mark.parametrize(
+    ("rules", "code"),
+    [
+        (["pve1 101 102", "pve2 102"], "PVE685"),
+        (["positive 101"], "PVE686"),
+        (["pve1:2,pve2 101", "negative 101 102"], "PVE687"),
+        (["negative 101 102 103 104"], "PVE688"),
+        (["pve1 101 102", "negative 101 102"], "PVE689"),
+        (["pve1 101", "pve2 103", "positive 101 102", "positive 102 103"], "PVE690"),
+        (["positive 101 102", "positive 102 103", "negative 101 103"], "PVE691"),
+    ],
+)
+def test_conflicting_ha_rules_are_an_error_unless_one_is_disabled(rules: list[str], code: str) -> None:
+    assert list_codes(describe_rules(*rules)) == [code]
+    assert list_codes(describe_rules(*rules) + "disable = true\n") == []
+
+
+@pytest.mark.parametrize(
+    ("tables", "codes"),
+    [
+        (describe_rules("pve1:2,pve2:2 101 102", "negative 101 102", "positive 102 103"), []),
+        (MATCHER + 'match_severity = ["warning", "error"]', ["PVE942"]),
+        (MATCHER + 'match_severity = ["warning", "error"]\nmode = "any"', []),
+        (MATCHER + 'match_severity = ["warning, error", "error"]', []),
+        (MATCHER + 'match_severity = ["warn", "error"]', ["PVE692"]),
+        (MATCHER + 'match_field = ["exact:type=vzdump", "exact:type=fencing"]', ["PVE942"]),
+        (MATCHER + 'match_field = ["exact:type=vzdump", "exact:hostname=pve1", "regex:type=v.*"]', []),
+        (MATCHER + 'match_field = ["type=vzdump"]', ["PVE693"]),
+        (JOB, []),
+        (JOB + MATCHER, ["PVE944"]),
+        (JOB + MATCHER + "disable = true", []),
+        (JOB + MATCHER + 'match_field = ["exact:type=fencing"]', []),
+        (JOB + 'notification_mode = "legacy-sendmail"\n' + MATCHER, []),
+        (JOB + 'notification_mode = "notification-system"\n', ["PVE943"]),
+        (CEPH + FAST, ["PVE945"]),
+        (CEPH + FAST + MANAGER_POOL, []),
+        (CEPH + 'pools = ["guests"]\n' + FAST + MANAGER_POOL, ["PVE945"]),
+        (CEPH + FAST + 'pg_autoscale_mode = "off"', []),
+        (CEPH + 'metadata_servers = ["pve1", "3rd"]', ["PVE694"]),
+        (DIRECTORY, ["PVE946"]),
+        (DIRECTORY + 'is_mountpoint = "/mnt/disk"', []),
+        (DIRECTORY + 'nodes = ["pve1"]', []),
+        (PLUGIN + '"cf"', []),
+        (PLUGIN + '"Cloudflare"', ["PVE898"]),
+        (PLUGIN + '"dns_other"', ["PVE695"]),
+    ],
+)
+def test_a_setting_that_cannot_work_is_reported(tables: str, codes: list[str]) -> None:
+    assert list_codes(tables) == codes
