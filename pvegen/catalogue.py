@@ -26,7 +26,7 @@ from pvegen.errors import UserError
 
 _MESSAGES = os.path.join(os.path.dirname(__file__), "messages")
 _MAX_VALUE_LENGTH = 120
-FORMER = ("PVE007", "PVE008", "PVE668", "PVE843")
+FORMER = ("PVE007", "PVE008", "PVE155", "PVE668", "PVE843")
 """Retired codes. They are no longer reported, but `pvegen explain` still explains them."""
 
 

@@ -142,7 +142,7 @@ def describe_pool(settings: str, disks: Mapping[str, Sequence[str]] = ONE_EACH) 
 @pytest.mark.parametrize(
     ("text", "codes"),
     [
-        (describe_pool('size = 3\nmin_size = 2\n' + RBD.format(pool="guests")), []),
+        (describe_pool("size = 3\nmin_size = 2\n" + RBD.format(pool="guests")), []),
         (describe_pool("min_size = 1"), ["PVE933"]),
         (describe_pool("size = 2", {"pve1": ["A"], "pve2": ["B"]}), ["PVE934"]),
         (describe_pool("min_size = 3"), ["PVE935"]),

@@ -95,7 +95,7 @@ def test_encoding_and_line_endings_do_not_affect_the_report(tmp_path: Path, save
     assert "cluster.toml:8:20: error PVE127" in render_report(wrong.encode())
 
 
-@pytest.mark.parametrize("code", ["PVE007", "PVE008", "PVE668", "PVE843"])
+@pytest.mark.parametrize("code", ["PVE007", "PVE008", "PVE155", "PVE668", "PVE843"])
 def test_retired_code_is_still_explained(code: str) -> None:
     """Reports from earlier versions contain it."""
     assert "Earlier versions" in catalogue.load_catalogue().get_diagnostic_texts(code).explain

@@ -7,14 +7,15 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from pvegen.describe.diagnostics.examples import suggest_example_value, suggest_table_lines
+from pvegen.describe.diagnostics.typos import find_variant
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import parse_toml
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.kinds import Kind, is_valid_for_value_type
-from pvegen.describe.model.lookup import format_table_name, render_required_keys
+from pvegen.describe.model.lookup import format_table_name, list_tables, render_required_keys
 from pvegen.describe.model.spelling import spell_key
-from pvegen.diagnostic import VerbatimText
+from pvegen.diagnostic import GlossaryTerm, VerbatimText
 from pvegen.targets import Targets, suggestions
 
 # The maximum number of tables in one suggestion.
@@ -82,10 +83,29 @@ _CHOICES = {
 }  # fmt: skip
 
 
+# Why a table of objects cannot be exclusive. The texts are in the catalogue's [words].
+_NOT_EXCLUSIVE = {
+    **dict.fromkeys(("ceph", "ceph.pool", "ceph.fs", "node.zfs", "node.lvmthin", "node.directory"), "exclusive_data"),
+    "acme.account": "exclusive_account",
+}
+
+
+def diagnose_invalid_choice(path: Path, value: str, words: Sequence[str]) -> tuple[str, dict[str, Any]]:
+    """Return the error code and message values for a value that is not among a key's choices."""
+    if right := suggest_choice(value, words):
+        return "PVE151", {"right": right}
+    if path[:2] == ("exclusive", "tables"):
+        if inner := [word for word in words if word.startswith(f"{value}.")]:
+            return "PVE112", {"words": inner}
+        if table := find_variant(value, (header.strip("[]") for header, _, _ in list_tables() if header)):
+            return "PVE158", {"reason": GlossaryTerm(_NOT_EXCLUSIVE.get(table, "exclusive_settings")), "words": words}
+    return "PVE112", {"words": words}
+
+
 def suggest_choice(value: str, words: Sequence[str]) -> str | None:
-    """Return the allowed value that the user probably meant by a synonym or different capitalization, or None."""
+    """Return the allowed value that the user probably meant by a synonym, a plural or other capitals, or None."""
     meant = _CHOICES.get(value.lower(), value.lower())
-    return meant if meant in words else None
+    return meant if meant in words else find_variant(value, words) if value[:1].isalpha() else None
 
 
 def suggest_host_name(value: str, data: dict[str, Any]) -> str:

@@ -7,6 +7,7 @@ from typing import Any
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import format_toml_value
 from pvegen.describe.model.characters import Fault
+from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.describe.model.kinds_cluster import MAIL
 from pvegen.describe.model.lookup import SEVERAL, format_table_name
@@ -33,12 +34,15 @@ _MAIL = ("email", "mail", "mailto", "to", "recipient", "recipients", "notify", "
 _ENABLE_KEYS = ("enable", "enabled", "active", "on")
 
 
-def diagnose_unsupported_key(path: Path, name: str, value: Any, data: dict[str, Any]) -> Fault | None:
+def diagnose_unsupported_key(
+    kind: type[Table], path: Path, name: str, value: Any, data: dict[str, Any]
+) -> Fault | None:
     """Return the error for a commonly expected but unsupported key, or None. `data` is the entire description."""
     table, lower_name = format_table_name(path).lstrip(AGAIN), name.lower()
     if table == "watch" and lower_name in _MAIL:
         return Fault("PVE153", {"lines": _build_root_email_sample(value, data)})
-    if lower_name in _ENABLE_KEYS and isinstance(value, bool) and len(path) == 1 and table not in SEVERAL:
+    has_no_switch = len(path) == 1 and table not in SEVERAL and "enable" not in kind.KEYS
+    if lower_name in _ENABLE_KEYS and isinstance(value, bool) and has_no_switch:
         return Fault("PVE152", {"advice": GlossaryTerm("in_force" if value else "not_in_force")})
     advice = next((text for names, text in _ADVICE.get(table, ()) if lower_name in names.split()), None)
     if advice is None or (advice == "no_hosts" and not data.get("node")):

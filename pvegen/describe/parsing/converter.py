@@ -409,10 +409,8 @@ class _Converter:
 
     def _report_invalid_choice(self, path: Path, value: str, words: Sequence[str]) -> None:
         """Report a value that is not among a key's choices, with a suggestion if it is a known synonym."""
-        if right := suggestions.suggest_choice(value, words):
-            self._reject_value("PVE151", path, value=value, right=right)
-        else:
-            self._reject_value("PVE112", path, value=value, words=words)
+        code, facts = suggestions.diagnose_invalid_choice(path, value, words)
+        self._reject_value(code, path, value=value, **facts)
 
     def _report_wrong_type(self, wanted: GlossaryTerm, path: Path, value: Any) -> None:
         """Report a value of the wrong type, with the corrected line if it can be inferred."""
