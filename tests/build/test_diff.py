@@ -117,7 +117,7 @@ def check_changed_keys_are_reported(
             comparison = compare_views(rich, view)
             report = format_comparison(comparison, rich)
             key = [one for one in comparison.changes if one.key.split(".")[-1] == leaf.path[-1]]
-            identifiers = ("name", "parent", "id", "network", "to", "domain", "user", "sid", "rule", "group")
+            identifiers = ("name", "parent", "id", "network", "to", "domain", "user", "sid", "rule", "group", "dev")
             identifiers += ("path",) * (table == "File")
             is_sdn_id = leaf.path[0] == "sdn" and leaf.path[-1] == leaf.path[1]
             if (leaf.path[-1] in identifiers or is_sdn_id) and table not in ("Cluster",):
