@@ -84,3 +84,10 @@ def test_diff_shows_the_risk_of_a_changed_rule(old: str, new: str, risks: set[st
     comparison = compare_views(load_view(FIREWALL + old), load_view(FIREWALL + new))
     found = {effect.risk for change in comparison.changes for effect in change.effects}
     assert found - {"harmless"} == risks, format_comparison(comparison, load_view(FIREWALL + old))
+
+
+def test_a_single_host_needs_no_prefix_length(tmp_path: Path) -> None:
+    tables = '[firewall]\nmanagement = ["10.0.5.7"]\nallow = ["9100/tcp from 10.0.5.20"]\n'
+    view = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
+    values = plan_firewall_step(view)
+    assert (values["members"][0], values["lines"]) == ("10.0.5.7", ["IN ACCEPT -source 10.0.5.20 -p tcp -dport 9100"])

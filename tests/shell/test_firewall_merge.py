@@ -107,3 +107,10 @@ def test_exclusive_removes_only_on_request_and_keeps_what_is_excepted_or_used() 
         "[ALIASES]", "inner 10.1.0.1", "[IPSET management]", "10.0.5.0/24", "[IPSET kept]", "dc/inner",
         "[RULES]", "IN DROP -source +dc/kept", "[group guests]",
     ]  # fmt: skip
+
+
+def test_the_files_of_released_scripts_are_only_added_to() -> None:
+    released = "[IPSET management];10.0.5.0/24;[group pvegen];IN ACCEPT -p udp -dport 161;IN ACCEPT -p tcp -dport 9100"
+    wanted = f"{OWN};IN ACCEPT -p udp -dport 161;OUT ACCEPT -dest +dc/pvegen;@complete;[IPSET pvegen];10.0.0.1"
+    found = merge(f"{wanted};[IPSET management];10.0.5.0/24", f"[OPTIONS];enable: 1;[RULES];GROUP pvegen;{released}")
+    assert "risky" not in found and all(line.startswith("cluster +") for line in found["change"])
