@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import pytest
 from helpers.diff_support import compare_views
 from helpers.removal_descriptions import load_view
 
+from pvegen.describe.model.accounts import LOGIN_KEY_EXAMPLE
 from pvegen.report.dropped import format_dropped_objects_as_text
 from pvegen.review.dropped_host import list_dropped_host_entries
 
@@ -29,3 +31,25 @@ def test_deleting_an_entry_requires_a_run_on_its_nodes() -> None:
         compared = compare_views(load_view(FAN + OWN_FAN), load_view(new))
         (change,) = compared.changes
         assert (change.kind, change.key, change.risk, compared.run) == ("removed", key, "unit_state", nodes)
+
+
+@pytest.mark.parametrize(
+    ("tables", "name", "fate"),
+    [
+        ('[[account]]\nname = "anna"\n', "account[anna]", "undone"),
+        (f"[ssh]\nroot_keys = {LOGIN_KEY_EXAMPLE}\n", "ssh.root_keys[anna@laptop]", "undone"),
+        ('[kernel]\nparameters = ["iommu=pt"]\n', "kernel.parameters[iommu=pt]", "undone"),
+        ('[node.kernel]\nmodules = ["vfio"]\n', "kernel.modules[vfio]", "undone"),
+        ('[sysctl]\n"vm.swappiness" = 10\n', "sysctl[vm.swappiness]", "undone"),
+        ('[packages]\ninstall = ["sudo"]\n', "packages.install[sudo]", "installed"),
+    ],
+)
+def test_the_notice_and_the_scripts_to_run_agree_on_a_deleted_table(tables: str, name: str, fate: str) -> None:
+    assert [one[:2] for one in list_dropped(tables, "")] == [(name, fate)]
+    compared = compare_views(load_view(tables), load_view(""))
+    if fate == "undone":
+        assert compared.run and "left" not in {change.risk for change in compared.changes}
+
+
+def test_a_package_that_is_now_removed_does_not_stay() -> None:
+    assert list_dropped('[packages]\ninstall = ["sudo"]\n', '[packages]\nremove = ["sudo"]\n') == []
