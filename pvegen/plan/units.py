@@ -21,7 +21,7 @@ def list_node_services(view: View, node: NodeView) -> list[Service]:
 
 def plan_units(view: View, _: Target, node: NodeView) -> list[Step]:
     """Return the step that sets the state of the node's described units, if it has any."""
-    paths = {entry.path for entry in select_node_entries(getattr(view.description, "file", ()), node.name, "path")}
+    paths = {entry.path for entry in select_node_entries(view.description.file, node.name, "path")}
     # Units are stopped first, so that one can take over the port of another.
     services = sorted(list_node_services(view, node), key=lambda service: service.state == "running")
     entries = [{"name": one.name, "state": one.state, "file": _find_unit_file(one, paths)} for one in services]
