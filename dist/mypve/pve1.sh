@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='328df5f4c9097ed34ae485b3a50a6d9cac8a2caaa0ff4200a0a9e819f2ea2c49'
+digest='813218892cb54a1c6a60375031cc695584c99ba647e1dd379d42f38262a2822f'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1325,7 +1325,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet a11f6beb344b3bdbdcd422b861495cb4a0b4a33f8afa269152fdf395b490d81f
+# RUNTIME 0.5.0 etcnet a5143bc3214989f4ac4e282c1c2ebe19a85ab4e652adf600d1a8e2a5206caf5c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4472,7 +4472,8 @@ report_edited_path() {
 print_restore_diff() {
     if [ -L "$1" ] || [ ! -f "$state_dir/written$1" ]; then return 0; fi
     if is_private_file "$1" || is_private_file "$state_dir/first$1"; then return 0; fi
-    diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | hide_secrets diff "$1"
+    diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | shorten_diff |
+        hide_secrets diff "$1"
 }
 
 # describe_restore_path PATH SERVICE: describes the return to the original file, for a plan.
@@ -4660,6 +4661,13 @@ undo_directory() {
 # merged, and no diff is shown.
 report_edited_file() {
     failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
+}
+
+# shorten_diff <DIFF: prints at most 500 lines of 1000 bytes, which limits the size of logs, receipts and plans.
+shorten_diff() {
+    awk -v more='further lines:' '
+        NR <= 500 { print (length($0) > 1000 ? substr($0, 1, 1000) "..." : $0) }
+        END { if (NR > 500) print "\\", more, NR - 500 }'
 }
 
 # reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='214b8d0b973b6869cd635724a9dd8a42fa175069302bec4c9cd046adc3f38ded'
+digest='1eff9ce6c4d3e2bb337a05ae230e329eb09fa3fa483daa2de455f495a91a9ee9'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1588,7 +1588,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 d5d4731d023ed88bdc5391ec675c2c4f634f900f4d1383cc9ae17446e3a6b3b8
+# RUNTIME 0.5.0 ifupdown2 9bb249f0d52f7631f70f38a07d5698a094d9bc05272aad9424bfd00784b3817e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4738,7 +4738,8 @@ report_edited_path() {
 print_restore_diff() {
     if [ -L "$1" ] || [ ! -f "$state_dir/written$1" ]; then return 0; fi
     if is_private_file "$1" || is_private_file "$state_dir/first$1"; then return 0; fi
-    diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | hide_secrets diff "$1"
+    diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | shorten_diff |
+        hide_secrets diff "$1"
 }
 
 # describe_restore_path PATH SERVICE: describes the return to the original file, for a plan.
@@ -4926,6 +4927,13 @@ undo_directory() {
 # merged, and no diff is shown.
 report_edited_file() {
     failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
+}
+
+# shorten_diff <DIFF: prints at most 500 lines of 1000 bytes, which limits the size of logs, receipts and plans.
+shorten_diff() {
+    awk -v more='further lines:' '
+        NR <= 500 { print (length($0) > 1000 ? substr($0, 1, 1000) "..." : $0) }
+        END { if (NR > 500) print "\\", more, NR - 500 }'
 }
 
 # reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name

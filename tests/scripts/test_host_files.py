@@ -161,3 +161,18 @@ def test_sshd_and_sudo_test_their_files_before_any_is_installed(box: Sandbox) ->
     assert "maxauthtries 4\n" in box.run("sshd -T && visudo -c").check().stdout
     assert box.run("ls -d /run/pvegen-trial.*").stdout == ""
     run(box, "rollback").expect(0)
+
+
+@pytest.mark.weekly
+def test_alt_has_its_own_sshd_directory_and_needs_an_include() -> None:
+    path = "/etc/openssh/sshd_config.d/10-site.conf"
+    with Sandbox("alt-p11", "pve1") as box:
+        install(box, format_file(path, content="MaxAuthTries 4\n"), target="alt-p11")
+        config = box.run("grep -v -i ^include /etc/openssh/sshd_config").check().stdout
+        box.put("/etc/openssh/sshd_config", config)
+        assert list_faults(run(box, "apply").expect(78)) == ["files.not_read"]
+        box.put("/etc/openssh/sshd_config", f"  Include sshd_config.d/*.conf\n{config}")
+        run(box, "apply").expect(0)
+        assert ["systemctl", "reload-or-try-restart", "sshd"] in box.calls("systemctl")
+        run(box, "rollback").expect(0)
+        assert not box.exists(path)

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='328df5f4c9097ed34ae485b3a50a6d9cac8a2caaa0ff4200a0a9e819f2ea2c49'
+digest='813218892cb54a1c6a60375031cc695584c99ba647e1dd379d42f38262a2822f'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0d508b544d955358c67c04ec8a6cd73aee39f909e447275b44ce07ddd4f6aab1'
+digest='383a20999a5c112451fc366b349d05501b3290379c0e3a7a460da4c9fe953f1b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

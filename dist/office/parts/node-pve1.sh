@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='21bb8ff6651793bc172deb754bae6fe87b1f8fec1d2696abf290cba469d8c959'
+digest='2980c6d82a55cafb206ba78a8d1a5f7a2a09dc8fa7aef5d1dcc3868dfdddc49d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='214b8d0b973b6869cd635724a9dd8a42fa175069302bec4c9cd046adc3f38ded'
+digest='1eff9ce6c4d3e2bb337a05ae230e329eb09fa3fa483daa2de455f495a91a9ee9'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7c4201eeeae7b044b8e5c73ec9b1fc3b2e48eb0cc382ba3c687aa26718c41357'
+digest='f000bce5dd722051ffe5eb359acb52ed807a953739c68fce1c361e2e04bf3c75'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -28,13 +28,6 @@ print_content_diff() {
     fi
 }
 
-# shorten_diff <DIFF: prints at most 500 lines of 1000 bytes, which limits the size of logs, receipts and plans.
-shorten_diff() {
-    awk -v more={{ m("files.more_lines") }} '
-        NR <= 500 { print (length($0) > 1000 ? substr($0, 1, 1000) "..." : $0) }
-        END { if (NR > 500) print "\\", more, NR - 500 }'
-}
-
 # print_attribute_diff PATH MODE OWNER: prints how the mode and the owner of an existing path differ.
 print_attribute_diff() {
     if [ ! -e "$1" ]; then return 0; fi
@@ -45,7 +38,7 @@ print_attribute_diff() {
 # describe_write_host_file PATH FUNCTION SHA-256 MODE OWNER: describes a new content, for a plan.
 describe_write_host_file() {
     printf 'file %s\n' "$1"
-    if ! is_there "$1" && will_install_any; then
+    if [ "$step" = files ] && ! is_there "$1" && will_install_any; then
         printf 'mark unknown\n' # a package may bring the file
     elif ! is_unknown_in_plan "$1"; then
         host_sum=$(sum_of "$1")

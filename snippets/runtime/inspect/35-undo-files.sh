@@ -36,6 +36,13 @@ report_edited_file() {
     failed {{ fault("rollback.left", path=v("$1")) }} help {{ m("rollback.first", copy=v("$state_dir/first$1")) }}
 }
 
+# shorten_diff <DIFF: prints at most 500 lines of 1000 bytes, which limits the size of logs, receipts and plans.
+shorten_diff() {
+    awk -v more={{ m("files.more_lines") }} '
+        NR <= 500 { print (length($0) > 1000 ? substr($0, 1, 1000) "..." : $0) }
+        END { if (NR > 500) print "\\", more, NR - 500 }'
+}
+
 # reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name
 # "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted.
 reload_after_files() {
