@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='383a20999a5c112451fc366b349d05501b3290379c0e3a7a460da4c9fe953f1b'
+digest='a88ba1403228beca46f9c5370edc267d709c2027418512a6dc7615bd965d87c1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1653,7 +1653,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet a5143bc3214989f4ac4e282c1c2ebe19a85ab4e652adf600d1a8e2a5206caf5c
+# RUNTIME 0.5.0 etcnet 2306bc9d5f76f3be711976db3c6c21cb60a59723fbffc97e38f5c391e4cab40c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5216,7 +5216,7 @@ report_staying_package() {
     if read_package "$1"; then
         note "also: ""package $1 stays installed. To remove it, add it to [packages] remove, or run: apt-get remove $1"
     else
-        note "also: ""package $1 is not installed again. To install it, add it to [packages] install, or run: apt-get install $1"
+        note "also: ""package $1 stays uninstalled. To install it, add it to [packages] install, or run: apt-get install $1"
     fi
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2980c6d82a55cafb206ba78a8d1a5f7a2a09dc8fa7aef5d1dcc3868dfdddc49d'
+digest='0d56a961fb5bca01effaf989516ace4adb865f81b22f2f694f435fa13a2f8972'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1261,7 +1261,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 9bb249f0d52f7631f70f38a07d5698a094d9bc05272aad9424bfd00784b3817e
+# RUNTIME 0.5.0 ifupdown2 5ea12ab485be226b82c3501897024ba91db63c8d5d91b2c3c0e2bf6f37b3bd72
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4827,7 +4827,7 @@ report_staying_package() {
     if read_package "$1"; then
         note "also: ""package $1 stays installed. To remove it, add it to [packages] remove, or run: apt-get remove $1"
     else
-        note "also: ""package $1 is not installed again. To install it, add it to [packages] install, or run: apt-get install $1"
+        note "also: ""package $1 stays uninstalled. To install it, add it to [packages] install, or run: apt-get install $1"
     fi
 }
 

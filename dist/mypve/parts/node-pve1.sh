@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='813218892cb54a1c6a60375031cc695584c99ba647e1dd379d42f38262a2822f'
+digest='2d38ad87135f2bcd858aed3c901c22be20c27ef4d20decf7aaa46d7ac8f0ca5f'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='383a20999a5c112451fc366b349d05501b3290379c0e3a7a460da4c9fe953f1b'
+digest='a88ba1403228beca46f9c5370edc267d709c2027418512a6dc7615bd965d87c1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

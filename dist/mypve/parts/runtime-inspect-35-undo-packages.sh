@@ -15,7 +15,7 @@ report_staying_package() {
     if read_package "$1"; then
         note "also: ""package $1 stays installed. To remove it, add it to [packages] remove, or run: apt-get remove $1"
     else
-        note "also: ""package $1 is not installed again. To install it, add it to [packages] install, or run: apt-get install $1"
+        note "also: ""package $1 stays uninstalled. To install it, add it to [packages] install, or run: apt-get install $1"
     fi
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2980c6d82a55cafb206ba78a8d1a5f7a2a09dc8fa7aef5d1dcc3868dfdddc49d'
+digest='0d56a961fb5bca01effaf989516ace4adb865f81b22f2f694f435fa13a2f8972'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1eff9ce6c4d3e2bb337a05ae230e329eb09fa3fa483daa2de455f495a91a9ee9'
+digest='6e8ec626c8314ae5ef224ee4edac86f52748eab8796f45cd6a659aee529807bd'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

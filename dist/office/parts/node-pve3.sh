@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f000bce5dd722051ffe5eb359acb52ed807a953739c68fce1c361e2e04bf3c75'
+digest='2f3d7693cb69b26864f492a7f7935d23053f39e689a0ecdd601bde805a5a4208'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

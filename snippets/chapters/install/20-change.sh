@@ -3,11 +3,12 @@
 # change_packages "INSTALL..." "REMOVE...": runs APT with the lists of the simulation. It asks no questions, and keeps
 # existing configuration files.
 change_packages() {
-    for recorded_package in $1 $2; do record_entry "$recorded_package"; done
+    changing_packages=$1$2
     # shellcheck disable=SC2046 # one argument for each package
     set -- -c "$apt_dir/apt.conf" -qq -y install $(print_apt_arguments "$1" "$2")
     run apt-get apt-get --download-only "$@" ||
         stop {{ m("packages.download_failed") }} {{ m("packages.download_failed_do") }} "$run_output"
+    for recorded_package in $changing_packages; do record_entry "$recorded_package"; done
     # In its own session, dpkg is not interrupted by Ctrl+C or a lost login. Our TMPDIR is writable only by root.
     run apt-get setsid env -u TMPDIR DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none \
         NEEDRESTART_MODE=l apt-get "$@" || stop {{ m("packages.apt_failed") }} {{ m("packages.apt_failed_do") }} "$run_output"
