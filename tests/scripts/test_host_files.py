@@ -176,3 +176,15 @@ def test_alt_has_its_own_sshd_directory_and_needs_an_include() -> None:
         assert ["systemctl", "reload-or-try-restart", "sshd"] in box.calls("systemctl")
         run(box, "rollback").expect(0)
         assert not box.exists(path)
+
+
+@pytest.mark.weekly
+def test_an_account_of_the_same_run_may_own_a_file_in_its_home(box: Sandbox) -> None:
+    account = '[[account]]\nname = "anna"\nneeds_password = false\n'
+    install(box, account, format_file("/home/anna/.vimrc", content="set number", owner="anna", group="anna"))
+    assert list_faults(run(box, "check").expect(78)) == ["files.no_owner"]
+    support.run(box, "plan", "/root/plan", "--from", "accounts").expect(2)
+    support.apply(box, "--plan", "/root/plan", "--from", "accounts").expect(0)
+    assert read_attributes(box, "/home/anna/.vimrc") == ["644 anna:anna"]
+    support.run(box, "rollback").expect(0)
+    assert not box.exists("/home/anna/.vimrc")
