@@ -48,8 +48,8 @@ def import_firewall(all_facts: Sequence[Facts], data: Data, targets: Targets) ->
     if not table["management"]:
         # Proxmox VE itself allows the node's subnet (local_network in PVE::Firewall).
         own = view.nodes[0].host_address
-        subnets = [one.value.network for one in all_facts[0].addresses if one.value.ip == own] or [own]
-        table["management"] = [str(one) for one in subnets[:1] if one]
+        subnets = [one.value.network for one in all_facts[0].addresses if one.value.ip == own]
+        table["management"] = [str(subnets[0] if subnets else own)]
     data["firewall"] = table | _import_options(cluster, Firewall) | _import_objects(cluster)
     if data["firewall"].pop("enable", False) is not True:
         data["firewall"]["enable"] = False

@@ -40,15 +40,15 @@ FIREWALL = """
 management = ["10.0.0.1"]
 policy_out = "DROP"
 log_ratelimit = "enable=1,rate=5/second"
-alias = [{ name = "Desk", cidr = "10.0.0.1", comment = "Büro" }, { name = "spare", cidr = "192.0.2.1" }]
-ipset = [{ name = "Probes", cidr = ["desk", "10.7.0.0/24", "!10.7.0.9", "fd00::/64"] }]
+alias = [{ name = "Admin", cidr = "10.0.0.1", comment = "Büro" }, { name = "spare", cidr = "192.0.2.1" }]
+ipset = [{ name = "Probes", cidr = ["admin", "10.7.0.0/24", "!10.7.0.9", "fd00::/64"] }]
 group = [{ name = "Metrics", rule = [{ type = "in", action = "ACCEPT", source = "+probes", proto = "tcp", dport = 9100 }] }]
 rule = [
     { type = "group", action = "Metrics" },
     { type = "in", action = "ACCEPT", macro = "SSH", source = "+management" },
     { type = "in", action = "ACCEPT", proto = "icmp", icmp_type = "echo-request" },
     { type = "in", action = "DROP" },
-    { type = "out", action = "ACCEPT", dest = "desk" },
+    { type = "out", action = "ACCEPT", dest = "admin" },
 ]
 """
 SECOND_NODE = (
@@ -88,7 +88,9 @@ def describe(rejected_port: int = 9100) -> str:
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     with Lab(describe()) as nodes:
-        workstation = SSHWorkstation(nodes, tmp_path_factory.mktemp("desk"), lambda number: f"10.0.0.{10 + number}")
+        workstation = SSHWorkstation(
+            nodes, tmp_path_factory.mktemp("workstation"), lambda number: f"10.0.0.{10 + number}"
+        )
         for node in nodes.node.values():
             node.run(f"systemd-run {LISTEN}").check()
         yield Site(nodes, workstation)
@@ -98,11 +100,11 @@ def test_run_apply_enables_the_firewall_and_a_node_joins_despite_a_final_drop(si
     targets = [(f"10.0.0.{number}", port) for number in (11, 12) for port in (9100, 9200)]
     assert [site.can_connect(*target) for target in targets] == [True] * 4
     done = site.workstation.pvegen("run", "apply")
-    print(done.stdout)
-    assert done.returncode == 0 and done.stdout.count("has confirmed the firewall change") == 2, done.stderr
+    assert done.returncode == 0 and done.stdout.count("has confirmed the firewall change") == 2, done.stdout
     assert [site.can_connect(*target) for target in targets] == [True, False, False, False]
     for node in site.nodes.node.values():
-        assert node.run("pve-firewall status 2>&1", timeout=120).stdout == "Status: enabled/running\n"
+        # It would report each line that it skips.
+        assert ".fw" not in node.run("pve-firewall status 2>&1", timeout=120).stdout
     assert "# Büro" in site.nodes["pve1"].read(CLUSTER_FW)
 
 
@@ -121,8 +123,7 @@ def test_a_rule_that_locks_the_workstation_out_of_another_node_is_reverted(site:
     before = site.nodes["pve1"].run(ALL_FILES).stdout
     site.describe(describe(rejected_port=22))
     done = site.workstation.pvegen("run", "apply", "--only", "firewall")
-    print(done.stdout)
-    assert done.returncode == 1 and "The new login to pve2 failed" in done.stdout, done.stderr
+    assert done.returncode == 1 and "The new login to pve2 failed" in done.stdout, done.stdout
     assert site.nodes["pve1"].run(ALL_FILES).stdout == before
     wait_until(lambda: site.can_connect("10.0.0.12", 22), "pve2 accepts SSH again", every=1)
     assert not site.can_connect("10.0.0.11", 9200)

@@ -47,7 +47,7 @@ def _check_management(context: CheckContext) -> None:
                 context.report("PVE701", path, "key")
         return
     for number, network in enumerate(firewall.management):
-        path: Path = ("firewall", "management", number)
+        path = ("firewall", "management", number)
         if network.prefixlen == 0 and context.is_valid(path):
             context.report("PVE953", path, value=network)
     if firewall.enable is False:

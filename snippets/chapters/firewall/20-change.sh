@@ -83,7 +83,7 @@ start_firewall_guards() {
     touch "$firewall_trial/pending" || return 1
     start_guard="systemctl stop pvegen-firewall 2>/dev/null
         cp $firewall_trial/guard.sh /etc/pvegen-firewall.sh &&
-        cp $firewall_trial/guard.service /etc/systemd/system/pvegen-firewall.service &&
+        install -m 644 $firewall_trial/guard.service /etc/systemd/system/pvegen-firewall.service &&
         ln -sf ../pvegen-firewall.service /etc/systemd/system/multi-user.target.wants/ &&
         systemctl daemon-reload && systemctl start pvegen-firewall"
     run_output={{ m("firewall.no_guard", node=v("$node")) }}
@@ -121,7 +121,7 @@ is_loading_over() {
 
 # has_loaded_rules: returns whether this node filters as its files say.
 has_loaded_rules() {
-    pve-firewall status 2>/dev/null | grep -q -e '/running$'
+    pve-firewall compile 2>/dev/null | awk "$awk_has_loaded_rules"
 }
 
 # has_merged_firewall_files: returns whether each changed file has its new text.

@@ -1,5 +1,13 @@
 # --- The guard of a firewall trial. It runs on each member, independently of this script, and also after a reboot
 
+# This program reads "pve-firewall compile", and succeeds if the kernel has all chains and IP sets (get_ruleset_status in
+# PVE::Firewall). It ignores ebtables, which filters only guests, and whose chains stay pending if the kernel lacks it.
+awk_has_loaded_rules='
+    / cmdlist:$/ { is_for_guests = $1 == "ebtables" }
+    !is_for_guests && /^(create|update|delete) / { exit }
+    /^(no|detected) changes$/ { is_loaded = 1 }
+    END { exit !is_loaded }'
+
 # print_firewall_guard_unit: prints the guard's systemd unit.
 print_firewall_guard_unit() {
     printf '%s\n' '[Unit]' 'Description=pvegen firewall change on trial' 'After=pve-cluster.service' \
@@ -8,6 +16,7 @@ print_firewall_guard_unit() {
 
 # print_firewall_guard: prints the program that reverts an unconfirmed change.
 print_firewall_guard() {
+    printf "has_loaded_rules='%s'\n" "$awk_has_loaded_rules"
     cat <<'END'
 # Reverts a firewall change that is not confirmed in time, or that costs this node its quorum. The trial's files:
 #   old.cluster, old.node.NAME  the previous cluster.fw and host.fw
@@ -45,7 +54,8 @@ while sleep 1; do
             # the files every 5.
             if grep -q -s -i -e '^nftables: *1' "/etc/pve/nodes/$node/host.fw"; then
                 sleep 20
-            elif ! pve-firewall status 2>/dev/null | grep -q -e '/running$'; then
+            elif ! pve-firewall compile 2>/dev/null | awk "$has_loaded_rules"; then
+                sleep 2
                 continue
             fi
             touch "$trial/loaded.$node"
