@@ -33,7 +33,15 @@ COMMANDS = {
     "trace": ("trace", "Show where a line or step of a script comes from."),
     "verify-bundle": ("verify_bundle", "Verify a bundle's integrity and signature."),
 }
-"""Command name -> (module in `pvegen.commands`, first line of its help), in the order of `pvegen --help`."""
+"""Command name -> (module in `pvegen.commands`, first line of its help)."""
+
+COMMAND_GROUPS = {
+    "Every day": ("check", "build", "diff", "run", "plan"),
+    "Getting started": ("init", "import", "probe", "answer", "targets"),
+    "Air-gapped sites": ("bundle", "sign", "verify-bundle", "receipts"),
+    "Inspection": ("explain", "show", "trace", "runtime", "schema"),
+}
+"""The headings of `pvegen --help`, with their commands."""
 
 COMPLETION_VARIABLE = "_PVEGEN_COMPLETE"
 """The environment variable through which a shell requests completion, such as bash_source or bash_complete."""
@@ -50,6 +58,12 @@ class _LazyGroup(click.Group):
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         return list(self.commands)
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        width = max(map(len, COMMANDS))
+        for heading, names in COMMAND_GROUPS.items():
+            with formatter.section(heading):
+                formatter.write_dl([(name.ljust(width), COMMANDS[name][1]) for name in names])
 
     def resolve_command(
         self, ctx: click.Context, args: list[str]
@@ -68,6 +82,8 @@ class _LazyGroup(click.Group):
 @click.version_option(__version__, prog_name="pvegen", message="%(prog)s %(version)s")
 def cli() -> None:
     """Compile the description of a Proxmox VE cluster into one standalone shell script per node.
+
+    To make a change: edit the description, `build`, `run plan`, review the plan, `run apply --plan`, `run verify`.
 
     Commands that take a description FILE default to cluster.toml. Use - for standard input.
     """

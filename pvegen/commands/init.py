@@ -28,7 +28,7 @@ _ATTRIBUTES = "dist/** text eol=lf"
 @click.option("--gateway", metavar="ADDRESS", help="The default gateway. Default: the first address of the subnet.")
 @click.option("--nic", metavar="NIC", help="The network interface to use as the bridge port.")
 @click.option("--domain", metavar="DOMAIN", help="The nodes' DNS domain.")
-@click.option("--timezone", metavar="ZONE", help="The nodes' time zone. Default: this computer's time zone.")
+@click.option("--timezone", metavar="ZONE", help="The nodes' time zone. Default: each node keeps its own.")
 def command(file: str, **answers: str | None) -> int:
     """Create a description to start from.
 
@@ -76,7 +76,7 @@ def _prompt_for_cluster_settings() -> dict[str, str]:
             return value
 
         default = InitAnswers(given)[name]
-        question = words[name] if default else words["optional"].format(question=words[name])
+        question = words[name] if default else f"{words[name]}; {words[name + '_optional']}"
         given[name] = click.prompt(
             question, default=default, show_default=bool(default), value_proc=validate_answer, err=True
         )
@@ -124,7 +124,8 @@ def _print_init_summary(path: Path, answers: InitAnswers) -> None:
         print(format_text("add_attributes", path=attributes, line=_ATTRIBUTES))
     commands = {
         "build": f"pvegen build{format_file_argument(str(path))}",
-        "apply": "pvegen run apply",
+        "plan": "pvegen run plan",
+        "apply": f"pvegen run apply --plan plans/{answers['name']}",
         "verify": "pvegen run verify",
     }
     print(format_text("next", width=max(map(len, commands.values())), **commands))

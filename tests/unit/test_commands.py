@@ -162,11 +162,14 @@ def test_every_command_has_help_and_a_line_on_its_page() -> None:
                 assert getattr(parameter, "help", None), (name, parameter.name)
 
 
-def test_help_lists_commands_in_workflow_order_without_truncation(capsys: pytest.CaptureFixture[str]) -> None:
+def test_help_lists_every_command_once_in_its_group_on_one_line(capsys: pytest.CaptureFixture[str]) -> None:
+    from pvegen.main import COMMANDS
+
     run(["--help"])
-    listed = capsys.readouterr().out.partition("Commands:\n")[2].partition("\n\n")[0].splitlines()
-    assert [line.split()[0] for line in listed[:4]] == ["init", "check", "build", "run"]
-    assert [line for line in listed if line.endswith("...")] == []
+    groups = [section.splitlines() for section in capsys.readouterr().out.split("\n\n")[-5:-1]]
+    assert [group[0] for group in groups] == ["Every day:", "Getting started:", "Air-gapped sites:", "Inspection:"]
+    listed = [line.split(maxsplit=1) for group in groups for line in group[1:]]
+    assert sorted(listed) == sorted([name, summary] for name, (_, summary) in COMMANDS.items())
 
 
 def test_broken_pipe_exits_silently_with_141() -> None:

@@ -144,13 +144,22 @@ def test_gitattributes_keeps_unix_line_endings_in_built_files() -> None:
     assert Path("dist/a.sh").read_bytes() == b"a\n"
 
 
+def test_the_time_zone_of_the_workstation_is_not_written(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("TZ", "Asia/Omsk")
+    assert run_init() == 0
+    assert load_description("cluster.toml").view.description.cluster.timezone is None
+    assert "pvegen run apply --plan plans/mypve " in capsys.readouterr().out
+
+
 def test_interactive_init_prompts_again_after_an_invalid_answer(tmp_path: Path) -> None:
     """An invalid answer is reported and the question is repeated. Enter accepts the other defaults."""
     master, slave = pty.openpty()
     words = [sys.executable, "-m", "pvegen", "init"]
     env = {**os.environ, "PYTHONPATH": str(ROOT)}
     asked = subprocess.Popen(words, cwd=tmp_path, env=env, stdin=slave, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-    os.write(master, b"pve9\npve-8\nmy pve\nmine\n\n\na,b,c\n\n\n")
+    os.write(master, b"pve9\npve-8\nmy pve\nmine\n\n\na,b,c\n\n\nMoscow\nEurope/Moscow\n")
     _, stderr = asked.communicate(timeout=120)
     os.close(slave)
     os.close(master)
@@ -160,6 +169,7 @@ def test_interactive_init_prompts_again_after_an_invalid_answer(tmp_path: Path) 
     assert view is not None
     assert (view.description.cluster.name, view.description.cluster.target) == ("mine", "pve-8")
     assert [node.name for node in view.nodes] == ["a", "b", "c"]
+    assert view.description.cluster.timezone == "Europe/Moscow"
     assert view.description.network.nic is None and b"press Enter to leave the nodes' network unchanged" in stderr
 
 

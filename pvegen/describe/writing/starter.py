@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ipaddress
-import os
 import re
 from collections.abc import Iterator
 
@@ -14,10 +13,17 @@ from pvegen.describe.load import DEFAULT, load_description_text
 from pvegen.errors import UserError
 from pvegen.targets import get_builtin_targets
 
-ANSWERS = ("target", "name", "network", "gateway", "nodes", "nic", "domain")
+ANSWERS = ("target", "name", "network", "gateway", "nodes", "nic", "domain", "timezone")
 """The questions that are asked on a terminal, in order."""
 
-_DEFAULTS = {"target": "pve-9", "name": "mypve", "nodes": "3", "network": "10.0.0.0/24", "domain": "example.org"}
+_DEFAULTS = {
+    "target": "pve-9",
+    "name": "mypve",
+    "nodes": "3",
+    "network": "10.0.0.0/24",
+    "domain": "example.org",
+    "timezone": "",
+}
 # Either of these answers makes the description manage the main bridge.
 _NETWORK_ANSWERS = ("gateway", "nic")
 # The host number of pve1 if the network is large enough, as in 10.0.0.11.
@@ -41,7 +47,7 @@ class InitAnswers:
         if name == "nic":
             # The name that each system's installer gives the first NIC.
             return "eth0" if self["target"].startswith("alt-") else "eno1"
-        return _detect_local_timezone() if name == "timezone" else _DEFAULTS[name]
+        return _DEFAULTS[name]
 
     @property
     def manages_main_bridge(self) -> bool:
@@ -135,6 +141,7 @@ def render_starter_description(answers: InitAnswers, file: str = DEFAULT) -> str
     head = words["file"].format(
         **facts,
         network=words[f"file_{form}_network"].format(**facts),
+        timezone_line=words["file_timezone" if answers["timezone"] else "file_no_timezone"].format(**facts),
         plain=escape_unprintable(answers["name"]),
         title=title,
         argument=format_file_argument(file),
@@ -149,15 +156,3 @@ def render_starter_description(answers: InitAnswers, file: str = DEFAULT) -> str
 def format_file_argument(file: str) -> str:
     """Return the file name as a command argument with a leading space, or "" for the default file."""
     return "" if file in (DEFAULT, "-") else f" {escape_unprintable(file)}"
-
-
-def _detect_local_timezone() -> str:
-    """Return the IANA name of the workstation's time zone, or "UTC" if it is unknown."""
-    from pvegen.describe.checks.names import list_timezones
-
-    try:
-        place = os.environ.get("TZ") or os.readlink("/etc/localtime")
-    except OSError:
-        place = ""
-    name = place.lstrip(":").rpartition("zoneinfo/")[2]
-    return name if name in list_timezones() else "UTC"
