@@ -5,18 +5,11 @@ Run `python -m pvegen.reference` to update them. A test fails if they are out of
 
 from __future__ import annotations
 
-import json
 import os
-import re
-from itertools import groupby
 from pathlib import Path
 
 from pvegen import catalogue
 from pvegen.catalogue import Catalogue
-from pvegen.describe.model.declarations import REQUIRED, Key, Table
-from pvegen.describe.model.kinds import Kind, ListOf, MapOf
-from pvegen.describe.model.lookup import list_tables
-from pvegen.describe.model.spelling import spell_key
 from pvegen.markdown import escape_markdown, format_code_span
 from pvegen.report import json as json_format
 from pvegen.runbook.messages import ScriptMessages
@@ -25,69 +18,10 @@ from pvegen.shell.call_graph import split_functions
 from pvegen.shell.legacy import find_shell_command_names
 from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import DO, FAILED, find_snippets_folder, list_snippet_files, read_normalized_bytes
+from pvegen.table_reference import TABLE_PAGES, render_description_pages
 
 # The text above this line of a page is written manually, and the text below it is generated.
 _MARKER = "<!-- Made by `python -m pvegen.reference`. -->\n"
-_TABLE_PAGES = "description"
-
-
-def render_description_pages() -> dict[str, str]:
-    """Returns the index for docs/description.md, and one page in docs/description/ for each top-level table."""
-    index = ["## All tables", "", "| Table | Purpose | Subtables |", "|---|---|---|"]
-    pages = {}
-    top_level, *tables = list_tables()
-    for name, group in groupby(tables, key=lambda table: table[0].strip("[]").partition(".")[0]):
-        sections = list(group)
-        (header, _, doc), page = sections[0], f"{_TABLE_PAGES}/{name}.md"
-        links = [f"[`{inner}`]({page}#{re.sub(r'[][.]', '', inner)})" for inner, _, _ in sections[1:]]
-        index.append(f"| [`{header}`]({page}) | {doc} | {' '.join(links)} |")
-        texts = [_render_table_section(*section) for section in sections]
-        pages[page] = "\n".join([*texts, "[All tables](../description.md#all-tables)\n"])
-    return {"description.md": "\n".join([*index, "", _render_table_section(*top_level)])} | pages
-
-
-def _render_table_section(header: str, kind: type[Table], doc: str) -> str:
-    title = f"`{header}`" if header else "Top-level keys"
-    lines = [f"{'#' if header and '.' not in header else '##'} {title}", "", doc, ""]
-    values = {spell_key(name): key for name, key in kind.KEYS.items() if not isinstance(key.kind, type)}
-    for name, key in values.items():
-        lines += _render_key_section(name, key)
-    return "\n".join(lines)
-
-
-def _render_key_section(name: str, key: Key) -> list[str]:
-    assert not isinstance(key.kind, type)
-    return [
-        f"### `{name}`",
-        "",
-        key.doc,
-        "",
-        f"- Type: {describe_type(key.kind)}",
-        f"- Default: {describe_default(key)}",
-        f"- Example: `{name} = {key.example}`",
-        f"- Applied to: {key.lands}",
-        "",
-    ]
-
-
-def describe_type(kind: Kind | ListOf | MapOf) -> str:
-    """Returns a human-readable name for the value type of a TOML key, for the documentation."""
-    if isinstance(kind, MapOf):
-        return f"table of: {kind.key.name} = {kind.value.name}"
-    if isinstance(kind, ListOf):
-        least = f", at least {kind.at_least}" if kind.at_least else ""
-        return f"list{least}, of: {kind.item.name}"
-    return kind.name
-
-
-def describe_default(key: Key) -> str:
-    """Returns a human-readable text for the default value of a TOML key, for the documentation."""
-    if key.default is REQUIRED:
-        return "none, the key is required"
-    if key.default not in (None, ()):
-        return f"`{json.dumps(key.default)}`"
-    empty = "none" if key.default is None else "`[]`"
-    return f"{empty}; {key.derived}" if key.derived else empty
 
 
 def render_errors_page(texts: Catalogue) -> str:
@@ -147,10 +81,10 @@ def render_functions_page() -> str:
     return "\n".join(["| Function | What it does |", "|---|---|", *rows, ""])
 
 
-def render_reference_pages() -> dict[str, str]:
+def render_reference_pages(project: Path) -> dict[str, str]:
     """Returns {path in docs/: generated text} for all reference pages."""
     return {
-        **render_description_pages(),
+        **render_description_pages(project),
         "errors.md": render_errors_page(catalogue.load_catalogue("en")),
         "messages.md": render_messages_page(),
         "words.md": render_functions_page(),
@@ -165,13 +99,13 @@ def replace_generated_part(page: Path, generated: str) -> str:
 
 def find_obsolete_pages(docs: Path, pages: dict[str, str]) -> list[Path]:
     """Returns the generated pages in docs/description/ whose tables no longer exist."""
-    others = [page for page in (docs / _TABLE_PAGES).glob("*.md") if f"{_TABLE_PAGES}/{page.name}" not in pages]
+    others = [page for page in (docs / TABLE_PAGES).glob("*.md") if f"{TABLE_PAGES}/{page.name}" not in pages]
     return [page for page in others if _MARKER in page.read_text("utf-8")]
 
 
 def main() -> None:
     """Updates all reference pages in the working directory, and removes those of tables that no longer exist."""
-    pages = render_reference_pages()
+    pages = render_reference_pages(Path())
     for page in find_obsolete_pages(Path("docs"), pages):
         page.unlink()
     for name, generated in pages.items():

@@ -11,8 +11,8 @@ from pvegen import catalogue, errors
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.spelling import spell_key
-from pvegen.reference import describe_default, describe_type
 from pvegen.spelling import find_closest_match
+from pvegen.table_reference import describe_default, describe_type
 
 _format = partial(catalogue.format_message, "call")
 _WIDTH = 80

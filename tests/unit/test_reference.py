@@ -10,7 +10,7 @@ import pytest
 from pvegen import reference
 
 DOCS = Path(__file__).parent.parent.parent / "docs"
-PAGES = reference.render_reference_pages()
+PAGES = reference.render_reference_pages(DOCS.parent)
 
 
 @pytest.mark.parametrize("name", PAGES)

@@ -9,7 +9,7 @@ from pvegen.describe.model.kinds import Kind, ListOf, MapOf
 from pvegen.describe.model.spelling import spell_key
 
 REQUIRED: Any = object()
-_UNMANAGED = "the current setting is left unchanged"
+UNMANAGED = "the current setting is left unchanged"
 
 
 class Key(NamedTuple):
@@ -105,7 +105,7 @@ def declare_toml_key(
     If `unmanaged` is true, omitting the key leaves the node's current setting unchanged.
     """
     if unmanaged:
-        derived = f"{_UNMANAGED}; {derived}" if derived else _UNMANAGED
+        derived = f"{UNMANAGED}; {derived}" if derived else UNMANAGED
     return Key(kind, default, doc, lands, example, derived, False, unmanaged, risk, risk_rule)
 
 

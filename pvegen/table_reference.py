@@ -1,0 +1,81 @@
+"""Generates the reference of the description: an index, and one page for each top-level table."""
+
+from __future__ import annotations
+
+import json
+import re
+from itertools import groupby
+from pathlib import Path
+
+from pvegen.describe.model.declarations import REQUIRED, UNMANAGED, Key, Table
+from pvegen.describe.model.kinds import Kind, ListOf, MapOf
+from pvegen.describe.model.lookup import list_tables
+from pvegen.describe.model.spelling import spell_key
+
+TABLE_PAGES = "description"
+EXAMPLES = "examples/tables"
+"""The project's folder with a complete description for each top-level table."""
+
+
+def render_description_pages(project: Path) -> dict[str, str]:
+    """Returns the index and the page of each top-level table, by their paths in the reference."""
+    index = ["## All tables", "", "| Table | Purpose |", "|---|---|"]
+    pages = {}
+    top_level, *tables = list_tables()
+    for name, group in groupby(tables, key=lambda table: table[0].strip("[]").partition(".")[0]):
+        (header, kind, doc), *subtables = group
+        page = f"{TABLE_PAGES}/{name}.md"
+        index.append(f"| [`{header}`]({page}) | {doc} |")
+        example = (project / EXAMPLES / f"{name}.toml").read_text("utf-8")
+        lines = [f"# `{header}`", "", doc, "", f"```toml\n{example}```", "", *_render_key_rows(kind)]
+        for inner_header, inner_kind, inner_doc in subtables:
+            lines += [f"## `{inner_header}`", "", inner_doc, "", *_render_key_rows(inner_kind)]
+        pages[page] = "\n".join([*lines, "[All tables, and how to read this page](../description.md#all-tables)\n"])
+    legend = (
+        f"The default *unchanged* means that without the key, {UNMANAGED}. `pvegen explain TABLE.KEY` also shows an "
+        "example, and the file or command on the node that gets the value."
+    )
+    index += ["", legend, "", "## Top-level keys", "", *_render_key_rows(top_level[1])]
+    return {"description.md": "\n".join(index)} | pages
+
+
+def _render_key_rows(table: type[Table]) -> list[str]:
+    """Returns a Markdown table with one row for each key that holds a value, or nothing if there is none."""
+    rows = [
+        _format_row(f"`{spell_key(name)}`", describe_type(key.kind), _abbreviate_default(key), key.doc)
+        for name, key in table.KEYS.items()
+        if not isinstance(key.kind, type)
+    ]
+    return ["| Key | Type | Default | Meaning |", "|---|---|---|---|", *rows, ""] if rows else []
+
+
+def _format_row(*cells: str) -> str:
+    return "| " + " | ".join(re.sub(r"\s+", " ", cell).replace("|", "\\|") for cell in cells) + " |"
+
+
+def _abbreviate_default(key: Key) -> str:
+    if key.default is REQUIRED:
+        return "**required**"
+    if key.default not in (None, ()):
+        return describe_default(key)
+    return key.derived.replace(UNMANAGED, "*unchanged*") or "none"
+
+
+def describe_type(kind: Kind | ListOf | MapOf) -> str:
+    """Returns a human-readable name for the value type of a TOML key, for the documentation."""
+    if isinstance(kind, MapOf):
+        return f"table of: {kind.key.name} = {kind.value.name}"
+    if isinstance(kind, ListOf):
+        least = f", at least {kind.at_least}" if kind.at_least else ""
+        return f"list{least}, of: {kind.item.name}"
+    return kind.name
+
+
+def describe_default(key: Key) -> str:
+    """Returns a human-readable text for the default value of a TOML key, for the documentation."""
+    if key.default is REQUIRED:
+        return "none, the key is required"
+    if key.default not in (None, ()):
+        return f"`{json.dumps(key.default)}`"
+    empty = "none" if key.default is None else "`[]`"
+    return f"{empty}; {key.derived}" if key.derived else empty
