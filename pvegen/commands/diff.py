@@ -21,6 +21,7 @@ from pvegen.output.manifest import MANIFEST
 from pvegen.plan import plan_node_scripts
 from pvegen.report import supports_colour
 from pvegen.report.changes import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
+from pvegen.review.added_code import find_added_code
 from pvegen.review.baseline import (
     Baseline,
     compare_scripts_with_git_revision,
@@ -113,7 +114,8 @@ def print_diff(
     old = before.view
     dropped = [*list_dropped_host_entries(old, now), *list_dropped_objects(old, now)] if old else []
     name = catalogue.escape_unprintable(new.source.name)
-    report = DiffReport(before, name, compared, runbook_command, reverted, dropped)
+    added_code = find_added_code(old, now, known, Renderer(snippets)) if old and compared.changes else {}
+    report = DiffReport(before, name, compared, runbook_command, reverted, dropped, added_code)
     # After the change is built, the comparison is empty. Keep the runbook that was written before the build.
     if runbook is not None and (not is_built or compared.run or replaced):
         _write_runbook(runbook, report, now, known, replaced, snippets)

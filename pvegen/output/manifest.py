@@ -114,8 +114,11 @@ def hash_description(view: View) -> str:
 def _normalize_for_hashing(value: Any) -> Any:
     """Converts description tables to plain dicts and lists, and drops unset keys and empty tables."""
     if hasattr(value, "KEYS"):
+        # An empty list is a setting, unless it is what an omitted key means.
         found = {
-            name: _normalize_for_hashing(item) for name, item in vars(value).items() if item is not None and item != ()
+            name: _normalize_for_hashing(item)
+            for name, item in vars(value).items()
+            if item is not None and (item != () or value.KEYS[name].default is None)
         }
         return {name: item for name, item in found.items() if item != {}}
     if isinstance(value, SourceFile):

@@ -3,13 +3,17 @@
 The JSON object:
 
     {"format": 1, "pvegen": "0.5.0", "old": "dist/mypve", "new": "cluster.toml", "risk": "link",
-     "changes": [{"kind": "changed", "key": "node[pve2].address", "old": "10.0.0.252/24",
+     "changes": [{"kind": "changed", "key": "node[pve2].address", "name": "node[pve2].address", "old": "10.0.0.252/24",
                   "new": "10.0.0.62/24", "risk": "link",
                   "effects": [{"step": "bridge", "risk": "link", "nodes": ["pve2"]}]}],
      "run": ["pve1", "pve2"], "added": [], "removed": [], "reverted": {}, "built_otherwise": [],
      "dropped": [{"name": "user/ben@pve", "fate": "stays", "command": ["pveum", "userdel", "ben@pve"]}],
+     "permissions": [{"fate": "keeps", "holder": "ben@pve", "role": "PVEAdmin", "path": "/", "group": "admins"}],
+     "chapters_added": ["firewall"],
      "runtime_changed": false, "hands_changed": false, "chapters_changed": [], "own_parts_changed": []}
 
+"name" is the key as the text shows it. A permission's fate is "gets", "loses" or "keeps". "chapters_added" is the
+shared code that the change brings into the scripts.
 "dropped" lists the objects that are no longer described; their fate is "removed" (by the next plan), "stays" or
 "excepted", and for the host tables "undone" (by the next apply), "installed" or "not-undone". "reverted" maps a node
 to the commit whose script it gets again. The last four fields are null if there are no built
@@ -19,18 +23,18 @@ scripts to compare. For a new cluster, all nodes are in "added" and "changes" is
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
 from pvegen import __version__, catalogue
 from pvegen.describe.document.toml import to_plain_value
-from pvegen.describe.model.spelling import spell_last_key
 from pvegen.markdown import escape_markdown, escape_outside_code
 from pvegen.report.dropped import format_dropped_objects_as_markdown, format_dropped_objects_as_text
 from pvegen.review.baseline import Baseline, CodeChanges
 from pvegen.review.compare import Change, Comparison, Effect
 from pvegen.review.dropped import DroppedObject
+from pvegen.review.permissions import PermissionChange
 from pvegen.review.risks import get_rank, load_risks
 from pvegen.shell.steps import get_step_metadata
 from pvegen.targets.facts import format_os_property_value
@@ -49,6 +53,7 @@ class DiffReport(NamedTuple):
     - `runbook`: the command that writes instructions for the manual steps, or "" if there are none.
     - `reverted`: maps each node whose script returns to an earlier version to the commit of that version.
     - `dropped`: the objects that only the old description has.
+    - `added_code`: the shared code that only the new scripts have, with its number of lines.
     """
 
     before: Baseline
@@ -57,6 +62,7 @@ class DiffReport(NamedTuple):
     runbook: str = ""
     reverted: Mapping[str, str] = {}
     dropped: Sequence[DroppedObject] = ()
+    added_code: Mapping[str, int] = {}
 
     @property
     def old(self) -> str:
@@ -82,12 +88,13 @@ class DiffReport(NamedTuple):
 def format_diff_text(report: DiffReport, *, colour: bool) -> str:
     """Formats a comparison for a terminal."""
     lines = _format_header(report)
-    for change in report.compared.changes:
-        lines += ["", f"{_format_change_title(change)}"]
-        for risk, line in _format_change_impact_lines(change):
-            lines.append("  " + (f"\x1b[{_COLOUR_CODES[load_risks()[risk].colour]}m{line}\x1b[0m" if colour else line))
-        if not change.effects:
-            lines.append("  " + _format("no_effect"))
+    for risk, places in _group_changes_by_risk(report.compared.changes).items():
+        heading = _format_risk_heading(risk)
+        lines += ["", f"\x1b[{_COLOUR_CODES[load_risks()[risk].colour]}m{heading}\x1b[0m" if colour else heading]
+        for place, titles in places.items():
+            lines += [f"  {place}", *(f"    {title}" for title in titles)] if place else [f"  {one}" for one in titles]
+    if report.compared.permissions:
+        lines += ["", _format("permissions"), *(f"  {_format_permission(one)}" for one in report.compared.permissions)]
     if report.dropped:
         lines += ["", format_dropped_objects_as_text(report.dropped)]
     rest = _format_footer(report)
@@ -97,11 +104,14 @@ def format_diff_text(report: DiffReport, *, colour: bool) -> str:
 def format_diff_markdown(report: DiffReport) -> str:
     """Formats a comparison as Markdown, for a pull request comment."""
     lines = [*map(escape_outside_code, _format_header(report)), ""]
-    for change in report.compared.changes:
-        lines.append(f"- **{escape_markdown(_format_change_title(change))}**")
-        lines += [f"  - {escape_outside_code(effect)}" for _, effect in _format_change_impact_lines(change)]
-        if not change.effects:
-            lines.append(f"  - {_format('no_effect')}")
+    for risk, places in _group_changes_by_risk(report.compared.changes).items():
+        lines += ["", f"**{escape_outside_code(_format_risk_heading(risk))}**", ""]
+        for place, titles in places.items():
+            lines += [f"- {escape_outside_code(place)}"] if place else []
+            lines += [f"{'  ' if place else ''}- {escape_markdown(title)}" for title in titles]
+    if report.compared.permissions:
+        lines += ["", f"**{_format('permissions')}**", ""]
+        lines += [f"- {escape_markdown(_format_permission(one))}" for one in report.compared.permissions]
     if report.dropped:
         lines += ["", format_dropped_objects_as_markdown(report.dropped)]
     for line in _format_footer(report):
@@ -124,6 +134,8 @@ def format_diff_json(report: DiffReport) -> str:
         "added": compared.added,
         "removed": compared.removed,
         "dropped": [{"name": one.name, "fate": one.fate, "command": one.command} for one in report.dropped],
+        "permissions": [{"fate": one.fate, **one.grant._asdict()} for one in compared.permissions],
+        "chapters_added": list(report.added_code),
         "reverted": dict(report.reverted),
         "built_otherwise": list(code.scripts) if code else [],
         "runtime_changed": parts.old != parts.new if parts else None,
@@ -139,6 +151,7 @@ def _convert_change_to_json(change: Change) -> dict[str, Any]:
     return {
         "kind": change.kind,
         "key": change.key,
+        "name": change.name or change.key,
         "old": to_plain_value(change.old),
         "new": to_plain_value(change.new),
         "risk": change.risk,
@@ -166,7 +179,10 @@ def _format_footer(report: DiffReport) -> list[str]:
     code = report.before.code
     if code is None and report.before.kind == "revision" and not report.new:
         lines.append(_format("code_not_compared"))
-    if compared.changes and code and code.parts.old == code.parts.new:
+    if report.added_code:
+        names, count = ", ".join(report.added_code), sum(report.added_code.values())
+        lines.append(_format("chapters_added", names=names, count=count))
+    elif compared.changes and code and code.parts.old == code.parts.new and not code.parts.chapters:
         lines.append(_format("runtime_same"))
     if compared.run:
         lines.append(_format("run", scripts=", ".join(f"{node}.sh" for node in compared.run)))
@@ -194,46 +210,48 @@ def _format_code_changes(code: CodeChanges) -> list[str]:
     return lines
 
 
+def _group_changes_by_risk(changes: Sequence[Change]) -> dict[str, dict[str, list[str]]]:
+    """Returns {risk: {affected nodes and steps: titles of the changes}}, with the highest risk first.
+
+    A change is listed under each of its risks, but under "harmless" only if it has no other.
+    """
+    groups: dict[str, dict[str, list[str]]] = {}
+    for change in changes:
+        for risk in {effect.risk for effect in change.effects} - {"harmless"} or {change.risk}:
+            place = _format_place([effect for effect in change.effects if effect.risk == risk])
+            groups.setdefault(risk, {}).setdefault(place, []).append(_format_change_title(change))
+    return dict(sorted(groups.items(), key=lambda group: (-get_rank(group[0]), group[0])))
+
+
+def _format_risk_heading(risk: str) -> str:
+    return _format("no_effect") if risk == "none" else _format("heading", risk=_format(f"risk_{risk}"))
+
+
 def _format_change_title(change: Change) -> str:
     old, new = (
-        _format("unset") if value in (None, ()) else format_os_property_value(to_plain_value(value))
+        _format("unset") if value is None else format_os_property_value(to_plain_value(value))
         for value in (change.old, change.new)
     )
-    return _format(f"change_{change.kind}", key=spell_last_key(change.key), old=old, new=new)
+    return _format(f"change_{change.kind}", key=change.name or change.key, old=old, new=new)
 
 
-def _format_change_impact_lines(change: Change) -> Iterator[tuple[str, str]]:
-    """Yields (risk level, report line) for each effect that a description change has on the nodes.
-
-    All harmless effects are combined in the last line.
-    """
-    for effect in change.effects:
-        if effect.risk != "harmless":
-            yield effect.risk, _format_change_impact_line(effect.nodes, [effect], effect.risk)
-    if harmless := [effect for effect in change.effects if effect.risk == "harmless"]:
-        most_first = sorted(harmless, key=lambda effect: -len(effect.nodes))
-        nodes = list(dict.fromkeys(node for effect in most_first for node in effect.nodes))
-        # A node with a risky network change may also have a harmless effect in the same step.
-        yield (
-            "harmless",
-            _format_change_impact_line(nodes, harmless, "harmless", rest=len(harmless) < len(change.effects)),
-        )
-
-
-def _format_change_impact_line(nodes: list[str], effects: list[Effect], risk: str, rest: bool = False) -> str:
-    """Formats one line of the `pvegen diff` report: the affected nodes, the affected steps and the risk level.
-
-    `rest` is true if earlier lines have already listed riskier effects of the same change.
-    """
-    # Effects outside the steps are mentioned only if no step is affected.
-    steps = list(dict.fromkeys(effect.step for effect in effects if effect.step)) or [""]
-    described = [
-        _format("step_does", step=step, does=get_step_metadata(step).does) if step else _format("frame")
-        for step in steps
-    ]
+def _format_place(effects: list[Effect]) -> str:
+    """Returns the nodes and the steps that these effects concern, or "" if there are no effects."""
+    if not effects:
+        return ""
+    most_first = sorted(effects, key=lambda effect: -len(effect.nodes))
+    nodes = list(dict.fromkeys(node for effect in most_first for node in effect.nodes))
     named = ", ".join(nodes[:_MAX_LISTED_NODES])
     if len(nodes) > _MAX_LISTED_NODES:
         named = _format("more_nodes", nodes=named, count=len(nodes) - _MAX_LISTED_NODES)
-    return _format(
-        "effect_rest" if rest else "effect", nodes=named, steps=", ".join(described), risk=_format(f"risk_{risk}")
-    )
+    # Effects outside the steps are mentioned only if no step is affected.
+    steps = [_format("step_does", step=one.step, does=get_step_metadata(one.step).does) for one in effects if one.step]
+    return _format("place", nodes=named, steps=", ".join(steps) or _format("frame"))
+
+
+def _format_permission(change: PermissionChange) -> str:
+    holder, role, path, group = change.grant
+    if holder.startswith("@"):
+        holder = _format("holder_group", group=holder[1:])
+    through = _format("through_group", group=group) if group else ""
+    return _format(f"permission_{change.fate}", holder=holder, role=role, path=path, through=through)

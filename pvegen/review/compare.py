@@ -19,6 +19,8 @@ from pvegen.review.dropped import list_dropped_objects
 from pvegen.review.edit import ChangedStep, Edit, Side
 from pvegen.review.key_changes import find_description_changes
 from pvegen.review.main_bridge import correct_network_steps
+from pvegen.review.names import name_path
+from pvegen.review.permissions import PermissionChange, find_permission_changes
 from pvegen.review.removals import correct_removal_steps
 from pvegen.review.renames import find_renamed_nodes
 from pvegen.review.risks import get_rank
@@ -44,8 +46,9 @@ class Change(NamedTuple):
 
     - `kind`: "changed" for a key, "added" or "removed" for a table or node, "renamed" for a node that keeps its
       address, and "order" for any remaining difference.
-    - `key`: the name shown to users.
+    - `key`: its path, as the JSON format gives it.
     - `old`, `new`: the values, or None if absent.
+    - `name`: the name shown to users, if it is not `key`.
     """
 
     kind: str
@@ -53,6 +56,7 @@ class Change(NamedTuple):
     old: Any
     new: Any
     effects: list[Effect]
+    name: str = ""
 
     @property
     def risk(self) -> str:
@@ -70,6 +74,7 @@ class Comparison(NamedTuple):
     run: list[str]
     added: list[str]
     removed: list[str]
+    permissions: Sequence[PermissionChange] = ()
 
 
 def compare_clusters(
@@ -127,7 +132,8 @@ def compare_clusters(
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same]
         was, now = _summarize_content(was), _summarize_content(now)
-        changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported)))
+        name = name_path(path, made if kind == "added" else origin)
+        changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported), name))
     if left := [step for step in all_steps if (step.node, step.step) not in explained]:
         changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(left)))
     # A setting that is merely no longer described needs no run.
@@ -136,7 +142,13 @@ def compare_clusters(
     left_alone = {(node, effect.step) for node, effect in effects} - acting
     changed = {step.node for step in all_steps if (step.node, step.step) not in left_alone}
     run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in changed or node.name not in before]
-    return Comparison(changes, run, [n for n in after if n not in before], [n for n in before if n not in after])
+    return Comparison(
+        changes,
+        run,
+        [node for node in after if node not in before],
+        [node for node in before if node not in after],
+        find_permission_changes(old.description, new.description, {one.name: one.fate for one in dropped}),
+    )
 
 
 def _summarize_content(value: Any) -> Any:

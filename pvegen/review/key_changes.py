@@ -95,7 +95,7 @@ def _are_firewall_rules_reordered(old: tuple[Any, ...], new: tuple[Any, ...]) ->
 
 
 def _find_repeated_identifiers(items: tuple[Any, ...]) -> set[str]:
-    counts = Counter(_get_toml_table_identifier(item, number) for number, item in enumerate(items))
+    counts = Counter(get_table_identifier(item, number) for number, item in enumerate(items))
     return {name for name, count in counts.items() if count > 1}
 
 
@@ -107,7 +107,7 @@ def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool, repeate
     """
     seen: Counter[str] = Counter()
     for number, item in enumerate(items):
-        name = _get_toml_table_identifier(item, number)
+        name = get_table_identifier(item, number)
         # ACL entries have no name. Matching them by content keeps later entries stable when one is added or removed.
         if isinstance(item, Acl) and not by_place:
             name = " ".join([item.path, *item.groups, *item.users, *item.tokens])
@@ -119,7 +119,7 @@ def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool, repeate
         yield name if seen[name] == 1 else f"{name} ({seen[name]})"
 
 
-def _get_toml_table_identifier(item: Any, number: int) -> str:
+def get_table_identifier(item: Any, number: int) -> str:
     """Returns the name or ID that identifies a table in its array, or else its position from 1."""
     if isinstance(item, Token):
         return f"{item.user}!{item.name}"

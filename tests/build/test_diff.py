@@ -207,16 +207,12 @@ def run_diff(project: Path, *arguments: str, status: int = 0) -> str:
 def test_a_changed_node_address_is_reported_with_its_effects(project: Path) -> None:
     edit_description(project, ("10.0.0.252/24", "10.0.0.62/24"))
     lines = run_diff(project).splitlines()
-    assert 'node[pve2].address: "10.0.0.252/24" → "10.0.0.62/24"' in lines
-    assert (
-        "  pve2: bridge (network): the link drops for a few seconds, also for guests; the change is rolled back automatically if the new network fails its test"
-        in lines
-    )
-    assert [line for line in lines if line.endswith("harmless")] == [
-        "  pve1, pve2: other changes in bridge (network), names (entries in /etc/hosts), mirror (copy in /etc/network/interfaces), "
-        "manager (web interface): harmless"
-    ]
-    assert any(line.startswith("  pve2: join (pvecm add): refused on a cluster member") for line in lines)
+    change = '    node[pve2].address: "10.0.0.252/24" → "10.0.0.62/24"'
+    assert lines[2].startswith("Risk: refused on a cluster member")
+    assert lines[3:5] == ["  pve2: join (pvecm add)", change]
+    assert lines[6].startswith("Risk: the link drops")
+    assert lines[7:9] == ["  pve2: bridge (network)", change]
+    assert "Risk: harmless" not in lines
     assert lines[-2:] == [
         "Scripts to run, in this order: pve1.sh, pve2.sh",
         "This change requires manual steps, in a fixed order. `pvegen diff --runbook change` writes the procedure.",
@@ -241,14 +237,14 @@ def test_a_long_list_of_nodes_is_truncated_with_a_count() -> None:
     effects = [Effect("names", "harmless", [f"pve{number}" for number in range(1, 41)])]
     one = Change("changed", "cluster.domain", "a", "b", effects)
     shown = format_diff_text(DiffReport(Baseline("old", None), "new", Comparison([one], [], [], [])), colour=False)
-    assert "pve11, pve12 and 28 more: names (entries in /etc/hosts): harmless" in shown
+    assert "pve11, pve12 and 28 more: names (entries in /etc/hosts)\n" in shown
 
 
 def test_a_changed_cluster_name_is_reported_as_refused(project: Path) -> None:
     edit_description(project, ('name = "mypve"', 'name = "yours"'))
     shown = run_diff(project)
     assert 'cluster.name: "mypve" → "yours"' in shown
-    assert "pve1: create (pvecm create): refused: this cannot be changed on a running cluster" in shown
+    assert "refused: this cannot be changed on a running cluster\n  pve1: create (pvecm create)" in shown
 
 
 def test_a_later_release_is_an_upgrade_and_another_distribution_is_refused(project: Path) -> None:
@@ -527,8 +523,8 @@ def test_markdown_output_is_escaped_and_colour_is_optional(rich: View) -> None:
     changed = derive_cluster_settings(next(iter(vary.generate_description_variants(rich.description, leaf))))
     one = DiffReport(Baseline("a_b", rich), "c*d", compare_views(rich, changed))
     shown = format_diff_markdown(one)
-    assert shown.startswith("Changes from a\\_b to c\\*d:\n\n- **network.gateway: ")
-    assert "\n  - " in shown and shown.endswith("\n")
+    assert shown.startswith("Changes from a\\_b to c\\*d:\n\n**Risk: ")
+    assert "\n  - network.gateway: " in shown and shown.endswith("\n")
     assert "\x1b[1;31m" in format_diff_text(one, colour=True) and "\x1b" not in format_diff_text(one, colour=False)
 
 

@@ -28,6 +28,6 @@ def _assess_by_declaration(edit: Edit) -> list[ChangedStep]:
         return edit.steps
     if is_immutable_setting(edit.old.description, edit.path):
         return edit.set_risk("remade", lambda step: step.risk in ("shared", "guests"))
-    if edit.now in (None, ()) and key.is_unmanaged_if_omitted:
+    if edit.now == key.default and key.is_unmanaged_if_omitted:
         return edit.set_risk("left")
     return edit.set_risk(key.risk, lambda step: step.risk != "harmless") if key.risk else edit.steps

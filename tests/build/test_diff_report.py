@@ -1,0 +1,74 @@
+"""What `pvegen diff` shows a reviewer: names, permissions, the order of risks, and new shared code."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.diff_support import compare_views, format_comparison
+from scripts.support import PLAIN, load_view
+
+ADMINS = '[[group]]\nname = "admins"\n[[acl]]\npath = "/"\ngroups = ["admins"]\nroles = ["Administrator"]\n'
+ANNA = '[[user]]\nname = "anna@pam"\n'
+MEMBER = ANNA + 'groups = ["admins"]\n'
+EXCLUSIVE = '[exclusive]\ntables = ["user", "acl"]\n'
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        ("", ADMINS + MEMBER, ["gets @admins Administrator", "gets anna@pam Administrator"]),
+        (ADMINS, ADMINS.replace("Administrator", "PVEAdmin"), ["gets @admins PVEAdmin", "loses @admins Administrator"]),
+        (ADMINS, "", ["keeps @admins Administrator"]),
+        (ADMINS + EXCLUSIVE, EXCLUSIVE, ["loses @admins Administrator"]),
+        (ADMINS + MEMBER, ADMINS + ANNA + "groups = []", ["loses anna@pam Administrator"]),
+        (ADMINS + MEMBER, ADMINS + ANNA, ["keeps anna@pam Administrator"]),
+        (ADMINS + MEMBER, ADMINS, ["keeps anna@pam Administrator"]),
+        (ADMINS + MEMBER + EXCLUSIVE, ADMINS + EXCLUSIVE, ["loses anna@pam Administrator"]),
+    ],
+)
+def test_diff_says_who_gets_and_loses_a_role(old: str, new: str, expected: list[str]) -> None:
+    changes = compare_views(load_view(PLAIN + old), load_view(PLAIN + new)).permissions
+    assert [f"{fate} {grant.holder} {grant.role}" for fate, grant in changes] == expected
+
+
+def test_objects_have_the_names_of_plans_and_json_keeps_its_keys() -> None:
+    old = PLAIN + ADMINS + MEMBER + '[[token]]\nuser = "anna@pam"\nname = "old"\nprivsep = false\n'
+    new = PLAIN + ADMINS.replace("Administrator", "PVEAdmin") + MEMBER + 'email = "a@example.org"\n'
+    assert [(change.key, change.name) for change in compare_views(load_view(old), load_view(new)).changes] == [
+        ("user[1].email", "user/anna@pam, email"),
+        ("token[anna@pam!old]", "token/anna@pam!old"),
+        ("acl[1].roles", "acl//:@admins, roles"),
+    ]
+
+
+def test_each_risk_is_stated_once_and_the_highest_comes_first() -> None:
+    users = "".join(f'[[user]]\nname = "user{number}@pam"\n' for number in range(15))
+    old = load_view(PLAIN + "[limits]\nunit = 61\n")
+    new = load_view(PLAIN + users + '[time]\nservers = ["10.0.0.1"]\n')
+    lines = format_comparison(compare_views(old, new), old).splitlines()
+    risks = [line.split()[1] for line in lines if line.startswith("Risk: ")]
+    assert risks == ["changed", "a", "harmless"]
+    assert len([line for line in lines if "(users and permissions)" in line]) == 1
+
+
+def test_an_empty_list_is_a_setting_also_in_the_manifest(tmp_path: Path) -> None:
+    (tmp_path / "cluster.toml").write_text(PLAIN + ADMINS + MEMBER, "utf-8")
+    workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)
+    (tmp_path / "cluster.toml").write_text(PLAIN + ADMINS + ANNA + "groups = []\n", "utf-8")
+    [change] = json.loads(workstation.run_pvegen("diff", "--format", "json", cwd=tmp_path).stdout)["changes"]
+    assert (change["new"], change["risk"]) == ([], "shared")
+    workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)
+    assert workstation.run_pvegen("diff", "--exit-code", cwd=tmp_path).returncode == 0
+
+
+def test_shared_code_that_enters_the_scripts_is_named(tmp_path: Path) -> None:
+    (tmp_path / "cluster.toml").write_text(PLAIN, "utf-8")
+    workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)
+    (tmp_path / "cluster.toml").write_text(PLAIN + 'nic = "eth0"\ngateway = "10.0.0.1"\n' + ADMINS, "utf-8")
+    shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
+    assert "runtime-ifupdown2" in shown
+    assert "permissions" in shown.partition("`pvegen runtime`")[2]
+    assert "is unchanged" not in shown
