@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator
 from itertools import groupby
 from pathlib import Path
 
 from pvegen.describe.model.declarations import REQUIRED, UNMANAGED, Key, Table
+from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import Kind, ListOf, MapOf
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.spelling import spell_key
@@ -21,22 +23,31 @@ def render_description_pages(project: Path) -> dict[str, str]:
     """Returns the index and the page of each top-level table, by their paths in the reference."""
     index = ["## All tables", "", "| Table | Purpose |", "|---|---|"]
     pages = {}
-    top_level, *tables = list_tables()
-    for name, group in groupby(tables, key=lambda table: table[0].strip("[]").partition(".")[0]):
-        (header, kind, doc), *subtables = group
+    for name, header, doc, body in _list_top_level_tables():
         page = f"{TABLE_PAGES}/{name}.md"
         index.append(f"| [`{header}`]({page}) | {doc} |")
         example = (project / EXAMPLES / f"{name}.toml").read_text("utf-8")
-        lines = [f"# `{header}`", "", doc, "", f"```toml\n{example}```", "", *_render_key_rows(kind)]
-        for inner_header, inner_kind, inner_doc in subtables:
-            lines += [f"## `{inner_header}`", "", inner_doc, "", *_render_key_rows(inner_kind)]
-        pages[page] = "\n".join([*lines, "[All tables, and how to read this page](../description.md#all-tables)\n"])
+        footer = "[All tables, and how to read this page](../description.md#all-tables)\n"
+        pages[page] = "\n".join([f"# `{header}`", "", doc, "", f"```toml\n{example}```", "", *body, footer])
     legend = (
         f"The default *unchanged* means that without the key, {UNMANAGED}. `pvegen explain TABLE.KEY` also shows an "
         "example, and the file or command on the node that gets the value."
     )
-    index += ["", legend, "", "## Top-level keys", "", *_render_key_rows(top_level[1])]
+    index += ["", legend, "", "## Top-level keys", "", *_render_key_rows(Description)]
     return {"description.md": "\n".join(index)} | pages
+
+
+def _list_top_level_tables() -> Iterator[tuple[str, str, str, list[str]]]:
+    """Yields the name, the header, the purpose and the lines about the keys of each top-level table."""
+    for name, group in groupby(list_tables()[1:], key=lambda table: table[0].strip("[]").partition(".")[0]):
+        (header, kind, doc), *subtables = group
+        lines = _render_key_rows(kind)
+        for inner_header, inner_kind, inner_doc in subtables:
+            lines += [f"## `{inner_header}`", "", inner_doc, "", *_render_key_rows(inner_kind)]
+        yield name, header, doc, lines
+    for name, key in Description.KEYS.items():
+        if isinstance(key.kind, MapOf):
+            yield name, f"[{name}]", key.doc, [f"Type: {describe_type(key.kind)}.", ""]
 
 
 def _render_key_rows(table: type[Table]) -> list[str]:
