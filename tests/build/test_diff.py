@@ -67,6 +67,9 @@ WITH_EXCLUSIVE = workstation.describe_small_cluster(target="pve-9", nodes=["pve1
 WITH_FILES = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]) + (
     '[[file]]\npath = "/etc/motd"\ncontent = "a"\n'
 )
+WITH_PACKAGES = workstation.describe_small_cluster(target="alt-p11", nodes=["pve1"]) + (
+    '[[packages.repository]]\nname = "own"\nurl = "http://10.0.0.9/own"\nsigner = "p11"\n'
+)
 MYPVE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
@@ -158,6 +161,9 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
         workstation.load_view_from_text(WITH_EXCLUSIVE, tmp_path), own=True, only=("User", "Exclusive")
     )
     seen |= check_changed_keys_are_reported(workstation.load_view_from_text(WITH_FILES, tmp_path), only=("File",))
+    seen |= check_changed_keys_are_reported(
+        workstation.load_view_from_text(WITH_PACKAGES, tmp_path), only=("Repository",)
+    )
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in list_model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}
     one_value = {("SdnDns", "type"), ("SdnZone", "dhcp")}
