@@ -44,7 +44,7 @@ def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]
 
 def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]) -> set[str]:
     """Add the daily sync jobs in jobs.cfg to their [[realm]] tables, and return the IDs of those jobs."""
-    told = {"realm", "schedule", "scope", "remove-vanished", "enabled"}
+    told = {"realm", "schedule", "scope"}
     taken = set()
     for section in parse_config_sections("jobs.cfg", lines):
         words = dict(section.options)
@@ -55,11 +55,11 @@ def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]
         # A node script would change a job with any other schedule or options.
         if not daily or not told <= words.keys():
             continue
-        removes = sorted(word for word in words["remove-vanished"].split(";") if word != "none")
+        removes = sorted(word for word in words.get("remove-vanished", "none").split(";") if word != "none")
         one.table.update(
             _drop_empty_values(sync_time=words["schedule"], sync_scope=words["scope"], sync_removes=removes)
         )
-        for option in sorted(words.keys() - told | {"enabled"}):
+        for option in sorted(words.keys() - told - {"remove-vanished"}):
             is_default = option in ("enabled", "enable-new") and words[option] == "1"
             if not is_default and not import_declared_option(one, "sync", option, words[option]):
                 one.left.append(f"{section.type} {option}")

@@ -118,7 +118,8 @@ AD = ["ad: corp", "domain corp.example.org", "server1 10.0.0.5"]
     [
         (["scope users", "remove-vanished acl;entry"], {"sync_scope": "users", "sync_removes": ["acl", "entry"]}),
         (["scope both", "remove-vanished none", "enable-new 1"], {"sync_scope": "both"}),
-        (["scope both"], None),
+        (["scope both", "enable-new 0"], {"sync_scope": "both", "sync_enable_new": False}),
+        (["remove-vanished none"], None),
         (["scope both", "remove-vanished none", "schedule mon 04:00"], None),
     ],
 )
