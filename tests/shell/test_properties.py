@@ -321,7 +321,8 @@ def test_no_string_setting_allows_shell_injection(path: Path, place: tuple[Any, 
             continue
         # A list item has the item kind of its list.
         *above, key = place[:-1] if isinstance(place[-1], int) else place
-        kind = reduce(_get_child, above, loaded.view.description).KEYS[key].kind
+        table = reduce(_get_child, above, loaded.view.description)
+        kind = table.KEYS[table.find_key(key)].kind
         kind = getattr(kind, "item", kind)
         # Some kinds accept more than a plain word: free text, and names in a directory.
         takes_more = kind.free or kind.faults is not None

@@ -261,7 +261,7 @@ def test_explain_covers_every_table_and_key(capsys: pytest.CaptureFixture[str]) 
         for name, key in kind.KEYS.items():
             if not isinstance(key.kind, type):
                 assert run_pvegen("explain", f"{table}.{name}" if table else name) == 0
-                assert f"\n  Example: {name} = {key.example}\n" in capsys.readouterr().out
+                assert f"\n  Example: {name.replace('-', '_')} = {key.example}\n" in capsys.readouterr().out
 
 
 def test_explain_suggests_a_similar_key_for_an_unknown_one(capsys: pytest.CaptureFixture[str]) -> None:

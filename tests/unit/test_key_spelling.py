@@ -83,7 +83,7 @@ def test_names_that_users_choose_keep_their_spelling() -> None:
     data = {**tomllib.loads(SMALL), "sysctl": {name: 1}}
     assert name in dump_commented_toml(data, {})
     description = convert_to_description(Source("", ""), data).description
-    assert not hasattr(description, "sysctl") or list(description.sysctl) == [name]
+    assert list(description.sysctl) == [name]
 
 
 @pytest.mark.parametrize("name", ["backup.notes-template", "notifications.smtp.from_address", "from-address"])

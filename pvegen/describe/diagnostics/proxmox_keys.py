@@ -88,7 +88,7 @@ def _translate_property_string(
     parts = {normalize_option_name(name): one for name, one in value.items() if name or not named}
     if "keep_last" in keys and str(parts.get("keep_all")).lower() in ("1", "true"):
         return {"keep_last": 0}
-    found = {}
+    found: dict[str, Any] = {}
     for written, one in parts.items():
         for part in [written] if written else ["type", "enabled", "default"]:
             renamed = find_api_option(table, f"{option}.{part}")

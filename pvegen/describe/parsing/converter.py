@@ -121,7 +121,8 @@ class _Converter:
 
     def _rename_to_declared_keys(self, kind: type[Table], path: Path, data: dict[str, Any]) -> dict[str, Any]:
         """Return a copy of a table in which each known key has its declared name. Reports a key in two spellings."""
-        renamed, written = {}, {}
+        renamed: dict[str, Any] = {}
+        written: dict[str, str] = {}
         for name, value in data.items():
             declared = kind.find_key(name) or name
             if declared in written:

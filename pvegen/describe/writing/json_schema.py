@@ -68,4 +68,4 @@ def _build_value_schema(kind: Kind | ListOf | MapOf) -> dict[str, Any]:
     if isinstance(kind, ListOf):
         least = {"minItems": kind.at_least} if kind.at_least else {}
         return {"type": "array", "items": _build_value_schema(kind.item), "uniqueItems": True, **least}
-    return {"type": kind.base, **kind.schema}
+    return {"type": kind.base.split(" or ") if " or " in kind.base else kind.base, **kind.schema}
