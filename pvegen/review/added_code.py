@@ -20,7 +20,7 @@ def find_added_code(old: View, new: View, targets: Targets, renderer: Renderer) 
 
 def _list_shared_files(view: View, targets: Targets, renderer: Renderer) -> dict[tuple[str, str], tuple[str, int]]:
     """Maps each (chapter, file) of the scripts' shared code to its name for users and its number of lines."""
-    files = {}
+    files: dict[tuple[str, str], tuple[str, int]] = {}
     for plan in plan_node_scripts(view, targets.load(view.description.cluster.target)):
         script = renderer.render_script(plan)
         files |= {("", one.name): (f"runtime-{plan.values['manager']}", one.lines) for one in script.runtime.pieces}

@@ -131,7 +131,7 @@ def check_changed_keys_are_reported(
                 assert wanted <= kinds or key, (leaf.path, report)
             else:
                 assert len(key) == 1 and key[0].kind == "changed", (leaf.path, report)
-                assert f"{key[0].key}: " in report
+                assert f"{key[0].name}: " in report
             made = {script.node: script.text for script in workstation.render_scripts(view)}
             differing = {node for node in made if made[node] != right.get(node)}
             assert differing == set(comparison.run), leaf.path

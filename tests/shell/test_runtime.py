@@ -110,7 +110,10 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     logins = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
     files = "".join(f'[[file]]\npath = "/etc/{name}.d/a"\ncontent = ""\n' for name in ("ssh/sshd_config", "sudoers"))
     files += '[[file]]\npath = "/etc/relay"\nsecret = true\n'
+    options = '[[node.osd]]\ndev = "/dev/disk/by-id/ata-A"\n[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
+    options += '[[storage]]\nid = "pbs"\ntype = "pbs"\nserver = "10.0.0.8"\ndatastore = "a"\nusername = "a@pbs"\nencrypt = true\n'
     for view in (
+        workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + options, tmp_path),
         workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + files, tmp_path),
         logins,
         packages,
@@ -175,6 +178,7 @@ def test_every_runtime_function_is_called_somewhere() -> None:
     )
     # format_change calls describe_FUNCTION for the state-changing FUNCTION.
     words.update(f"describe_{name}" for name in defined)
+    words.update(["want_state"])  # for the script of a [[step]]
     # undo_whole_step calls undo_STEP.
     words.update(f"undo_{path.stem}" for path in (workstation.ROOT / "snippets/steps").glob("*.sh"))
     assert [name for name, count in defined.items() if words[name] <= count] == []

@@ -66,7 +66,7 @@ def derive_kernel_settings(description: Description, node: NodeView) -> KernelSe
 
 def derive_sysctl_settings(description: Description, node: NodeView) -> dict[str, SysctlSetting]:
     """Returns the sysctl settings of a node, sorted by key."""
-    found = {}
+    found: dict[str, SysctlSetting] = {}
     for path, table in ((("sysctl",), description.sysctl), ((*node.path, "sysctl"), node.node.sysctl)):
         found |= {key: SysctlSetting(str(value), (*path, key)) for key, value in (table or {}).items()}
     return dict(sorted(found.items()))

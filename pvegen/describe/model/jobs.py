@@ -125,6 +125,7 @@ class Backup(Table):
 
     FILE = "`/etc/pve/jobs.cfg`, before PVE 7.1 `vzdump.cron`: "
     OPTIONS = declare_options("backup")
+    notification_mode: str | None  # one of OPTIONS
 
     id: str = declare_toml_key(
         own.JOB_ID, "The job ID. Before Proxmox VE 7.1, jobs have no ID.", "`vzdump: <id>`", '"nightly"'

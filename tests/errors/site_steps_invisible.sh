@@ -1,0 +1,1 @@
+want_directory /srv/data

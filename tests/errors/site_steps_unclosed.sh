@@ -1,0 +1,2 @@
+want_file /etc/motd <<END
+Welcome
