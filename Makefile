@@ -47,11 +47,11 @@ faults:
 matrix:
 	PVEGEN_EVERY=1 $(PYTEST) -q -n auto tests/scripts/test_matrix.py tests/scripts/test_join_api_targets.py
 
-# Regenerates the table in docs/safety.md.
+# Regenerates the table in docs/reference/safety.md.
 table:
 	$(PYTEST) -q -n auto --renew tests/faults
 
-# Booted nodes: make lab [FILE=examples/depot.toml] brings them up and says how to enter them (docs/lab.md).
+# Booted nodes: make lab [FILE=examples/depot.toml] brings them up and says how to enter them (docs/development/lab.md).
 # Proxmox VE is mocked, unless ROOT=DIR names a root file system in which it is installed.
 # Files are named from where make is called, also by `make -C`: a file of the same name may be here, too.
 CALLER = $(or $(PWD),$(CURDIR))
@@ -85,13 +85,13 @@ else
 	$(PYTEST) -q -m 'not vm' tests/lab $(wildcard tests/contracts)
 endif
 
-# The etcnet contracts and the wiki's cluster. ETCNET=DIR names an installed etcnet, which replaces the mock (docs/lab.md).
+# The etcnet contracts and the wiki's cluster. ETCNET=DIR names an installed etcnet, which replaces the mock (docs/development/lab.md).
 ifeq ($(origin ETCNET),command line)
 export PVEGEN_ETCNET = $(if $(filter-out /%,$(firstword $(ETCNET))),$(CALLER)/)$(ETCNET)
 endif
 etcnet-check:
 	$(PYTEST) -q tests/contracts/in_sandbox/test_etcnet.py tests/scripts/test_wiki_cluster.py
 
-# Every network and cluster of the virtual machine (docs/lab-vm.md), for changes to bonds and VLANs: hours, in no tier.
+# Every network and cluster of the virtual machine (docs/development/lab-vm.md), for changes to bonds and VLANs: hours, in no tier.
 lab-networks:
 	PVEGEN_EVERY=1 $(PYTEST) -q tests/lab/inside

@@ -1,4 +1,4 @@
-"""Generates the reference pages in docs/: description keys, diagnostics, script messages and shell functions.
+"""Generates the pages in docs/reference/: description keys, diagnostics, script messages and shell functions.
 
 Run `python -m pvegen.reference` to update them. A test fails if they are out of date.
 """
@@ -20,12 +20,13 @@ from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import DO, FAILED, find_snippets_folder, list_snippet_files, read_normalized_bytes
 from pvegen.table_reference import TABLE_PAGES, render_description_pages
 
+FOLDER = Path("docs", "reference")
 # The text above this line of a page is written manually, and the text below it is generated.
 _MARKER = "<!-- Made by `python -m pvegen.reference`. -->\n"
 
 
 def render_errors_page(texts: Catalogue) -> str:
-    """Returns the generated part of docs/errors.md, which explains every diagnostic code."""
+    """Returns the generated part of docs/reference/errors.md, which explains every diagnostic code."""
     lines = [
         "```text",
         (json_format.__doc__ or "").strip(),
@@ -45,7 +46,7 @@ _NOT_FAULTS = {"access.version", "backup.version", "cluster.coefficient", "clust
 
 
 def render_messages_page() -> str:
-    """Returns the generated part of docs/messages.md: each script failure with its fix."""
+    """Returns the generated part of docs/reference/messages.md: each script failure with its fix."""
     renderer = Renderer()
     format_text, known = ScriptMessages(renderer, {}), renderer.messages.fields
     rows = [
@@ -58,7 +59,7 @@ def render_messages_page() -> str:
 
 
 def render_functions_page() -> str:
-    """Returns the generated part of docs/words.md: the shell functions that steps can call."""
+    """Returns the generated part of docs/reference/words.md: the shell functions that steps can call."""
     snippets = {
         name: read_normalized_bytes(os.path.join(find_snippets_folder(), name)).decode()
         for name in sorted(list_snippet_files(find_snippets_folder()))
@@ -82,7 +83,7 @@ def render_functions_page() -> str:
 
 
 def render_reference_pages(project: Path) -> dict[str, str]:
-    """Returns {path in docs/: generated text} for all reference pages."""
+    """Returns {path in docs/reference/: generated text} for all reference pages."""
     return {
         **render_description_pages(project),
         "errors.md": render_errors_page(catalogue.load_catalogue("en")),
@@ -98,7 +99,7 @@ def replace_generated_part(page: Path, generated: str) -> str:
 
 
 def find_obsolete_pages(docs: Path, pages: dict[str, str]) -> list[Path]:
-    """Returns the generated pages in docs/description/ whose tables no longer exist."""
+    """Returns the generated pages in docs/reference/description/ whose tables no longer exist."""
     others = [page for page in (docs / TABLE_PAGES).glob("*.md") if f"{TABLE_PAGES}/{page.name}" not in pages]
     return [page for page in others if _MARKER in page.read_text("utf-8")]
 
@@ -106,10 +107,10 @@ def find_obsolete_pages(docs: Path, pages: dict[str, str]) -> list[Path]:
 def main() -> None:
     """Updates all reference pages in the working directory, and removes those of tables that no longer exist."""
     pages = render_reference_pages(Path())
-    for page in find_obsolete_pages(Path("docs"), pages):
+    for page in find_obsolete_pages(FOLDER, pages):
         page.unlink()
     for name, generated in pages.items():
-        page = Path("docs", name)
+        page = FOLDER / name
         page.write_text(replace_generated_part(page, generated), encoding="utf-8")
 
 

@@ -1,4 +1,4 @@
-"""Packs a bundle as an ISO image, for machines that are reachable only by virtual media (docs/decisions/iso.md)."""
+"""Packs a bundle as an ISO image, for virtual media (docs/development/decisions/iso.md)."""
 
 from __future__ import annotations
 

@@ -20,7 +20,7 @@ from pvegen.cache import Cache
 from pvegen.shell.lint_input import build_lint_input
 from pvegen.shell.render import RenderedScript
 
-# Optional checks that are disabled. The reasons are in docs/decisions/shellcheck.md.
+# Optional checks that are disabled. The reasons are in docs/development/decisions/shellcheck.md.
 LEFT_OFF = ("SC2249", "SC2250", "SC2312")
 
 # The timeout for one script, in seconds. A check normally takes one or two.

@@ -2,7 +2,7 @@
 
     PVEGEN_ROOT=DIR python tests/bench/on_pve.py [node] [cluster] [ceph]
 
-docs/lab.md describes the root file system, and docs/decisions/speed.md the method.
+docs/development/lab.md describes the root file system, and docs/development/decisions/speed.md the method.
 """
 
 from __future__ import annotations
@@ -154,7 +154,7 @@ def main() -> None:
     if unknown := set(chosen) - set(benches):
         sys.exit(f"Unknown benchmark: {', '.join(sorted(unknown))}. Choose from: {', '.join(benches)}")
     if not real.is_real():
-        sys.exit(f'{real.VARIABLE} is not set. See "Real Proxmox VE" in docs/lab.md.')
+        sys.exit(f'{real.VARIABLE} is not set. See "Real Proxmox VE" in docs/development/lab.md.')
     for name in chosen:
         benches[name]()
 

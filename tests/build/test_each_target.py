@@ -278,7 +278,7 @@ FUTURE_TARGETS = {
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FUTURE_TARGETS)
 def test_a_new_target_needs_only_one_new_file(name: str, tmp_path: Path) -> None:
-    """Follows docs/targets.md: copy a similar target's file, change its facts, write a description and run pvegen."""
+    """Follows docs/reference/targets.md: copy a similar target's file, change its facts, write a description and run pvegen."""
     neighbour, changes, shown, gone = FUTURE_TARGETS[name]
     text = targets.get_builtin_targets().read_text(neighbour)
     for old, new in changes.items():

@@ -1,4 +1,4 @@
-"""Tests that the table in docs/decisions/verified.md has every target, and that the tests it cites exist.
+"""Tests that the table in docs/development/decisions/verified.md has every target, and that the tests it cites exist.
 
 The commands on that page are tested in tests/pages/test_pages.py.
 """
@@ -12,7 +12,7 @@ from helpers import workstation
 from pvegen import targets
 from pvegen.targets.facts import parse_facts
 
-PAGE = workstation.ROOT / "docs" / "decisions" / "verified.md"
+PAGE = workstation.ROOT / "docs" / "development" / "decisions" / "verified.md"
 CELL = re.compile(r"-i?|[GSR]L?i?")
 
 

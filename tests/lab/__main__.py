@@ -38,7 +38,7 @@ class Commands(click.Group):
 
 @click.group(cls=Commands)
 def main() -> None:
-    """Nodes for trying node scripts, each booted in its own namespaces. See docs/lab.md.
+    """Nodes for trying node scripts, each booted in its own namespaces. See docs/development/lab.md.
 
     Proxmox VE is mocked, unless PVEGEN_ROOT names a root file system in which it is installed.
     """
@@ -64,7 +64,7 @@ Enter a node:        {make} lab-enter NODE={name}
 Run its script:      sh /root/{name}.sh, then the same with apply
 Copy files to all:   {make} lab-put FILE="FILE..."
 End all of it:       {make} lab-down
-In the same way:     lab-get, lab-stop, lab-start, lab-reboot, lab-cut, lab-unplug, lab-plug, lab-install, lab-list (docs/lab.md)""")
+In the same way:     lab-get, lab-stop, lab-start, lab-reboot, lab-cut, lab-unplug, lab-plug, lab-install, lab-list (docs/development/lab.md)""")
 
 
 def read_description(file: Path) -> str:

@@ -61,7 +61,7 @@ def get_target() -> str:
 @functools.cache
 def _read_root(path: Path) -> RealRoot:
     def refuse(fault: str) -> BadRoot:
-        return BadRoot(f'ROOT={path} {fault}. See "Real Proxmox VE" in docs/lab.md.')
+        return BadRoot(f'ROOT={path} {fault}. See "Real Proxmox VE" in docs/development/lab.md.')
 
     if not path.is_dir():
         raise refuse("is not a directory")

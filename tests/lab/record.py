@@ -16,7 +16,7 @@ from . import real
 if TYPE_CHECKING:
     from .cluster import Lab
 
-# The mocked and the real programs on the nodes of each target; see docs/lab.md.
+# The mocked and the real programs on the nodes of each target; see docs/development/lab.md.
 MOCKS = {
     "alt-p8": "etcnet, pmxcfs, pvecm, pveproxy, pvedaemon; placeholders for the other daemons",
     "alt-p11": "pmxcfs, pvecm, pveproxy, pvedaemon; placeholders for the other daemons",

@@ -1,4 +1,4 @@
-"""examples/homelab.toml on real Proxmox VE with a real kernel, GRUB, APT and systemd (docs/lab-vm.md).
+"""examples/homelab.toml on real Proxmox VE with a real kernel, GRUB, APT and systemd (docs/development/lab-vm.md).
 
 The tests run in order on one node. It has no network, so it keeps the root's APT sources, which must offer the packages.
 """

@@ -18,7 +18,7 @@ NEEDS = {
 def describe_missing_features(words: NodeSpec) -> str:
     """Returns a message with the features that this kernel lacks for a node, or "" if the node can run here."""
     needs = sorted({form.kernel for form in words.forms if form.kernel and not _has(form.kernel)})
-    return f"this kernel has no {', no '.join(needs)} (docs/lab-vm.md has one that does)" if needs else ""
+    return f"this kernel has no {', no '.join(needs)} (docs/development/lab-vm.md has one that does)" if needs else ""
 
 
 @functools.cache

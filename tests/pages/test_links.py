@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import re
+import subprocess
 from pathlib import Path
 
 import pytest
+from history import RELEASES
 from scripts.support import ROOT
 
 from pvegen import __version__
 
 PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
+# Pages that the messages of released versions name, and that have moved since.
+MOVED = ("docs/description.md", "docs/targets.md", "docs/words.md", "docs/decisions/autoinstall.md")
 _FENCE = re.compile(r"^```.*?^```$", re.MULTILINE | re.DOTALL)
 _LINK = re.compile(r"\]\(([^)\s]+)\)")
 
@@ -48,21 +52,31 @@ def test_links_point_to_existing_files_and_headings(page: Path) -> None:
 def test_every_page_is_in_the_index() -> None:
     index = ROOT / "docs" / "README.md"
     named = {(index.parent / link.partition("#")[0]).resolve() for link in list_links(index)}
-    pages = {page for page in PAGES[1:] if page.parent == index.parent} - {index}
+    pages = {page for folder in ("", "reference", "development") for page in (index.parent / folder).glob("*.md")}
+    pages -= {index, *(ROOT / path for path in MOVED)}
     assert pages - named == set()
     assert index in {(ROOT / link).resolve() for link in list_links(ROOT / "README.md")}
     assert ROOT / "docs" / "tutorial.md" in {(ROOT / link).resolve() for link in list_links(ROOT / "README.md")}
 
 
+def test_pages_that_released_or_current_messages_name_exist() -> None:
+    search = ["git", "-C", str(ROOT), "grep", "-ohE", r"docs/[a-z/-]+\.md"]
+    catalogues = ["--", "pvegen/messages", "snippets/messages"]
+    released = set(subprocess.check_output([*search, *RELEASES, *catalogues], text=True).split())
+    current = set(subprocess.check_output([*search, *catalogues], text=True).split())
+    assert [path for path in released | current if not (ROOT / path).is_file()] == []
+    assert set(MOVED) <= released - current
+
+
 def test_every_decision_is_in_the_decision_index() -> None:
-    index = ROOT / "docs" / "decisions" / "README.md"
+    index = ROOT / "docs" / "development" / "decisions" / "README.md"
     assert {(index.parent / link).resolve() for link in list_links(index)} == set(index.parent.glob("*.md")) - {index}
 
 
 def test_user_pages_mention_no_tests_and_no_old_versions() -> None:
     """Only developers need to know that tests run the commands on a page."""
     index = (ROOT / "docs" / "README.md").read_text("utf-8").partition("## Development")[0]
-    pages = [ROOT / "README.md", *(ROOT / "docs" / name for name in set(re.findall(r"\]\(([\w-]+\.md)\)", index)))]
+    pages = [ROOT / "README.md", *(ROOT / "docs" / name for name in set(re.findall(r"\]\(([\w/-]+\.md)\)", index)))]
     assert len(pages) > 15
     for page in pages:
         assert not re.findall(r"\b[Tt]ests? (?:runs?|writes?|enforces?|compares?)\b.*", read_prose(page)), page

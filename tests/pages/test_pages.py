@@ -10,8 +10,8 @@ from scripts.support import ROOT
 
 from .runner import Host, PageRunner, PageWorkstation, compare
 
-ON_THE_WORKSTATION = ("targets", "review", "bundle", "commands", "install")
-ON_A_NODE = ("../README", "node-script", "watch")
+ON_THE_WORKSTATION = ("reference/targets", "review", "bundle", "reference/commands", "install")
+ON_A_NODE = ("../README", "reference/node-script", "watch")
 ON_A_CLUSTER = ("air-gapped", "ru/README")
 
 
@@ -31,4 +31,4 @@ def test_commands_print_the_output_that_the_page_shows(
     page = path.read_text("utf-8")
     assert "\n```console\n" in page
     now = PageRunner(page_workstation, nodes.__getitem__).page(page)
-    compare(path, now, renew, f"pytest tests/pages/test_pages.py -k {name}")
+    compare(path, now, renew, f"pytest tests/pages/test_pages.py -k {path.stem}")

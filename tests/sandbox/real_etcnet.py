@@ -48,4 +48,4 @@ def check_directory() -> None:
         fault = f"is not an installed etcnet: it lacks {', '.join(missing)}"
     else:
         return
-    raise pytest.UsageError(f'ETCNET={top} {fault}. See "Real etcnet" in docs/lab.md.')
+    raise pytest.UsageError(f'ETCNET={top} {fault}. See "Real etcnet" in docs/development/lab.md.')

@@ -152,7 +152,7 @@ def test_a_build_loads_no_module_that_only_errors_or_other_commands_need(tmp_pat
 def test_every_command_has_help_and_a_line_on_its_page() -> None:
     from pvegen.main import COMMANDS, load_command
 
-    page = (ROOT / "docs" / "commands.md").read_text("utf-8")
+    page = (ROOT / "docs" / "reference" / "commands.md").read_text("utf-8")
     for name, (_, summary) in COMMANDS.items():
         command = load_command(name)
         assert command.name == name and command.help and command.help.splitlines()[0] == summary

@@ -1,4 +1,4 @@
-"""docs/development.md names files that exist."""
+"""docs/development/README.md names files that exist."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ ELSEWHERE = ("cluster.toml", "dist/", "/etc/", "/var/")
 
 
 def test_every_path_in_the_development_guide_exists() -> None:
-    page = (ROOT / "docs" / "development.md").read_text("utf-8")
+    page = (ROOT / "docs" / "development" / "README.md").read_text("utf-8")
     found = re.findall(r"`([\w./*-]+/[\w./*-]*|[\w-]+\.(?:py|sh|toml))`", page)
     paths = [path for path in found if not path.startswith(ELSEWHERE) and "NAME" not in path]
     assert len(paths) > 30

@@ -94,7 +94,7 @@ def test_explain_accepts_both_spellings(name: str, capsys: pytest.CaptureFixture
 
 def test_the_manual_and_the_examples_use_underscores() -> None:
     keys = {spell_key(name) for _, kind, _ in list_tables() for name in kind.KEYS}
-    for path in [ROOT / "README.md", *ROOT.glob("docs/*.md"), *ROOT.glob("examples/*.toml")]:
+    for path in [ROOT / "README.md", *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/*.toml")]:
         if path.name != "errors.md":
             written = re.findall(r"(?m)^(\w+-[\w-]+) = ", path.read_text("utf-8"))
             assert not [name for name in written if spell_key(name) in keys], path

@@ -9,8 +9,9 @@ import pytest
 
 from pvegen import reference
 
-DOCS = Path(__file__).parent.parent.parent / "docs"
-PAGES = reference.render_reference_pages(DOCS.parent)
+ROOT = Path(__file__).parents[2]
+DOCS = ROOT / reference.FOLDER
+PAGES = reference.render_reference_pages(ROOT)
 
 
 @pytest.mark.parametrize("name", PAGES)

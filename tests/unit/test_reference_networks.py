@@ -1,4 +1,4 @@
-"""The networks that docs/description/network-examples.md shows build on every target that supports them."""
+"""The networks that docs/reference/description/network-examples.md shows build on every target that supports them."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pvegen import targets
 from pvegen.describe.load import load_description
 from pvegen.plan import plan_node_scripts
 
-PAGE = (Path(__file__).parents[2] / "docs" / "description" / "network-examples.md").read_text("utf-8")
+PAGE = (Path(__file__).parents[2] / "docs" / "reference" / "description" / "network-examples.md").read_text("utf-8")
 BLOCKS = re.findall(r"^```toml\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)
 HEAD = """format = 1
 [cluster]

@@ -241,7 +241,7 @@ def list_target_errors(folder: str, capsys: pytest.CaptureFixture[str]) -> list[
     captured = capsys.readouterr()
     assert captured.out == ""
     head, *faults, foot = captured.err.splitlines()
-    assert head == f"pvegen: the custom targets in {folder} cannot be used:" and "docs/targets.md" in foot
+    assert head == f"pvegen: the custom targets in {folder} cannot be used:" and "docs/reference/targets.md" in foot
     return [fault.strip() for fault in faults]
 
 

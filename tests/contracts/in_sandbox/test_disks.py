@@ -1,6 +1,6 @@
 """Proxmox VE's disk API, ZFS, LVM, lsblk and wipefs, as the node scripts and the probe interpret them.
 
-Each test runs against the mocks in a sandbox, and against the real programs in a virtual machine (docs/lab-vm.md).
+Each test runs against the mocks in a sandbox, and against the real programs in a virtual machine (docs/development/lab-vm.md).
 """
 
 import re

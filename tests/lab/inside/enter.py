@@ -14,4 +14,4 @@ if __name__ == "__main__":
     use_prebuilt_scripts()
     cluster = Cluster(sys.argv[1])
     cluster.__enter__()
-    print(f"{', '.join(cluster.node)}: see docs/lab-vm.md")
+    print(f"{', '.join(cluster.node)}: see docs/development/lab-vm.md")

@@ -1,6 +1,6 @@
 """A single real Proxmox VE node in QEMU, with its own kernel, udev, systemd and empty SCSI disks.
 
-It boots the root file system of PVEGEN_ROOT, which must also have a kernel with ZFS (docs/lab-vm.md). Of Proxmox VE's
+It boots the root file system of PVEGEN_ROOT, which must also have a kernel with ZFS (docs/development/lab-vm.md). Of Proxmox VE's
 services only pmxcfs runs, which is enough for `pvesh` and `pvesm`. The disks are sparse files in the test's folder.
 The network is configured, but down until a test starts it.
 """
@@ -150,7 +150,7 @@ def _find_kernel(root: Path, module: str, programs: Sequence[str]) -> Path:
     if not kernels or not kernels[-1].exists():
         missing.append(f"a kernel with the module {module}")
     if missing:
-        pytest.skip(f"ROOT={root} lacks {', '.join(missing)}. See docs/lab-vm.md.")
+        pytest.skip(f"ROOT={root} lacks {', '.join(missing)}. See docs/development/lab-vm.md.")
     return kernels[-1]
 
 
