@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2d38ad87135f2bcd858aed3c901c22be20c27ef4d20decf7aaa46d7ac8f0ca5f'
+digest='e11e7f48db94324082e98526164659273a743c20dbbddd06ad9db3f38ed9182c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1325,7 +1325,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 2306bc9d5f76f3be711976db3c6c21cb60a59723fbffc97e38f5c391e4cab40c
+# RUNTIME 0.5.0 etcnet 46afc8dd44f6c00225f82d761dc57c57bf31936404a05c264b589805d873f073
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5656,14 +5656,19 @@ package_older() {
 
 # --- The login that started this run
 
-# print_login_address: prints the client address of the ssh login that started this run. Under sudo, only a parent
-# process still has SSH_CONNECTION.
-print_login_address() {
+# print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
+# parent process still has SSH_CONNECTION.
+print_login_connection() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'
+        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\(..*\)/\1/p'
         login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
     done 2>/dev/null | head -n 1
+}
+
+# print_login_address: prints the client address of that login.
+print_login_address() {
+    print_login_connection | sed -n 's/^\([0-9A-Fa-f:.]*\) .*/\1/p'
 }
 
 # list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.

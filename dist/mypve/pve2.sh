@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a88ba1403228beca46f9c5370edc267d709c2027418512a6dc7615bd965d87c1'
+digest='8d8de790e957b347bdd26942b58059fb7c2e4fd91f3d3cd2379132701c8cbda2'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1653,7 +1653,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 2306bc9d5f76f3be711976db3c6c21cb60a59723fbffc97e38f5c391e4cab40c
+# RUNTIME 0.5.0 etcnet 46afc8dd44f6c00225f82d761dc57c57bf31936404a05c264b589805d873f073
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5984,14 +5984,19 @@ package_older() {
 
 # --- The login that started this run
 
-# print_login_address: prints the client address of the ssh login that started this run. Under sudo, only a parent
-# process still has SSH_CONNECTION.
-print_login_address() {
+# print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
+# parent process still has SSH_CONNECTION.
+print_login_connection() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'
+        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\(..*\)/\1/p'
         login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
     done 2>/dev/null | head -n 1
+}
+
+# print_login_address: prints the client address of that login.
+print_login_address() {
+    print_login_connection | sed -n 's/^\([0-9A-Fa-f:.]*\) .*/\1/p'
 }
 
 # list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.

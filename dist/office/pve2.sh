@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6e8ec626c8314ae5ef224ee4edac86f52748eab8796f45cd6a659aee529807bd'
+digest='967fb219e628da3e507c7a647732a21a2ead8447443fc08b2a670333236dddc8'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1588,7 +1588,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 5ea12ab485be226b82c3501897024ba91db63c8d5d91b2c3c0e2bf6f37b3bd72
+# RUNTIME 0.5.0 ifupdown2 090c5af078f4c317530bf69fa1b918a69c8c69621d1602b04b792c89da4261ba
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5922,14 +5922,19 @@ package_older() {
 
 # --- The login that started this run
 
-# print_login_address: prints the client address of the ssh login that started this run. Under sudo, only a parent
-# process still has SSH_CONNECTION.
-print_login_address() {
+# print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
+# parent process still has SSH_CONNECTION.
+print_login_connection() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'
+        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\(..*\)/\1/p'
         login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
     done 2>/dev/null | head -n 1
+}
+
+# print_login_address: prints the client address of that login.
+print_login_address() {
+    print_login_connection | sed -n 's/^\([0-9A-Fa-f:.]*\) .*/\1/p'
 }
 
 # list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2d38ad87135f2bcd858aed3c901c22be20c27ef4d20decf7aaa46d7ac8f0ca5f'
+digest='e11e7f48db94324082e98526164659273a743c20dbbddd06ad9db3f38ed9182c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

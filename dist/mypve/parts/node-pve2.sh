@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a88ba1403228beca46f9c5370edc267d709c2027418512a6dc7615bd965d87c1'
+digest='8d8de790e957b347bdd26942b58059fb7c2e4fd91f3d3cd2379132701c8cbda2'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

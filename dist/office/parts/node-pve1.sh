@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0d56a961fb5bca01effaf989516ace4adb865f81b22f2f694f435fa13a2f8972'
+digest='dc6ff26f2f5af2d9222071e39ba6a1ee34fa03f13862aed603cd56117c273d04'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

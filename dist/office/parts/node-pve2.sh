@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6e8ec626c8314ae5ef224ee4edac86f52748eab8796f45cd6a659aee529807bd'
+digest='967fb219e628da3e507c7a647732a21a2ead8447443fc08b2a670333236dddc8'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

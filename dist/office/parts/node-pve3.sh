@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2f3d7693cb69b26864f492a7f7935d23053f39e689a0ecdd601bde805a5a4208'
+digest='fc30aa7b06f95bd9ecf7a7c785734eddb9fd274f9ab504a247b86d0e8a5ef5c1'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

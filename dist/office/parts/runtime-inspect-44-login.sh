@@ -1,13 +1,18 @@
 # --- The login that started this run
 
-# print_login_address: prints the client address of the ssh login that started this run. Under sudo, only a parent
-# process still has SSH_CONNECTION.
-print_login_address() {
+# print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
+# parent process still has SSH_CONNECTION.
+print_login_connection() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\([0-9A-Fa-f:.]*\) .*/\1/p'
+        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\(..*\)/\1/p'
         login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
     done 2>/dev/null | head -n 1
+}
+
+# print_login_address: prints the client address of that login.
+print_login_address() {
+    print_login_connection | sed -n 's/^\([0-9A-Fa-f:.]*\) .*/\1/p'
 }
 
 # list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.

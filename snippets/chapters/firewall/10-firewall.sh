@@ -176,7 +176,7 @@ plan_own_firewall() {
 # the files that it has read.
 merge_firewall() {
     firewall_checksum=$(print_firewall_checksum)
-    login_ports="22 8006 ${SSH_CONNECTION:+${SSH_CONNECTION##* }}"
+    login_ports="22 8006 $(print_login_connection | cut -d ' ' -f 4)"
     firewall_records=$(print_firewall_input |
         awk -v IsRemoving="$is_removing" -v LoginPorts="$login_ports" "$awk_pve_firewall") ||
         stop {{ m("firewall.unreadable") }}

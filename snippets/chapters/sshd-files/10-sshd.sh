@@ -59,7 +59,7 @@ list_new_blockers() {
 # root from another node or from the administrator, whose address is unknown on the console.
 list_config_blockers() {
     own_address=$(getent hosts "$node" | awk '{ print $1; exit }')
-    own_login=${SSH_CONNECTION:-0.0.0.0}
+    own_login=$(print_login_connection | grep . || echo 0.0.0.0)
     for login_source in $other_nodes "${own_login%% *}"; do
         {
             list_login_blockers root "${login_source#*=}" "$1" -f "$2"
@@ -71,7 +71,7 @@ list_config_blockers() {
 # list_session_blockers <SETTINGS: prints the other settings that break root's key logins. Between nodes, Proxmox VE
 # uses port 22, root's RSA key and the RSA host key (PVE/SSHInfo.pm; PVE/Cluster/Setup.pm: ssh_create_node_known_hosts).
 list_session_blockers() {
-    reached=$(printf '%s\n' "${SSH_CONNECTION:-}" | awk '{ print $3 }')
+    reached=$(print_login_connection | awk '{ print $3 }')
     awk -v own="$own_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
         part == "keys" && /^[^#]/ && (is_cluster || $NF != "root@" node) {
             for (i = 2; i <= NF; i++) if ($i ~ /^AAAA/) key_types[$(i - 1)]

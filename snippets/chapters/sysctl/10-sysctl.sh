@@ -103,7 +103,7 @@ need_sysctl_key() {
 # address that it removes.
 need_ipv6_unused() {
     case $1=$2 in *=0) return 0 ;; net.ipv6.conf.*.disable_ipv6=*) ;; *) return 0 ;; esac
-    ipv6_used=" ${SSH_CONNECTION:-} $(print_corosync_links <"$(existing /etc/corosync/corosync.conf)") "
+    ipv6_used=" $(print_login_connection) $(print_corosync_links <"$(existing /etc/corosync/corosync.conf)") "
     ipv6_interface=${1#net.ipv6.conf.}
     ipv6_used=$(ip -o -6 address show | used=$ipv6_used awk -v name="${ipv6_interface%.*}" '
         BEGIN { gsub(/\//, ".", name); used = ENVIRON["used"]; gsub(/[\n%]/, " ", used) }
