@@ -43,7 +43,13 @@ def command(**given: Any) -> int:
 
 
 def show_receipts(
-    paths: Sequence[Path], *, built: Path | None, html: Path | None, seen: Sequence[str], form: str, call: str = ""
+    paths: Sequence[Path],
+    *,
+    built: Path | None,
+    html: Path | None,
+    seen: Sequence[str],
+    form: str,
+    run: text_report.RemoteRun | None = None,
 ) -> int:
     """Prints the cluster's status table from receipts, the result files that the node scripts write.
 
@@ -51,7 +57,7 @@ def show_receipts(
     - `seen`: checksums copied from node consoles. Each must match a receipt.
     - `built`: the build folder, by default dist/<cluster>.
     - `html`: an optional file for an HTML report.
-    - `call`: the action of `pvegen run` that fetched the receipts.
+    - `run`: the `pvegen run` that fetched the receipts.
 
     Returns 0 if the cluster is completely set up and all inputs were usable, otherwise 1.
     """
@@ -77,7 +83,7 @@ def show_receipts(
     print(
         json_report.format_summary_json(picture, known)
         if form == "json"
-        else text_report.format_summary_text(picture, known, call)
+        else text_report.format_summary_text(picture, known, run)
     )
     if html:
         file.write_atomically(html, format_summary_html(picture, known).encode())

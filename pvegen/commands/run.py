@@ -18,13 +18,17 @@ from pvegen.commands.password import prompt_password
 from pvegen.commands.receipts import show_receipts
 from pvegen.commands.run_secret import SecretFiles, set_missing_secrets, set_named_secret
 from pvegen.receipts.built import load_build
+from pvegen.receipts.text_report import RemoteRun
 from pvegen.remote import nodes, plans, removals, run_error, run_message
+from pvegen.remote.advice import Advice, format_options
 from pvegen.remote.manual_commands import list_manual_commands
-from pvegen.remote.session import CHANGES_PENDING, Session
+from pvegen.remote.outcome import describe_success, list_failures
+from pvegen.remote.session import Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
 from pvegen.remote.update import run_rolling_update
 from pvegen.saved_plans.reports import format_plans_as_text
 from pvegen.saved_plans.summary import summarize_plans
+from pvegen.wrapping import print_wrapped
 
 
 def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
@@ -218,9 +222,12 @@ def run_on_nodes(
         else:
             print(*list_manual_commands(cluster, chosen, call, script_options, get_result_file), sep="\n")
         return 0
-    session = Session(cluster, chosen, call, script_options, lambda: _prompt_member_password(cluster), receipt_folder)
-    succeeded = session.run(1 if call == "apply" else len(chosen) if call == "status" else jobs or len(chosen))
     connection = _list_connection_options(built, hosts)
+    destinations = {node.name: node.ssh.destination for node in cluster.nodes}
+    advice = Advice(destinations, connection, str(plan_folder or Path("plans", cluster.name)), bool(plan_folder))
+    ask_password = partial(_prompt_member_password, cluster)
+    session = Session(cluster, chosen, call, script_options, ask_password, receipt_folder, advice)
+    succeeded = session.run(1 if call == "apply" else len(chosen) if call == "status" else jobs or len(chosen))
     apply_options = [
         *connection,
         *(word for name in only for word in ("--node", name)),
@@ -228,8 +235,10 @@ def run_on_nodes(
         *(["--", *words] if words else []),
     ]
     if session.manual_steps and not succeeded:
-        again = run_message("go_on", options=_format_options(apply_options))
-        print("", run_message("by_people"), session.manual_steps, "", again, sep="\n")
+        again = run_message("go_on", options=format_options(apply_options))
+        print_wrapped("", run_message("by_people"))
+        print(session.manual_steps)
+        print_wrapped("", again)
         return errors.EXIT_CHANGES
     _save_receipts(session, receipt_folder, call)
     if succeeded and call == "apply" and not plan_folder and removals.can_ask():
@@ -239,12 +248,22 @@ def run_on_nodes(
         _save_and_summarize_plans(session, cluster, names, plan_folder)
     else:
         complete = _summarize_receipts(session, cluster, names, receipt_folder, call)
-    _print_failures(session, names, call)
     if not succeeded:
+        print_wrapped(*list_failures(session, names, call, format_options(connection)))
         return errors.EXIT_FAILURE
     if call in ("verify", "status"):
         return 0 if complete or len(chosen) < len(cluster.nodes) else errors.EXIT_FAILURE
-    return _print_next_command(session, call, _format_options(apply_options), _format_options(connection))
+    if session.manual_steps:
+        print(run_message("left_behind"), session.manual_steps, "", sep="\n")
+    outcome = describe_success(
+        session,
+        call,
+        format_options(apply_options),
+        format_options(connection),
+        is_partial=len(chosen) < len(cluster.nodes),
+    )
+    print_wrapped(outcome.text)
+    return outcome.status
 
 
 def _offer_removals(
@@ -253,29 +272,14 @@ def _offer_removals(
     """Offers to make the removals that an apply has left, and adds the results to it. Returns False if they failed."""
     pending = removals.list_nodes_with_removals(session.receipts)
     if pending and (
-        removal := removals.remove_after_confirmation(load_cluster, pending, script_options, receipt_folder)
+        removal := removals.remove_after_confirmation(
+            load_cluster, pending, script_options, receipt_folder, session.advice
+        )
     ):
         _save_receipts(removal, receipt_folder, "apply")
         session.receipts |= removal.receipts
         session.statuses |= removal.statuses
     return not any(session.statuses.values())
-
-
-def _print_next_command(session: Session, call: str, apply_options: str, verify_options: str) -> int:
-    """Prints what to run after a successful check, plan or apply, and returns the exit status."""
-    if session.manual_steps:
-        print(run_message("left_behind"), session.manual_steps, "", sep="\n")
-    pending = [name for name, status in session.statuses.items() if status == CHANGES_PENDING]
-    if pending:
-        print(
-            run_message("plans_apply" if call == "plan" else "waits", nodes=", ".join(pending), options=apply_options)
-        )
-        return errors.EXIT_CHANGES
-    if call == "apply" and removals.list_nodes_with_removals(session.receipts):
-        print(run_message("removals_pending", options=verify_options))
-        return errors.EXIT_CHANGES
-    print(run_message("prove" if call == "apply" else "nothing_waits", options=verify_options))
-    return 0
 
 
 def _save_and_summarize_plans(session: Session, cluster: nodes.Cluster, chosen: Sequence[str], folder: Path) -> None:
@@ -285,10 +289,11 @@ def _save_and_summarize_plans(session: Session, cluster: nodes.Cluster, chosen: 
         summary = summarize_plans(list(session.plans.values()), load_build(cluster.folder))
         # Nodes that were not selected may have a plan in the folder from another run.
         summary = summary._replace(missing_nodes=[name for name in summary.missing_nodes if name in chosen])
-        print("", format_plans_as_text(summary), "", run_message("plans_saved", folder=folder), sep="\n")
+        print("", format_plans_as_text(summary, session.advice.convert), sep="\n")
+        print_wrapped("", run_message("plans_saved", folder=folder))
     not_updated = [plans.get_plan_file(folder, name) for name in chosen if name not in session.plans]
     if files := [str(path) for path in not_updated if path.exists()]:
-        print(run_message("plans_not_updated", files=", ".join(files)))
+        print_wrapped(run_message("plans_not_updated", files=", ".join(files)))
 
 
 def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
@@ -299,12 +304,6 @@ def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
 def _list_connection_options(built: Path | None, hosts: Sequence[str]) -> list[str]:
     """Returns the --built and --host options with which a follow-up command reaches the same nodes."""
     return [*(["--built", str(built)] if built else []), *(word for host in hosts for word in ("--host", host))]
-
-
-def _format_options(words: Sequence[str]) -> str:
-    """Formats the options of a suggested follow-up command, each with a leading space."""
-    # Double quotes work in sh, cmd and PowerShell.
-    return "".join(f' "{word}"' if " " in word else f" {word}" for word in words)
 
 
 def _prompt_member_password(cluster: nodes.Cluster) -> str:
@@ -343,12 +342,5 @@ def _summarize_receipts(
         print(run_message("no_receipts"))
         return False
     print()
-    return show_receipts(found, built=cluster.folder, html=None, seen=(), form="text", call=call) == 0
-
-
-def _print_failures(session: Session, chosen: Sequence[str], call: str) -> None:
-    left = ", ".join(name for name in chosen if name not in session.statuses)
-    for name, status in session.statuses.items():
-        if status not in session.success_statuses:
-            text = "failed" if left else "failed_last"
-            print(run_message(text, node=name, call=call, status=status, left=left))
+    run = RemoteRun(call, session.advice.convert, session.unreachable)
+    return show_receipts(found, built=cluster.folder, html=None, seen=(), form="text", run=run) == 0

@@ -2,23 +2,38 @@
 
 from __future__ import annotations
 
-import textwrap
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
+from typing import NamedTuple
 
 from pvegen import catalogue
 from pvegen.receipts.parser import Receipt
 from pvegen.receipts.summary import Build, Remark, Summary, format_age, is_check_overdue
-from pvegen.remote.secret_kinds import convert_secret_commands
+from pvegen.receipts.wording import merge_shared_remarks, refine_advice
+from pvegen.wrapping import get_terminal_width, wrap_for_terminal, wrap_line
 
-_WIDTH = 78
+_PIPE_WIDTH = 78
 # A larger cluster is split into several tables.
 NODES_PER_TABLE = 6
 _MAX_CELL_WIDTH = 20
 _MAX_VALUE_LENGTH = 2000
 LISTS = (("contradictions", "inconsistencies"), ("todo", "next_actions"), ("left_out", "ignored"))
 """The message key of each list's title, and the field of Summary that holds the list."""
+# After check and apply, the last line of `pvegen run` has the command for these.
+_ADVISED_BY_RUN = ("next_apply", "next_prove", "next_verify", "next_removals")
+
+
+class RemoteRun(NamedTuple):
+    """The `pvegen run` that has fetched the receipts.
+
+    - `convert`: replaces the commands for a node with those for the workstation.
+    - `unreachable`: the nodes to which it could not log in.
+    """
+
+    call: str
+    convert: Callable[[str], str]
+    unreachable: Collection[str] = ()
 
 
 def load_receipt_messages() -> dict[str, str]:
@@ -26,24 +41,27 @@ def load_receipt_messages() -> dict[str, str]:
     return catalogue.load_catalogue().get_message_section("receipts")
 
 
-def format_report_message(remark: Remark, *, over_ssh: bool = False) -> str:
+def format_report_message(remark: Remark, run: RemoteRun | None = None) -> str:
     """Format one line of the cluster status report. Values are truncated, and control characters are escaped.
 
-    With `over_ssh`, advice refers to `pvegen run`. The result is "" if that command prints the same advice itself.
+    With `run`, advice refers to `pvegen run`. The result is "" if that command prints the same advice itself.
     """
     facts = {name: catalogue.escape_unprintable(fact[:_MAX_VALUE_LENGTH]) for name, fact in remark.facts.items()}
-    name = f"{remark.code}_over_ssh"
-    if not over_ssh:
-        return load_receipt_messages()[remark.code].format(**facts)
-    text = load_receipt_messages()[name if name in load_receipt_messages() else remark.code].format(**facts)
-    return convert_secret_commands(text)
+    messages, code = load_receipt_messages(), remark.code.removesuffix("_shared")
+    text = messages[remark.code]
+    if run is None:
+        return text.format(**facts)
+    if code not in _ADVISED_BY_RUN or run.call in ("check", "apply"):
+        text = messages.get(f"{code}_over_ssh", text)
+    else:
+        text = messages[f"{code}_status"]
+    return run.convert(text.format(**facts))
 
 
-def format_summary_text(summary: Summary, built: Build | None, call: str = "") -> str:
+def format_summary_text(summary: Summary, built: Build | None, run: RemoteRun | None = None) -> str:
     """Return the cluster's status as text: tables, inconsistencies, next actions, ignored files and overall result.
 
-    `call` is the action of `pvegen run` that fetched the receipts, if any. After check and apply, "not complete" is
-    omitted, because only verify can decide that.
+    After `pvegen run` check and apply, "not complete" is omitted, because only verify can decide that.
     """
     messages = load_receipt_messages()
     lines = [messages["title"].format(cluster=summary.cluster), ""]
@@ -52,15 +70,13 @@ def format_summary_text(summary: Summary, built: Build | None, call: str = "") -
             *_format_text_table(list_table_rows(summary, built, summary.nodes[start : start + NODES_PER_TABLE])),
             "",
         ]
-    # After running scripts, `pvegen run` prints the next command itself.
-    has_run = call not in ("", "status")
     for title, name in LISTS:
-        if remarks := [
-            found for remark in getattr(summary, name) if (found := format_report_message(remark, over_ssh=has_run))
-        ]:
+        refined = refine_advice(getattr(summary, name), summary, run.unreachable if run else ())
+        texts = [format_report_message(remark, run) for remark in merge_shared_remarks(refined, messages)]
+        if remarks := [text for text in texts if text]:
             lines += [messages[title], *(line for remark in remarks for line in _format_list_item(remark)), ""]
-    if summary.complete or call in ("", "verify", "status"):
-        lines.append(format_verdict(summary))
+    if summary.complete or run is None or run.call in ("verify", "status"):
+        lines.append(wrap_for_terminal(format_verdict(summary)))
     return "\n".join(lines)
 
 
@@ -70,7 +86,7 @@ def format_verdict(summary: Summary) -> str:
 
 
 def _format_list_item(line: str) -> list[str]:
-    return textwrap.wrap(line, _WIDTH, initial_indent="  - ", subsequent_indent="    ", break_on_hyphens=False)
+    return wrap_line(line, get_terminal_width() or _PIPE_WIDTH, "  - ", "    ")
 
 
 def list_table_rows(summary: Summary, built: Build | None, nodes: Sequence[str]) -> Iterator[list[str]]:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import threading
 from collections.abc import Iterable
 
+from pvegen.remote.node_printer import NodePrinter
+
 
 class OrderedOutput:
     """Prints the lines of the first unfinished node as they arrive, and buffers those of the nodes after it.
@@ -12,7 +14,8 @@ class OrderedOutput:
     Lines of other nodes, and of nodes that have finished, are printed at once. Any thread may call its methods.
     """
 
-    def __init__(self, nodes: Iterable[str] = ()) -> None:
+    def __init__(self, printer: NodePrinter, nodes: Iterable[str] = ()) -> None:
+        self._printer = printer
         self._buffers: dict[str, list[str]] = {node: [] for node in nodes}
         self._finished: set[str] = set()
         self._lock = threading.Lock()
@@ -24,7 +27,7 @@ class OrderedOutput:
                 self._buffers[node].extend(lines)
                 self._print_due_lines()
             else:
-                _print(lines)
+                self._print(node, lines)
 
     def finish(self, *nodes: str) -> None:
         """Record that these nodes have finished, and print the lines that have waited for them."""
@@ -35,12 +38,12 @@ class OrderedOutput:
     def _print_due_lines(self) -> None:
         for node, lines in list(self._buffers.items()):
             self._buffers[node] = []
-            _print(lines)
+            self._print(node, lines)
             if node not in self._finished:
                 return
+            self._printer.flush()
             del self._buffers[node]
 
-
-def _print(lines: Iterable[str]) -> None:
-    for line in lines:
-        print(line, flush=True)
+    def _print(self, node: str, lines: Iterable[str]) -> None:
+        for line in lines:
+            self._printer.print_line(node, line)

@@ -10,6 +10,7 @@ from pathlib import Path
 from pvegen import errors
 from pvegen.receipts.parser import BrokenReceipt, parse_receipt
 from pvegen.remote import run_message
+from pvegen.remote.advice import Advice
 from pvegen.remote.nodes import Cluster
 from pvegen.remote.session import Session
 from pvegen.saved_plans.parser import SavedPlan
@@ -35,7 +36,11 @@ def can_ask() -> bool:
 
 
 def remove_after_confirmation(
-    load_cluster: Callable[[], Cluster], names: Sequence[str], options: Sequence[str], marker_folder: Path
+    load_cluster: Callable[[], Cluster],
+    names: Sequence[str],
+    options: Sequence[str],
+    marker_folder: Path,
+    advice: Advice,
 ) -> Session | None:
     """Show the plans of these nodes, and apply them if the user agrees. Return that run, or None if there was none.
 
@@ -47,7 +52,7 @@ def remove_after_confirmation(
         cluster = replace(cluster, nodes=[replace(node, plan=plans.get(node.name)) for node in cluster.nodes])
         chosen = [node for node in cluster.nodes if node.name in names]
         # All of these nodes are members by now, so none asks for a password.
-        session = Session(cluster, chosen, action, options, lambda: "", marker_folder)
+        session = Session(cluster, chosen, action, options, lambda: "", marker_folder, advice)
         session.run(1)
         return session
 
@@ -57,7 +62,7 @@ def remove_after_confirmation(
     # A removal that waits for a manual action is in no plan yet.
     if plans.keys() != set(names) or not count:
         return None
-    print("", format_plans_as_text(summarize_plans(list(plans.values()), None)), "", sep="\n")
+    print("", format_plans_as_text(summarize_plans(list(plans.values()), None), advice.convert), "", sep="\n")
     return run("apply", plans) if _confirm(count) else None
 
 

@@ -58,9 +58,14 @@ def format_secret_command(name: str, node: str) -> str:
     return _format_command(shlex.quote(name), node)
 
 
-def convert_secret_commands(text: str) -> str:
-    """Replace each `sh NODE.sh secret NAME` in a script's advice with the command for the workstation."""
-    return _COMMAND.sub(lambda found: _format_command(found["name"], found["node"]), text)
+def convert_secret_commands(text: str, scopes: tuple[str, ...] = ("cluster", "nodes", "node")) -> str:
+    """Replace each `sh NODE.sh secret NAME` of these scopes with the command for the workstation."""
+
+    def convert(found: re.Match[str]) -> str:
+        is_chosen = get_secret_kind(found["name"].lstrip("'")).scope in scopes
+        return _format_command(found["name"], found["node"]) if is_chosen else found[0]
+
+    return _COMMAND.sub(convert, text)
 
 
 def _format_command(quoted_name: str, node: str) -> str:

@@ -9,16 +9,18 @@ from pathlib import Path
 
 from pvegen.catalogue import escape_unprintable
 from pvegen.errors import UserError
+from pvegen.receipts.tasks import OTHER_RELEASE
 from pvegen.remote import run_error, run_message
+from pvegen.remote.advice import Advice
 from pvegen.remote.change import find_manual_change
 from pvegen.remote.firewall import TRIAL_MARKER, confirm_firewall_change
 from pvegen.remote.join_access import grant_temporary_ssh_access
 from pvegen.remote.login import Login, check_login, explain_failed_logins
+from pvegen.remote.node_printer import NodePrinter
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.ordered_output import OrderedOutput
 from pvegen.remote.parallel import run_parallel
 from pvegen.remote.script_run import RunLostError, ScriptRun, fetch_last_receipt
-from pvegen.remote.secret_kinds import convert_secret_commands
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST, DryRunSsh
 from pvegen.saved_plans.parser import SavedPlan, parse_plan
@@ -38,9 +40,11 @@ class Session:
     - `options`: passed to the scripts.
     - `ask_password`: returns the root password for nodes that join through the API.
     - `marker_folder`: a local folder that records where an apply is running, in case this process is killed.
+    - `advice`: converts the commands that the scripts suggest.
 
     After `run`, the attributes `statuses`, `receipts` and `plans` hold each node's results. `manual_steps` holds the
-    output of change.sh if the cluster needs manual steps.
+    output of change.sh if the cluster needs manual steps. `unreachable` names the nodes whose login failed, and
+    `on_other_release` those that refused because of an upgrade.
     """
 
     def __init__(
@@ -51,20 +55,23 @@ class Session:
         options: Sequence[str],
         ask_password: Callable[[], str],
         marker_folder: Path | None = None,
+        advice: Advice | None = None,
     ) -> None:
         self.statuses: dict[str, int] = {}
         self.receipts: dict[str, bytes] = {}
         self.plans: dict[str, SavedPlan] = {}
         self.manual_steps = ""
+        self.unreachable: set[str] = set()
+        self.on_other_release: set[str] = set()
+        self.advice = advice or Advice()
         self.success_statuses = _CHECK_STATUSES if action in ("check", "plan") else (0,)
         self._cluster, self._nodes, self._action, self._options = cluster, nodes, action, options
         self._ask_password, self._password = ask_password, b""
         self._marker_folder = marker_folder
         self._nodes_by_name = {node.name: node for node in cluster.nodes}
-        self._name_width = max(len(node.name) for node in cluster.nodes)
         self._logins: dict[str, Login] = {}
         self._active_runs: dict[str, ScriptRun] = {}
-        self._output = OrderedOutput()
+        self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges=False))
         self._is_stopped = False
 
     def run(self, jobs: int) -> bool:
@@ -107,6 +114,7 @@ class Session:
             raise UserError(explain_failed_logins(failed))
         for login in failed:
             self.statuses[login.node.name] = LOST
+            self.unreachable.add(login.node.name)
             self._make_node_printer(login.node)(login.error)
         return [node for node in self._nodes if not self._logins[node.name].error]
 
@@ -166,8 +174,8 @@ class Session:
     def _run_on_nodes(self, nodes: Sequence[Node], jobs: int) -> None:
         """Run the action on the nodes. Their output and results are in the nodes' order, whichever ends first."""
         names = [node.name for node in nodes]
-        if jobs > 1:
-            self._output = OrderedOutput(names)
+        if self._action != "apply":
+            self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges="--quiet" in self._options), names)
 
         def run_on_node(node: Node) -> bool:
             try:
@@ -314,9 +322,9 @@ class Session:
         """Return a function that prints text with the node's name in front of each line."""
 
         def print_lines(text: str) -> None:
-            lines = convert_secret_commands(text).removeprefix(f"{node.name}: ").split("\n")
-            self._output.print_lines(
-                node.name, [f"{node.name:<{self._name_width}}  {escape_unprintable(line)}".rstrip() for line in lines]
-            )
+            if OTHER_RELEASE in text:
+                self.on_other_release.add(node.name)
+            lines = self.advice.convert(text).removeprefix(f"{node.name}: ").split("\n")
+            self._output.print_lines(node.name, [escape_unprintable(line) for line in lines])
 
         return print_lines

@@ -8,30 +8,35 @@ from itertools import groupby
 
 from pvegen.catalogue import escape_unprintable
 from pvegen.markdown import escape_markdown, format_code_block, format_code_span
+from pvegen.remote.secret_kinds import convert_secret_commands
 from pvegen.saved_plans import plan_message
 from pvegen.saved_plans.parser import Change
 from pvegen.saved_plans.summary import PlanSummary, SharedChange, SharedText, list_plan_mismatch_warnings
+from pvegen.wrapping import wrap_for_terminal
 
 _EXPLAINED_MARKS = ("conditional", "unknown", "grants-access")
 
 
-def format_plans_as_text(summary: PlanSummary) -> str:
-    """Return the summary for a terminal. Lines from a plan are indented, so that they cannot pose as headings."""
+def format_plans_as_text(summary: PlanSummary, convert_advice: Callable[[str], str] = str) -> str:
+    """Return the summary for a terminal. Lines from a plan are indented, so that they cannot pose as headings.
+
+    `convert_advice` replaces the commands in manual actions and notes.
+    """
     lines = [_format_title(summary), ""]
     rows = [[escape_unprintable(cell) for cell in row] for row in _list_table_rows(summary)]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     lines += ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
     for warning in list_plan_mismatch_warnings(summary):
-        lines += ["", warning]
+        lines += ["", wrap_for_terminal(warning)]
     for heading, changes in _group_by_risk(summary):
         lines += ["", f"{heading}:"]
         for change, _, nodes in changes:
-            lines += ["", f"  {', '.join(nodes)}: {escape_unprintable(_format_change_title(change))}"]
+            lines += ["", _format_node_item(nodes, _format_change_title(change))]
             details = [*_explain_warning_labels(change), *_list_change_detail_lines(change)]
             lines += [f"      {escape_unprintable(line)}".rstrip() for line in details]
     for heading, texts in _list_text_sections(summary):
         lines += ["", f"{heading}:", ""]
-        lines += [f"  {', '.join(nodes)}: {escape_unprintable(text)}" for text, nodes in texts]
+        lines += [_format_node_item(nodes, convert_advice(text)) for text, nodes in texts]
     return "\n".join(lines)
 
 
@@ -106,7 +111,13 @@ FORMATTERS: dict[str, Callable[[PlanSummary], str]] = {
 }
 
 
+def _format_node_item(nodes: list[str], text: str) -> str:
+    return wrap_for_terminal(f"  {', '.join(nodes)}: {escape_unprintable(text)}")
+
+
 def _format_title(summary: PlanSummary) -> str:
+    if not summary.changes and (summary.missing_nodes or summary.outdated_nodes):
+        return plan_message("title_incomplete", cluster=summary.cluster)
     return plan_message("title" if summary.changes else "title_no_changes", cluster=summary.cluster)
 
 
@@ -131,7 +142,16 @@ def _group_by_risk(summary: PlanSummary) -> Iterator[tuple[str, Iterator[SharedC
 
 def _list_text_sections(summary: PlanSummary) -> list[tuple[str, list[SharedText]]]:
     sections = {"manual_actions": summary.manual_actions, "notes": summary.notes}
-    return [(plan_message(key), texts) for key, texts in sections.items() if texts]
+    return [(plan_message(key), _merge_shared_secrets(texts)) for key, texts in sections.items() if texts]
+
+
+def _merge_shared_secrets(texts: list[SharedText]) -> list[SharedText]:
+    """Merge the requests for a cluster-wide secret, which differ only in the script that sets it."""
+    merged: dict[str, SharedText] = {}
+    for text, nodes in texts:
+        key = convert_secret_commands(text, scopes=("cluster",))
+        merged.setdefault(key, SharedText(text, [])).nodes.extend(nodes)
+    return list(merged.values())
 
 
 def _format_change_title(change: Change) -> str:

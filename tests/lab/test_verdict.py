@@ -106,7 +106,7 @@ def test_deleted_pmxcfs_log_blocks_apply_until_the_advised_repair(
     assert not node.exists("/var/lib/pve-cluster/config.db-wal")
     workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
     refused = workstation.pvegen("run", "apply")
-    assert refused.returncode != 0 and "pve1: apply ended with 78" in refused.stdout, refused.stdout
+    assert refused.returncode != 0 and "pve1: apply failed with exit status 78" in refused.stdout, refused.stdout
     assert "Done" not in refused.stdout and "systemctl restart pve-cluster" in refused.stdout
     node.run("cp -r /etc/pve /root/etc-pve && systemctl restart pve-cluster", timeout=120).check()
     nodes.until_whole()

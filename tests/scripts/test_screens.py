@@ -71,7 +71,7 @@ def test_the_output_of_each_command_fits_on_one_screen(make: Make, name: str) ->
             if "firewall" in described:
                 pool.submit(confirm_firewall, box, script)
             first = run_on_one_screen(box, script, "apply")
-        assert "\nDone. Changes: " in first and f"sh {script} verify" in first
+        assert ("\nDone. Changes: " in first) == ("  TO DO  " not in first) and f"sh {script} verify" in first
         assert (f"join: sh {script} admit\n" in first) == (len(described["node"]) > 1)
         for wanted in re.findall(rf"(?<=sh {script} )secret \S+", first):
             options = "--token-file /root/token" if "token/" in wanted else "--password-fd 0"

@@ -99,7 +99,7 @@ def test_control_characters_in_file_contents_do_not_reach_the_terminal() -> None
         box.put("/etc/timezone", "Europe \x1b[31mred\x07\n\x1b]0;title\x07\nEurope " + "x" * 200 + "\n")
         shown = box.run("sh /root/pve1.sh check --text", tty=True, timeout=120, env={"TERM": "xterm"}).stdout
         assert "-Europe ?[31mred?" in shown and shown.replace("\n", "").isprintable(), shown
-        assert "xxx" in shown and max(map(len, shown.split("\n"))) < 80, shown
+        assert [line for line in shown.split("\n") if len(line) >= 80] == ["x" * 200], shown
 
 
 def test_text_output_is_the_same_in_every_shell() -> None:

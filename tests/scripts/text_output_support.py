@@ -17,6 +17,6 @@ def run_on_console(box: Sandbox, words: str, **options: Any) -> Result:
     done = box.run(f"sh /root/pve1.sh {words}", **options)
     text = done.stdout
     assert text.isascii() and text.replace("\n", "").isprintable(), text
-    assert max(map(len, text.split("\n"))) < 80, text
+    assert all(len(line) < 80 or " " not in line for line in text.split("\n")), text
     assert [line for line in text.split("\n") if line != line.rstrip()] == []
     return done

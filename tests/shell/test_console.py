@@ -1,13 +1,17 @@
-"""The terminal output of scripts fits into 79 columns, whatever its content."""
+"""The terminal output of scripts fits the terminal, and splits no word or command."""
 
 from __future__ import annotations
 
+import os
 import random
 import re
 import shlex
 import subprocess
+from pathlib import Path
 
+import pytest
 from helpers import workstation
+from helpers.run_support import run_on_terminal
 
 from pvegen.shell.library import link_library
 from pvegen.shell.runtime import split_functions
@@ -15,6 +19,7 @@ from pvegen.shell.runtime import split_functions
 LOCAL = workstation.ROOT / "examples/local.toml"
 SEED = 20261220
 WIDTH = 79
+COMMAND = "sh /root/pve1.sh apply --only repositories --take-back --overwrite"
 # Messages that are passed to other functions, written to a plan, or meant to be copied unchanged.
 UNWRAPPED_MESSAGES = {
     "acme.order_info",
@@ -54,13 +59,17 @@ def test_no_message_bypasses_line_wrapping() -> None:
     assert [(name, message) for name, message in printed if message not in UNWRAPPED_MESSAGES] == []
 
 
-def test_output_is_wrapped_to_79_columns_without_losing_text() -> None:
+@pytest.fixture(scope="module")
+def ours() -> str:
+    """The functions that format text, with the library code that they need."""
+    script = workstation.render_scripts(workstation.load_view(LOCAL))[0]
+    functions = split_functions("".join(piece.text for piece in script.runtime.pieces))
+    text = "".join(text for name, text in functions if name in ("people", "label_deviation"))
+    return f"LC_ALL=C again=x.sh call=apply quiet='' text=all\n{text}{link_library(text)}\n"
+
+
+def test_output_is_wrapped_to_79_columns_without_splitting_words(ours: str) -> None:
     """Covers long words and commands, non-ASCII letters and terminal escape codes, with margins of different widths."""
-    runtime = "".join(
-        piece.text for piece in workstation.render_scripts(workstation.load_view(LOCAL))[0].runtime.pieces
-    )
-    ours = next(text for name, text in split_functions(runtime) if name == "people")
-    ours += link_library(ours)
     dice = random.Random(SEED)
     letters = ["a", "b", "/", "-", ".", ":", "é", "Ж", "\x1b", "'", "\\", "%"]
     cases = []
@@ -69,19 +78,47 @@ def test_output_is_wrapped_to_79_columns_without_losing_text() -> None:
             "".join(dice.choices(letters, k=dice.choice([1, 3, 8, 30, 120]))) for _ in range(dice.randrange(1, 25))
         ]
         if dice.random() < 0.3:
-            words.insert(dice.randrange(len(words)), "again: sh /root/pve1.sh apply")
+            words.insert(dice.randrange(len(words)), f"again: {COMMAND};")
         cases.append((dice.choice([("# ", ""), ("    # ... ", "  ...     create        ")]), " ".join(words)))
     calls = "".join(
         f"printf '%s\\n' '# Subtest: create' {shlex.quote(how + text)} | people\necho =\n" for (how, _), text in cases
     )
-    begin = f"LC_ALL=C again=x.sh call=apply quiet='' text=all\n{ours}\n"
-    done = subprocess.run(["sh"], input=(begin + calls).encode(), capture_output=True, check=True)
+    done = subprocess.run(["sh"], input=(ours + calls).encode(), capture_output=True, check=True)
     assert done.stderr == b""
     for ((_, first), text), shown in zip(cases, done.stdout.decode().split("=\n"), strict=False):
-        assert shown.startswith(first), (SEED, text, shown)
-        margin = " " * len(first)
-        lines = (margin + shown[len(first) :]).splitlines()
-        assert max(map(len, lines)) <= WIDTH, (SEED, text, shown)
-        assert all(line.startswith(margin) and line == line.rstrip() and line.isprintable() for line in lines), shown
-        wanted = text.replace("\x1b", "?")
-        assert "".join("".join(lines).split()) == wanted.replace(" ", ""), (SEED, text, shown)
+        assert shown.startswith(first.rstrip()), (SEED, text, shown)
+        lines = shown.splitlines()
+        assert all(len(line) <= WIDTH or " " not in line for line in lines), (SEED, text, shown)
+        assert all(line == line.rstrip() and line.isprintable() for line in lines), shown
+        assert shown.split() == (first + text.replace("\x1b", "?")).split(), (SEED, text, shown)
+        assert (COMMAND in shown) == (COMMAND in text), shown
+
+
+@pytest.mark.parametrize(("columns", "width"), [(50, 49), (130, 129), (0, 79)])
+def test_output_uses_the_width_of_the_terminal(ours: str, tmp_path: Path, columns: int, width: int) -> None:
+    (tmp_path / "script").write_text(f"{ours}stty cols {columns}; echo '# {'x ' * 200}' | people")
+    _, shown = run_on_terminal(["setsid", "--ctty", "--wait", "sh", "script"], tmp_path, dict(os.environ), "")
+    assert max(map(len, shown.splitlines())) == width, shown
+
+
+def test_lines_are_not_wrapped_for_pvegen_run(ours: str) -> None:
+    shown = subprocess.check_output(["sh"], input=f"{ours}PVEGEN_RUN=yes; echo '# {'x ' * 200}' | people", text=True)
+    assert shown.count("\n") == 1
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        ("--groups=ops\n+-groups=\n-before 1\n+before 2", "in the plan: groups=ops at present: groups=(empty)"),
+        ("+-groups=\n++groups=a", "in the plan: no such change at present: groups=(empty) apply would set: groups=a"),
+    ],
+)
+def test_a_stale_plan_shows_the_planned_and_the_present_value(ours: str, lines: str, expected: str) -> None:
+    program = f"""{ours}deviation_lines={shlex.quote(lines)}
+    {{
+        printf '%s\\n' '# Subtest: requirements' '    not ok 1 - plan: stale' '      ---' '      found: |2'
+        label_deviation | sed 's/^/        /'
+        printf '%s\\n' '      diff: |2' '        +-groups=' '      ...'
+    }} | people"""
+    shown = subprocess.check_output(["sh"], input=program, text=True)
+    assert " ".join(shown.split()) == f"FAILED requirements plan: stale found: {expected}"

@@ -11,6 +11,7 @@ from helpers.run_support import NODES, MockSshWorkstation
 from sandbox.patience import LONGEST
 from sandbox.waiting import wait_until
 
+from pvegen.remote.node_printer import NodePrinter
 from pvegen.remote.ordered_output import OrderedOutput
 
 
@@ -35,7 +36,7 @@ def test_nodes_that_end_in_reverse_order_are_reported_in_order(admin_host: MockS
         )
     output = admin_host.run(call).stdout
     assert list_node_blocks(output) == list(NODES)
-    assert [line[:4] for line in output.splitlines()[-2:]] == ["pve1", "pve2"]
+    assert output.splitlines()[-1].startswith(f"pve1, pve2: {call} failed")
 
 
 def test_one_job_starts_a_node_only_after_the_previous_one(admin_host: MockSshWorkstation) -> None:
@@ -57,13 +58,13 @@ def test_ctrl_c_stops_all_scripts_and_shows_their_buffered_output(admin_host: Mo
 
 
 def test_the_first_unfinished_node_is_printed_without_delay(capsys: pytest.CaptureFixture[str]) -> None:
-    output = OrderedOutput(["a", "b", "c"])
+    output = OrderedOutput(NodePrinter("abc", merges=False), ["a", "b", "c"])
     for node in "cba":
         output.print_lines(node, [f"{node}1"])
     output.finish("c")
-    assert capsys.readouterr().out == "a1\n"
+    assert capsys.readouterr().out == "a  a1\n"
     output.finish("a")
     output.print_lines("b", ["b2"])
-    assert capsys.readouterr().out == "b1\nb2\n"
+    assert capsys.readouterr().out == "b  b1\nb  b2\n"
     output.finish("b")
-    assert capsys.readouterr().out == "c1\n"
+    assert capsys.readouterr().out == "c  c1\n"

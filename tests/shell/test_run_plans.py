@@ -168,3 +168,11 @@ def test_misplaced_plan_and_take_back_options_are_usage_errors(
 ) -> None:
     result = admin_host.run(*arguments)
     assert result.returncode == 2 and message in result.stderr
+
+
+def test_a_refusal_is_not_summarized_as_no_changes(host_with_plans: MockSshWorkstation) -> None:
+    for node in NODES:
+        (host_with_plans.get_node_folder(node) / "pending").write_bytes(build_plan(node))
+    (host_with_plans.get_node_folder("pve2") / "behave").write_text("exit 78\n")
+    output = host_with_plans.run("plan").stdout
+    assert "No changes" not in output and "The plans for cluster mypve are incomplete" in output

@@ -8,6 +8,8 @@ find . -type f -mmin +1440 -exec rm -f '{}' +
 true >"$id.lines"
 # A background job has /dev/null as standard input unless it is redirected.
 exec 3<&0
+# The script then leaves line wrapping and the access for a join to pvegen.
+export PVEGEN_RUN=yes
 # shellcheck disable=SC2016
 setsid sh -c '
     id=$1

@@ -9,5 +9,6 @@ create_cluster() {
     run_pvecm create "$@"
     within "$limit_unit" pmxcfs_is_up # its last step restarts pmxcfs
     is_member || stop {{ m("create.failed") }} {{ m("create.failed_do", said=v("$run_output")) }}
-    if [ -n "${open_minutes:-}" ]; then then_join={{ m("end.others", again=v("$again")) }}; fi
+    # "pvegen run" authorizes the joining nodes itself.
+    if [ -n "${open_minutes:-}" ] && [ -z "${PVEGEN_RUN:-}" ]; then then_join={{ m("end.others", again=v("$again")) }}; fi
 }

@@ -1,0 +1,65 @@
+"""Turns the commands that a node script advises into commands for the workstation."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from pvegen.remote.secret_kinds import convert_secret_commands
+
+# An option's value does not include the punctuation that ends the sentence.
+_VALUE = r" [^\s`;,]*[^\s`;,.]"
+_OPTION = re.compile(
+    rf" --(?:(?:only|from|plan|activate|confirm-within|confirm){_VALUE}|fingerprint [^\s`;,]+|[a-z-]+)"
+)
+_SCRIPT = r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh "
+_ACTION = re.compile(rf"{_SCRIPT}(?P<action>check|apply|verify|plan{_VALUE})\b(?P<options>(?:{_OPTION.pattern})*)")
+_NODE_ONLY_ACTION = re.compile(rf"{_SCRIPT}(?:rollback|watch)\b")
+_DIFF_LINE = re.compile(r"(?:# )? {8,}[-+]")
+_RUN = re.compile(r"\bpvegen run (?:check|plan|apply|verify|status|update|secret)\b")
+
+
+def format_options(words: Sequence[str]) -> str:
+    """Format the options of a suggested command, each with a leading space."""
+    # Double quotes work in sh, cmd and PowerShell.
+    return "".join(f' "{word}"' if " " in word else f" {word}" for word in words)
+
+
+@dataclass(frozen=True)
+class Advice:
+    """The facts about a `pvegen run` that a suggested command needs in order to reach the same nodes.
+
+    - `destinations`: the ssh destination of each node.
+    - `connection`: the --built and --host options.
+    - `plan_folder`: the folder of the plans. With `is_planned`, every suggested apply is limited to them.
+    """
+
+    destinations: Mapping[str, str] = field(default_factory=dict)
+    connection: Sequence[str] = ()
+    plan_folder: str = ""
+    is_planned: bool = False
+
+    def convert(self, text: str) -> str:
+        """Replace each `sh NODE.sh ...` in a text with the command that does the same from the workstation."""
+        if _DIFF_LINE.match(text):
+            return text
+        text = _ACTION.sub(self._convert_action, convert_secret_commands(text))
+        text = _NODE_ONLY_ACTION.sub(self._prefix_with_ssh, text)
+        return _RUN.sub(lambda found: found[0] + format_options(self.connection), text)
+
+    def _convert_action(self, found: re.Match[str]) -> str:
+        if found["node"] not in self.destinations:
+            return found[0]
+        action = found["action"].split()[0]
+        options = [option.split() for option in _OPTION.findall(found["options"])]
+        own = ["--node", found["node"]]
+        if any(option[0] == "--plan" for option in options) or (self.is_planned and action != "verify"):
+            own += ["--plan", self.plan_folder]
+        own += ["--take-back"] * (["--take-back"] in options)
+        passed = [word for option in options if option[0] not in ("--plan", "--take-back", "--text") for word in option]
+        return f"pvegen run {action}{format_options([*own, '--', *passed] if passed else own)}"
+
+    def _prefix_with_ssh(self, found: re.Match[str]) -> str:
+        destination = self.destinations.get(found["node"])
+        return f"ssh {destination} {found[0]}" if destination else found[0]

@@ -1,0 +1,82 @@
+"""Prints the output of node scripts after the node's name, and shows a finding that several nodes share only once."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from pvegen.remote import run_message
+from pvegen.wrapping import get_terminal_width, wrap_line
+
+# The rows and their details, as the shell function `people` prints them. In TAP they are comments.
+_ROW = re.compile(r"(?P<comment>(?:# )?)  (?:CHANGE |TO DO  |FAILED |skipped|also   ) (?P<step>\S+) +")
+_DETAIL = re.compile(r"(?:# )?    ")
+_MARGIN = re.compile(r"  (?:ok|done) +(?=\S+(?:,|$))|  \S.{6} \S+ +|    \S+ +| *")
+
+Finding = tuple[str, ...]
+"""The lines of one row with its details."""
+
+
+class NodePrinter:
+    """Prints the lines of one node after another.
+
+    With `merges`, the findings of an earlier node in one step are not repeated if a later node has all of them too.
+    One line then names those steps.
+    """
+
+    def __init__(self, nodes: Iterable[str], *, merges: bool) -> None:
+        self._name_width = max(map(len, nodes))
+        self._merges = merges
+        self._node = self._step = self._comment = ""
+        self._findings: list[Finding] = []
+        self._printed: dict[str, dict[str, list[Finding]]] = {}
+        self._repeated_steps: dict[str, list[str]] = {}
+
+    def print_line(self, node: str, line: str) -> None:
+        """Print a line, or keep it until the findings of its step are complete."""
+        if node != self._node:
+            self.flush()
+            self._node = node
+        if self._merges and (row := _ROW.match(line)):
+            if row["step"] != self._step:
+                self._end_step()
+            self._step, self._comment = row["step"], row["comment"]
+            self._findings.append((line,))
+        elif self._findings and _DETAIL.match(line):
+            self._findings[-1] += (line,)
+        else:
+            self._end_step()
+            if not line.startswith(("ok ", "not ok ")):
+                self._print_repeated_steps()
+            self._print(line)
+
+    def flush(self) -> None:
+        """Print everything that is kept."""
+        self._end_step()
+        self._print_repeated_steps()
+
+    def _end_step(self) -> None:
+        findings, self._findings = self._findings, []
+        if not findings:
+            return
+        printed = self._printed.setdefault(self._step, {})
+        equal = [node for node, theirs in printed.items() if node != self._node and set(theirs) <= set(findings)]
+        earlier = max(equal, key=lambda node: len(printed[node]), default="")
+        if earlier:
+            self._repeated_steps.setdefault(earlier, []).append(self._step)
+        for finding in findings:
+            for line in () if finding in printed.get(earlier, ()) else finding:
+                self._print(line)
+        printed.setdefault(self._node, []).extend(findings)
+
+    def _print_repeated_steps(self) -> None:
+        repeated, self._repeated_steps = self._repeated_steps, {}
+        for node, steps in repeated.items():
+            text = run_message("same_findings", node=node, steps=", ".join(dict.fromkeys(steps)))
+            self._print(f"{self._comment}  {text}")
+
+    def _print(self, line: str) -> None:
+        name = f"{self._node:<{self._name_width}}  "
+        margin = found[0] if (found := _MARGIN.match(line)) else ""
+        lines = wrap_line(line[len(margin) :], get_terminal_width(), name + margin, name + " " * len(margin))
+        print(*lines, sep="\n", flush=True)

@@ -1,0 +1,82 @@
+"""The last lines of `pvegen run`: the state that the nodes are in, and the command to run next."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Iterator, Sequence
+from typing import NamedTuple
+
+from pvegen import errors
+from pvegen.receipts import tasks
+from pvegen.receipts.parser import BrokenReceipt, Receipt, parse_receipt
+from pvegen.remote import run_message
+from pvegen.remote.session import CHANGES_PENDING, Session
+
+
+class Outcome(NamedTuple):
+    """The last line of a run in which no node failed, and the exit status of pvegen."""
+
+    text: str
+    status: int
+
+
+def list_failures(session: Session, chosen: Sequence[str], call: str, connection: str) -> Iterator[str]:
+    """Yield one line for each way in which nodes have failed. `connection` has the options for a suggested command."""
+    rebooting = _list_nodes(session, tasks.needs_only_reboot)
+    groups: dict[tuple[str, int], list[str]] = {}
+    left = ", ".join(name for name in chosen if name not in session.statuses)
+    for name, status in session.statuses.items():
+        if status in session.success_statuses:
+            continue
+        if name in session.unreachable:
+            key = "failed_login"
+        elif name in session.on_other_release:
+            key = "failed_upgrade"
+        elif name in rebooting and call == "verify":
+            key = "reboot_pending"
+        else:
+            key = "failed" if left else "failed_last"
+        groups.setdefault((key, status), []).append(name)
+    for (key, status), names in groups.items():
+        yield run_message(key, nodes=", ".join(names), call=call, status=status, left=left, options=connection)
+
+
+def describe_success(session: Session, call: str, apply_options: str, connection: str, *, is_partial: bool) -> Outcome:
+    """Return the outcome of a successful check, plan or apply. `is_partial` means that some nodes were not selected."""
+
+    def describe(key: str, nodes: Sequence[str], options: str = connection) -> Outcome:
+        status = errors.EXIT_CHANGES if pending or key == "removals_pending" else 0
+        return Outcome(run_message(key, nodes=", ".join(nodes), options=options), status)
+
+    pending = [name for name, status in session.statuses.items() if status == CHANGES_PENDING]
+    removing = _list_nodes(session, lambda receipt: bool(receipt.removals))
+    if call == "plan":
+        waiting = [name for name in pending if name in session.plans and not session.plans[name].changes]
+        rebooting = [name for name in waiting if _lists_only_reboot(session.plans[name].manual_actions)]
+    else:
+        has_tasks = tasks.has_only_manual_tasks if call == "check" else lambda receipt: bool(receipt.manual)
+        waiting = [name for name in _list_nodes(session, has_tasks) if call == "apply" or name in pending]
+        rebooting = _list_nodes(session, tasks.needs_only_reboot)
+    only_removing = _list_nodes(session, lambda receipt: bool(receipt.removals) and not receipt.manual)
+    if changing := [name for name in pending if name not in (*waiting, *only_removing)]:
+        return describe("plans_apply" if call == "plan" else "waits", changing, apply_options)
+    if removing and (pending or call == "apply"):
+        return describe("removals_pending", removing)
+    if waiting:
+        return describe("reboot_pending" if waiting == rebooting else "tasks_left", waiting)
+    key = "prove" if call == "apply" else "nothing_waits"
+    return describe(f"{key}_on" if is_partial else key, list(session.statuses))
+
+
+def _lists_only_reboot(actions: Sequence[str]) -> bool:
+    return bool(actions) and all(tasks.PENDING_REBOOT in action for action in actions)
+
+
+def _list_nodes(session: Session, condition: Callable[[Receipt], bool]) -> list[str]:
+    """Return the nodes that have returned a valid receipt which meets the condition."""
+    names = []
+    for name, data in session.receipts.items():
+        with contextlib.suppress(BrokenReceipt):
+            if condition(parse_receipt(name, data)):
+                names.append(name)
+    return names

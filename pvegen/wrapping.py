@@ -1,0 +1,52 @@
+"""Wraps text to the width of the terminal. A word, a path or a command is never split."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import sys
+
+_MIN_COLUMNS = 40
+_PROGRAMS = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|ssh|ssh-keygen|scp|sh|rm|ip|grep|find|sed|cat|openssl"
+# A command is in backticks, or it extends to the next punctuation mark that is followed by a space.
+_COMMAND = rf"`[^`]+`|(?:pvegen run|sh \S+\.sh|(?<=[:;] )(?:{_PROGRAMS})) .*?(?=[;.,] |$)"
+_WORD = re.compile(rf"( *)((?:{_COMMAND})[^ ]*|[^ ]+)")
+_MARGIN = re.compile(r" *(?:- )?")
+_COLOUR = re.compile(r"\x1b\[[0-9;]*m")
+
+
+def get_terminal_width() -> int | None:
+    """Return the longest line that fits on the terminal, or None if standard output is not a terminal."""
+    if sys.stdout is None or not sys.stdout.isatty():
+        return None
+    return max(shutil.get_terminal_size().columns, _MIN_COLUMNS) - 1
+
+
+def wrap_line(text: str, width: int | None, first: str = "", rest: str = "") -> list[str]:
+    """Wrap text after the prefix `first`, and start further lines with `rest`. Without a width, nothing is wrapped."""
+    lines, line, is_empty = [], first, True
+    for space, word in _WORD.findall(text):
+        if width and not is_empty and len(_COLOUR.sub("", line + space + word)) > width:
+            lines.append(line)
+            line = rest + word
+        else:
+            line += space + word
+        is_empty = False
+    return [*lines, line.rstrip()]
+
+
+def wrap_for_terminal(text: str) -> str:
+    """Wrap the long lines of a text with a hanging indent. The text is unchanged if the output is not a terminal."""
+    width = get_terminal_width()
+    if width is None:
+        return text
+    lines = []
+    for line in text.split("\n"):
+        margin = found.end() if (found := _MARGIN.match(line)) else 0
+        lines += wrap_line(line, width, rest=" " * (margin if "-" in line[:margin] else margin and margin + 2))
+    return "\n".join(lines)
+
+
+def print_wrapped(*texts: str) -> None:
+    """Print each text on its own line, wrapped if the output is a terminal."""
+    print(wrap_for_terminal("\n".join(texts)))
