@@ -42,8 +42,8 @@ def wrap_for_terminal(text: str) -> str:
         return text
     lines = []
     for line in text.split("\n"):
-        margin = found.end() if (found := _MARGIN.match(line)) else 0
-        lines += wrap_line(line, width, rest=" " * (margin if "-" in line[:margin] else margin and margin + 2))
+        margin = found.end() if (found := _MARGIN.match(_COLOUR.sub("", line))) else 0
+        lines += wrap_line(line, width, rest=" " * (margin if found and "-" in found[0] else margin + 2))
     return "\n".join(lines)
 
 

@@ -39,6 +39,7 @@ from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT
 from pvegen.shell.render import Renderer, read_script_digest
 from pvegen.targets import Targets
+from pvegen.wrapping import wrap_for_terminal
 
 
 @click.command("diff")
@@ -124,7 +125,7 @@ def print_diff(
     elif form == "markdown":
         print(format_diff_markdown(report), end="")
     else:
-        print(format_diff_text(report, colour=supports_colour(sys.stdout)), end="")
+        print(wrap_for_terminal(format_diff_text(report, colour=supports_colour(sys.stdout))), end="")
     return errors.EXIT_CHANGES if exit_code and report.has_changes else 0
 
 

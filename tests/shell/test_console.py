@@ -31,6 +31,8 @@ UNWRAPPED_MESSAGES = {
     "disks.guests_unknown_do",
     "disks.in_use_do",
     "disks.unreadable_do",
+    "files.binary",
+    "files.present_content",
     "lock.holder",
     "plan.firewall_trial",
     "plan.join_finish",
