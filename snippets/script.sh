@@ -36,7 +36,8 @@ case $- in
         if [ -p "$0" ]; then printf '%s\n' {{ m("head.piped") }} >&2; exit 78; fi
         {!# Restart with an empty environment: the caller's variables and functions could clash with ours. #!}
         if [ "${pvegen:-}" != clean ]; then
-            exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" /bin/sh "$0" "$@"
+            exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
+                /bin/sh "$0" "$@"
         fi
         {!# The busybox shell prefers its built-in cp, sed and others, which lack options that we need. #!}
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fc30aa7b06f95bd9ecf7a7c785734eddb9fd274f9ab504a247b86d0e8a5ef5c1'
+digest='63fd89c13b608ad84cbd6f97168696b59e28db485ded03155438901eb8f93e70'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -45,7 +45,8 @@ case $- in
     *)
         if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
         if [ "${pvegen:-}" != clean ]; then
-            exec env -i pvegen=clean SSH_CONNECTION="${SSH_CONNECTION:-}" /bin/sh "$0" "$@"
+            exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
+                /bin/sh "$0" "$@"
         fi
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
         ;;
@@ -1588,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 090c5af078f4c317530bf69fa1b918a69c8c69621d1602b04b792c89da4261ba
+# RUNTIME 0.5.0 ifupdown2 da65b89508ded0d7c2e14dc40d498bdb4774ca9a1765f8910b8b34d80da9a749
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3048,7 +3049,7 @@ finish() {
         check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
         check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
-        apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; see TO DO above." ;;
+        apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
         *) end 0 'The node is as described and healthy.' ;;
     esac
 }
@@ -3184,8 +3185,10 @@ subtest_end() {
 point() {
     if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
     points=$((points + 1))
-    case "$1 ${3:-}" in
-        'not ok TODO by '*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
+    case "$1 ${3:-} in ${call:-}" in
+        'not ok TODO by '* | 'not ok TODO'*' in apply')
+            points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1))
+            ;;
         'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
         'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
     esac
@@ -3265,33 +3268,61 @@ changed() {
     changes=$((changes + 1))
 }
 
-# --- Text output: narrower than 80 columns and append-only, so that it works on a serial console
+# --- Text output: as wide as the terminal (else 80 columns) and append-only, so that it works on a serial console
 
 # people [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and one for all
 # other steps. With --text, each change has its own row. The first SHOWN input lines are already on the screen. With
 # --quiet and TAP output, the rows are printed as TAP comments.
 people() {
+    # "pvegen run" wraps the lines itself. A serial console reports the size "0 0".
+    terminal_size=${PVEGEN_RUN:+0 99999}
+    if [ -t 1 ]; then terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''; fi
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
     common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
         'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
         all="Full details:  sh $again check --text | more" \
-        awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" "$awk_tap"'
-        function line(text) { sub(/ +$/, "", text); if (NR > shown) print (form == "tap" ? "# " : "") text }
-        # put FIRST TEXT: wraps TEXT after the prefix FIRST. It avoids breaking a command, which extends from a colon to
-        # a semicolon.
-        function put(first, text,    room, at, command, size) {
+        awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" \
+        -v columns="${terminal_size#* }" "$awk_tap"'
+        BEGIN { width = (columns + 0 < 40 ? 80 : columns) - 1 }
+        function line(text) {
+            gsub(/\001/, " ", text)
+            sub(/ +$/, "", text)
+            if (NR > shown) print (form == "tap" ? "# " : "") text
+        }
+        # Returns TEXT with \001 for the spaces in commands. Only our own commands are kept whole beyond the width.
+        function join_commands(text,    programs, joined, command) {
+            programs = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|ip|grep|find"
+            while (match(text, "sh [^ ]+[.]sh |pvegen run |[:;] (" programs ") ")) {
+                if (substr(text, RSTART, 1) ~ /[:;]/) RSTART += 2
+                joined = joined substr(text, 1, RSTART - 1)
+                text = substr(text, RSTART)
+                command = substr(text, 1, match(text "; ", /[;.,] /) - 1)
+                text = substr(text, length(command) + 1)
+                if (length(command) < width || command ~ /^(sh|pvegen) /) gsub(/ /, "\001", command)
+                joined = joined command
+            }
+            return joined text
+        }
+        # put FIRST TEXT: wraps TEXT after the prefix FIRST. It never breaks a word or a known command, and avoids
+        # breaking the text from a colon to a semicolon. A word that is too long gets a smaller margin.
+        function put(first, text,    room, at, clause, size) {
             gsub(/\t/, "  ", text)
             gsub(/[\001-\037\177]/, "?", text)
-            for (room = 79 - length(first); length(text) > room && form != "tap"; sub(/^ +/, "", text)) {
-                for (at = room; at > 24 && substr(text, at + 1, 1) != " "; at--) {}
-                # Do not split a UTF-8 character.
-                if (at == 24) for (at = room; substr(text, at + 1, 1) ~ /[\200-\277]/; at--) {}
-                for (command = at; command && substr(text, command, 2) != ": "; command--) {}
-                size = index(substr(text, command + 2) "; ", "; ")
-                if (command && command + size > at && size <= room) at = command
-                line(first substr(text, 1, at))
+            text = join_commands(text)
+            for (room = width - length(first); length(text) > room && form != "tap"; sub(/^ +/, "", text)) {
+                for (at = room; at > 0 && substr(text, at + 1, 1) != " "; at--) {}
+                for (clause = at; clause > 0 && substr(text, clause, 2) != ": "; clause--) {}
+                size = index(substr(text, clause + 2) "; ", "; ")
+                if (clause > 0 && clause + size > at && size <= room) at = clause
+                if (at > 0) line(first substr(text, 1, at))
+                else {
+                    at = match(text " ", /[^ ] /)
+                    if (first ~ /[^ ]/) line(first)
+                    line(sprintf("%" (at < width ? width - at : "") "s", "") substr(text, 1, at))
+                }
                 text = substr(text, at + 1)
+                if (text !~ /[^ ]/) return
                 first = sprintf("%" length(first) "s", "")
             }
             line(first text)
@@ -3317,7 +3348,7 @@ people() {
         TapKind == "note" && sub(/^[.][.][.] /, "", TapText) { row("...", TapText); next }
         TapKind == "note" && sub(/^also: /, "", TapText) { row("also", TapText) }
         TapKind == "point" {
-            what = TapText; how = TapReason; word = ""
+            what = TapText; how = TapReason; word = has_found = ""
             gsub(/\\/, "", what)
             gsub(/\\/, "", how)
             if (form != "all" && TapDirective == "SKIP" && is_common_skip()) next
@@ -3338,7 +3369,13 @@ people() {
             } else if (word != "") row(word, what)
             if (word != "") is_well = 0
         }
-        TapKind == "key" { key = TapKey ":"; lines = 0; next }
+        TapKind == "key" {
+            # The finding of an outdated plan has the same content as its diff.
+            if (TapKey == "diff" && has_found && what ~ /^plan: /) has_details = 0
+            has_found = has_found || TapKey == "found"
+            key = TapKey ":"; lines = 0
+            next
+        }
         TapKind == "detail" && has_details && key != "diff:" {
             put(sprintf("    %-12s ", key == "help:" && form != "tap" ? "Do" : key), TapText)
             key = ""
@@ -4242,10 +4279,25 @@ explain_deviation() {
     esac
 }
 
+# label_deviation: prints $deviation_lines with words instead of signs, and without checksums and context. The first
+# sign stands for the plan or the present, and a second one for the old or the new value.
+label_deviation() {
+    printf '%s\n' "$deviation_lines" | planned='in the plan:' present='at present:' \
+        planned_new='the plan sets:' present_new='apply would set:' \
+        nothing='no such change' empty='(empty)' awk '
+        /^$|^.( |$|before |after |@@ |--- |[+][+][+] )/ { next }
+        !count++ && /^[+]/ { print ENVIRON["planned"], ENVIRON["nothing"] }
+        {
+            label = (/^-/ ? "planned" : "present") (/^.[+]/ ? "_new" : "")
+            sub(/^.[-+]?/, "")
+            print ENVIRON[label], $0 (/^[^=]*=$/ ? ENVIRON["empty"] : "")
+        }'
+}
+
 # report_deviation LINE: reports a pending change that the plan does not cover as a failed requirement.
 report_deviation() {
     explain_deviation "$1"
-    need_failed "$deviation" "$plan_again" "$deviation_lines"
+    need_failed "$deviation" "$plan_again" "$deviation_lines" "$(label_deviation)"
 }
 
 # require_planned WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: with --plan, stops the run unless the plan has the change.
@@ -4256,7 +4308,7 @@ require_planned() {
     if [ -z "$next_change" ] || ! deviations=$(compare_with_plan "$next_change"); then deviations="1 new $1: $2"; fi
     if [ -z "$deviations" ]; then return 0; fi
     explain_deviation "${deviations%%"$line_break"*}"
-    stop "$deviation" "$plan_again" "$deviation_lines"
+    stop "$deviation" "$plan_again" "$(label_deviation | grep . || printf '%s\n' "$deviation_lines")"
 }
 
 # with_commands_allowed COMMAND...: runs a planned change or a backup, in which "run" is allowed despite --plan.

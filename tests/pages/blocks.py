@@ -32,7 +32,7 @@ _MASKS = {
     "TIME": r"\b\d{4}-\d\d-\d\d[ T]\d\d:\d\d(?::\d\d)?(?:Z| UTC)?",
     "BYTES": r"(?<=head -c )\d+",
     # A service that is still starting on a busy machine is started once more. A count of zero is not masked.
-    "CHANGES": r"(?<=Done\. Changes: )[1-9]\d*",
+    "CHANGES": r"(?<=Changes: )[1-9]\d*",
     # Script lengths and line numbers change with every snippet.
     "LINES": r"(?<=the first )\d+(?= lines of )|(?<= The other )\d+(?= are\b)|(?<=\.sh:)\d+|^\d+(?=:\t)",
 }

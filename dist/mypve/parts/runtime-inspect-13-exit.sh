@@ -12,7 +12,7 @@ finish() {
         check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
         check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
-        apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; see TO DO above." ;;
+        apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
         *) end 0 'The node is as described and healthy.' ;;
     esac
 }

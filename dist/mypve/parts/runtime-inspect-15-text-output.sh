@@ -1,30 +1,58 @@
-# --- Text output: narrower than 80 columns and append-only, so that it works on a serial console
+# --- Text output: as wide as the terminal (else 80 columns) and append-only, so that it works on a serial console
 
 # people [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and one for all
 # other steps. With --text, each change has its own row. The first SHOWN input lines are already on the screen. With
 # --quiet and TAP output, the rows are printed as TAP comments.
 people() {
+    # "pvegen run" wraps the lines itself. A serial console reports the size "0 0".
+    terminal_size=${PVEGEN_RUN:+0 99999}
+    if [ -t 1 ]; then terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''; fi
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
     common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
         'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
         all="Full details:  sh $again check --text | more" \
-        awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" "$awk_tap"'
-        function line(text) { sub(/ +$/, "", text); if (NR > shown) print (form == "tap" ? "# " : "") text }
-        # put FIRST TEXT: wraps TEXT after the prefix FIRST. It avoids breaking a command, which extends from a colon to
-        # a semicolon.
-        function put(first, text,    room, at, command, size) {
+        awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" \
+        -v columns="${terminal_size#* }" "$awk_tap"'
+        BEGIN { width = (columns + 0 < 40 ? 80 : columns) - 1 }
+        function line(text) {
+            gsub(/\001/, " ", text)
+            sub(/ +$/, "", text)
+            if (NR > shown) print (form == "tap" ? "# " : "") text
+        }
+        # Returns TEXT with \001 for the spaces in commands. Only our own commands are kept whole beyond the width.
+        function join_commands(text,    programs, joined, command) {
+            programs = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|ip|grep|find"
+            while (match(text, "sh [^ ]+[.]sh |pvegen run |[:;] (" programs ") ")) {
+                if (substr(text, RSTART, 1) ~ /[:;]/) RSTART += 2
+                joined = joined substr(text, 1, RSTART - 1)
+                text = substr(text, RSTART)
+                command = substr(text, 1, match(text "; ", /[;.,] /) - 1)
+                text = substr(text, length(command) + 1)
+                if (length(command) < width || command ~ /^(sh|pvegen) /) gsub(/ /, "\001", command)
+                joined = joined command
+            }
+            return joined text
+        }
+        # put FIRST TEXT: wraps TEXT after the prefix FIRST. It never breaks a word or a known command, and avoids
+        # breaking the text from a colon to a semicolon. A word that is too long gets a smaller margin.
+        function put(first, text,    room, at, clause, size) {
             gsub(/\t/, "  ", text)
             gsub(/[\001-\037\177]/, "?", text)
-            for (room = 79 - length(first); length(text) > room && form != "tap"; sub(/^ +/, "", text)) {
-                for (at = room; at > 24 && substr(text, at + 1, 1) != " "; at--) {}
-                # Do not split a UTF-8 character.
-                if (at == 24) for (at = room; substr(text, at + 1, 1) ~ /[\200-\277]/; at--) {}
-                for (command = at; command && substr(text, command, 2) != ": "; command--) {}
-                size = index(substr(text, command + 2) "; ", "; ")
-                if (command && command + size > at && size <= room) at = command
-                line(first substr(text, 1, at))
+            text = join_commands(text)
+            for (room = width - length(first); length(text) > room && form != "tap"; sub(/^ +/, "", text)) {
+                for (at = room; at > 0 && substr(text, at + 1, 1) != " "; at--) {}
+                for (clause = at; clause > 0 && substr(text, clause, 2) != ": "; clause--) {}
+                size = index(substr(text, clause + 2) "; ", "; ")
+                if (clause > 0 && clause + size > at && size <= room) at = clause
+                if (at > 0) line(first substr(text, 1, at))
+                else {
+                    at = match(text " ", /[^ ] /)
+                    if (first ~ /[^ ]/) line(first)
+                    line(sprintf("%" (at < width ? width - at : "") "s", "") substr(text, 1, at))
+                }
                 text = substr(text, at + 1)
+                if (text !~ /[^ ]/) return
                 first = sprintf("%" length(first) "s", "")
             }
             line(first text)
@@ -50,7 +78,7 @@ people() {
         TapKind == "note" && sub(/^[.][.][.] /, "", TapText) { row("...", TapText); next }
         TapKind == "note" && sub(/^also: /, "", TapText) { row("also", TapText) }
         TapKind == "point" {
-            what = TapText; how = TapReason; word = ""
+            what = TapText; how = TapReason; word = has_found = ""
             gsub(/\\/, "", what)
             gsub(/\\/, "", how)
             if (form != "all" && TapDirective == "SKIP" && is_common_skip()) next
@@ -71,7 +99,13 @@ people() {
             } else if (word != "") row(word, what)
             if (word != "") is_well = 0
         }
-        TapKind == "key" { key = TapKey ":"; lines = 0; next }
+        TapKind == "key" {
+            # The finding of an outdated plan has the same content as its diff.
+            if (TapKey == "diff" && has_found && what ~ /^plan: /) has_details = 0
+            has_found = has_found || TapKey == "found"
+            key = TapKey ":"; lines = 0
+            next
+        }
         TapKind == "detail" && has_details && key != "diff:" {
             put(sprintf("    %-12s ", key == "help:" && form != "tap" ? "Do" : key), TapText)
             key = ""

@@ -185,10 +185,25 @@ explain_deviation() {
     esac
 }
 
+# label_deviation: prints $deviation_lines with words instead of signs, and without checksums and context. The first
+# sign stands for the plan or the present, and a second one for the old or the new value.
+label_deviation() {
+    printf '%s\n' "$deviation_lines" | planned='in the plan:' present='at present:' \
+        planned_new='the plan sets:' present_new='apply would set:' \
+        nothing='no such change' empty='(empty)' awk '
+        /^$|^.( |$|before |after |@@ |--- |[+][+][+] )/ { next }
+        !count++ && /^[+]/ { print ENVIRON["planned"], ENVIRON["nothing"] }
+        {
+            label = (/^-/ ? "planned" : "present") (/^.[+]/ ? "_new" : "")
+            sub(/^.[-+]?/, "")
+            print ENVIRON[label], $0 (/^[^=]*=$/ ? ENVIRON["empty"] : "")
+        }'
+}
+
 # report_deviation LINE: reports a pending change that the plan does not cover as a failed requirement.
 report_deviation() {
     explain_deviation "$1"
-    need_failed "$deviation" "$plan_again" "$deviation_lines"
+    need_failed "$deviation" "$plan_again" "$deviation_lines" "$(label_deviation)"
 }
 
 # require_planned WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: with --plan, stops the run unless the plan has the change.
@@ -199,7 +214,7 @@ require_planned() {
     if [ -z "$next_change" ] || ! deviations=$(compare_with_plan "$next_change"); then deviations="1 new $1: $2"; fi
     if [ -z "$deviations" ]; then return 0; fi
     explain_deviation "${deviations%%"$line_break"*}"
-    stop "$deviation" "$plan_again" "$deviation_lines"
+    stop "$deviation" "$plan_again" "$(label_deviation | grep . || printf '%s\n' "$deviation_lines")"
 }
 
 # with_commands_allowed COMMAND...: runs a planned change or a backup, in which "run" is allowed despite --plan.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 4dd4460798de8d77d6e95d7d9e56c8ef0c6013f524a7b6b5bf7dffff230ad4ec
+# CHAPTER creating e317567ae3133d95afda05b28c074f050a8e4bd254cd033923337b411f40fa89
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -76,6 +76,9 @@ create_cluster() {
     run_pvecm create "$@"
     within "$limit_unit" pmxcfs_is_up # its last step restarts pmxcfs
     is_member || stop 'pvecm create did not create the cluster' "Fix the cause, then run apply here again. pvecm printed: $run_output"
-    if [ -n "${open_minutes:-}" ]; then then_join="; then let the other nodes join: sh $again admit"; fi
+    # "pvegen run" authorizes the joining nodes itself.
+    if [ -n "${open_minutes:-}" ] && [ -z "${PVEGEN_RUN:-}" ]; then
+        then_join="; then let the other nodes join: sh $again admit"
+    fi
 }
 

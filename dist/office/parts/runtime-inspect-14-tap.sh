@@ -68,8 +68,10 @@ subtest_end() {
 point() {
     if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
     points=$((points + 1))
-    case "$1 ${3:-}" in
-        'not ok TODO by '*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
+    case "$1 ${3:-} in ${call:-}" in
+        'not ok TODO by '* | 'not ok TODO'*' in apply')
+            points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1))
+            ;;
         'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
         'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
     esac

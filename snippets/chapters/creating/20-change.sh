@@ -10,5 +10,7 @@ create_cluster() {
     within "$limit_unit" pmxcfs_is_up # its last step restarts pmxcfs
     is_member || stop {{ m("create.failed") }} {{ m("create.failed_do", said=v("$run_output")) }}
     # "pvegen run" authorizes the joining nodes itself.
-    if [ -n "${open_minutes:-}" ] && [ -z "${PVEGEN_RUN:-}" ]; then then_join={{ m("end.others", again=v("$again")) }}; fi
+    if [ -n "${open_minutes:-}" ] && [ -z "${PVEGEN_RUN:-}" ]; then
+        then_join={{ m("end.others", again=v("$again")) }}
+    fi
 }

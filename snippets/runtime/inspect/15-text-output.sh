@@ -21,8 +21,9 @@ people() {
             if (NR > shown) print (form == "tap" ? "# " : "") text
         }
         # Returns TEXT with \001 for the spaces in commands. Only our own commands are kept whole beyond the width.
-        function join_commands(text,    joined, command) {
-            while (match(text, /sh [^ ]+[.]sh |pvegen run |[:;] (pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|ip|grep|find) /)) {
+        function join_commands(text,    programs, joined, command) {
+            programs = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|ip|grep|find"
+            while (match(text, "sh [^ ]+[.]sh |pvegen run |[:;] (" programs ") ")) {
                 if (substr(text, RSTART, 1) ~ /[:;]/) RSTART += 2
                 joined = joined substr(text, 1, RSTART - 1)
                 text = substr(text, RSTART)
