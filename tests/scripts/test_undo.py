@@ -83,3 +83,20 @@ def test_a_unit_starts_in_the_run_that_writes_its_file_and_stops_before_that_is_
     assert ["systemctl", "stop", "fan"] in box.calls("systemctl")
     assert box.run("find /etc/systemd/system -name 'fan*'").stdout == ""
     assert support.apply(box, "--only", "units", path=EMPTY).expect(0).changes == 0
+
+
+def test_one_plan_removes_nested_directories(box: Sandbox) -> None:
+    entries = "".join(f'[[file]]\npath = "{path}"\ndirectory = true\n' for path in ("/opt/a", "/opt/a/b"))
+    apply_entries(box, entries, "files")
+    box.run(f"cp {EMPTY} {support.PLACE}").check()
+    make_plan(box, *ONLY)
+    apply_plan(box, *ONLY).expect(0)
+    assert not box.exists("/opt/a")
+
+
+def test_one_plan_creates_an_account_and_replaces_a_file_of_its_new_home(box: Sandbox) -> None:
+    box.put("/etc/skel/.profile", "skeleton\n")
+    apply_entries(box, '[[account]]\nname = "anna"\n[[file]]\npath = "/home/anna/.profile"\ncontent = "mine\\n"\n')
+    make_plan(box, "--from", "accounts")
+    apply_plan(box, "--from", "accounts").expect(0)
+    assert box.read("/home/anna/.profile") == "mine\n"

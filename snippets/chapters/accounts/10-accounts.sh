@@ -7,6 +7,7 @@ want_account() {
     if [ "$phase" = need ]; then
         need_account "$@"
     elif ! is_regular_account "$1"; then
+        if [ "$call" = check ]; then has_future_homes=yes; fi
         differs {{ fault("account.missing", name=v("$1")) }} "account/$1" {{ m("file.create") }} '' \
             create_account "$1" -m -p '*' -s "${3:-/bin/bash}" ${2:+-u "$2"} ${4:+-c "$4"}
     else

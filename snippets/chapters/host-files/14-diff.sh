@@ -38,8 +38,8 @@ print_attribute_diff() {
 # describe_write_host_file PATH FUNCTION SHA-256 MODE OWNER: describes a new content, for a plan.
 describe_write_host_file() {
     printf 'file %s\n' "$1"
-    if [ "$step" = files ] && ! is_there "$1" && will_install_any; then
-        printf 'mark unknown\n' # a package may bring the file
+    if [ "$step" = files ] && ! is_there "$1" && may_be_created_earlier "$1"; then
+        printf 'mark unknown\n'
     elif ! is_unknown_in_plan "$1"; then
         host_sum=$(sum_of "$1")
         if [ -n "$host_sum" ]; then host_sum=$(print_salted_checksum "$host_sum"); fi
@@ -48,6 +48,12 @@ describe_write_host_file() {
     printf '%s\n' "after $(print_salted_checksum "$3")" ${4:+"mode $4"} ${5:+"owner $5"}
     # The checksums bind apply to the plan. The diff is only for its reader.
     if [ -z "$plan_from" ] && [ -n "$change_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$change_difference"; fi
+}
+
+# may_be_created_earlier PATH: returns whether an earlier step may bring the file: with a package, or with the home
+# directory of a new account, which useradd fills from /etc/skel.
+may_be_created_earlier() {
+    will_install_any || { [ -n "${has_future_homes:-}" ] && [ ! -d "${1%/*}/" ]; }
 }
 
 # is_unknown_in_plan PATH: returns whether the given plan could not know the content that apply finds in the file.

@@ -101,6 +101,8 @@ undo_path() {
 
 # is_restored PATH: returns whether PATH has its original content, type, mode and owner, or is absent as it was.
 is_restored() {
+    # A directory in first/ is no original. It only holds those of the paths below it.
+    if ! is_there "$1" && [ -d "$state_dir/first$1" ] && [ ! -L "$state_dir/first$1" ]; then return 0; fi
     is_first "$1" &&
         [ "$(stat -c '%f %u %g' "$1" 2>/dev/null)" = "$(stat -c '%f %u %g' "$state_dir/first$1" 2>/dev/null)" ]
 }
