@@ -107,6 +107,17 @@ def test_the_simulation_sees_a_pin_of_the_same_run(node: Node) -> None:
     assert refused.failure_ids == ["packages.impossible"]
 
 
+@pytest.mark.weekly
+def test_the_simulation_does_not_see_a_pin_that_the_same_run_removes(node: Node) -> None:
+    pin = 'path = "/etc/apt/preferences.d/pin"\ncontent = "Package: extra\\nPin: version 2\\nPin-Priority: -1\\n"'
+    node.run(f'install = ["extra"]\n[[file]]\n{pin}', "apply", "--only", "apt-files").expect(0)
+    other = 'install = ["extra"]\n[[file]]\npath = "/etc/apt/preferences.d/other"\ncontent = ""'
+    try:
+        assert "+extra (2)" in node.run(other, "check", "--from", "apt-files").expect(2).stdout
+    finally:
+        support.run(node.box, "rollback").expect(0)
+
+
 def test_a_repository_with_another_key_is_refused(node: Node) -> None:
     refused = node.run(VENDOR, "apply", "--only", "repositories", key=sign_release("")[1]).expect(78)
     assert refused.failure_ids == ["packages.usable"] and not any(map(node.box.exists, VENDOR_FILES))

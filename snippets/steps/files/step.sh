@@ -15,6 +15,9 @@ step_{{ function | sh }}() {
     undo_other_files{% for row in files | map(attribute="path") | rows %} \
         {{ row }}{% endfor %}
 
+{% if function == "apt_files" %}
+    remember_restored_apt_files
+{% endif %}
 {% for file in files %}
 {% if file.on_change != ("" if loop.first else loop.previtem.on_change) %}
     on_change {{ file.on_change }}
