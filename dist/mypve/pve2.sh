@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='81b73c720c025110b96a788bb753255a60a73abacf1ec8faf7041d875e431f87'
+digest='e209edc48be62d861a5ec3812de0d0f3f146d110c4b77e609488971cfcbc9c8f'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1654,7 +1654,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 2b099e66dfe95710ce0652ad8db095a720b0d06b162624afc3b1eae76afebe96
+# RUNTIME 0.5.0 etcnet ac8f09e92fda34fb427fd72df6a4ad5b8658a8e75ca8a83d48bf9bfcd3f81b4e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1662,7 +1662,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS a6220107d7bfdcfedca947957ea6b252147a627c31f9ea59504b8057d634adca
+# HANDS 051659fdd9320daabb5384a7a4c1888fe3de5cf299b8b1f6b1d8a1215e8b5621
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2111,7 +2111,7 @@ load_unit_files() {
 # note_running_kernel MODULES: notes the settings that the running kernel has, before they change; see
 # list_reboot_reasons. This covers MODULES, and those that the last script configured.
 note_running_kernel() {
-    if [ ! -e /run/pvegen/kernel ]; then
+    if ! grep -q -s -e '^parameters' /run/pvegen/kernel; then
         add_kernel_note "parameters $(get_described_parameters)"
         if is_outdated initramfs || is_outdated boot-entries; then add_kernel_note interrupted; fi
     fi
@@ -4830,6 +4830,8 @@ undo_path() {
 
 # is_restored PATH: returns whether PATH has its original content, type, mode and owner, or is absent as it was.
 is_restored() {
+    # A directory in first/ is no original. It only holds those of the paths below it.
+    if ! is_there "$1" && [ -d "$state_dir/first$1" ] && [ ! -L "$state_dir/first$1" ]; then return 0; fi
     is_first "$1" &&
         [ "$(stat -c '%f %u %g' "$1" 2>/dev/null)" = "$(stat -c '%f %u %g' "$state_dir/first$1" 2>/dev/null)" ]
 }
@@ -4884,7 +4886,7 @@ list_changed_services() {
 # reload_changed_services: makes each service whose files the step has changed load them, if it is running.
 reload_changed_services() {
     if [ "$phase" != want ]; then return 0; fi
-    for changed_service in $(list_changed_services | grep -v -e '^daemon-reload'); do
+    for changed_service in $(list_changed_services | grep -v -x -e 'daemon-reload.*' -e initramfs -e boot-entries); do
         look_at_unit "$changed_service"
         case $unit_load in
             # systemctl fails for these. In check, the unit may come with an earlier change.
@@ -5051,9 +5053,14 @@ shorten_diff() {
 }
 
 # reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name
-# "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted.
+# "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted. A source of the boot files has the name
+# "initramfs" or "boot-entries".
 reload_after_files() {
     if [ "$phase" != want ]; then return 0; fi
+    if list_changed_services | grep -q -x -e initramfs -e boot-entries; then
+        want_current_boot_files ''
+        note "also: "'the changed module or boot loader settings take effect at the next boot'
+    fi
     for changed_name in $(list_changed_services | grep -e '^daemon-reload'); do
         set -- "${changed_name#daemon-reload}"
         set -- "${1#+}" "systemctl daemon-reload${1:+; systemctl try-restart ${1#+}}"
@@ -5196,10 +5203,9 @@ merge_kernel_cmdline() {
     gone=$gone_selectors selectors=$2 parameters=$3 awk -v Query="$1" "$awk_cmdline" "$(existing /etc/kernel/cmdline)"
 }
 
-# finish_kernel_step PARAMETERS: updates the boot files if their sources have changed, in this run or in one that was
-# killed, and reports a pending reboot.
-finish_kernel_step() {
-    if [ "$phase" != want ]; then return 0; fi
+# want_current_boot_files PARAMETERS: updates the boot files if their sources have changed, in this run or in one that
+# was killed.
+want_current_boot_files() {
     if is_outdated initramfs; then
         # shellcheck disable=SC2046 # split into words
         differs --fault 'kernel.old_initramfs' 'the initramfs lacks the described module settings' initramfs 'rebuild; a loaded module keeps its settings until a reboot' '' update_boot_files initramfs $(get_initramfs_command)
@@ -5211,6 +5217,12 @@ finish_kernel_step() {
         differs --fault 'kernel.old_entries' 'the boot entries do not have the described kernel parameters' 'boot entries' 'update; the parameters take effect after a reboot' '' \
             update_boot_files boot-entries ${boot_command:-update-grub}
     fi
+}
+
+# finish_kernel_step PARAMETERS: updates the boot files, and reports a pending reboot.
+finish_kernel_step() {
+    if [ "$phase" != want ]; then return 0; fi
+    want_current_boot_files "$1"
     if ! is_changing || ! is_outdated boot-entries; then
         if [ -z "$(list_gone_entries)" ]; then release_path /etc/kernel/cmdline; fi
         if ! grep -q -s -e '^pvegen_parameters=' /etc/sysconfig/grub2; then release_path /etc/sysconfig/grub2; fi

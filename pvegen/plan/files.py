@@ -11,7 +11,7 @@ from pvegen.describe.model.files import File
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.plan.file_content import encode_content
 from pvegen.plan.script import Step
-from pvegen.pve.host_paths import get_configured_unit, get_validating_program, is_apt_path
+from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_validating_program, is_apt_path
 from pvegen.targets import Target
 
 
@@ -87,4 +87,6 @@ def _name_follow_up(file: File, target: Target) -> str:
         return ""
     if get_configured_unit(file.path):
         return f"daemon-reload+{file.reload}" if file.reload else "daemon-reload"
+    if boot_follow_up := get_boot_follow_up(file.path):
+        return boot_follow_up
     return file.reload or (target.ssh["unit"] if get_validating_program(file.path) == "sshd" else "")

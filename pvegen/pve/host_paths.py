@@ -60,6 +60,13 @@ def get_validating_program(path: str) -> str:
     return "sudo" if path.startswith("/etc/sudoers") else ""
 
 
+def get_boot_follow_up(path: str) -> str:
+    """Return "initramfs" or "boot-entries" if these are generated from the path, or else ""."""
+    if re.fullmatch(r"(/etc|/usr/lib)/modprobe\.d/[^/]+\.conf", normalize_path(path)):
+        return "initramfs"
+    return "boot-entries" if re.fullmatch(r"/etc/default/grub\.d/[^/]+\.cfg", path) else ""
+
+
 def is_apt_path(path: str) -> bool:
     """Return whether a path is written before packages are installed. call_secret in the scripts has the same rule."""
     return path.startswith("/etc/apt/")

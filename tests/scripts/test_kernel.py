@@ -108,6 +108,18 @@ def test_settings_are_planned_applied_and_undone_when_deleted(box: Sandbox) -> N
     assert "kernel" not in box.run(f"sh {support.PLACE} steps").check().stdout
 
 
+def test_described_files_reach_the_initramfs_and_the_boot_entries(box: Sandbox) -> None:
+    tables = '[[file]]\npath = "/etc/modprobe.d/a.conf"\ncontent = "softdep a pre: b"\n'
+    describe(box, tables + '[[file]]\npath = "/etc/default/grub.d/a.cfg"\ncontent = "GRUB_CMDLINE_LINUX=softdep"\n')
+    box.run(f"sh {support.PLACE} plan /root/plan --from files")
+    run_steps(box, "files", "apply", "--plan", "/root/plan").expect(0)
+    count = "cat /boot/grub/grub.cfg /boot/initrd | grep -c softdep"
+    assert box.run(count).stdout == "2\n"
+    describe(box, "")
+    run_steps(box, "files", "apply").expect(0)
+    assert box.run(f"{count}; ls {support.STATE}/pending").stdout == "0\n"
+
+
 def test_the_next_apply_finishes_the_boot_entries(box: Sandbox) -> None:
     describe(box, '[kernel]\nparameters = ["iommu=pt"]\n')
     run_steps(box, "kernel", "apply").expect(0)

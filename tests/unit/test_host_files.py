@@ -82,6 +82,9 @@ def test_the_files_that_a_target_names_are_reserved(name: str) -> None:
         (format_file("/a", "directory = true") + format_file("/a/b/c"), ""),
         (format_file("/lib/firmware/a") + format_file("/usr/lib/firmware/a"), "PVE785"),
         (format_file("/etc/apt/apt.conf.d/a", "content = 'Hook { \"/opt/a\"; };'") + format_file("/opt/a"), "PVE786"),
+        (format_file("/etc/default/grub.d/a.cfg", 'content = ""\nreload = "a"'), "PVE787"),
+        (format_file("/etc/modprobe.d/a.conf", 'content = "# a\\nblacklist nvme"'), "PVE788"),
+        (format_file("/etc/modprobe.d/a.conf", 'content = "softdep nouveau pre: vfio-pci"'), ""),
         (format_file("/a", 'source = "../a"'), "PVE760"),
     ],
 )

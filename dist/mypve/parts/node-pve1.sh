@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2fe2d7ae5ccf5a7c8154a0b8373e4de2e0ad420387e0ca616b756da88342f0a9'
+digest='153dfc25a00161db4278b45b8ed228ab71e186ec3daf1bddacd1718639a7dd61'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='81b73c720c025110b96a788bb753255a60a73abacf1ec8faf7041d875e431f87'
+digest='e209edc48be62d861a5ec3812de0d0f3f146d110c4b77e609488971cfcbc9c8f'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -101,6 +101,8 @@ undo_path() {
 
 # is_restored PATH: returns whether PATH has its original content, type, mode and owner, or is absent as it was.
 is_restored() {
+    # A directory in first/ is no original. It only holds those of the paths below it.
+    if ! is_there "$1" && [ -d "$state_dir/first$1" ] && [ ! -L "$state_dir/first$1" ]; then return 0; fi
     is_first "$1" &&
         [ "$(stat -c '%f %u %g' "$1" 2>/dev/null)" = "$(stat -c '%f %u %g' "$state_dir/first$1" 2>/dev/null)" ]
 }
@@ -155,7 +157,7 @@ list_changed_services() {
 # reload_changed_services: makes each service whose files the step has changed load them, if it is running.
 reload_changed_services() {
     if [ "$phase" != want ]; then return 0; fi
-    for changed_service in $(list_changed_services | grep -v -e '^daemon-reload'); do
+    for changed_service in $(list_changed_services | grep -v -x -e 'daemon-reload.*' -e initramfs -e boot-entries); do
         look_at_unit "$changed_service"
         case $unit_load in
             # systemctl fails for these. In check, the unit may come with an earlier change.

@@ -44,9 +44,14 @@ shorten_diff() {
 }
 
 # reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name
-# "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted.
+# "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted. A source of the boot files has the name
+# "initramfs" or "boot-entries".
 reload_after_files() {
     if [ "$phase" != want ]; then return 0; fi
+    if list_changed_services | grep -q -x -e initramfs -e boot-entries; then
+        want_current_boot_files ''
+        note "also: "'the changed module or boot loader settings take effect at the next boot'
+    fi
     for changed_name in $(list_changed_services | grep -e '^daemon-reload'); do
         set -- "${changed_name#daemon-reload}"
         set -- "${1#+}" "systemctl daemon-reload${1:+; systemctl try-restart ${1#+}}"

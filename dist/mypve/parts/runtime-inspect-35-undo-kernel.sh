@@ -126,10 +126,9 @@ merge_kernel_cmdline() {
     gone=$gone_selectors selectors=$2 parameters=$3 awk -v Query="$1" "$awk_cmdline" "$(existing /etc/kernel/cmdline)"
 }
 
-# finish_kernel_step PARAMETERS: updates the boot files if their sources have changed, in this run or in one that was
-# killed, and reports a pending reboot.
-finish_kernel_step() {
-    if [ "$phase" != want ]; then return 0; fi
+# want_current_boot_files PARAMETERS: updates the boot files if their sources have changed, in this run or in one that
+# was killed.
+want_current_boot_files() {
     if is_outdated initramfs; then
         # shellcheck disable=SC2046 # split into words
         differs --fault 'kernel.old_initramfs' 'the initramfs lacks the described module settings' initramfs 'rebuild; a loaded module keeps its settings until a reboot' '' update_boot_files initramfs $(get_initramfs_command)
@@ -141,6 +140,12 @@ finish_kernel_step() {
         differs --fault 'kernel.old_entries' 'the boot entries do not have the described kernel parameters' 'boot entries' 'update; the parameters take effect after a reboot' '' \
             update_boot_files boot-entries ${boot_command:-update-grub}
     fi
+}
+
+# finish_kernel_step PARAMETERS: updates the boot files, and reports a pending reboot.
+finish_kernel_step() {
+    if [ "$phase" != want ]; then return 0; fi
+    want_current_boot_files "$1"
     if ! is_changing || ! is_outdated boot-entries; then
         if [ -z "$(list_gone_entries)" ]; then release_path /etc/kernel/cmdline; fi
         if ! grep -q -s -e '^pvegen_parameters=' /etc/sysconfig/grub2; then release_path /etc/sysconfig/grub2; fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3859488e6a43c0081338c1f8b413cc557f1fd36b818eda3545abf5588bfbc2b2'
+digest='331a0a2939f699df0faf94a945c3d084b766c0799d88574411ff48e885c48639'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b6549259758a0d1b972a2ade592739e233804389c1f9b86e0e7704f666c43c12'
+digest='73ded96b92d043f8315dd5d9d1e110ee581f145b7c37a1f7d723751f776f5563'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

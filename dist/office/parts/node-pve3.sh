@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='63fd89c13b608ad84cbd6f97168696b59e28db485ded03155438901eb8f93e70'
+digest='f9785ac31cacfd307b1612d24483982e81912dffca470eee5cab1a74e5ca29db'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -3,7 +3,7 @@
 # note_running_kernel MODULES: notes the settings that the running kernel has, before they change; see
 # list_reboot_reasons. This covers MODULES, and those that the last script configured.
 note_running_kernel() {
-    if [ ! -e /run/pvegen/kernel ]; then
+    if ! grep -q -s -e '^parameters' /run/pvegen/kernel; then
         add_kernel_note "parameters $(get_described_parameters)"
         if is_outdated initramfs || is_outdated boot-entries; then add_kernel_note interrupted; fi
     fi

@@ -30,6 +30,7 @@ def check_files(context: CheckContext) -> None:
         _check_kind(context, here, file)
         if context.is_valid((*here, "path")) and _check_path(context, (*here, "path"), file):
             _check_login_file(context, here, file)
+            _check_boot_file(context, here, file)
         _check_reload(context, (*here, "reload"), file)
         if file.secret and file.mode and file.mode[-1] != "0":
             context.report("PVE780", (*here, "mode"), value=file.mode)
@@ -106,6 +107,15 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
         context.report("PVE784", (*here, "owner"), program=program)
     if file.mode and int(file.mode, 8) & 0o022:
         context.report("PVE784", (*here, "mode"), program=program)
+
+
+def _check_boot_file(context: CheckContext, here: Path, file: File) -> None:
+    """Check that a source of the boot files has no other follow-up, and leaves blacklisting to [kernel]."""
+    follow_up = host_paths.get_boot_follow_up(file.path)
+    if follow_up and file.reload:
+        context.report("PVE787", (*here, "reload"), value=file.path)
+    if follow_up == "initramfs" and re.search(rb"(?m)^[ \t]*blacklist[ \t]", file.data):
+        context.report("PVE788", (*here, "path"), value=file.path)
 
 
 def _check_nesting(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:

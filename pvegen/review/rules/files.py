@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.model.files import File
 from pvegen.describe.model.node_scope import select_node_entries
-from pvegen.pve.host_paths import get_configured_unit, get_validating_program
+from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_validating_program
 from pvegen.review.edit import ChangedStep, Edit
 from pvegen.review.risks import get_rank
 
@@ -39,4 +39,6 @@ def _assess_step(edit: Edit, node: str, step: str, risk: str) -> str:
 def _assess_file(file: File) -> str:
     if get_validating_program(file.path) or file.path.startswith(_LOGIN_PATHS):
         return "login"
+    if get_boot_follow_up(file.path):
+        return "reboot"
     return "service" if file.reload or get_configured_unit(file.path) else "file"

@@ -157,7 +157,7 @@ list_changed_services() {
 # reload_changed_services: makes each service whose files the step has changed load them, if it is running.
 reload_changed_services() {
     if [ "$phase" != want ]; then return 0; fi
-    for changed_service in $(list_changed_services | grep -v -e '^daemon-reload'); do
+    for changed_service in $(list_changed_services | grep -v -x -e 'daemon-reload.*' -e initramfs -e boot-entries); do
         look_at_unit "$changed_service"
         case $unit_load in
             # systemctl fails for these. In check, the unit may come with an earlier change.

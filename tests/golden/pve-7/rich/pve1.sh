@@ -409,8 +409,7 @@ END
     # want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters
     want_kernel_cmdline 'intel_iommu console=ttyS0' 'intel_iommu=on console=ttyS0'
     want_module_loaded vfio_pci # ensures that the module is loaded
-    # finish_kernel_step PARAMETERS: updates the boot files if their sources have changed
-    finish_kernel_step 'intel_iommu=on console=ttyS0'
+    finish_kernel_step 'intel_iommu=on console=ttyS0' # updates the boot files, and reports a pending reboot
     # expect_kernel_parameters PARAMETERS: tests that the boot entries have them
     expect_kernel_parameters 'intel_iommu=on console=ttyS0'
     # expect_module_unloaded MODULE: tests that a blacklisted module is not loaded, unless it is waiting for a reboot
