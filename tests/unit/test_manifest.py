@@ -12,8 +12,17 @@ import tomli_w
 
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.document.source import Source
+from pvegen.describe.load import load_description_text
 from pvegen.describe.parsing.converter import convert_to_description
-from pvegen.output.manifest import MANIFEST, SUMS, Script, list_built_files, parse_manifest, render_manifest
+from pvegen.output.manifest import (
+    MANIFEST,
+    SUMS,
+    Script,
+    hash_description,
+    list_built_files,
+    parse_manifest,
+    render_manifest,
+)
 
 FIXTURES = Path(__file__).parents[1] / "fixtures"
 FIRST = (FIXTURES / "manifest-0.1.0.toml").read_text("utf-8")
@@ -97,3 +106,12 @@ def damage_random_value(data: Any, chance: random.Random) -> None:
         else:
             data[key] = chance.choice([0, -1, True, "", "..", "a/b", "x" * 200, [], {}, [[]], [{}], {"a": {}}])
         return
+
+
+def test_new_keys_do_not_change_the_checksum_of_a_released_description() -> None:
+    """pvegen finds the description of a built folder by this checksum. A new key must have the default None."""
+    text = 'format = 1\n[cluster]\nname = "one"\ntarget = "pve-9"\n[[node]]\nname = "pve1"\naddress = "10.0.0.1/24"\n'
+    view = load_description_text("cluster.toml", text).view
+    assert (
+        view and hash_description(view) == "c93bc32c97309a23929ed5de85604ea9bfac2ff37e67a984441a877a7ba5d7bb"
+    )  # 0.4.0

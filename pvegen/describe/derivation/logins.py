@@ -16,7 +16,7 @@ def list_node_accounts(description: Description, node: str) -> list[Account]:
 def are_passwords_disabled(description: Description, node: Node) -> bool:
     """Return whether the node's sshd is to reject passwords."""
     own = node.ssh.disable_password_login
-    return description.ssh.disable_password_login if own is None else own
+    return bool(description.ssh.disable_password_login if own is None else own)
 
 
 def needs_password(description: Description, account: Account) -> bool:

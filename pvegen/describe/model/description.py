@@ -140,13 +140,14 @@ class Ssh(Table):
         LOGIN_KEY_EXAMPLE,
         default=(),
     )
-    disable_password_login: bool = declare_toml_key(
+    disable_password_login: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether sshd rejects the passwords of all users. Your own `Match` blocks and `admit` can still allow them. "
         "With false, sshd's own configuration applies.",
         "a block in `sshd_config`: `PasswordAuthentication no`, `KbdInteractiveAuthentication no`",
         "true",
-        default=False,
+        default=None,
+        derived="false",
     )
 
 
