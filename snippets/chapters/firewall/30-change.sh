@@ -39,11 +39,16 @@ while sleep 1; do
         deadline=0
         if [ -n "$is_opened" ]; then continue; fi
         is_opened=yes
-        for program in iptables ip6tables; do
-            $program -w -I INPUT -p udp --dport 5404:5412 -j ACCEPT
-            $program -w -I OUTPUT -p udp --dport 5404:5412 -j ACCEPT
-            $program -w -I OUTPUT -p tcp --dport 5403 -j ACCEPT
-        done
+        edit_corosync_rules() {
+            for program in iptables ip6tables; do
+                $program -w "$1" INPUT -p udp --dport 5404:5412 -j ACCEPT
+                $program -w "$1" OUTPUT -p udp --dport 5404:5412 -j ACCEPT
+                $program -w "$1" OUTPUT -p tcp --dport 5403 -j ACCEPT
+            done
+        }
+        # The next trial stops this guard, and must not find these rules.
+        trap 'edit_corosync_rules -D; exit' TERM
+        edit_corosync_rules -I
     elif [ -e "$trial/pending" ]; then
         if [ "$now" -ge "$deadline" ]; then
             mv "$trial/pending" "$trial/reverting"
@@ -75,11 +80,7 @@ while sleep 1; do
 done
 if [ -n "$is_opened" ]; then
     sleep 25 # every node has loaded the previous rules by then
-    for program in iptables ip6tables; do
-        $program -w -D INPUT -p udp --dport 5404:5412 -j ACCEPT
-        $program -w -D OUTPUT -p udp --dport 5404:5412 -j ACCEPT
-        $program -w -D OUTPUT -p tcp --dport 5403 -j ACCEPT
-    done
+    edit_corosync_rules -D
 fi
 units=/etc/systemd/system
 rm -f "$units/multi-user.target.wants/pvegen-firewall.service" "$units/pvegen-firewall.service" "$0"
