@@ -114,3 +114,24 @@ def test_the_files_of_released_scripts_are_only_added_to() -> None:
     wanted = f"{OWN};IN ACCEPT -p udp -dport 161;OUT ACCEPT -dest +dc/pvegen;@complete;[IPSET pvegen];10.0.0.1"
     found = merge(f"{wanted};[IPSET management];10.0.5.0/24", f"[OPTIONS];enable: 1;[RULES];GROUP pvegen;{released}")
     assert "risky" not in found and all(line.startswith("cluster +") for line in found["change"])
+
+
+@pytest.mark.parametrize(
+    ("wanted", "present", "names"),
+    [
+        ("[RULES];IN DROP", "IN Ceph(ACCEPT);OUT ACCEPT;|IN ACCEPT;IN REJECT", ["firewall/rule/IN_Ceph(ACCEPT)"]),
+        ("@file node/pve1;[RULES];IN DROP", "GROUP theirs", ["firewall/rule/GROUP_theirs"]),
+        (f"[RULES];{TELNET};|IN DROP;{OTHER}", WEB, []),
+        ("[RULES];IN DROP", f"IN DROP;{WEB}", []),
+        (f"[RULES];{OTHER};{TELNET};IN DROP", f"{OTHER};{WEB};{TELNET}", []),
+    ],
+)
+def test_an_undescribed_rule_is_named_if_a_new_rule_may_block_what_it_accepts(
+    wanted: str, present: str, names: list[str]
+) -> None:
+    assert merge(wanted, f"[RULES];{present}").get("shadowed", []) == names
+
+
+def test_an_exception_ignores_the_case_of_a_name_as_proxmox_ve_does() -> None:
+    found = merge("@exclusive;@except firewall/alias/Office", "[ALIASES];Office 10.1.0.1", removing="1")
+    assert "change" not in found

@@ -49,6 +49,33 @@ function compare_with_rules(entry, list, first,    i, other, effect, has_group) 
     return effect
 }
 
+# Remembers an undescribed rule that may accept connections. FOLLOWING is as for put_undescribed.
+function remember_kept_rule(entry, following) {
+    if (Value[entry] ~ /^[|]/ || Rule[entry, "type"] != "GROUP" && !is_accepting(entry)) return
+    Kept[++KeptCount] = entry
+    KeptName[entry] = format_entry_name(entry)
+    KeptList[entry] = Want
+    KeptBefore[entry] = following
+}
+
+# Reports each remembered rule that follows a rule in IsNewBlock. A trial cannot detect that loss: it tests only logins,
+# and established connections, such as Ceph's, continue.
+function report_shadowed_rules(    i, entry, block, part, is_before, has_group) {
+    for (i = 1; i <= KeptCount; i++) {
+        entry = Kept[i]
+        for (block in IsNewBlock) {
+            split(block, part, SUBSEP)
+            is_before = part[2] != "cluster" && KeptList[entry] == "want" SUBSEP "cluster" SUBSEP "rules"
+            if (KeptList[entry] SUBSEP part[4] == block) is_before = part[4] + 0 < KeptBefore[entry]
+            has_group = Rule[entry, "type"] == "GROUP" || Rule[block, "type"] == "GROUP"
+            if (!is_before || !has_group && Rule[entry, "type"] != Rule[block, "type"]) continue
+            if (are_disjoint(entry, block)) continue
+            print "shadowed", KeptName[entry]
+            break
+        }
+    }
+}
+
 # Returns whether two rules are known to match different packets.
 function are_disjoint(one, other,    protocols, ports) {
     protocols = Rule[one, "proto"] " " Rule[other, "proto"]

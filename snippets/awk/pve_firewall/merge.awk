@@ -5,6 +5,7 @@
 #   extra NETWORK        an undescribed member of the management IP set that stays
 #   precedes NAME        an undescribed rule that stays, and takes effect before a described one
 #   overrides NAME       the same, if it may also decide differently on that rule's packets
+#   shadowed NAME        an undescribed rule that stays, but a new rule before it may block what it accepts
 #   undescribed NAME     an exclusive object; with IsRemoving, the resulting file lacks it
 #   used NAME            an exclusive object that stays, because something else refers to it
 # LoginPorts lists the ports of SSH and the web interface.
@@ -17,6 +18,7 @@ END {
     merge_sections("cluster", "^group ")
     merge_sections("cluster", "^ipset ")
     merge_sections("cluster", "^aliases$")
+    report_shadowed_rules()
     for (Number = 1; Number <= FileCount; Number++) print_file(Files[Number])
 }
 
@@ -129,6 +131,7 @@ function put_described(number, present,    want, have, is_same, comment) {
         return
     }
     if (present) report_change("-", Value[have], 1)
+    if (number && Section ~ /^(rules|group )/ && !is_accepting(want) && Value[want] !~ /^[|]/) IsNewBlock[want] = 1
     report_change("+", Value[want] (comment == "" ? "" : " # " comment), is_safe_to_put(want, IsMoved[have]))
 }
 
@@ -143,7 +146,9 @@ function put_undescribed(number, following,    entry, fate) {
     put_line(Text[entry], fate == "pending")
     if (fate == "pending" || Section == "aliases") return
     if (Section == "ipset management") print "extra", Value[entry]
-    if (Section !~ /^ipset /) report_precedence(entry, Section == "group pvegen" ? 1 : following)
+    if (Section ~ /^ipset /) return
+    report_precedence(entry, Section == "group pvegen" ? 1 : following)
+    remember_kept_rule(entry, following)
 }
 
 function keep_or_remove_section(    fate, name, i) {
@@ -163,7 +168,7 @@ function decide_fate(name, reference,    i, pattern) {
         pattern = Exceptions[i]
         gsub(/[.+()|]/, "[&]", pattern)
         gsub(/[*]/, ".*", pattern)
-        if (Exceptions[i] !~ /[^-A-Za-z0-9_.:,\/+()|!*]/ && name ~ "^" pattern "$") return "kept"
+        if (Exceptions[i] !~ /[^-A-Za-z0-9_.:,\/+()|!*]/ && tolower(name) ~ "^" tolower(pattern) "$") return "kept"
     }
     if (reference != "" && reference in IsUsed) {
         print "used", name

@@ -142,7 +142,15 @@ request_firewall_change() {
         *) set -- {{ fault("firewall.differs") }} "$thing" {{ m("firewall.to_write") }} ;;
     esac
     if [ -z "$new_enable" ] && needs_firewall_trial; then set -- "$1" "$2" "$3" "$4" {{ m("firewall.to_try_rules") }}; fi
-    differs "$@" "$(list_firewall_records change | cut -d ' ' -f 2-)" change_firewall
+    differs "$@" "$(print_firewall_difference)" change_firewall
+}
+
+# print_firewall_difference: prints the changed lines, and the undescribed rules that they may defeat.
+print_firewall_difference() {
+    list_firewall_records change | cut -d ' ' -f 2-
+    list_firewall_records shadowed | while read -r shadowed_rule; do
+        printf '%s\n' {{ m("firewall.shadowed", rule=v("$shadowed_rule")) }}
+    done
 }
 
 # request_firewall_removal NAME: handles the removal of an undescribed object as a change.
