@@ -133,14 +133,13 @@ def _format_firewall_rule(source: Any, protocol: str, ports: str) -> str:
 
 
 def _list_node_addresses(view: View) -> Iterator[Any]:
-    """Yield the source addresses of traffic between nodes: their host addresses and their migration addresses."""
+    """Yield the source addresses of traffic between nodes: those of the hosts, migration and replication."""
     for node in view.nodes:
         if node.host_address is not None:
             yield node.host_address
-    options = view.description.datacenter
-    if options is not None and options.migration_network is not None:
+    for network in view.description.datacenter.list_transfer_networks():
         for node in view.nodes:
-            yield from find_addresses_in_network(node, options.migration_network)
+            yield from find_addresses_in_network(node, network)
 
 
 # Corosync links use consecutive ports, from 5405 to 5412.

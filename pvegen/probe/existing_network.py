@@ -30,9 +30,9 @@ def import_node_without_network(facts: Facts, address: str, *, is_fallback: bool
 
 
 def add_cluster_addresses(facts: Facts, table: dict[str, Any], data: dict[str, Any]) -> None:
-    """Add a node's IP addresses in the corosync, migration and Ceph networks to its [[node]] table."""
+    """Add a node's IP addresses in the corosync, migration, replication and Ceph networks to its [[node]] table."""
     texts = [link["network"] for link in data.get("link", ())]
-    texts += [data.get("datacenter", {}).get("migration_network")]
+    texts += [data.get("datacenter", {}).get(key) for key in ("migration_network", "replication_network")]
     texts += [data.get("ceph", {}).get(key) for key in ("network", "cluster_network")]
     networks = []
     for text in filter(None, texts):

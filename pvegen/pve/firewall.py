@@ -12,6 +12,8 @@ def _split(words: str) -> tuple[str, ...]:
 
 MANAGEMENT = "management"
 """The IP set whose members can use SSH, the web interface and consoles."""
+BLACKLIST = "blacklist"
+"""The IP set whose members are dropped before any rule applies (ruleset_chain_add_input_filters)."""
 OWN = "pvegen"
 """The security group that allows the cluster's own traffic, and the IP set of the nodes' addresses."""
 

@@ -12,10 +12,12 @@ from helpers import workstation
 from helpers.diff_support import compare_views, format_comparison
 from helpers.removal_descriptions import declare_exclusive, load_view
 
+from pvegen.describe.load import load_description_text
 from pvegen.plan.firewall import plan_firewall_step
 from pvegen.targets import load_builtin_target
 
 FIREWALL = '[firewall]\nmanagement = ["10.0.5.0/24"]\n'
+STORAGE_NIC = 'bridge = [{{ name = "vmbr7", ports = ["eth7"], address = "10.0.7.{}/24" }}]\n'
 EVPN = '[[sdn.controller]]\ncontroller = "evpn"\ntype = "evpn"\nasn = 65000\npeers = ["10.0.0.1", "10.0.0.2"]\n'
 
 
@@ -91,3 +93,32 @@ def test_a_single_host_needs_no_prefix_length(tmp_path: Path) -> None:
     view = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
     values = plan_firewall_step(view)
     assert (values["members"][0], values["lines"]) == ("10.0.5.7", ["IN ACCEPT -source 10.0.5.20 -p tcp -dport 9100"])
+
+
+def describe_two_networks(tables: str) -> str:
+    """Describes two nodes that have further addresses in 10.0.7.0/24."""
+    text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+    for number in (1, 2):
+        text = text.replace(f'name = "pve{number}"\n', f'name = "pve{number}"\n{STORAGE_NIC.format(number)}')
+    return text + FIREWALL + tables
+
+
+@pytest.mark.parametrize("key", ["migration_network", "replication_network"])
+def test_the_nodes_reach_each_other_in_a_transfer_network(tmp_path: Path, key: str) -> None:
+    lines = plan_lines(describe_two_networks(f'[datacenter]\n{key} = "10.0.7.0/24"\n'), tmp_path)
+    assert {"10.0.7.1", "10.0.7.2"} <= set(lines[: lines.index("[group pvegen]")])
+
+
+@pytest.mark.parametrize(
+    ("members", "codes"),
+    [
+        ('"10.0.0.0/8"', ["PVE455"]),
+        ('"10.0.7.2"', ["PVE455"]),
+        ('"10.0.0.0/8", "!10.0.0.0/16"', []),
+        ('"10.0.9.0/24", "fd00::/8"', []),
+    ],
+)
+def test_the_blacklist_must_not_block_the_clusters_own_traffic(members: str, codes: list[str]) -> None:
+    tables = f'[[firewall.ipset]]\nname = "Blacklist"\ncidr = [{members}]\n'
+    text = describe_two_networks(tables + '[datacenter]\nmigration_network = "10.0.7.0/24"\n')
+    assert [one.code for one in load_description_text("cluster.toml", text).mistakes if one.code < "PVE900"] == codes

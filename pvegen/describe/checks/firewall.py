@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator
+from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import find_addresses_in_network
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.firewall import FirewallRule
@@ -96,6 +98,7 @@ def _check_ipsets(context: CheckContext) -> None:
     aliases = {one.name.lower(): one.cidr for one in firewall.alias}
     for number, ipset in enumerate(firewall.ipset):
         seen: dict[object, Path] = {}
+        members: list[tuple[Any, str, Path]] = []
         for index, member in enumerate(ipset.cidr or ()):
             path, name = ("firewall", "ipset", number, "cidr", index), member.removeprefix("!")
             if not context.is_valid(path[:-1]) or (is_reference(name) and not _check_reference(context, path, name)):
@@ -104,6 +107,24 @@ def _check_ipsets(context: CheckContext) -> None:
             if network.prefixlen == 0:
                 context.report("PVE447", path, value=member)
             context.check_unique(seen, network, path, "PVE451")
+            members.append((network, member, path))
+        if ipset.name.lower() == known.BLACKLIST and context.view.is_cluster:
+            _check_blacklist(context, members)
+
+
+def _check_blacklist(context: CheckContext, members: list[tuple[Any, str, Path]]) -> None:
+    """Report the first member that blocks the cluster's own traffic. The smallest matching network decides."""
+    description = context.description
+    networks = [link.network for link in description.link] + description.datacenter.list_transfer_networks()
+    networks += filter(None, (description.ceph.network, description.ceph.cluster_network))
+    smallest_first = sorted(members, key=lambda one: -one[0].prefixlen)
+    for node in (node for node in context.view.nodes if context.is_valid(node.path)):
+        addresses = [address for network in networks for address in find_addresses_in_network(node, network)]
+        for address in filter(None, (node.host_address, *addresses)):
+            for _, member, path in [one for one in smallest_first if address in one[0]][:1]:
+                if not member.startswith("!"):
+                    context.report("PVE455", path, value=member, node=node.name, address=address)
+                    return
 
 
 def _check_reference(context: CheckContext, path: Path, value: str, table: str = "") -> bool:

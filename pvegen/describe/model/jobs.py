@@ -17,6 +17,7 @@ class Datacenter(Table):
 
     FILE = "`/etc/pve/datacenter.cfg`: "
     OPTIONS = declare_options("datacenter")
+    replication_network: Any  # one of OPTIONS
 
     language: str | None = declare_optional_key(
         kinds.make_enum_value_type(*known.LANGUAGES), "Language of the web interface.", '"ru"'
@@ -118,6 +119,10 @@ class Datacenter(Table):
         '"Questions: ops@example.org"',
         "lines that begin with `#`",
     )
+
+    def list_transfer_networks(self) -> list[Any]:
+        """Return the described networks in which the nodes migrate and replicate guests."""
+        return [network for network in (self.migration_network, self.replication_network) if network is not None]
 
 
 class Backup(Table):
