@@ -128,6 +128,8 @@ class PveNode:
         # The network card is plugged into a hub without any other port.
         words = [
             "-m", "3072",
+            # With QEMU 7.2, Linux 6.12 panics now and then with damaged flags right after a cmpxchg16b.
+            "-cpu", "qemu64,-cx16",
             "-netdev", "hubport,id=cable,hubid=0", "-device", "virtio-net,netdev=cable,romfile=",
             "-drive", f"file={self._folder}/system.disk,format=raw,if=none,cache=unsafe,id=system",
             "-device", "nvme,drive=system,serial=system,bootindex=1",
