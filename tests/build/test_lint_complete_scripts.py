@@ -54,6 +54,7 @@ ROLES = {
 }
 DESCRIPTIONS = [
     *workstation.EXAMPLES,
+    workstation.HOMELAB,
     *(path for path in workstation.FIXTURES if path.stem in ("trust_by_keys", "whole_cluster", "existing_network")),
 ]
 

@@ -25,7 +25,9 @@ from pvegen.shell.render import RenderedScript, Renderer
 
 CommandResult = subprocess.CompletedProcess[str]
 ROOT = Path(__file__).resolve().parents[2]
-EXAMPLES = sorted((ROOT / "examples").glob("*.toml"))
+HOMELAB = ROOT / "examples" / "homelab.toml"
+EXAMPLES = sorted({*(ROOT / "examples").glob("*.toml")} - {HOMELAB})
+"""The examples that consist of one file, so that tests can copy them."""
 FIXTURES = sorted((ROOT / "tests" / "fixtures" / "descriptions").glob("*.toml"))
 DIST = ROOT / "dist"
 COMMITTED_EXAMPLES = [ROOT / "examples" / name for name in ("mypve.toml", "office.toml")]

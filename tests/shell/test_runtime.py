@@ -129,7 +129,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         kernel,
         exclusive,
         workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/existing_network.toml"),
-        *(workstation.load_view(path) for path in workstation.EXAMPLES),
+        *map(workstation.load_view, (*workstation.EXAMPLES, workstation.HOMELAB)),
     ):
         for script in workstation.render_scripts(view):
             names = {chapter.name for chapter in script.chapters}

@@ -6,6 +6,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
+from helpers import workstation
 from scripts.support import ROOT
 
 from pvegen.build import build_clusters
@@ -23,3 +24,8 @@ def test_the_example_uses_its_table_and_builds_without_a_warning(path: Path, tmp
         build_clusters([loaded.view], tmp_path, check=False, lint=bool(loaded.view.description.step), snippets=None)
         == 0
     )
+
+
+def test_the_home_lab_builds_without_a_warning(tmp_path: Path) -> None:
+    built = workstation.run_pvegen("build", "--strict", workstation.HOMELAB, "-o", tmp_path)
+    assert (built.returncode, built.stderr) == (0, "")

@@ -50,9 +50,11 @@ def build_scripts(loaded: LoadResult) -> list[str]:
 def find_network_code(script: str) -> set[str]:
     """Return the network commands and files that a script mentions outside of comments and messages.
 
-    The output filter is left out: it only lists them as harmless to show.
+    The output filter is left out: it only lists them as harmless to show. So is the undo of [sysctl], which every
+    script has: it reads the network files, so that it leaves their settings alone.
     """
     code = re.sub(r"(?ms)^awk_secrets='$.*?^'$|^is_merged_file\(\) \{$.*?^\}$", "", script)
+    code = re.sub(r"(?ms)^(?:\w*sysctl\w*|is_set_by_network)\(\) \{$.*?^\}|^undo_steps=.*?$", "", code)
     code = re.sub(r"(?m)^\s*#.*", "", code)
     messages = r"""(['"])[^'"\n]*(?:[a-z,.:] [a-z]+ [a-z]+ [a-z]+)[^\n]*\1"""
     return {found[0] for found in NETWORK_CODE.finditer(re.sub(messages, "", code))}

@@ -56,7 +56,9 @@ class FirewallRule(Table):
     iface: str | None = _declare_field(kinds_firewall.INTERFACE, "The interface; not in a group.", '"vmbr0"', "`-i`")
     source: str | None = _declare_field(kinds_firewall.ADDRESSES, "The source.", '"10.0.5.0/24"', "`-source`")
     dest: str | None = _declare_field(kinds_firewall.ADDRESSES, "The destination.", '"10.0.0.0/24"', "`-dest`")
-    proto: str | None = _declare_field(kinds_firewall.PROTOCOL, "The protocol.", '"tcp"', "`-p`")
+    proto: str | None = _declare_field(
+        kinds_firewall.PROTOCOL, 'The protocol, such as "tcp", "udp" or "icmp".', '"tcp"', "`-p`"
+    )
     dport: str | None = _declare_field(kinds_firewall.PORTS, "The destination ports.", '"80,443"', "`-dport`")
     sport: str | None = _declare_field(kinds_firewall.PORTS, "The source ports.", '"1024:65535"', "`-sport`")
     log: str | None = _declare_field(LOG_LEVEL, "The level at which matches are logged.", '"info"', "`-log`")
