@@ -1,4 +1,4 @@
-"""Parses a plan file. docs/plans.md describes the format, and `print_plan` in the node script writes it."""
+"""Parses a plan file (docs/reference/plans.md), which `print_plan` in the node script writes."""
 
 from __future__ import annotations
 

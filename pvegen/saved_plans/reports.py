@@ -66,7 +66,7 @@ def format_plans_as_markdown(summary: PlanSummary) -> str:
 
 
 def format_plans_as_json(summary: PlanSummary) -> str:
-    """Return the summary as one JSON object, which docs/plans.md describes."""
+    """Return the summary as one JSON object, which docs/reference/plans.md describes."""
     plans = [
         {
             "node": plan.node,

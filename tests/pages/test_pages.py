@@ -10,7 +10,7 @@ from scripts.support import ROOT
 
 from .runner import Host, PageRunner, PageWorkstation, compare
 
-ON_THE_WORKSTATION = ("reference/targets", "review", "bundle", "reference/commands", "install")
+ON_THE_WORKSTATION = ("reference/targets", "workflow", "reference/commands", "install")
 ON_A_NODE = ("../README", "reference/node-script", "watch")
 ON_A_CLUSTER = ("air-gapped", "ru/README")
 

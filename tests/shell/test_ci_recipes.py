@@ -1,4 +1,4 @@
-"""Runs the pre-commit hooks and the CI recipes of docs/review.md on a scratch repository."""
+"""Runs the pre-commit hooks and the CI recipes of docs/workflow.md on a scratch repository."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ EXAMPLE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
 def read_yaml_blocks() -> list[dict[str, Any]]:
-    """Returns the YAML blocks of docs/review.md in their order: pre-commit, GitHub, GitLab."""
-    parts = (workstation.ROOT / "docs" / "review.md").read_text("utf-8").split("```yaml\n")[1:]
+    """Returns the YAML blocks of docs/workflow.md in their order: pre-commit, GitHub, GitLab."""
+    parts = (workstation.ROOT / "docs" / "workflow.md").read_text("utf-8").split("```yaml\n")[1:]
     return [yaml.safe_load(part.split("```")[0]) for part in parts]
 
 

@@ -1,4 +1,4 @@
-"""The pull requests whose sizes docs/review.md lists, and `pvegen diff --since` after a pvegen upgrade.
+"""The sizes of typical pull requests, and `pvegen diff --since` after a pvegen upgrade.
 
 `pytest -s tests/shell/test_pull_requests.py -k size` prints the table for that page.
 """

@@ -196,7 +196,8 @@ def test_latest_receipt_of_a_node_is_used() -> None:
 
 # Examples in the docs -------------------------------------------------------------------------------------------
 
-BLOCKS = re.findall(r"^```[a-z]*\n(.*?)^```$", (ROOT / "docs" / "receipts.md").read_text("utf-8"), re.M | re.S)
+PAGE = (ROOT / "docs" / "reference" / "receipts.md").read_text("utf-8")
+BLOCKS = re.findall(r"^```[a-z]*\n(.*?)^```$", PAGE, re.M | re.S)
 
 
 def test_a_manual_action_is_recognized_by_its_command_whatever_the_wording() -> None:
