@@ -47,7 +47,7 @@ faults:
 matrix:
 	PVEGEN_EVERY=1 $(PYTEST) -q -n auto tests/scripts/test_matrix.py tests/scripts/test_join_api_targets.py
 
-# Regenerates the table in docs/reference/safety.md.
+# Regenerates the table in docs/development/tested.md.
 table:
 	$(PYTEST) -q -n auto --renew tests/faults
 

@@ -1,7 +1,4 @@
-"""Tests that the table in docs/development/decisions/verified.md has every target, and that the tests it cites exist.
-
-The commands on that page are tested in tests/pages/test_pages.py.
-"""
+"""Tests that the table in docs/development/tested.md has every target, and that the tests it cites exist."""
 
 from __future__ import annotations
 
@@ -12,16 +9,15 @@ from helpers import workstation
 from pvegen import targets
 from pvegen.targets.facts import parse_facts
 
-PAGE = workstation.ROOT / "docs" / "development" / "decisions" / "verified.md"
+PAGE = workstation.ROOT / "docs" / "development" / "tested.md"
 CELL = re.compile(r"-i?|[GSR]L?i?")
-
 
 # ------------------------------------------------- the verification table
 
 
 def read_table_rows() -> list[list[str]]:
     """Returns the table's rows. Each has the claim, one cell per target, and the tests."""
-    table = "| Claim" + PAGE.read_text("utf-8").partition("\n| Claim")[2]
+    table = "| Claim" + PAGE.read_text("utf-8").partition("\n| Claim")[2].partition("\n\n")[0]
     return [
         [cell.strip() for cell in line.strip("|").split("|")] for line in table.splitlines() if line.startswith("|")
     ]

@@ -1,4 +1,4 @@
-"""Collects the results of the fault tests, and compares them with the table in docs/reference/safety.md at the end of a run.
+"""Collects the results of the fault tests, and finally compares them with docs/development/tested.md.
 
 A test reports its result with `report_points`, and pytest passes it from the worker to the controller. The table is
 written or compared only if every cell has run completely and passed.
@@ -16,7 +16,7 @@ import pytest
 
 from . import sample
 
-PAGE = Path(__file__).resolve().parents[2] / "docs" / "reference" / "safety.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs" / "development" / "tested.md"
 BEGIN, END = "<!-- faults: begin -->", "<!-- faults: end -->"
 COLUMNS = ("local, etcnet", "local, ifupdown2", "first node", "joiner")
 LOCAL = COLUMNS[:2]
@@ -97,9 +97,7 @@ class Collector:
             PAGE.write_text(new, "utf-8")
             self.message = f"{PAGE.name}: updated"
         else:
-            self.message = (
-                f"the table in docs/reference/{PAGE.name} is stale; renew it: pytest --renew tests/faults\n{new}"
-            )
+            self.message = f"the table in {PAGE.name} is stale; renew it: pytest --renew tests/faults\n{new}"
             session.exitstatus = session.exitstatus or pytest.ExitCode.TESTS_FAILED
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
