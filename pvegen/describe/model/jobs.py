@@ -191,7 +191,6 @@ class Backup(Table):
         '"pve1"',
         derived="a new job runs on every node, each for its own guests",
     )
-    notification_mode: str | None  # declared in options.toml
     mailto: str | None = declare_optional_key(
         own.MAIL_ADDRESSES, "The mail addresses for notifications.", '"ops@example.org"'
     )

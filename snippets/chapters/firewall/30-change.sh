@@ -1,7 +1,7 @@
 # --- The guard of a firewall trial. It runs on each member, independently of this script, and also after a reboot
 
-# This program reads "pve-firewall compile", and succeeds if the kernel has all chains and IP sets (get_ruleset_status in
-# PVE::Firewall). It ignores ebtables, which filters only guests, and whose chains stay pending if the kernel lacks it.
+# This program reads "pve-firewall compile", and succeeds if the kernel has all chains and IP sets (get_ruleset_status
+# in PVE::Firewall). It ignores ebtables, which filters only guests, and stays pending if the kernel lacks it.
 awk_has_loaded_rules='
     / cmdlist:$/ { is_for_guests = $1 == "ebtables" }
     !is_for_guests && /^(create|update|delete) / { exit }
