@@ -1,5 +1,6 @@
 step_kernel() {
-    begin_kernel_step {{ configured | string }}{% for file in files %} {{ file.path }}{% endfor %}
+    begin_kernel_step {{ configured | string }}{% for file in files %} \
+        {{ file.path }}{% endfor %}
 
 {% if parameters %}
     need_boot_loader

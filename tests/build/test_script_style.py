@@ -39,6 +39,8 @@ def is_too_long(line: str) -> bool:
 
 def test_no_line_exceeds_the_maximum_length() -> None:
     lines = {line for script in workstation.list_example_scripts() for line in script.read_text("utf-8").split("\n")}
+    [homelab] = workstation.render_scripts(workstation.load_view(workstation.HOMELAB))
+    lines |= set(homelab.text.split("\n"))
     assert lines and sorted(filter(is_too_long, lines)) == []
 
 

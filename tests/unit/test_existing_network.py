@@ -54,7 +54,11 @@ def find_network_code(script: str) -> set[str]:
     script has: it reads the network files, so that it leaves their settings alone.
     """
     code = re.sub(r"(?ms)^awk_secrets='$.*?^'$|^is_merged_file\(\) \{$.*?^\}$", "", script)
-    code = re.sub(r"(?ms)^(?:\w*sysctl\w*|is_set_by_network)\(\) \{$.*?^\}|^undo_steps=.*?$", "", code)
+    code = re.sub(
+        r"(?ms)^(?:\w*sysctl\w*|is_set_by_network)\(\) \{$.*?^\}|^undo_steps=.*?$|\bsysctl\.[a-z_]+\b|systemd-sysctl",
+        "",
+        code,
+    )
     code = re.sub(r"(?m)^\s*#.*", "", code)
     messages = r"""(['"])[^'"\n]*(?:[a-z,.:] [a-z]+ [a-z]+ [a-z]+)[^\n]*\1"""
     return {found[0] for found in NETWORK_CODE.finditer(re.sub(messages, "", code))}

@@ -99,3 +99,8 @@ def test_host_settings_are_collected_only_on_request() -> None:
     assert "print_kernel" not in build_probe_script() and "print_kernel" in build_probe_script(["kernel"])
     with pytest.raises(UserError, match="--host kernel"):
         require_host_facts([parse_facts("pve1.facts", FACTS.encode())], ["kernel"])
+
+
+def test_a_sysctl_value_above_the_limit_is_an_error(tmp_path: Path) -> None:
+    (tmp_path / "cluster.toml").write_text(f'{NODE}[sysctl]\n"kernel.domainname" = "{"a" * 1001}"\n', "utf-8")
+    assert [found.code for found in load_description(tmp_path / "cluster.toml").mistakes] == ["PVE744"]

@@ -103,7 +103,8 @@ want_account_key() {
 # expect_account_keys NAME: tests that sshd trusts the account's authorized_keys (safe_path in OpenSSH).
 expect_account_keys() {
     note_login_blockers "$1"
-    if [ "$phase $call" != 'want verify' ] || ! print_sshd_settings "$1" 0.0.0.0 | grep -q -x 'strictmodes yes'; then return 0; fi
+    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    if ! print_sshd_settings "$1" 0.0.0.0 | grep -q -x 'strictmodes yes'; then return 0; fi
     # shellcheck disable=SC2016 # for that shell
     if [ -n "$(run_as_account "$1" 'find -H "${1%/*}" "$1" "$1/authorized_keys" -prune -perm -002' </dev/null)" ]; then
         failed {{ fault("key.writable", name=v("$1")) }} help {{ m("key.writable_do", name=v("$1")) }}
@@ -131,7 +132,8 @@ describe_write_sudo_rule() {
 # rule is its last one for all commands. sudo applies the last rule that matches.
 can_use_sudo() {
     run_as_account "$1" '[ -x /usr/bin/sudo ]' </dev/null >/dev/null &&
-        COLUMNS=999 timeout 30 sudo -l -U "$1" 2>/dev/null | grep -e '^ *(.* ALL$' | tail -n 1 | grep -q -e ' NOPASSWD: '
+        COLUMNS=999 timeout 30 sudo -l -U "$1" 2>/dev/null | grep -e '^ *(.* ALL$' | tail -n 1 |
+            grep -q -e ' NOPASSWD: '
 }
 
 # want_account_password NAME: reports a missing password, and the command that sets it.

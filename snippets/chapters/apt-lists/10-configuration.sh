@@ -29,6 +29,7 @@ read_future_apt_file() (
 
 # read_apt_errors OUTPUT: sets $actual to the last lines of APT's output, for a failure report.
 read_apt_errors() {
-    actual=$(printf '%s\n' "$1" | grep -v -E -e '^(Reading|Building|Solving) .*[.][.][.]|^(Inst|Conf|Remv|Get|Hit|Ign)[ :]|^$' |
+    actual=$(printf '%s\n' "$1" |
+        grep -v -E -e '^(Reading|Building|Solving) .*[.][.][.]|^(Inst|Conf|Remv|Get|Hit|Ign)[ :]|^$' |
         tail -n 12)
 }

@@ -24,7 +24,8 @@ want_packages() {
         differs {{ m("packages.all") }} "$(describe_pending_packages)" "$(format_package_changes)" \
             change_packages "$missing_packages" "$unwanted_packages"
     else
-        new_packages=$(select_packages install "$package_changes") leaving_packages=$(select_packages remove "$package_changes")
+        new_packages=$(select_packages install "$package_changes")
+        leaving_packages=$(select_packages remove "$package_changes")
         # After a refusal, the requirements of later steps would only repeat it.
         new_packages=$new_packages$missing_packages
     fi
@@ -174,7 +175,8 @@ need_exact_package_names() {
 # need_no_unsafe_change: requires that each of $package_changes is known to be safe; see unsafe.awk above.
 need_no_unsafe_change() {
     unsafe_changes=$(printf '%s\n' "$package_changes" | list_unsafe_changes)
-    vital_packages=$(select_packages vital "$unsafe_changes") unnamed_packages=$(select_packages unnamed "$unsafe_changes")
+    vital_packages=$(select_packages vital "$unsafe_changes")
+    unnamed_packages=$(select_packages unnamed "$unsafe_changes")
     updated_packages=$(select_packages update "$unsafe_changes")
     if [ -z "$vital_packages$unnamed_packages$updated_packages" ]; then
         updated_packages=$(select_packages upgrade "$unsafe_changes")
@@ -193,7 +195,8 @@ need_no_unsafe_change() {
 
 # list_unsafe_changes <CHANGES: prints "REASON NAME" for each change that is not known to be safe.
 list_unsafe_changes() {
-    used_kernels=$({ uname -r && cat /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin; } 2>/dev/null | tr '\n' ' ')
+    used_kernels=$({ uname -r && cat /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin; } 2>/dev/null |
+        tr '\n' ' ')
     awk -v Removable="$unwanted_packages" -v Kernels="$used_kernels" "$awk_unsafe_packages" || echo 'vital ?'
 }
 

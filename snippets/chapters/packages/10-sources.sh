@@ -13,13 +13,15 @@ want_source() {
         *://PROXMOX-*)
             # The Proxmox repositories are in the same domain as the server for container templates.
             source_list=/usr/share/perl5/PVE/APLInfo.pm
-            source_host=$(sed -n 's,.*http://download\.\([a-z0-9.-]*\)/images.*,\1,p' "$source_list" 2>/dev/null | head -n 1)
+            source_host=$(sed -n 's,.*http://download\.\([a-z0-9.-]*\)/images.*,\1,p' "$source_list" 2>/dev/null |
+                head -n 1)
             if [ -z "$source_host" ]; then
                 if [ "$phase" = want ]; then return 0; fi
                 need_failed {{ fault("packages.no_server") }} {{ m("packages.no_server_do", file=v("$source_list")) }}
                 return 0
             fi
-            source_text=$(printf '%s' "$source_text" | sed "s/PROXMOX-DOWNLOAD/download.$source_host/; s/PROXMOX-ENTERPRISE/enterprise.$source_host/")
+            source_text=$(printf '%s' "$source_text" |
+                sed "s/PROXMOX-DOWNLOAD/download.$source_host/; s/PROXMOX-ENTERPRISE/enterprise.$source_host/")
             ;;
         *) ;;
     esac
@@ -39,7 +41,10 @@ want_source() {
         want_sources "$source_file" "$source_left" edited
     done
     # A file in the other format, from an earlier description or release, would duplicate the repository.
-    case $source_own in *.sources) source_former=${source_own%.*}.list ;; *) source_former=${source_own%.*}.sources ;; esac
+    case $source_own in
+        *.sources) source_former=${source_own%.*}.list ;;
+        *) source_former=${source_own%.*}.sources ;;
+    esac
     if is_there "$source_former"; then want_no_sources "$source_former"; fi
     if [ -n "$source_is_on" ]; then
         want_no_sources "$source_own"

@@ -38,7 +38,11 @@ is_unit_settled() {
 # find_service_verbs UNIT STATE [FILE]: sets $service_verbs to the systemctl commands for the unit just examined.
 find_service_verbs() {
     if [ "$unit_load" = not-found ] && is_unit_coming "${3:-}"; then
-        case $2 in running) service_verbs='enable start' ;; masked) service_verbs='stop mask' ;; *) service_verbs='' ;; esac
+        case $2 in
+            running) service_verbs='enable start' ;;
+            masked) service_verbs='stop mask' ;;
+            *) service_verbs='' ;;
+        esac
         # Debian's packages enable and start their services.
         if [ "$2${3:-}" = stopped ]; then service_verbs='stop disable'; fi
         return 0

@@ -377,7 +377,10 @@ step_manager() {
 # pending reboot.
 step_kernel() {
     # begin_kernel_step MODULES [KEPT-PATH...]: removes the files that are no longer described
-    begin_kernel_step 'nouveau vfio_pci' /etc/default/grub.d/zz-pvegen.cfg /etc/modprobe.d/zz-pvegen.conf /etc/modules-load.d/pvegen.conf
+    begin_kernel_step 'nouveau vfio_pci' \
+        /etc/default/grub.d/zz-pvegen.cfg \
+        /etc/modprobe.d/zz-pvegen.conf \
+        /etc/modules-load.d/pvegen.conf
     need_boot_loader # requires a boot loader whose entries the script can update
     need_initramfs_tool # requires a program that rebuilds the initramfs, which has its own copy of /etc/modprobe.d
     # need_dispensable_module MODULE: requires that the node can boot and be reached without this driver
