@@ -59,11 +59,16 @@ try_firewall() {
     fi
     if install_firewall_files && wait_for_new_rules; then
         # The prompt comes only now: "confirm" accepts no login that is older than the rules.
-        announce {{ m("firewall.trying", script=v("$again")) }}
-        # pvegen/remote/firewall.py reads this line.
-        if is_run_from_workstation; then echo "pvegen-firewall-trial $guarded_nodes"; fi
+        if is_run_from_workstation; then
+            announce {{ m("firewall.trying_remote") }}
+            # pvegen/remote/firewall.py reads this line.
+            echo "pvegen-firewall-trial $guarded_nodes"
+            run_output={{ m("firewall.not_kept_remote") }}
+        else
+            announce {{ m("firewall.trying", script=v("$again")) }}
+            run_output={{ m("firewall.not_kept", script=v("$again")) }}
+        fi
         within 60 is_firewall_trial_over
-        run_output={{ m("firewall.not_kept", script=v("$again")) }}
     fi
     mv "$firewall_trial/pending" "$firewall_trial/reverting" 2>/dev/null
     if ! wait_for {{ m("firewall.reverted") }} 120 is_firewall_trial_over; then
