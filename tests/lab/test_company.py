@@ -129,7 +129,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
             *(f"address add {address}/32 dev sw0" for address in (WORKSTATION, MONITOR, OUTSIDER)),
             f"route replace 10.0.0.0/24 dev sw0 src {WORKSTATION}",
         )
-        storage_switch = nodes["pve1"].nics["eno3"]
+        storage_switch = nodes.node["pve1"].nics["eno3"]
         storage_switch.ip(f"address add {BACKUP_SERVER}/24 dev sw0", *(f"link set port{n} mtu 9000" for n in range(3)))
         for node in nodes.node.values():
             node.put(backup_server.CLIENT_PATH, backup_server.CLIENT, 0o755)
