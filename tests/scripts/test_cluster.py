@@ -86,6 +86,7 @@ def test_verify_fails_if_deny_users_blocks_root(formed_cluster: Nodes) -> None:
     formed_cluster.verify("pve1").expect(0)
 
 
+@pytest.mark.weekly
 def test_verify_reports_a_login_that_prints_text_and_suggests_a_fix(formed_cluster: Nodes) -> None:
     box = formed_cluster["pve2"]
     before = box.read("/root/.bashrc") if box.exists("/root/.bashrc") else ""
@@ -152,6 +153,7 @@ def test_verify_uses_the_same_known_hosts_files_as_pve(formed_cluster: Nodes) ->
     formed_cluster.verify("pve2").expect(0)
 
 
+@pytest.mark.weekly
 def test_verify_reports_a_missing_known_hosts_file_and_suggests_a_fix(formed_cluster: Nodes) -> None:
     """The file is missing if the first start of pveproxy is slow on a busy machine: pvecm allows it 30 s."""
     formed_cluster["pve2"].remove("/etc/pve/nodes/pve2/ssh_known_hosts")
@@ -208,6 +210,7 @@ def test_every_node_passes_verify_after_a_reboot(formed_cluster: Nodes) -> None:
         assert formed_cluster.apply(name).expect(0).changes == 0
 
 
+@pytest.mark.weekly
 def test_the_cluster_recovers_from_a_power_cut_of_all_nodes(formed_cluster: Nodes) -> None:
     for box in formed_cluster.node.values():
         box.power_off()

@@ -47,6 +47,7 @@ def test_an_ipv6_route_is_carried_over_once_its_source_address_is_usable() -> No
         assert f"{ROUTE6} dev vmbr0 src fd00::251" in read_route6(nodes["pve1"])
 
 
+@pytest.mark.weekly
 def test_a_revert_restores_an_ipv6_route_with_a_source_address() -> None:
     with Nodes(support.replace_each(WITH_IPV6, UNREACHABLE_GATEWAY), key=False) as nodes:
         add_route_with_source(nodes["pve1"])

@@ -381,6 +381,7 @@ def test_the_key_gets_its_own_line_if_authorized_keys_lacks_a_final_newline(unjo
 
 
 @pytest.mark.parametrize("shell", ["bash-posix", "busybox"])
+@pytest.mark.weekly
 def test_a_failed_join_releases_the_join_lock_in_every_shell(unjoined_pair: Nodes, shell: str) -> None:
     nodes = unjoined_pair
     nodes["pve1"].fail("pvecm-addnode")
@@ -549,6 +550,7 @@ def reset_and_join(nodes: Nodes, name: str, help_: str) -> None:
 
 
 @pytest.mark.trap("B8")
+@pytest.mark.weekly
 def test_a_node_removed_while_offline_rejoins_after_the_suggested_reset() -> None:
     """The node does not know that it was removed, and waits for quorum in vain."""
     with restore_pair("alt-p11", limits={"quorum": 4}) as nodes:

@@ -97,6 +97,7 @@ exec /usr/bin/pvecm "$@"
 
 
 @pytest.mark.trap("B23")
+@pytest.mark.weekly
 def test_a_certificate_renewed_just_before_pvecm_stops_the_join_cleanly() -> None:
     """pvecm rejects the fingerprint, changes nothing and exits with 0. The node joins with the new fingerprint."""
     with start_pair() as nodes:

@@ -92,6 +92,7 @@ def test_three_nodes_join_through_the_api_and_pass_verify(target: str, shell: st
         nodes.agree()
 
 
+@pytest.mark.weekly
 def test_a_join_with_two_links_succeeds_on_pve_cluster_6_1_4() -> None:
     """PVE 6.0 and 6.1 have this version."""
     text = description(

@@ -75,6 +75,7 @@ def test_the_automatic_revert_removes_the_link_file_and_its_directory() -> None:
         assert LINK_FILE not in nodes["pve1"].read(f"{support.STATE}/mypve/paths")
 
 
+@pytest.mark.weekly
 def test_rollback_restores_the_mtu_after_a_released_script() -> None:
     """0.4.0 first fails without the directory. With it, that version records no original state."""
     with Nodes(JUMBO, ["pve1"], key=False) as nodes:

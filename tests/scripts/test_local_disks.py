@@ -274,6 +274,7 @@ def test_a_failed_task_stops_the_run_although_pvesh_succeeds(box: Sandbox) -> No
     assert "broken" not in box.read("/etc/pve/storage.cfg")
 
 
+@pytest.mark.weekly
 def test_each_node_adds_itself_to_the_shared_storage() -> None:
     pools = format_pool_table("zfs", "tank", "a", raidlevel="single") + format_pool_table("lvmthin", "thin", "b")
     storage = '[[storage]]\nid = "guests"\ntype = "lvmthin"\nvgname = "thin"\nthinpool = "thin"\n'

@@ -28,6 +28,7 @@ pytestmark = pytest.mark.sandbox
 RUN = "'^/bin/sh /root/pve1.sh apply'"
 
 
+@pytest.mark.weekly
 def test_the_network_is_restored_even_if_the_host_name_changes() -> None:
     """A DHCP lease on the new network may set another host name."""
     with boot_node_for_change("reload", silent=True) as nodes:
@@ -54,6 +55,7 @@ def test_a_different_script_fully_reverts_the_network_change_of_a_killed_run() -
         assert [str(c) for c in diff_trees(disk, snapshot_etc(box))] == []
 
 
+@pytest.mark.weekly
 def test_a_network_change_started_under_another_cluster_name_is_reverted() -> None:
     """The earlier change is resolved first, because both use the same units and files."""
     with boot_node_for_change("reload", silent=True) as nodes:
@@ -87,6 +89,7 @@ def test_a_network_change_is_refused_if_guests_use_an_undescribed_bridge(manner:
         assert box.exists("/sys/class/net/vmbr7/brif/tap100i0")
 
 
+@pytest.mark.weekly
 def test_confirm_waits_until_the_network_has_started() -> None:
     """Otherwise the process that starts the network would be stopped halfway."""
     with boot_node_for_change("etcnet", silent=True) as nodes:

@@ -92,6 +92,7 @@ def test_check_refuses_when_run_has_too_little_free_space(make: Make) -> None:
     assert "Full or read-only: /run" in done.stdout, done
 
 
+@pytest.mark.weekly
 def test_a_failed_service_start_is_not_reported_as_a_change(make: Make) -> None:
     box = make(ALONE, held=HELD)
     box.set_unit("lxcfs", ExecStart="false")

@@ -57,6 +57,7 @@ def first(request: pytest.FixtureRequest) -> Iterator[FirstNode]:
         yield FirstNode(request.param, nodes["pve1"], before)
 
 
+@pytest.mark.weekly
 def test_the_guests_unit_is_started_only_where_systemd_allows_a_manual_start(first: FirstNode) -> None:
     """The unit is pve-manager on PVE 4. Since 5.0-32 it is pve-guests, which may only be started at boot."""
     started = {unit.removesuffix(".service") for words in first.units if words[1] == "start" for unit in words[2:]}
@@ -165,6 +166,7 @@ def write_corosync_conf(box: Sandbox, text: str) -> None:
     box.run("mv /etc/corosync/replacement /etc/corosync/corosync.conf").check()
 
 
+@pytest.mark.weekly
 def test_a_token_coefficient_that_was_changed_later_is_reported() -> None:
     """verify compares it with the description. apply lists it as a manual task, because the cluster is running."""
     with Nodes(description("pve-9", 2, cluster=COEFFICIENT), ["pve1"], system="pve-9") as nodes:

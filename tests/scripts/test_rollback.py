@@ -320,6 +320,7 @@ def test_rollback_keeps_a_line_added_after_a_network_change_at_boot() -> None:
         assert box.read("/etc/network/interfaces") == f"{first}\niface eth9 inet manual\n"
 
 
+@pytest.mark.weekly
 def test_rollback_keeps_dns_servers_set_manually_between_two_network_changes() -> None:
     with make_fresh_sandbox("pve-9") as box:
         box.put("/etc/resolv.conf", "nameserver 10.0.0.53\n")

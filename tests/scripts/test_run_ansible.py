@@ -64,6 +64,7 @@ def test_check_mode_reports_changes_and_makes_none(tmp_path: Path) -> None:
         assert not any(nodes["pve1"].exists(path) for path in ("/var/lib/pvegen", "/etc/pve/corosync.conf"))
 
 
+@pytest.mark.weekly
 def test_the_playbook_forms_a_cluster_from_fresh_nodes(tmp_path: Path) -> None:
     """The nodes are applied one at a time, and a second run changes nothing."""
     with Nodes(plain_description("pve-9", 2)) as nodes:

@@ -67,6 +67,7 @@ def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending(
         nodes.verify("pve2").expect(0)
 
 
+@pytest.mark.weekly
 def test_a_version_raised_by_another_nodes_boot_fails_verify_only_if_sdn_changed() -> None:
     with Nodes(description("pve-9", 2)) as nodes:
         nodes.form()

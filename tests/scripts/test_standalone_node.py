@@ -86,6 +86,7 @@ def test_the_node_passes_verify_after_a_reboot(local: Sandbox) -> None:
     assert support.apply(local).expect(0).changes == 0
 
 
+@pytest.mark.weekly
 def test_a_standalone_node_can_become_the_first_node_of_a_cluster(local: Sandbox) -> None:
     """A second node is added to the description. apply adds the missing configuration and keeps the rest."""
     table = f'\n[[node]]\nname = "pve2"\naddress = "{get_node_address(2)}/24"\nnic = "eth0"\n'

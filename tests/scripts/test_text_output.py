@@ -102,6 +102,7 @@ def test_control_characters_in_file_contents_do_not_reach_the_terminal() -> None
         assert [line for line in shown.split("\n") if len(line) >= 80] == ["x" * 200], shown
 
 
+@pytest.mark.weekly
 def test_text_output_is_the_same_in_every_shell() -> None:
     with Nodes(description("alt-p8", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]

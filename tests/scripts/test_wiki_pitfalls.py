@@ -417,6 +417,7 @@ def test_a_bridge_with_guests_is_not_taken_down(make: Make, system: str) -> None
     assert_refused(box, "bridge", *mixed, "the network change would disconnect guests: tap100i0 on vmbr0")
 
 
+@pytest.mark.weekly
 def test_the_dns_servers_of_the_port_and_the_bridge_are_merged(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     write_etcnet_files(box, "vmbr0", resolv__conf="nameserver 10.0.0.9\n")

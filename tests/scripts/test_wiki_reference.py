@@ -82,6 +82,7 @@ def matches_any(name: str, patterns: Iterable[str]) -> bool:
     return any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)
 
 
+@pytest.mark.weekly
 def test_files_differ_from_the_wiki_node_only_as_listed(nodes: Nodes) -> None:
     """Every difference is in the list, and every entry of the list is a difference."""
     differences = {
