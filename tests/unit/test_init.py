@@ -57,9 +57,17 @@ def test_options_are_written_to_the_description(capsys: pytest.CaptureFixture[st
     text = Path("new.toml").read_text("utf-8")
     assert 'gateway = "192.168.7.1"' in text and 'nic = "ens18"' in text and 'timezone = "Asia/Omsk"' in text
     assert "pvegen check new.toml" in text
-    next_steps = capsys.readouterr().out.splitlines()[-3:]
+    next_steps = capsys.readouterr().out.splitlines()[-5:-1]
     assert next_steps[0].startswith("  2. pvegen build new.toml  ")
-    assert len({line.index(word) for line, word in zip(next_steps, ("builds", "runs", "should end"), strict=True)}) == 1
+    assert (
+        len(
+            {
+                line.index(word)
+                for line, word in zip(next_steps, ("builds", "shows", "makes", "should end"), strict=True)
+            }
+        )
+        == 1
+    )
 
 
 @pytest.mark.parametrize(
