@@ -12,7 +12,7 @@ from pvegen.saved_plans import plan_error, plan_message
 from pvegen.saved_plans.parser import Change, SavedPlan
 from pvegen.shell.steps import load_step_metadata
 
-RISK_LEVELS = ("irreversible", "disks", "network", "access", "unknown", "cluster", "service", "low")
+RISK_LEVELS = ("irreversible", "disks", "network", "access", "kernel", "unknown", "cluster", "service", "low")
 """From the highest risk to the lowest. Each has a message risk_NAME. "unknown" is for a step that is not built in."""
 _LEVEL_OF_STEP_RISK = {
     "erases": "disks",
@@ -24,8 +24,8 @@ _LEVEL_OF_STEP_RISK = {
     "trusted_ca": "access",
     "repository": "access",
     "packages": "service",
-    "reboot": "service",
-    "running_kernel": "service",
+    "reboot": "kernel",
+    "running_kernel": "kernel",
     "unit_state": "service",
     "certificate": "service",
     "acme_order": "service",

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
-from helpers.diff_support import compare_views, format_comparison
+from helpers.diff_support import compare_views, flatten_effects, format_comparison
 from helpers.runbook_support import build_runbook, extract_section, get_markdown
 
 from pvegen.describe.load import load_description_text
@@ -103,13 +103,13 @@ def test_diff_gives_each_change_its_risk(
 def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Path) -> None:
     before = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9", nodes=NODES), tmp_path)
     text = format_comparison(compare_views(before, workstation.load_view_from_text(describe(), tmp_path)), before)
-    assert all(f"  {node}: ceph (Ceph): each added disk is erased" in text for node in ONE_EACH), text
+    assert all(f"  {node}: ceph (Ceph): each added disk is erased" in flatten_effects(text) for node in ONE_EACH), text
     assert "order of nodes" not in text
     before = workstation.load_view_from_text(describe(nodes=NODES[:3]), tmp_path)
     text = format_comparison(
         compare_views(before, workstation.load_view_from_text(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before
     )
-    assert "  pve4: ceph (Ceph): each added disk is erased" in text, text
+    assert "  pve4: ceph (Ceph): each added disk is erased" in flatten_effects(text), text
 
 
 def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None:

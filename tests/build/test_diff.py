@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 from helpers import workstation
-from helpers.diff_support import compare_views, format_comparison
+from helpers.diff_support import compare_views, flatten_effects, format_comparison
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, PLUGIN
 from scripts.disks_support import format_pool_table
 
@@ -250,17 +250,22 @@ def test_a_changed_cluster_name_is_reported_as_refused(project: Path) -> None:
     edit_description(project, ('name = "mypve"', 'name = "yours"'))
     shown = run_diff(project)
     assert 'cluster.name: "mypve" → "yours"' in shown
-    assert "refused: this cannot be changed on a running cluster\n  pve1: create (pvecm create)" in shown
+    assert re.search(r"pve1.*create \(pvecm create\).*: refused: this cannot be changed", flatten_effects(shown))
 
 
 def test_a_later_release_is_an_upgrade_and_another_distribution_is_refused(project: Path) -> None:
     edit_description(project, ('target = "alt-p8"', 'target = "pve-8"'))
     shown = run_diff(project)
-    assert "pve1, pve2: host (host requirements): refused: this cannot be changed on a running cluster" in shown
+    assert (
+        "pve1, pve2: host (host requirements): refused: this cannot be changed on a running cluster"
+        in flatten_effects(shown)
+    )
     assert workstation.run_pvegen("build", "--no-lint", cwd=project).returncode == 0
     edit_description(project, ('target = "pve-8"', 'target = "pve-9"'))
     shown = run_diff(project)
-    assert "pve1, pve2: host (host requirements): the nodes must be upgraded first, one at a time" in shown
+    assert "pve1, pve2: host (host requirements): the nodes must be upgraded first, one at a time" in flatten_effects(
+        shown
+    )
     assert "refused" not in shown and "`pvegen diff --runbook change` writes the procedure" in shown
 
 
@@ -270,9 +275,11 @@ def test_a_changed_token_coefficient_applies_only_at_cluster_creation(project: P
     assert workstation.run_pvegen("build", "--no-lint", cwd=project).returncode == 0
     edit_description(project, ("token_coefficient = 200", "token_coefficient = 650"))
     message = "set only when the cluster is created; on a running cluster, apply and verify report a different value"
-    assert f"  pve1: create (pvecm create): {message}" in run_diff(project)
+    assert f"  pve1: create (pvecm create): {message}" in flatten_effects(run_diff(project))
     edit_description(project, ("token_coefficient = 650", ""))
-    assert "  pve1: create (pvecm create): affects only nodes that have not joined yet" in run_diff(project)
+    assert "  pve1: create (pvecm create): affects only nodes that have not joined yet" in flatten_effects(
+        run_diff(project)
+    )
 
 
 def test_removed_groups_and_acls_are_reported_as_left_unchanged(project: Path) -> None:
@@ -283,9 +290,9 @@ def test_removed_groups_and_acls_are_reported_as_left_unchanged(project: Path) -
     other.write_text(text + group.format("guests"), "utf-8")
     (project / "cluster.toml").write_text(text, "utf-8")
     stays = "  pve1: access (users and permissions): left unchanged: no script removes it"
-    lines = run_diff(project, "--against", "other.toml").splitlines()
-    assert [line for line in lines if "]: removed" in line] == ["group[guests]: removed", "acl[/ guests]: removed"]
-    assert len([line for line in lines if line.startswith(stays)]) == 2
+    shown = run_diff(project, "--against", "other.toml")
+    assert re.findall(r"(\S+): no longer described", shown) == ["group/guests", "acl//:@guests"]
+    assert flatten_effects(shown).startswith(stays)
     # A role that is removed from a described ACL is revoked.
     edit_description(project, ('"PVEAdmin", ', ""))
     assert "changed for the whole cluster" in run_diff(project, "--against", "other.toml")
@@ -319,7 +326,7 @@ def test_added_and_removed_nodes_are_reported(project: Path) -> None:
     assert "pve1, pve2: bridge (network), names (entries in /etc/hosts)" in shown
     assert "in this order: pve1.sh, pve2.sh, pve3.sh" in shown
     shown = run_diff(project, "--against", "three.toml")
-    assert "node[pve3]: removed" in shown and "`pvecm delnode pve3`" in shown
+    assert "node[pve3]: no longer described" in shown and "`pvecm delnode pve3`" in shown
 
 
 def test_a_node_with_a_new_name_is_reported_as_renamed(project: Path) -> None:
@@ -327,7 +334,9 @@ def test_a_node_with_a_new_name_is_reported_as_renamed(project: Path) -> None:
     edit_description(project, ('name = "pve2"', 'name = "store2"'))
     shown = run_diff(project)
     assert 'node[pve2]: renamed to "store2"' in shown
-    assert "  store2: host (host requirements): runs only on a machine with the new host name." in shown
+    assert "  store2: host (host requirements): runs only on a machine with the new host name." in flatten_effects(
+        shown
+    )
     assert "A member cannot be renamed" in shown and "names (entries in /etc/hosts)" in shown
     assert not any(word in shown for word in ("removed", "added", "no longer described", "run its complete script"))
     assert "in this order: pve1.sh, store2.sh" in shown

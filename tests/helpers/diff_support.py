@@ -22,3 +22,14 @@ def compare_views(old: View, new: View) -> Comparison:
 
 def format_comparison(comparison: Comparison, view: View) -> str:
     return format_diff_text(DiffReport(Baseline("old", view), "new", comparison), colour=False)
+
+
+def flatten_effects(report: str) -> str:
+    """Returns a line "  NODES: STEPS: RISK" for each group of changes in a text report."""
+    sections = (section.splitlines() for section in report.split("\n\n") if section.startswith("Risk: "))
+    return "".join(
+        f"{line}: {heading.removeprefix('Risk: ')}\n"
+        for heading, *lines in sections
+        for line in lines
+        if not line.startswith("    ")
+    )
