@@ -13,6 +13,7 @@ _VALUE = r" [^\s`;,]*[^\s`;,.]"
 _OPTION = re.compile(
     rf" --(?:(?:only|from|plan|activate|confirm-within|confirm){_VALUE}|fingerprint [^\s`;,]+|[a-z-]+)"
 )
+_OVERRIDES = ("--overwrite", "--take-back", "--new-cluster")
 _SCRIPT = r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh "
 _ACTION = re.compile(rf"{_SCRIPT}(?P<action>check|apply|verify|plan{_VALUE})\b(?P<options>(?:{_OPTION.pattern})*)")
 _NODE_ONLY_ACTION = re.compile(rf"{_SCRIPT}(?:rollback|watch)\b")
@@ -53,6 +54,9 @@ class Advice:
             return found[0]
         action = found["action"].split()[0]
         options = [option.split() for option in _OPTION.findall(found["options"])]
+        # A plan allows these options only if it was made with them.
+        if self.is_planned and action == "apply" and any(option[0] in _OVERRIDES for option in options):
+            action = "plan"
         own = ["--node", found["node"]]
         if any(option[0] == "--plan" for option in options) or (self.is_planned and action != "verify"):
             own += ["--plan", self.plan_folder]

@@ -7,7 +7,7 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from helpers.repository_support import build_script, sign_release
+from helpers.apt_repository_support import build_script, sign_release
 from scripts import support
 
 from lab import packages, real

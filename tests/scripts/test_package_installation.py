@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from helpers.repository_support import build_script, sign_release
+from helpers.apt_repository_support import build_script, sign_release
 from lab import packages
 from sandbox import Sandbox
 from sandbox.base import get_base_root
@@ -166,6 +166,7 @@ def test_one_plan_adds_a_repository_and_installs_from_it(node: Node) -> None:
     undone = node.run("", "apply", "--from", "manager").expect(0)
     assert not any(map(box.exists, VENDOR_FILES)) and node.is_installed("agent")
     assert "apt-get remove agent" in undone.stdout
+    box.run(["rm", former]).check()  # restored, because the script had not written it
 
 
 def test_a_failed_installation_names_the_repair_and_survives_a_rollback(node: Node) -> None:

@@ -127,3 +127,9 @@ def test_the_advice_of_a_planned_run_keeps_the_plan() -> None:
 )
 def test_wrapping_splits_no_path_or_command(whole: str) -> None:
     assert wrap_line(f"see this: {whole}; then stop", 18, "- ", "  ") == ["- see this:", f"  {whole};", "  then stop"]
+
+
+def test_an_option_that_the_plan_lacks_leads_to_a_new_plan() -> None:
+    advice = Advice({"pve1": "root@pve1"}, (), "plans/lab", is_planned=True)
+    assert advice.convert("sh pve1.sh apply --take-back") == "pvegen run plan --node pve1 --plan plans/lab --take-back"
+    assert advice.convert("sh pve1.sh apply") == "pvegen run apply --node pve1 --plan plans/lab"
