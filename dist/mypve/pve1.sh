@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='153dfc25a00161db4278b45b8ed228ab71e186ec3daf1bddacd1718639a7dd61'
+digest='2f35ecd661be13a363ea5cd9a87116655ee52b653ba990352e91914db7fac490'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1329,7 +1329,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet ac8f09e92fda34fb427fd72df6a4ad5b8658a8e75ca8a83d48bf9bfcd3f81b4e
+# RUNTIME 0.5.0 etcnet 7f18ea029f3c4c4453e2a28c1634146090a08907b95e826851bb49d4528cc816
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4686,7 +4686,7 @@ print_account_field() {
 
 # undo_files: undoes all files and directories.
 undo_files() {
-    undo_other_files
+    undo_other_files ''
     reload_after_files
 }
 
@@ -5071,10 +5071,10 @@ revoke_key_of() {
 # require_editable_keys OWNER: reports, and fails, if an account's authorized_keys cannot be replaced. Its user controls
 # that, and must not be able to stop the run.
 require_editable_keys() {
+    if [ "$1" = root ]; then return 0; fi
     # shellcheck disable=SC2016 # for that shell
-    if [ "$1" = root ] || { print_account_key_file "$1" >/dev/null &&
-        run_as_account "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }' \
-            </dev/null >/dev/null; }; then return 0; fi
+    set -- "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }'
+    if print_account_key_file "$1" >/dev/null && run_as_account "$1" "$2" </dev/null >/dev/null; then return 0; fi
     leave_access --fault "key.file|name=$1" "the SSH keys of $1 cannot be changed" "make ~$1/.ssh a directory, and authorized_keys in it a regular file, that $1 can read and write"
 }
 

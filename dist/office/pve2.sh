@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='73ded96b92d043f8315dd5d9d1e110ee581f145b7c37a1f7d723751f776f5563'
+digest='a9b2e2a0e9a2291d254182a8731983e3f2da16546c95e87459ce8335d5842f82'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1589,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 c3f1beeb869d8f5529b23d9a313161b181ac963312277bbdb9d238ded991f243
+# RUNTIME 0.5.0 ifupdown2 c9146c82bb52ebc0b2cda10905440490bb67cf49c70b04185bac6d70462f7c98
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4949,7 +4949,7 @@ print_account_field() {
 
 # undo_files: undoes all files and directories.
 undo_files() {
-    undo_other_files
+    undo_other_files ''
     reload_after_files
 }
 
@@ -5334,10 +5334,10 @@ revoke_key_of() {
 # require_editable_keys OWNER: reports, and fails, if an account's authorized_keys cannot be replaced. Its user controls
 # that, and must not be able to stop the run.
 require_editable_keys() {
+    if [ "$1" = root ]; then return 0; fi
     # shellcheck disable=SC2016 # for that shell
-    if [ "$1" = root ] || { print_account_key_file "$1" >/dev/null &&
-        run_as_account "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }' \
-            </dev/null >/dev/null; }; then return 0; fi
+    set -- "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }'
+    if print_account_key_file "$1" >/dev/null && run_as_account "$1" "$2" </dev/null >/dev/null; then return 0; fi
     leave_access --fault "key.file|name=$1" "the SSH keys of $1 cannot be changed" "make ~$1/.ssh a directory, and authorized_keys in it a regular file, that $1 can read and write"
 }
 

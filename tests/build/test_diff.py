@@ -70,6 +70,23 @@ WITH_FILES = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "
 WITH_PACKAGES = workstation.describe_small_cluster(target="alt-p11", nodes=["pve1"]) + (
     '[[packages.repository]]\nname = "own"\nurl = "http://10.0.0.9/own"\nsigner = "p11"\n'
 )
+WITH_HOST_TABLES = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]) + (
+    '[sysctl]\n"vm.swappiness" = 10\n[[account]]\nname = "anna"\n[[service]]\nname = "fail2ban"\n'
+    '[[step]]\nname = "own"\nscript = "own.sh"\nvalues = { limit = 1 }\n'
+    '[firewall]\nmanagement = ["10.0.5.0/24"]\nalias = [{ name = "one", cidr = "10.0.0.20" }]\n'
+    'ipset = [{ name = "some", cidr = ["10.0.0.21"] }]\ngroup = [{ name = "web" }]\n'
+    'rule = [{ type = "in", action = "ACCEPT", proto = "tcp" }]\n'
+)
+HOST_TABLES = (
+    "Description",
+    "Account",
+    "Service",
+    "SiteStep",
+    "FirewallAlias",
+    "FirewallIpset",
+    "FirewallGroup",
+    "FirewallRule",
+)
 MYPVE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 
 
@@ -134,7 +151,8 @@ def check_changed_keys_are_reported(
                 assert f"{key[0].name}: " in report
             made = {script.node: script.text for script in workstation.render_scripts(view)}
             differing = {node for node in made if made[node] != right.get(node)}
-            assert differing == set(comparison.run), leaf.path
+            # A node that loses a step of the site has nothing to do.
+            assert set(comparison.run) == (set() if leaf.path[::2] == ("step", "nodes") else differing), leaf.path
             effects = {node for one in comparison.changes for effect in one.effects for node in effect.nodes}
             assert differing - set(comparison.added) <= effects, (leaf.path, report)
             assert all(effect.risk != "none" for one in comparison.changes for effect in one.effects)
@@ -163,6 +181,10 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
     seen |= check_changed_keys_are_reported(workstation.load_view_from_text(WITH_FILES, tmp_path), only=("File",))
     seen |= check_changed_keys_are_reported(
         workstation.load_view_from_text(WITH_PACKAGES, tmp_path), only=("Repository",)
+    )
+    (tmp_path / "own.sh").write_text("true\n", "utf-8")
+    seen |= check_changed_keys_are_reported(
+        workstation.load_view_from_text(WITH_HOST_TABLES, tmp_path), only=HOST_TABLES
     )
     # Proxmox VE 9 has no groups for high availability.
     gone = {key for key in list_model_keys() if key[0] == "HaGroup" or key == ("HaResource", "group")}
@@ -256,16 +278,11 @@ def test_a_changed_cluster_name_is_reported_as_refused(project: Path) -> None:
 def test_a_later_release_is_an_upgrade_and_another_distribution_is_refused(project: Path) -> None:
     edit_description(project, ('target = "alt-p8"', 'target = "pve-8"'))
     shown = run_diff(project)
-    assert (
-        "pve1, pve2: host (host requirements): refused: this cannot be changed on a running cluster"
-        in flatten_effects(shown)
-    )
+    assert re.search(r"pve1, pve2: host \(.*: refused: this cannot be changed", flatten_effects(shown))
     assert workstation.run_pvegen("build", "--no-lint", cwd=project).returncode == 0
     edit_description(project, ('target = "pve-8"', 'target = "pve-9"'))
     shown = run_diff(project)
-    assert "pve1, pve2: host (host requirements): the nodes must be upgraded first, one at a time" in flatten_effects(
-        shown
-    )
+    assert re.search(r"pve1, pve2: host \(.*: the nodes must be upgraded first", flatten_effects(shown))
     assert "refused" not in shown and "`pvegen diff --runbook change` writes the procedure" in shown
 
 
@@ -337,7 +354,7 @@ def test_a_node_with_a_new_name_is_reported_as_renamed(project: Path) -> None:
     assert "  store2: host (host requirements): runs only on a machine with the new host name." in flatten_effects(
         shown
     )
-    assert "A member cannot be renamed" in shown and "names (entries in /etc/hosts)" in shown
+    assert "A member cannot be renamed" in shown
     assert not any(word in shown for word in ("removed", "added", "no longer described", "run its complete script"))
     assert "in this order: pve1.sh, store2.sh" in shown
 

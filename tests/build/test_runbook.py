@@ -416,6 +416,7 @@ def test_no_placeholder_is_left_unfilled(path: Path) -> None:
     usage = (
         r"(--token-file|pvegen plan) FILE|--confirm-within SECONDS|(quorum|guests) NODE|(unpack|restore) DATE( FOLDER)?"
     )
+    usage += r"|\| GROUP [a-z]+"  # a firewall rule
     words = set(re.findall(r"\b[A-Z]{3,}\b", re.sub(usage, "", get_markdown(load_runbook(path)))))
     acronyms = {"API", "MAC", "MTU", "NIC", "VLAN", "DNS", "SSH", "OSD", "SDN"}
     assert words & placeholders <= {"COUNT", "STEP", "REASON", "FAILED", *acronyms}

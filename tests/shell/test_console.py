@@ -27,6 +27,7 @@ UNWRAPPED_MESSAGES = {
     "api.option",
     "cluster.login_first",
     "cluster.names_first",
+    "firewall.shadowed",
     "disks.formats",
     "disks.guests_unknown_do",
     "disks.in_use_do",

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='153dfc25a00161db4278b45b8ed228ab71e186ec3daf1bddacd1718639a7dd61'
+digest='2f35ecd661be13a363ea5cd9a87116655ee52b653ba990352e91914db7fac490'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

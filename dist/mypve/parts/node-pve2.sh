@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e209edc48be62d861a5ec3812de0d0f3f146d110c4b77e609488971cfcbc9c8f'
+digest='6f79acdec14a687a8581ead2983fce59e267b70190c12a1c0178abb60fdd0585'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -2,7 +2,7 @@
 
 # undo_files: undoes all files and directories.
 undo_files() {
-    undo_other_files
+    undo_other_files ''
     reload_after_files
 }
 

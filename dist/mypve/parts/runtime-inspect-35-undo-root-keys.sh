@@ -76,10 +76,10 @@ revoke_key_of() {
 # require_editable_keys OWNER: reports, and fails, if an account's authorized_keys cannot be replaced. Its user controls
 # that, and must not be able to stop the run.
 require_editable_keys() {
+    if [ "$1" = root ]; then return 0; fi
     # shellcheck disable=SC2016 # for that shell
-    if [ "$1" = root ] || { print_account_key_file "$1" >/dev/null &&
-        run_as_account "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }' \
-            </dev/null >/dev/null; }; then return 0; fi
+    set -- "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }'
+    if print_account_key_file "$1" >/dev/null && run_as_account "$1" "$2" </dev/null >/dev/null; then return 0; fi
     leave_access --fault "key.file|name=$1" "the SSH keys of $1 cannot be changed" "make ~$1/.ssh a directory, and authorized_keys in it a regular file, that $1 can read and write"
 }
 

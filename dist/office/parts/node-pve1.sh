@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='331a0a2939f699df0faf94a945c3d084b766c0799d88574411ff48e885c48639'
+digest='281e56235660782a4f1913760c78acddf31d0596c0a87f4d0026939ffe3f3271'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='73ded96b92d043f8315dd5d9d1e110ee581f145b7c37a1f7d723751f776f5563'
+digest='a9b2e2a0e9a2291d254182a8731983e3f2da16546c95e87459ce8335d5842f82'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

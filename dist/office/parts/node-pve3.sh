@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f9785ac31cacfd307b1612d24483982e81912dffca470eee5cab1a74e5ca29db'
+digest='4504e272cb56a481051ecfd5d47b046446354830c67759673a786e6e58ee2472'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

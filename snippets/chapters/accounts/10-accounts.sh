@@ -106,7 +106,8 @@ expect_account_keys() {
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
     if ! print_sshd_settings "$1" 0.0.0.0 | grep -q -x 'strictmodes yes'; then return 0; fi
     # shellcheck disable=SC2016 # for that shell
-    if [ -n "$(run_as_account "$1" 'find -H "${1%/*}" "$1" "$1/authorized_keys" -prune -perm -002' </dev/null)" ]; then
+    set -- "$1" 'find -H "${1%/*}" "$1" "$1/authorized_keys" -prune -perm -002'
+    if [ -n "$(run_as_account "$1" "$2" </dev/null)" ]; then
         failed {{ fault("key.writable", name=v("$1")) }} help {{ m("key.writable_do", name=v("$1")) }}
     fi
 }

@@ -61,7 +61,7 @@ defer_for_upgrade() {
 
 # is_made_here: returns whether this run handles a difference in $thing. verify reports it on every node.
 is_made_here() {
-    if defer_for_upgrade "$thing"; then return 1; fi
+    if defer_for_upgrade "${thing:?}"; then return 1; fi
     if [ "$call" != verify ] && [ -z "$makes" ]; then
         point ok "$thing" {{ m("thing.of_other", maker=v("$maker"), step=v("$step")) }}
         others_changes=$((others_changes + 1))

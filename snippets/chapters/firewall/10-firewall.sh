@@ -3,6 +3,7 @@
 # are replaced together: Proxmox VE's commands would pass through states that nobody has described.
 # CHAPTER firewall {{ digest }}
 
+# shellcheck disable=SC2016 # awk text
 awk_pve_firewall={{ awk("common/words", "common/addresses", "pve_firewall/model", "pve_firewall/merge", "pve_firewall/effects") }}
 # The described lines that want_firewall applies. See awk/pve_firewall/model.awk above.
 firewall_lines=''

@@ -46,7 +46,7 @@ install_firewall_files() {
 # new login. pve-firewall loads the rules: on a node where it does not run, the trial would prove nothing, and the next
 # boot could lock everybody out.
 try_firewall() {
-    not_running=$(makes=yes && list_failing_nodes 'systemctl is-active pve-firewall' 255)
+    not_running=$(makes=yes list_failing_nodes 'systemctl is-active pve-firewall' 255)
     if [ -n "$not_running" ]; then stop {{ m("firewall.off", nodes=v("${not_running% }")) }} {{ m("firewall.off_do") }}; fi
     stage_firewall_files || return 1
     nftables=$(grep -l -s -i -e '^nftables: *1' /etc/pve/nodes/*/host.fw | cut -d / -f 5 | tr '\n' ' ')

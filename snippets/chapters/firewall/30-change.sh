@@ -2,6 +2,7 @@
 
 # This program reads "pve-firewall compile", and succeeds if the kernel has all chains and IP sets (get_ruleset_status
 # in PVE::Firewall). It ignores ebtables, which filters only guests, and stays pending if the kernel lacks it.
+# shellcheck disable=SC2016 # awk text
 awk_has_loaded_rules='
     / cmdlist:$/ { is_for_guests = $1 == "ebtables" }
     !is_for_guests && /^(create|update|delete) / { exit }

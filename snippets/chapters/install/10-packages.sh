@@ -119,9 +119,10 @@ need_safe_package_changes() {
     # A removal needs no repository.
     if [ -z "$missing_packages" ]; then limit_apt_sources ''; fi
     # shellcheck disable=SC2046 # one argument for each package
+    set -- $(print_apt_arguments "$missing_packages" "$unwanted_packages")
     if [ -n "$missing_packages" ] && ! update_apt_lists; then
         reject_packages {{ fault("packages.no_lists") }} {{ m("packages.no_lists_do") }} "$actual"
-    elif ! simulate_apt install $(print_apt_arguments "$missing_packages" "$unwanted_packages"); then
+    elif ! simulate_apt install "$@"; then
         reject_packages {{ fault("packages.impossible") }} {{ m("packages.impossible_do") }} "$actual"
     else
         package_changes=$(printf '%s\n' "$apt_output" | parse_apt_simulation)
