@@ -72,7 +72,7 @@ def find_missing_secrets(nodes: Sequence[Node]) -> list[SecretTask]:
         result = node.ssh.run(build_remote_command("check", file=node.script_path))
         if result.status not in (0, CHANGES_PENDING):
             _print_node_output(node, result.out + result.err)
-            raise run_error("failed_last", node=node.name, call="check", status=result.status)
+            raise run_error("failed_last", nodes=node.name, call="check", status=result.status)
         known = list_secret_names(node.script)
         requested[node.name] = [name for name in dict.fromkeys(list_requested_secrets(result.out)) if name in known]
         return True
@@ -97,7 +97,10 @@ def set_secret(task: SecretTask, values: Sequence[SecretValue], options: Sequenc
         if status := _run_secret_command(node, task.name, values, options):
             left = ", ".join(other.name for other in task.nodes[number:])
             text = "secret_lost" if status == LOST else "failed" if left else "failed_last"
-            print(run_message(text, node=node.name, call="secret", status=status, left=left), file=sys.stderr)
+            print(
+                run_message(text, node=node.name, nodes=node.name, call="secret", status=status, left=left),
+                file=sys.stderr,
+            )
             return False
     return True
 
