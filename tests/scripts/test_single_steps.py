@@ -25,7 +25,7 @@ def list_create_and_add_calls(box: Sandbox) -> list[list[str]]:
 
 def test_create_is_refused_until_the_root_login_step_has_run() -> None:
     """pvecm would set PermitRootLogin to yes, and the previous value would be lost."""
-    with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:
+    with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.put(SSHD, "Port 22\nPermitRootLogin without-password\n", 0o600)
         for step in BEFORE:

@@ -300,13 +300,14 @@ def test_check_announces_drift_detection_and_rollback_removes_it() -> None:
 
 
 def test_findings_accepted_before_failure_ids_stay_accepted() -> None:
+    text = support.ONE.format(target="pve-8") + WATCH  # that release requires `nic`
     with Sandbox("pve-8") as box:
-        box.put(support.PLACE, build_with_release("9929fbd0", build_description())["pve1"])
+        box.put(support.PLACE, build_with_release("9929fbd0", text)["pve1"])
         support.apply(box).expect(0)
         box.run("echo Europe/Berlin >/etc/timezone; systemctl stop cron").check()
         for step in "time", "services":
             support.run(box, "watch", "accept", step, tap=False).expect(0)
-        box.put(support.PLACE, support.build(build_description())["pve1"])
+        box.put(support.PLACE, support.build(text)["pve1"])
         support.apply(box, "--only", "watch").expect(0)
         assert (run_scheduled_check(box).status, fetch_mails(box)) == (0, [])
         assert "cron is not running: accepted" in support.run(box, "watch", tap=False).expect(0).stdout
