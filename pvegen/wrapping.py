@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
+import os
 import re
 import shutil
 import sys
+from typing import TextIO
 
-_MIN_COLUMNS = 40
+_MIN_COLUMNS, _DEFAULT_COLUMNS = 40, 80
 _PROGRAMS = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|ssh|ssh-keygen|scp|sh|rm|ip|grep|find|sed|cat|openssl"
 # A command is in backticks, or it extends to the next punctuation mark that is followed by a space.
 _COMMAND = rf"`[^`]+`|(?:pvegen run|sh \S+\.sh|(?<=[:;] )(?:{_PROGRAMS})) .*?(?=[;.,] |$)"
@@ -15,11 +18,16 @@ _MARGIN = re.compile(r" *(?:- )?")
 _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 
-def get_terminal_width() -> int | None:
-    """Return the longest line that fits on the terminal, or None if standard output is not a terminal."""
-    if sys.stdout is None or not sys.stdout.isatty():
+def get_terminal_width(stream: TextIO | None = None) -> int | None:
+    """Return the longest line that fits on the terminal, or None if the stream (standard output) is not a terminal."""
+    stream = stream or sys.stdout
+    if stream is None or not stream.isatty():
         return None
-    return max(shutil.get_terminal_size().columns, _MIN_COLUMNS) - 1
+    # shutil asks only standard output, which may be redirected.
+    columns = 0
+    with contextlib.suppress(OSError):
+        columns = os.get_terminal_size(stream.fileno()).columns
+    return max(shutil.get_terminal_size((columns or _DEFAULT_COLUMNS, 0)).columns, _MIN_COLUMNS) - 1
 
 
 def wrap_line(text: str, width: int | None, first: str = "", rest: str = "") -> list[str]:
@@ -35,9 +43,9 @@ def wrap_line(text: str, width: int | None, first: str = "", rest: str = "") -> 
     return [*lines, line.rstrip()]
 
 
-def wrap_for_terminal(text: str) -> str:
+def wrap_for_terminal(text: str, stream: TextIO | None = None) -> str:
     """Wrap the long lines of a text with a hanging indent. The text is unchanged if the output is not a terminal."""
-    width = get_terminal_width()
+    width = get_terminal_width(stream)
     if width is None:
         return text
     lines = []
@@ -47,6 +55,6 @@ def wrap_for_terminal(text: str) -> str:
     return "\n".join(lines)
 
 
-def print_wrapped(*texts: str) -> None:
+def print_wrapped(*texts: str, stream: TextIO | None = None) -> None:
     """Print each text on its own line, wrapped if the output is a terminal."""
-    print(wrap_for_terminal("\n".join(texts)))
+    print(wrap_for_terminal("\n".join(texts), stream), file=stream, flush=True)

@@ -157,10 +157,12 @@ def _set_secrets(
         raise click.UsageError("secret takes one name. Give the value at the prompt, on standard input or in a file.")
     if others["dry_run"] or others["jobs"]:
         raise click.UsageError("--dry-run and --jobs are not for secret.")
-    chosen = _select_nodes(nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, Ssh), only)
+    cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, Ssh)
+    chosen = _select_nodes(cluster, only)
+    advice = _make_advice(cluster, _list_connection_options(built, hosts))
     if words:
-        return set_named_secret(words[0], chosen, files, are_chosen=bool(only), verbose=verbose)
-    return set_missing_secrets(chosen, verbose=verbose)
+        return set_named_secret(words[0], chosen, files, advice, are_chosen=bool(only), verbose=verbose)
+    return set_missing_secrets(chosen, advice, verbose=verbose)
 
 
 def _select_nodes(cluster: nodes.Cluster, only: Sequence[str]) -> list[nodes.Node]:
@@ -223,8 +225,7 @@ def run_on_nodes(
             print(*list_manual_commands(cluster, chosen, call, script_options, get_result_file), sep="\n")
         return 0
     connection = _list_connection_options(built, hosts)
-    destinations = {node.name: node.ssh.destination for node in cluster.nodes}
-    advice = Advice(destinations, connection, str(plan_folder or Path("plans", cluster.name)), bool(plan_folder))
+    advice = _make_advice(cluster, connection, plan_folder)
     ask_password = partial(_prompt_member_password, cluster)
     session = Session(cluster, chosen, call, script_options, ask_password, receipt_folder, advice)
     succeeded = session.run(1 if call == "apply" else len(chosen) if call == "status" else jobs or len(chosen))
@@ -254,7 +255,8 @@ def run_on_nodes(
     if call in ("verify", "status"):
         return 0 if complete or len(chosen) < len(cluster.nodes) else errors.EXIT_FAILURE
     if session.manual_steps:
-        print(run_message("left_behind"), session.manual_steps, "", sep="\n")
+        print_wrapped(run_message("left_behind"))
+        print(session.manual_steps, "", sep="\n")
     outcome = describe_success(
         session,
         call,
@@ -304,6 +306,11 @@ def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
 def _list_connection_options(built: Path | None, hosts: Sequence[str]) -> list[str]:
     """Returns the --built and --host options with which a follow-up command reaches the same nodes."""
     return [*(["--built", str(built)] if built else []), *(word for host in hosts for word in ("--host", host))]
+
+
+def _make_advice(cluster: nodes.Cluster, connection: Sequence[str], plan_folder: Path | None = None) -> Advice:
+    destinations = {node.name: node.ssh.destination for node in cluster.nodes}
+    return Advice(destinations, connection, str(plan_folder or Path("plans", cluster.name)), bool(plan_folder))
 
 
 def _prompt_member_password(cluster: nodes.Cluster) -> str:

@@ -12,9 +12,11 @@ import click
 from pvegen import errors, textfile
 from pvegen.commands.password import prompt_password
 from pvegen.remote import run_error, run_message
+from pvegen.remote.advice import Advice
 from pvegen.remote.nodes import Node
 from pvegen.remote.secret_kinds import format_secret_command, get_secret_kind, list_secret_names
 from pvegen.remote.secret_transfer import SecretTask, SecretValue, find_missing_secrets, log_in_to_nodes, set_secret
+from pvegen.wrapping import print_wrapped
 
 # In bytes. The scripts have lower limits for some secrets.
 _MAX_SIZE = 1 << 20
@@ -29,7 +31,9 @@ class SecretFiles(NamedTuple):
     key: str | None = None
 
 
-def set_named_secret(name: str, nodes: Sequence[Node], files: SecretFiles, *, are_chosen: bool, verbose: bool) -> int:
+def set_named_secret(
+    name: str, nodes: Sequence[Node], files: SecretFiles, advice: Advice, *, are_chosen: bool, verbose: bool
+) -> int:
     """Sets one secret, and returns the exit status. `are_chosen` means that --node has selected the nodes."""
     task = SecretTask(name, _choose_nodes(name, nodes, are_chosen))
     kind = get_secret_kind(name)
@@ -44,27 +48,28 @@ def set_named_secret(name: str, nodes: Sequence[Node], files: SecretFiles, *, ar
     values = _get_values(task, files)
     if values is None:
         raise run_error("secret_empty", name=name)
-    if not set_secret(task, values, _choose_script_options(verbose)):
+    if not set_secret(task, values, _choose_script_options(verbose), advice):
         return errors.EXIT_FAILURE
     _print_message("secret_set", name=name, nodes=_join_node_names(task))
+    _print_advice(advice, run_message("secret_next"))
     return 0
 
 
-def set_missing_secrets(nodes: Sequence[Node], *, verbose: bool) -> int:
+def set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool) -> int:
     """Asks for each missing secret and sets it, and returns the exit status. Without a terminal it only lists them."""
     tasks = []
     if nodes := [node for node in nodes if list_secret_names(node.script)]:
         log_in_to_nodes(nodes)
         if _has_terminal():
             _print_message("secrets_checking")
-        tasks = find_missing_secrets(nodes)
+        tasks = find_missing_secrets(nodes, advice)
     skipped, failed = [], []
     for task in tasks:
         try:
             values = _ask_for_values(task) if _has_terminal() else None
             if values is None:
                 skipped.append(task)
-            elif set_secret(task, values, _choose_script_options(verbose)):
+            elif set_secret(task, values, _choose_script_options(verbose), advice):
                 _print_message("secret_set", name=task.name, nodes=_join_node_names(task))
             else:
                 failed.append(task)
@@ -73,9 +78,9 @@ def set_missing_secrets(nodes: Sequence[Node], *, verbose: bool) -> int:
             failed.append(task)
     if left := [task for task in tasks if task in skipped or task in failed]:
         commands = (f"  {format_secret_command(task.name, task.nodes[0].name)}" for task in left)
-        print(run_message("secrets_missing"), *commands, sep="\n", file=sys.stderr)
+        _print_advice(advice, run_message("secrets_missing"), *commands)
         return errors.EXIT_FAILURE if failed else errors.EXIT_CHANGES
-    _print_message("secrets_set" if tasks else "secrets_complete")
+    _print_advice(advice, run_message("secrets_set" if tasks else "secrets_complete"))
     return 0
 
 
@@ -181,4 +186,9 @@ def _join_node_names(task: SecretTask) -> str:
 
 
 def _print_message(key: str, **values: str) -> None:
-    print(run_message(key, **values), file=sys.stderr)
+    print_wrapped(run_message(key, **values), stream=sys.stderr)
+
+
+def _print_advice(advice: Advice, *lines: str) -> None:
+    """Prints the lines, with the options that their commands need in order to reach the same nodes."""
+    print_wrapped(*map(advice.convert, lines), stream=sys.stderr)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from typing import TextIO
 
 from pvegen.remote import run_message
 from pvegen.wrapping import get_terminal_width, wrap_line
@@ -15,6 +16,13 @@ _MARGIN = re.compile(r"  (?:ok|done) +(?=\S+(?:,|$))|  \S.{6} \S+ +|    \S+ +| *
 
 Finding = tuple[str, ...]
 """The lines of one row with its details."""
+
+
+def print_node_line(node: str, line: str, stream: TextIO | None = None) -> None:
+    """Print a line after the node's name, wrapped if the stream (standard output) is a terminal."""
+    margin = found[0] if (found := _MARGIN.match(line)) else ""
+    first, rest = f"{node}  {margin}", f"{node}  {' ' * len(margin)}"
+    print(*wrap_line(line[len(margin) :], get_terminal_width(stream), first, rest), sep="\n", file=stream, flush=True)
 
 
 class NodePrinter:
@@ -76,7 +84,4 @@ class NodePrinter:
             self._print(f"{self._comment}  {text}")
 
     def _print(self, line: str) -> None:
-        name = f"{self._node:<{self._name_width}}  "
-        margin = found[0] if (found := _MARGIN.match(line)) else ""
-        lines = wrap_line(line[len(margin) :], get_terminal_width(), name + margin, name + " " * len(margin))
-        print(*lines, sep="\n", flush=True)
+        print_node_line(self._node.ljust(self._name_width), line)

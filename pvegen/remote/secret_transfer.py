@@ -11,18 +11,16 @@ from typing import NamedTuple
 from pvegen.catalogue import escape_unprintable
 from pvegen.errors import UserError
 from pvegen.remote import run_error, run_message
+from pvegen.remote.advice import Advice
 from pvegen.remote.login import Login, check_login, explain_failed_logins
+from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Node
 from pvegen.remote.parallel import run_parallel
-from pvegen.remote.secret_kinds import (
-    convert_secret_commands,
-    get_secret_kind,
-    list_requested_secrets,
-    list_secret_names,
-)
+from pvegen.remote.secret_kinds import get_secret_kind, list_requested_secrets, list_secret_names
 from pvegen.remote.session import CHANGES_PENDING
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
+from pvegen.wrapping import print_wrapped
 
 # The pipes that programs/secret.sh provides.
 _VALUE_PIPES, _TOKEN_PIPE = ("/dev/stdin", "/dev/fd/4"), "/dev/fd/3"
@@ -54,7 +52,7 @@ def log_in_to_nodes(nodes: Sequence[Node]) -> dict[str, Login]:
     logins: dict[str, Login] = {}
 
     def log_in(node: Node) -> bool:
-        logins[node.name] = check_login(node, partial(_print_node_output, node), may_be_joining=False)
+        logins[node.name] = check_login(node, partial(_print_node_output, node, advice=Advice()), may_be_joining=False)
         return True
 
     run_parallel(log_in, nodes, len(nodes), partial(_disconnect, nodes))
@@ -63,7 +61,7 @@ def log_in_to_nodes(nodes: Sequence[Node]) -> dict[str, Login]:
     return logins
 
 
-def find_missing_secrets(nodes: Sequence[Node]) -> list[SecretTask]:
+def find_missing_secrets(nodes: Sequence[Node], advice: Advice) -> list[SecretTask]:
     """Run `check` on the nodes, and return the secrets that they ask for. Raises UserError if a check fails."""
     requested: dict[str, list[str]] = {}
 
@@ -71,7 +69,7 @@ def find_missing_secrets(nodes: Sequence[Node]) -> list[SecretTask]:
         node.upload_script()
         result = node.ssh.run(build_remote_command("check", file=node.script_path))
         if result.status not in (0, CHANGES_PENDING):
-            _print_node_output(node, result.out + result.err)
+            _print_node_output(node, result.out + result.err, advice)
             raise run_error("failed_last", nodes=node.name, call="check", status=result.status)
         known = list_secret_names(node.script)
         requested[node.name] = [name for name in dict.fromkeys(list_requested_secrets(result.out)) if name in known]
@@ -88,24 +86,24 @@ def find_missing_secrets(nodes: Sequence[Node]) -> list[SecretTask]:
     return list(tasks.values())
 
 
-def set_secret(task: SecretTask, values: Sequence[SecretValue], options: Sequence[str]) -> bool:
+def set_secret(task: SecretTask, values: Sequence[SecretValue], options: Sequence[str], advice: Advice) -> bool:
     """Set the secret on one node after another, and return whether that succeeded. It stops at the first failure.
 
     A new token is printed to standard output, and everything else to standard error. `options` are for the scripts.
     """
     for number, node in enumerate(task.nodes, 1):
-        if status := _run_secret_command(node, task.name, values, options):
+        if status := _run_secret_command(node, task.name, values, options, advice):
             left = ", ".join(other.name for other in task.nodes[number:])
             text = "secret_lost" if status == LOST else "failed" if left else "failed_last"
-            print(
-                run_message(text, node=node.name, nodes=node.name, call="secret", status=status, left=left),
-                file=sys.stderr,
-            )
+            failure = run_message(text, node=node.name, nodes=node.name, call="secret", status=status, left=left)
+            print_wrapped(failure, stream=sys.stderr)
             return False
     return True
 
 
-def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], options: Sequence[str]) -> int:
+def _run_secret_command(
+    node: Node, name: str, values: Sequence[SecretValue], options: Sequence[str], advice: Advice
+) -> int:
     """Run the command on one node, print its output, and return its exit status.
 
     Unlike other commands it is not detached from the login, because that would need a file for a token's value.
@@ -121,13 +119,13 @@ def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], op
     output = result.err.replace(_TOKEN_PIPE, run_message("standard_output"))
     for pipe, value in zip(_VALUE_PIPES, values, strict=False):
         output = output.replace(pipe, value.origin)
-    _print_node_output(node, output)
+    _print_node_output(node, output, advice)
     return result.status if result.status >= 0 else LOST
 
 
-def _print_node_output(node: Node, text: str) -> None:
-    for line in convert_secret_commands(text).strip("\n").splitlines():
-        print(f"{node.name}  {escape_unprintable(line)}".rstrip(), file=sys.stderr)
+def _print_node_output(node: Node, text: str, advice: Advice) -> None:
+    for line in text.strip("\n").splitlines():
+        print_node_line(node.name, escape_unprintable(advice.convert(line)), sys.stderr)
 
 
 def _disconnect(nodes: Sequence[Node]) -> None:

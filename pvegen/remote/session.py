@@ -24,6 +24,7 @@ from pvegen.remote.script_run import RunLostError, ScriptRun, fetch_last_receipt
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST, DryRunSsh
 from pvegen.saved_plans.parser import SavedPlan, parse_plan
+from pvegen.wrapping import print_wrapped
 
 # The `fingerprint` action prints this as a line for the description.
 _FINGERPRINT = re.compile(r'^fingerprint = "([0-9A-F:]{95})"$', re.MULTILINE)
@@ -308,7 +309,7 @@ class Session:
 
     def _stop_scripts(self) -> None:
         """Handle the first Ctrl+C: ask the running scripts to stop, and start no others."""
-        print(run_message("interrupted"), flush=True)
+        print_wrapped(run_message("interrupted"))
         self._is_stopped = True
         for run in list(self._active_runs.values()):
             run.stop()

@@ -13,10 +13,12 @@ from pvegen import errors
 from pvegen.catalogue import escape_unprintable
 from pvegen.plan.update import UPDATE
 from pvegen.remote import run_error, run_message
+from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
 from pvegen.remote.update_script import SCRIPT_PATH, Outcome, run_update_script
+from pvegen.wrapping import print_wrapped
 
 # Released versions of update.sh print these lines too (print_next_command and survey_nodes in its status.sh).
 _NEXT = re.compile(r"^Next, on (\S+): sh update\.sh ([a-z]+)", re.MULTILINE)
@@ -71,12 +73,12 @@ def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
         if step is None or step.node not in nodes:
             return errors.EXIT_CHANGES
         if _is_update_stuck(history, step):
-            print(run_message("update_loops", node=step.node, call=step.action))
+            print_wrapped(run_message("update_loops", node=step.node, call=step.action))
             return errors.EXIT_CHANGES
         history.append(step)
         outcome = _run_update_action(nodes[step.node], run_id, step.action, arguments)
         if outcome.status != 0:
-            print(run_message("update_stops", node=step.node, call=step.action))
+            print_wrapped(run_message("update_stops", node=step.node, call=step.action))
             return _translate_update_exit_status(outcome.status)
         step = _parse_next_update_step(outcome.output)
 
@@ -113,7 +115,7 @@ def _query_update_status(nodes: Sequence[Node], run_id: str, arguments: Sequence
     for node in nodes:
         outcome = run_update_script(node, run_id, arguments)
         if outcome.status != LOST:
-            print("\n".join(map(escape_unprintable, outcome.output.rstrip().splitlines())), flush=True)
+            print_wrapped(*map(escape_unprintable, outcome.output.rstrip().splitlines()))
             return outcome
     raise run_error("update_no_node", why=escape_unprintable(outcome.ssh_error))
 
@@ -125,7 +127,7 @@ def _run_update_action(node: Node, run_id: str, action: str, arguments: Sequence
     """
 
     def show(line: str) -> None:
-        print(f"{node.name}  {escape_unprintable(line)}", flush=True)
+        print_node_line(node.name, escape_unprintable(line))
 
     boot_before = _wait_for_node(node).id if action == "reboot" else ""
     for attempt in range(_ATTEMPTS):
@@ -141,10 +143,8 @@ def _run_update_action(node: Node, run_id: str, action: str, arguments: Sequence
             return Outcome(0, "")
         elif not lost:
             return outcome
-        print(
-            run_message("update_reconnects", node=node.name, why=escape_unprintable(outcome.ssh_error or "ssh")),
-            flush=True,
-        )
+        why = escape_unprintable(outcome.ssh_error or "ssh")
+        print_wrapped(run_message("update_reconnects", node=node.name, why=why))
         time.sleep(PAUSE)
         _wait_for_node(node)
     return outcome
@@ -176,7 +176,7 @@ def _wait_for_reboot(node: Node, boot_before: str, *, is_certain: bool) -> bool:
     `is_certain` means that the reboot was definitely requested. Otherwise the connection may have been lost before the
     request, and False is returned if the node keeps running normally.
     """
-    print(run_message("update_boots", node=node.name), flush=True)
+    print_wrapped(run_message("update_boots", node=node.name))
     deadline = time.monotonic() + BOOT_TIMEOUT
     normal_answers = 0
     while (boot := _query_boot_state(node)) is None or boot.id == boot_before:

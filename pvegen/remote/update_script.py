@@ -12,8 +12,10 @@ from typing import IO, NamedTuple
 from pvegen import errors
 from pvegen.plan.update import UPDATE
 from pvegen.remote import run_message
+from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Node
 from pvegen.remote.shell import build_remote_command
+from pvegen.wrapping import print_wrapped
 
 SCRIPT_PATH = f"/root/{UPDATE}"
 _OUTPUT_BEGINS = "pvegen-update"
@@ -65,7 +67,7 @@ def run_update_script(
         ssh_error = process.stderr.read().decode("utf-8", "replace").strip().rpartition("\n")[2]
         return Outcome(process.wait(), "\n".join(lines), ssh_error, asked)
     except KeyboardInterrupt:
-        print(run_message("update_interrupted", node=node.name), file=sys.stderr, flush=True)
+        print_wrapped(run_message("update_interrupted", node=node.name), stream=sys.stderr)
         with contextlib.suppress(subprocess.TimeoutExpired):
             process.communicate(timeout=_STOP_TIMEOUT)  # closes standard input
         raise
@@ -92,7 +94,7 @@ def _read_lines(stream: IO[bytes]) -> Iterator[str]:
 def _prompt_confirmation(node: Node) -> str:
     """Return the answer for update.sh: "yes" only if the user types it on a terminal."""
     if not sys.stdin.isatty():
-        print(run_message("update_no_terminal", node=node.name), flush=True)
+        print_node_line(node.name, run_message("update_no_terminal"))
         return "no"
     try:
         return "yes" if input(run_message("update_yes", node=node.name)).strip() == "yes" else "no"

@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from helpers.run_support import NODES, MockSshWorkstation
+from helpers.run_support import NODES, MockSshWorkstation, run_on_terminal
 from sandbox.patience import LONGEST
 
 from pvegen.remote.secret_kinds import convert_secret_commands
@@ -203,3 +203,16 @@ def test_advice_names_the_command_for_the_workstation() -> None:
     assert convert_secret_commands(text) == (
         "run pvegen run secret certificate --node pve2 --cert-file FILE, then pvegen run secret 'token/a@pve!b'"
     )
+
+
+def test_the_output_has_workstation_commands_and_fits_the_terminal(workstation: MockSshWorkstation) -> None:
+    """The script must not wrap the line itself, because a command that is split cannot be converted."""
+    said = f"Done. {'Many words. ' * 9}Now verify the node: sh /root/pve1.sh verify"
+    (workstation.get_node_folder("pve1") / "behave").write_text(f'echo "${{PVEGEN_RUN:+{said}}}"\n')
+    (workstation.folder / "key").write_text("x\n")
+    words = "-m pvegen run secret storage/pbs --file key --built dist/mypve >/dev/null"
+    command = ["sh", "-c", f'stty cols 62; exec "$0" {words}', sys.executable]
+    status, output = run_on_terminal(command, workstation.folder, {**workstation.env, "COLUMNS": ""}, "")
+    assert status == 0 and "pvegen run verify --built dist/mypve --node pve1" in output, output
+    assert output.rstrip().endswith(" pvegen run check --built dist/mypve"), output
+    assert max(map(len, output.splitlines())) < 62, output

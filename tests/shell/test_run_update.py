@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 import tomli_w
-from helpers.run_support import MockSshWorkstation
+from helpers.run_support import MockSshWorkstation, run_on_terminal
 from sandbox.patience import LONGEST
 from sandbox.waiting import wait_until
 
@@ -279,3 +279,11 @@ def test_update_refuses_a_build_without_update_sh_and_the_node_option(tmp_path: 
     assert done.returncode == 1 and "mypve was built without update.sh" in done.stderr
     wrong = MockSshWorkstation(tmp_path / "other").run("update", "--node", "pve1")
     assert wrong.returncode == 2 and "update always runs on all nodes" in wrong.stderr
+
+
+def test_the_output_fits_the_terminal(admin_host: MockSshWorkstation) -> None:
+    words = "many words " * 9
+    set_due_steps(admin_host, f"pve2 guests {words}", hook=f"echo {words}; exit 1")
+    command = [sys.executable, "-m", "pvegen", "run", "update"]
+    status, output = run_on_terminal(command, admin_host.folder, {**admin_host.env, "COLUMNS": "50"}, "")
+    assert status == 1 and output.count("many") == 18 and max(map(len, output.splitlines())) < 50, output

@@ -1,8 +1,9 @@
 # Runs the script "$@" with two values, which arrive as lines of base64, on standard input and descriptor 4. A token
 # that it writes to descriptor 3 is the standard output. The values stay in memory and in pipes.
 # Root's login shell may trace commands, export variables or lack a built-in printf, so sh does the work.
+# With PVEGEN_RUN, the script leaves line wrapping to pvegen.
 # shellcheck disable=SC2016
-exec env -i PATH="$PATH" SSH_CONNECTION="${SSH_CONNECTION:-}" sh -c '
+exec env -i PATH="$PATH" PVEGEN_RUN=yes SSH_CONNECTION="${SSH_CONNECTION:-}" sh -c '
     ulimit -c 0
     # A line without its end was cut off by a lost connection.
     read -r first && read -r second || exit 255
