@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2f35ecd661be13a363ea5cd9a87116655ee52b653ba990352e91914db7fac490'
+digest='e84dcfa6bbb4e10290ddb8355daa49ceb17adff9747ee1971f377fe8033c73cc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1329,7 +1329,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 7f18ea029f3c4c4453e2a28c1634146090a08907b95e826851bb49d4528cc816
+# RUNTIME 0.5.0 etcnet 0728cd16300803e2dd01dffbe7ae217ea32cb0b12e660d5ecccd21408c5fecd4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3168,13 +3168,15 @@ wait_for() {
 
 # within SECONDS COMMAND...: repeats the command every second until it succeeds. Fails after SECONDS.
 within() {
-    within_left=$1 within_since=''
+    within_left=$(($1 * 100)) within_since=''
     shift
     until "$@"; do
         forget_answers
         read -r within_now _ </proc/uptime # unaffected by changes of the system time
-        within_since=${within_since:-${within_now%%.*}} # try at least twice, even if one try is slow
-        if [ $((${within_now%%.*} - within_since)) -ge "$within_left" ]; then return 1; fi
+        # In hundredths of a second, or the wait could end a second early. The 1 keeps .08 from being read as octal.
+        within_now=$((${within_now%.*} * 100 + 1${within_now#*.} - 100))
+        within_since=${within_since:-$within_now} # try at least twice, even if one try is slow
+        if [ $((within_now - within_since)) -ge "$within_left" ]; then return 1; fi
         sleep 1
     done
 }
@@ -7776,11 +7778,15 @@ answers() {
     # Old systems need ping6 for IPv6, and new ones may not have it.
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
-    # The kernel probes a stale entry after five seconds (delay_first_probe_time). Only verify does not retry anyway.
-    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
-        within 6 has_neighbour_state REACHABLE "$@"
-    fi
+    # The kernel probes a stale entry after five seconds, three times a second apart (neigh_timer_handler). Only verify
+    # does not retry anyway.
+    if [ "$call" = verify ]; then within 10 is_neighbour_probe_over "$@"; fi
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+}
+
+# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has decided whether the neighbour is reachable.
+is_neighbour_probe_over() {
+    ! has_neighbour_state 'DELAY|PROBE' "$@"
 }
 
 # has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4504e272cb56a481051ecfd5d47b046446354830c67759673a786e6e58ee2472'
+digest='122f2a7855123eef5aa1fc2c382dca55ec15ee5b526b40bd5d144abb006e4451'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1589,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 c9146c82bb52ebc0b2cda10905440490bb67cf49c70b04185bac6d70462f7c98
+# RUNTIME 0.5.0 ifupdown2 4a05641af7ca9d9f3d23c3dc84432c47b2253c172e52c01a336b8b1f2be93ab6
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3431,13 +3431,15 @@ wait_for() {
 
 # within SECONDS COMMAND...: repeats the command every second until it succeeds. Fails after SECONDS.
 within() {
-    within_left=$1 within_since=''
+    within_left=$(($1 * 100)) within_since=''
     shift
     until "$@"; do
         forget_answers
         read -r within_now _ </proc/uptime # unaffected by changes of the system time
-        within_since=${within_since:-${within_now%%.*}} # try at least twice, even if one try is slow
-        if [ $((${within_now%%.*} - within_since)) -ge "$within_left" ]; then return 1; fi
+        # In hundredths of a second, or the wait could end a second early. The 1 keeps .08 from being read as octal.
+        within_now=$((${within_now%.*} * 100 + 1${within_now#*.} - 100))
+        within_since=${within_since:-$within_now} # try at least twice, even if one try is slow
+        if [ $((within_now - within_since)) -ge "$within_left" ]; then return 1; fi
         sleep 1
     done
 }
@@ -8039,11 +8041,15 @@ answers() {
     # Old systems need ping6 for IPv6, and new ones may not have it.
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
-    # The kernel probes a stale entry after five seconds (delay_first_probe_time). Only verify does not retry anyway.
-    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
-        within 6 has_neighbour_state REACHABLE "$@"
-    fi
+    # The kernel probes a stale entry after five seconds, three times a second apart (neigh_timer_handler). Only verify
+    # does not retry anyway.
+    if [ "$call" = verify ]; then within 10 is_neighbour_probe_over "$@"; fi
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+}
+
+# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has decided whether the neighbour is reachable.
+is_neighbour_probe_over() {
+    ! has_neighbour_state 'DELAY|PROBE' "$@"
 }
 
 # has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".

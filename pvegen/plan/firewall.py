@@ -13,7 +13,7 @@ from pvegen.describe.model.kinds_firewall import format_network
 from pvegen.plan.firewall_lines import list_described_lines
 from pvegen.pve.acme import HTTP_PORT
 from pvegen.pve.collections import list_described_objects
-from pvegen.pve.firewall import OWN, SCOPES_SINCE
+from pvegen.pve.firewall import CEPH_PORTS, OWN, SCOPES_SINCE
 from pvegen.pve.versions import get_min_version_to_check_on_node
 from pvegen.targets import Target
 
@@ -21,7 +21,7 @@ from pvegen.targets import Target
 # rules (PVE::Firewall, enable_host_firewall). They are SSH, the SPICE proxy, consoles, the API and migration.
 _NODE_PORTS = "22,3128,5900:5999,8006,60000:60050"
 _QDEVICE_PORTS = "22,5403"
-_CEPH_PORTS = ("3300", "6789", "6800:7300")
+_CEPH_RULE_ENDINGS = tuple(f" tcp {ports}" for ports in CEPH_PORTS)
 
 
 def is_firewall_step_needed(stated: Firewall) -> bool:
@@ -49,9 +49,7 @@ def plan_firewall_step(view: View, target: Target | None = None) -> dict[str, An
         [*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view), *_list_acme_rules(view)]
     )
     described = [*list_cluster_traffic_lines(view, scope), *list_described_lines(view.description, scope)]
-    for port in stated.allow or ():
-        ports = f"{port.first}:{port.last}" if port.last != port.first else str(port.first)
-        rules[_format_firewall_rule(port.source, port.protocol, ports)] = None
+    rules.update(dict.fromkeys(_list_allowed_rules(stated)))
     return {
         "maker": view.nodes[0].name,
         "members": list_management_networks(view),
@@ -80,11 +78,24 @@ def list_cluster_traffic_lines(view: View, scope: str = "") -> Iterator[str]:
         ]
         if device := view.description.qdevice.address:
             rules.append(f"OUT ACCEPT{_format_destination(str(device))} -p tcp -dport {_QDEVICE_PORTS}")
-    for peer, protocol, ports in map(str.split, [*_list_ceph_rules(view), *_list_sdn_rules(view)]):
+    # The ports of an undescribed Ceph are in `allow`.
+    ceph = [rule for rule in _list_allowed_rules(view.description.firewall) if rule.endswith(_CEPH_RULE_ENDINGS)]
+    for peer, protocol, ports in map(str.split, [*_list_ceph_rules(view), *ceph, *_list_sdn_rules(view)]):
         # A DHCP server answers to the client's port.
         rules.append(f"OUT ACCEPT{_format_destination(peer)} -p {protocol} -dport {'68' if ports == '67' else ports}")
     if rules:
         yield from (f"[group {OWN}]", *dict.fromkeys(rules))
+
+
+def list_allowed_lines(stated: Firewall) -> list[str]:
+    """Return the rules that the key `allow` gives, in the syntax of cluster.fw."""
+    return [_format_cluster_fw_line(*rule.split(" ")) for rule in _list_allowed_rules(stated)]
+
+
+def _list_allowed_rules(stated: Firewall) -> Iterator[str]:
+    for port in stated.allow or ():
+        ports = f"{port.first}:{port.last}" if port.last != port.first else str(port.first)
+        yield _format_firewall_rule(port.source, port.protocol, ports)
 
 
 def _format_destination(peer: str) -> str:
@@ -189,10 +200,10 @@ def _list_ceph_rules(view: View) -> Iterator[str]:
     ceph = view.description.ceph
     if ceph.network is not None:
         for network in filter(None, (ceph.network, ceph.cluster_network)):
-            yield from (_format_firewall_rule(network, "tcp", ports) for ports in _CEPH_PORTS)
+            yield from (_format_firewall_rule(network, "tcp", ports) for ports in CEPH_PORTS)
         return
     own = [address for node in view.nodes for interface in node.interfaces for address in interface.first_addresses]
     monitors = {one.partition(":")[0] for storage in view.description.storage for one in storage.monhost}
     here = any(one.type in ("rbd", "cephfs") and not one.monhost for one in view.description.storage)
     if here or monitors & {str(address.ip) for address in own}:
-        yield from (_format_firewall_rule(address.network, "tcp", ports) for address in own for ports in _CEPH_PORTS)
+        yield from (_format_firewall_rule(address.network, "tcp", ports) for address in own for ports in CEPH_PORTS)

@@ -16,7 +16,7 @@ from pvegen.plan.firewall_lines import RULE_OPTIONS
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
 from pvegen.probe.validation import validate_imported_data
-from pvegen.pve.firewall import MACROS, MANAGEMENT, OWN
+from pvegen.pve.firewall import CEPH_PORTS, MACROS, MANAGEMENT, OWN
 from pvegen.targets import Targets
 
 Data = dict[str, Any]
@@ -88,6 +88,10 @@ def _import_access(cluster: Sections, members: list[str], rules: list[str], left
     table: Data = {"management": networks}
     further = [line for line in cluster.get(f"group {OWN}", []) if line not in rules]
     ports = [port for port in map(_OPEN_PORT.fullmatch, further) if port]
+    # Scripts open Ceph's ports in both directions.
+    ceph = [port[0] for port in ports if port[2] == "tcp" and port[3] in CEPH_PORTS]
+    outgoing = [line.replace("IN ", "OUT ").replace("-source", "-dest") for line in ceph]
+    further = [line for line in further if line not in outgoing]
     # With `allow`, scripts would remove the other rules of the group. Without its rule, the group has no effect.
     if len(ports) < len(further) or not any(line.startswith(_OWN_RULE) for line in cluster.get("rules", [])):
         left += [f"group {OWN}: {line}" for line in further]

@@ -16,6 +16,8 @@ BLACKLIST = "blacklist"
 """The IP set whose members are dropped before any rule applies (ruleset_chain_add_input_filters)."""
 OWN = "pvegen"
 """The security group that allows the cluster's own traffic, and the IP set of the nodes' addresses."""
+CEPH_PORTS = ("3300", "6789", "6800:7300")
+"""The TCP ports of Ceph's monitors and other daemons, as in the macro "Ceph"."""
 
 SCOPES_SINCE = "8.0"
 """Since this version, a reference to an alias or IP set can start with "dc/", which the nftables firewall needs."""

@@ -10,9 +10,10 @@ from functools import partial
 from pvegen import catalogue
 from pvegen.markdown import format_code_span
 from pvegen.pve.removal import load_removal_kinds
-from pvegen.review.dropped import FIREWALL_RULE, DroppedObject
+from pvegen.review.dropped import FIREWALL_RULE, OPEN_PORT, DroppedObject
 
 _format = partial(catalogue.format_message, "dropped")
+_ADVICE_WITHOUT_COMMAND = {FIREWALL_RULE: "firewall_rule", OPEN_PORT: "open_port"}
 
 
 def format_dropped_objects_as_text(dropped: Sequence[DroppedObject]) -> str:
@@ -53,7 +54,7 @@ def _list_lines(dropped: Sequence[DroppedObject], quote: Callable[[str], str]) -
 
 def _explain_manual_removal(one: DroppedObject, quote: Callable[[str], str]) -> Iterator[str]:
     if not one.command:
-        yield _format("firewall_rule" if one.kind == FIREWALL_RULE else "ask_node")
+        yield _format(_ADVICE_WITHOUT_COMMAND.get(one.kind, "ask_node"))
         return
     yield _format("command", command=quote(shlex.join(one.command)))
     if (kind := load_removal_kinds().get(one.kind)) and kind.also:

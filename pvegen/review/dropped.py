@@ -14,10 +14,11 @@ from pvegen.describe.derivation.cluster_objects import (
 )
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
-from pvegen.plan.firewall import list_management_networks
+from pvegen.plan.firewall import list_allowed_lines, list_management_networks, plan_firewall_step
 from pvegen.plan.firewall_lines import format_rule
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
+from pvegen.pve.firewall import OWN
 from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
 from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.pve.text import escape_non_ascii
@@ -29,6 +30,8 @@ MANAGEMENT = "management"
 """The kind of an entry in the firewall's management IP set."""
 FIREWALL_RULE = "firewall.rule"
 """The kind of a firewall rule. No command names one, because Proxmox VE addresses rules by their position."""
+OPEN_PORT = "firewall.allow"
+"""The kind of a rule that the key `allow` gave."""
 MEMBER = "member"
 """The kind of a user's membership in a group. It belongs to the table `group`."""
 
@@ -71,7 +74,8 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
         if one.kind.name != "acl" or one.id.rpartition(":")[0] not in holders
     ]
     memberships = _list_dropped_memberships(old.description, description, dropped)
-    return [*memberships, *dropped, *_list_dropped_management_networks(old, new), *_list_dropped_firewall(old, new)]
+    firewall = [*_list_dropped_management_networks(old, new), *_list_dropped_ports(old, new)]
+    return [*memberships, *dropped, *firewall, *_list_dropped_firewall(old, new)]
 
 
 def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
@@ -160,6 +164,18 @@ def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedO
         if "firewall" in new.description.exclusive.tables:
             found = _decide_firewall_fate(found._replace(name=f"firewall/{name}"), new.description)
         yield found
+
+
+def _list_dropped_ports(old: View, new: View) -> Iterator[DroppedObject]:
+    """Yield the ports that stay open because the key `allow` is gone. While it exists, any apply closes the others."""
+    planned = plan_firewall_step(new)
+    if planned["members"] and planned["are_all"]:
+        return
+    for line in list_allowed_lines(old.description.firewall):
+        if not planned["members"] or line not in planned["lines"]:
+            rule = line.replace(" ", "_")
+            found = DroppedObject(OPEN_PORT, rule, f"firewall/group/{OWN}/{rule}", "stays", ())
+            yield _decide_firewall_fate(found, new.description)
 
 
 def _list_dropped_firewall(old: View, new: View) -> Iterator[DroppedObject]:

@@ -1,9 +1,6 @@
 step_firewall() {
     made_by {{ maker }}
 {% if members %}
-{% if enable and not has_ceph %}
-    need {{ check("firewall.ceph") }} {{ m("firewall.ceph_do") }} keeps_no_ceph{{ " unless-off" | sh if is_new }}
-{% endif %}
     want_let_in {{ members }}
 {% if lines or are_all %}
     {{ ("want_only_ports" if are_all else "want_ports") | sh }}{{ " " | sh if lines }}{{ lines }}
@@ -11,6 +8,9 @@ step_firewall() {
 {% endif %}
 {% if described %}
     want_firewall_lines {{ described | join("\n") | lines }}
+{% endif %}
+{% if members and enable and not has_ceph %}
+    need {{ check("firewall.ceph") }} {{ m("firewall.ceph_do") }} keeps_no_ceph{{ " unless-off" | sh if is_new }}
 {% endif %}
     want_firewall {{ enable }}{{ " unless-off" | sh if is_new }}
 }

@@ -14,6 +14,8 @@ from helpers.removal_descriptions import declare_exclusive, load_view
 
 from pvegen.describe.load import load_description_text
 from pvegen.plan.firewall import plan_firewall_step
+from pvegen.report.dropped import format_dropped_objects_as_text
+from pvegen.review.dropped import list_dropped_objects
 from pvegen.targets import load_builtin_target
 
 FIREWALL = '[firewall]\nmanagement = ["10.0.5.0/24"]\n'
@@ -70,6 +72,32 @@ def test_a_name_has_a_scope_only_where_proxmox_ve_knows_scopes(tmp_path: Path, t
     assert lines == ["@file node/pve1", "[RULES]", f"IN ACCEPT -source {name}"]
 
 
+def test_the_ports_of_an_undescribed_ceph_are_also_opened_for_outgoing_traffic(tmp_path: Path) -> None:
+    allow = 'allow = ["6789/tcp from 10.0.7.0/24", "6800:7300/tcp", "3300/udp", "9100/tcp"]\n'
+    lines = plan_lines(workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + FIREWALL + allow, tmp_path)
+    assert lines[1:] == ["OUT ACCEPT -dest 10.0.7.0/24 -p tcp -dport 6789", "OUT ACCEPT -p tcp -dport 6800:7300"]
+
+
+ALLOW = 'allow = ["9100/tcp"]\n'
+
+
+@pytest.mark.parametrize(
+    ("new", "fates"),
+    [
+        (FIREWALL, ["stays"]),
+        ("", ["stays"]),
+        (FIREWALL + "allow = []\n", []),
+        (FIREWALL + 'allow = ["9200/tcp"]\n', []),
+        (FIREWALL + declare_exclusive("firewall"), ["removed"]),
+    ],
+)
+def test_a_port_that_stays_open_without_the_key_allow_is_reported(new: str, fates: list[str]) -> None:
+    dropped = [one for one in list_dropped_objects(load_view(FIREWALL + ALLOW), load_view(new)) if "9100" in one.name]
+    assert [one.fate for one in dropped] == fates
+    assert all(one.name == "firewall/group/pvegen/IN_ACCEPT_-p_tcp_-dport_9100" for one in dropped)
+    assert ("allow = []" in format_dropped_objects_as_text(dropped)) == (fates == ["stays"])
+
+
 RULE = '[[firewall.rule]]\ntype = "in"\naction = "DROP"\nproto = "tcp"\ndport = {}\n'
 
 
@@ -80,6 +108,8 @@ RULE = '[[firewall.rule]]\ntype = "in"\naction = "DROP"\nproto = "tcp"\ndport = 
         (RULE.format(23) + RULE.format(25), RULE.format(25) + RULE.format(23), {"firewall"}),
         (RULE.format(23) + RULE.format(25), RULE.format(25), {"left"}),
         (RULE.format(23) + declare_exclusive("firewall"), declare_exclusive("firewall"), {"removes"}),
+        (ALLOW, "", {"left"}),
+        (ALLOW + declare_exclusive("firewall"), declare_exclusive("firewall"), {"removes"}),
     ],
 )
 def test_diff_shows_the_risk_of_a_changed_rule(old: str, new: str, risks: set[str]) -> None:

@@ -136,6 +136,16 @@ def test_the_firewall_is_not_enabled_if_it_would_block_ceph_or_could_not_be_test
     assert not box.exists(CLUSTER_FW)
 
 
+def test_an_enabled_firewall_gets_only_changes_that_cannot_block_an_undescribed_ceph(make: Make) -> None:
+    box = make_node(make, is_enabled=True)
+    box.put("/etc/pve/ceph.conf", "[global]\n")
+    support.apply(box, *STEP).expect(0)
+    box.put(support.PLACE, support.build(FIREWALL + 'policy_out = "DROP"\n')["pve1"])
+    assert list_fault_ids(support.run(box, "check", *STEP).expect(78)) == ["firewall.ceph"]
+    box.put(support.PLACE, support.build(FIREWALL.replace("9100", "6789") + 'policy_out = "DROP"\n')["pve1"])
+    assert "OUT ACCEPT -dest 10.0.6.0/24 -p tcp -dport 6789" in support.run(box, "check", *STEP).expect(2).stdout
+
+
 def test_the_firewall_is_not_enabled_while_pve_firewall_is_stopped_on_a_member() -> None:
     """That node would activate untested rules at its next boot, and could lock everyone out."""
     with restore_pair("alt-p11", tables='[firewall]\nmanagement = ["10.0.0.0/24"]\n') as nodes:

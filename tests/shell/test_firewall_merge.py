@@ -17,7 +17,7 @@ def merge(
     lines = ["@file cluster", *wanted.split(";"), f"?{guest}"]
     for file, text in (("cluster", present), ("node/pve1", host)):
         lines += [f"@manage {file}", f"@file {file}", *(f">{line}" for line in text.split(";"))]
-    variables = {"IsRemoving": removing, "LoginPorts": "22 8006"}
+    variables = {"IsRemoving": removing, "VitalPorts": "22 8006"}
     found: dict[str, list[str]] = {}
     for record in run_awk(PROGRAM, stdin="\n".join(lines) + "\n", awk=awk, variables=variables).splitlines():
         kind, _, rest = record.removeprefix("text ").partition(" ")
@@ -135,3 +135,10 @@ def test_an_undescribed_rule_is_named_if_a_new_rule_may_block_what_it_accepts(
 def test_an_exception_ignores_the_case_of_a_name_as_proxmox_ve_does() -> None:
     found = merge("@exclusive;@except firewall/alias/Office", "[ALIASES];Office 10.1.0.1", removing="1")
     assert "change" not in found
+
+
+def test_an_open_port_is_exclusive_even_if_the_own_group_has_no_described_rule() -> None:
+    assert "change" not in merge("", OWN)
+    found = merge("@exclusive", OWN, removing="1")
+    assert found["undescribed"] == ["firewall/group/pvegen/IN_ACCEPT_-p_tcp_-dport_9100"]
+    assert found["cluster"] == ["[group pvegen]"]

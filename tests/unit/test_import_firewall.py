@@ -58,3 +58,10 @@ def test_the_rules_for_ceph_are_not_imported_as_open_ports() -> None:
     ceph = ("ceph public 10.0.0.11/24", "ceph mon pve1", "ceph mgr pve1")
     data, text = import_firewall(f"{MANAGED};[RULES];GROUP pvegen;[group pvegen];{';'.join(rules)}", *ceph)
     assert data["firewall"] == {"management": ["10.0.5.0/24"]} and import_message("firewall_additions") not in text
+
+
+def test_the_ports_of_an_undescribed_ceph_are_imported_without_their_outgoing_rules() -> None:
+    rules = "IN ACCEPT -source 10.0.7.0/24 -p tcp -dport 6789;OUT ACCEPT -dest 10.0.7.0/24 -p tcp -dport 6789"
+    data, text = import_firewall(f"{MANAGED};[RULES];GROUP pvegen;[group pvegen];{rules}")
+    assert data["firewall"]["allow"] == ["6789/tcp from 10.0.7.0/24"]
+    assert "Left unchanged" not in text and import_message("firewall_additions") not in text

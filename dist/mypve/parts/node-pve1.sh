@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2f35ecd661be13a363ea5cd9a87116655ee52b653ba990352e91914db7fac490'
+digest='e84dcfa6bbb4e10290ddb8355daa49ceb17adff9747ee1971f377fe8033c73cc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6f79acdec14a687a8581ead2983fce59e267b70190c12a1c0178abb60fdd0585'
+digest='f4940f9dc7cfcc059b029afaaa40321ead4b02aa285dc65e5e9d40f3a909d0d7'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='281e56235660782a4f1913760c78acddf31d0596c0a87f4d0026939ffe3f3271'
+digest='30170a4dafd5b9af01521c437ea841825a0065a831f2f42859b9e8df6ebbb668'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

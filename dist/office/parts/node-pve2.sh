@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a9b2e2a0e9a2291d254182a8731983e3f2da16546c95e87459ce8335d5842f82'
+digest='2f7ed4b9d8e676ccb3d6828d863aad23ba0d3314445d3b84f2acbaf1cbdb1c08'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4504e272cb56a481051ecfd5d47b046446354830c67759673a786e6e58ee2472'
+digest='122f2a7855123eef5aa1fc2c382dca55ec15ee5b526b40bd5d144abb006e4451'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -32,13 +32,15 @@ wait_for() {
 
 # within SECONDS COMMAND...: repeats the command every second until it succeeds. Fails after SECONDS.
 within() {
-    within_left=$1 within_since=''
+    within_left=$(($1 * 100)) within_since=''
     shift
     until "$@"; do
         forget_answers
         read -r within_now _ </proc/uptime # unaffected by changes of the system time
-        within_since=${within_since:-${within_now%%.*}} # try at least twice, even if one try is slow
-        if [ $((${within_now%%.*} - within_since)) -ge "$within_left" ]; then return 1; fi
+        # In hundredths of a second, or the wait could end a second early. The 1 keeps .08 from being read as octal.
+        within_now=$((${within_now%.*} * 100 + 1${within_now#*.} - 100))
+        within_since=${within_since:-$within_now} # try at least twice, even if one try is slow
+        if [ $((within_now - within_since)) -ge "$within_left" ]; then return 1; fi
         sleep 1
     done
 }

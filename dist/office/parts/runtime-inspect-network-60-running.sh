@@ -510,11 +510,15 @@ answers() {
     # Old systems need ping6 for IPv6, and new ones may not have it.
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
     if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
-    # The kernel probes a stale entry after five seconds (delay_first_probe_time). Only verify does not retry anyway.
-    if [ "$call" = verify ] && has_neighbour_state 'DELAY|PROBE' "$@"; then
-        within 6 has_neighbour_state REACHABLE "$@"
-    fi
+    # The kernel probes a stale entry after five seconds, three times a second apart (neigh_timer_handler). Only verify
+    # does not retry anyway.
+    if [ "$call" = verify ]; then within 10 is_neighbour_probe_over "$@"; fi
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+}
+
+# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has decided whether the neighbour is reachable.
+is_neighbour_probe_over() {
+    ! has_neighbour_state 'DELAY|PROBE' "$@"
 }
 
 # has_neighbour_state STATES ADDRESS [INTERFACE]: returns whether the neighbour entry is in one of the states "A|B".

@@ -11,12 +11,12 @@ function is_safe_to_put(entry, is_moved,    i, own) {
     return 1
 }
 
-# Returns whether the entry only opens a port or range that no login uses.
+# Returns whether the entry only opens a port or range that has none of VitalPorts.
 function is_safe_to_remove(entry,    range, count, ports, i) {
     if (!is_accepting(entry) || Rule[entry, "dport"] !~ /^[0-9]+(:[0-9]+)?$/) return 0
     if (Section != "group pvegen" || Rule[entry, "proto"] != "tcp") return 0
     count = split(Rule[entry, "dport"], range, ":")
-    for (i = split(LoginPorts, ports, " "); i > 0; i--)
+    for (i = split(VitalPorts, ports, " "); i > 0; i--)
         if (ports[i] + 0 >= range[1] + 0 && ports[i] + 0 <= range[count] + 0) return 0
     return 1
 }

@@ -8,7 +8,7 @@
 #   shadowed NAME        an undescribed rule that stays, but a new rule before it may block what it accepts
 #   undescribed NAME     an exclusive object; with IsRemoving, the resulting file lacks it
 #   used NAME            an exclusive object that stays, because something else refers to it
-# LoginPorts lists the ports of SSH and the web interface.
+# VitalPorts lists the ports of SSH, the web interface and Ceph.
 
 END {
     for (Number = 1; Number <= FileCount; Number++) parse_file(Files[Number])
@@ -61,7 +61,7 @@ function merge_section(file, section,    i) {
     Section = section
     Have = "have" SUBSEP file SUBSEP section
     Want = "want" SUBSEP file SUBSEP section
-    if (index(section, " ") && !(Want in Header)) return keep_or_remove_section()
+    if (index(section, " ") && !(Want in Header) && section != "group pvegen") return keep_or_remove_section()
     merge_header()
     match_entries()
     if (section == "rules" || section ~ /^group / && section != "group pvegen") return merge_in_order()

@@ -64,9 +64,16 @@ get_firewall_path() {
     if [ "$1" = cluster ]; then echo firewall/cluster.fw; else echo "nodes/${1#node/}/host.fw"; fi
 }
 
-# keeps_no_ceph [unless-off]: returns whether this run can avoid blocking Ceph with the firewall.
+# keeps_no_ceph [unless-off]: returns whether the lines described so far cannot block a Ceph on these nodes. A trial
+# would not detect that, because Ceph's established connections continue.
 keeps_no_ceph() {
-    [ ! -s /etc/pve/ceph.conf ] || ! will_enable_firewall 1 "$@"
+    if [ ! -s /etc/pve/ceph.conf ]; then return 0; fi
+    if will_enable_firewall 1 "$@"; then return 1; fi
+    if [ "$call" = verify ]; then return 0; fi
+    new_enable='' is_removing=''
+    if may_remove_firewall_objects; then is_removing=1; fi
+    merge_firewall
+    ! needs_firewall_trial
 }
 
 # will_enable_firewall 0|1 [unless-off]: returns whether this script will enable the firewall. See want_firewall.
@@ -96,7 +103,7 @@ reconcile_firewall() {
         new_enable=''
         if [ "$call" != verify ]; then point ok "$thing" {{ m("firewall.left") }}; fi
     fi
-    if [ "$node" = "$maker" ] && [ -n "$is_planning$plan_from" ] && ! is_step_deferred; then is_removing=1; fi
+    if may_remove_firewall_objects; then is_removing=1; fi
     merge_firewall
     if [ -z "$(list_firewall_records change)" ]; then
         same "$thing"
@@ -107,6 +114,11 @@ reconcile_firewall() {
     else
         request_firewall_change
     fi
+}
+
+# may_remove_firewall_objects: returns whether this run plans or makes the removal of exclusive objects.
+may_remove_firewall_objects() {
+    [ "$node" = "$maker" ] && [ -n "$is_planning$plan_from" ] && ! is_step_deferred
 }
 
 # is_firewall_changed_here: returns whether this run handles the differences. Any node may change its own host.fw, but
@@ -185,9 +197,10 @@ plan_own_firewall() {
 # the files that it has read.
 merge_firewall() {
     firewall_checksum=$(print_firewall_checksum)
-    login_ports="22 8006 $(print_login_connection | cut -d ' ' -f 4)"
+    vital_ports="22 8006 $(print_login_connection | cut -d ' ' -f 4)"
+    if [ -s /etc/pve/ceph.conf ]; then vital_ports="$vital_ports 3300 6789 6800"; fi
     firewall_records=$(print_firewall_input |
-        awk -v IsRemoving="$is_removing" -v LoginPorts="$login_ports" "$awk_pve_firewall") ||
+        awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" "$awk_pve_firewall") ||
         stop {{ m("firewall.unreadable") }}
 }
 
