@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f4940f9dc7cfcc059b029afaaa40321ead4b02aa285dc65e5e9d40f3a909d0d7'
+digest='74de385cea1132a3fdc72c5d0b4cac1663b58a05c5842f69476d0fb543299f29'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1654,7 +1654,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 0728cd16300803e2dd01dffbe7ae217ea32cb0b12e660d5ecccd21408c5fecd4
+# RUNTIME 0.5.0 etcnet b67676f705ae8836d2c0d91fb25f69fc73e96b6df944dd6370a6a47f36353d90
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3292,6 +3292,12 @@ failed() {
     detail "$@"
 }
 
+# report_task --fault ID TEXT DIRECTIVE: reports a task for the administrator, with the ID that "failed" would give it.
+report_task() {
+    note "id: $2"
+    point 'not ok' "$3" "$4"
+}
+
 # differs [--fault ID TEXT] WHAT HOW DIFF FUNCTION...: handles a difference from the description. check lists it as a
 # change, apply calls the state-changing function, and verify fails with TEXT.
 differs() {
@@ -3581,6 +3587,8 @@ receipt_lines() {
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind !~ /^(point|summary|bail)$/ { next }
         TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
+        # The values after the key may be long, and the ID of a custom check is free text.
+        TapId ~ /^[a-z_]+[.][a-z0-9_]+([|]|$)/ { sub(/[|].*/, "", TapId); $0 = "id " TapId "\n" $0 }
         TapKind == "summary" { $0 = "step " TapStep " " (TapIsOk ? "ok" : TapDirective == "TODO" ? "waits" : "failed") }
         TapKind == "bail" { $0 = "bail " TapText }
         (bytes += length($0) + 1) > 60000 { print "cut"; exit }
@@ -5261,7 +5269,7 @@ report_pending_reboot() {
     case $call in
         verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
         rollback) point ok "a reboot is pending for: $reboot_reasons" ;;
-        *) point 'not ok' "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
+        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
     esac
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='122f2a7855123eef5aa1fc2c382dca55ec15ee5b526b40bd5d144abb006e4451'
+digest='7e2c3620bb942a24c5bb5075951eb2017f4b3d0cff8fc2c3804ee8476d3a5ab4'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1589,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 4a05641af7ca9d9f3d23c3dc84432c47b2253c172e52c01a336b8b1f2be93ab6
+# RUNTIME 0.5.0 ifupdown2 dc4b91f3cf61821b407da25b0a960da91e5c1f8d55e33a4ebde008683ddad39b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3230,6 +3230,12 @@ failed() {
     detail "$@"
 }
 
+# report_task --fault ID TEXT DIRECTIVE: reports a task for the administrator, with the ID that "failed" would give it.
+report_task() {
+    note "id: $2"
+    point 'not ok' "$3" "$4"
+}
+
 # differs [--fault ID TEXT] WHAT HOW DIFF FUNCTION...: handles a difference from the description. check lists it as a
 # change, apply calls the state-changing function, and verify fails with TEXT.
 differs() {
@@ -3519,6 +3525,8 @@ receipt_lines() {
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind !~ /^(point|summary|bail)$/ { next }
         TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
+        # The values after the key may be long, and the ID of a custom check is free text.
+        TapId ~ /^[a-z_]+[.][a-z0-9_]+([|]|$)/ { sub(/[|].*/, "", TapId); $0 = "id " TapId "\n" $0 }
         TapKind == "summary" { $0 = "step " TapStep " " (TapIsOk ? "ok" : TapDirective == "TODO" ? "waits" : "failed") }
         TapKind == "bail" { $0 = "bail " TapText }
         (bytes += length($0) + 1) > 60000 { print "cut"; exit }
@@ -5199,7 +5207,7 @@ report_pending_reboot() {
     case $call in
         verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
         rollback) point ok "a reboot is pending for: $reboot_reasons" ;;
-        *) point 'not ok' "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
+        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
     esac
 }
 

@@ -241,7 +241,8 @@ def run_on_nodes(
         print(session.manual_steps)
         print_wrapped("", again)
         return errors.EXIT_CHANGES
-    _save_receipts(session, receipt_folder, call)
+    if call != "plan":
+        _save_receipts(session, receipt_folder, call)
     if succeeded and call == "apply" and not plan_folder and removals.can_ask():
         succeeded = _offer_removals(session, load_cluster, script_options, receipt_folder)
     complete = False

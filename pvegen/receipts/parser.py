@@ -44,6 +44,7 @@ class Receipt:
     - `failures`: the text of each failed check.
     - `manual`: actions left to the administrator, such as entering a password.
     - `removals`: the undescribed objects that only a plan can remove.
+    - `message_ids`: the message ID of each failure or manual action that has one, by its text. Since pvegen 0.5.0.
     - `names`: the address to which each other node's name resolves.
     - `reach`: whether each other node answered.
     - `clocks`: the seconds by which each other node's clock is ahead.
@@ -71,6 +72,7 @@ class Receipt:
     failures: list[str] = field(default_factory=list)
     manual: list[str] = field(default_factory=list)
     removals: list[str] = field(default_factory=list)
+    message_ids: dict[str, str] = field(default_factory=dict)
     names: dict[str, str] = field(default_factory=dict)
     reach: dict[str, bool] = field(default_factory=dict)
     clocks: dict[str, float] = field(default_factory=dict)
@@ -138,9 +140,13 @@ def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Re
     )
     for key in ("pvegen", "target", "pve", "kernel", "part", "bail"):
         setattr(receipt, key, first.get(key, "").strip())
-    before = 0
+    before, message_id = 0, ""
     for key, value in lines:
-        _parse_repeatable_receipt_field(receipt, key, value)
+        if key == "point":
+            _parse_test_point(receipt, value, message_id)
+        else:
+            _parse_repeatable_receipt_field(receipt, key, value)
+        message_id = value if key == "id" and _WORD.fullmatch(value) else ""
         if key == "step":
             # Findings that the administrator has accepted are not failures.
             if value.endswith(" accepted"):
@@ -154,22 +160,29 @@ def _parse_seconds(text: str) -> int:
     return int(found[1]) if found else 0
 
 
+def _parse_test_point(receipt: Receipt, value: str, message_id: str) -> None:
+    """Store a "point" line that is a failure, a manual action or a removal. `message_id` is from the line before it."""
+    if not value.startswith("not ok") or len(receipt.failures) + len(receipt.manual) >= _MAX_ENTRIES:
+        return
+    what, _, todo = value.removeprefix("not ok - ")[:_MAX_VALUE_LENGTH].partition(" # TODO ")
+    what = re.sub(r"\\([\\#])", r"\1", what)
+    if not todo.startswith(_REMOVAL_MARKER):
+        text = f"{what}: {todo}" if todo else what
+        (receipt.manual if todo else receipt.failures).append(text)
+        if message_id:
+            receipt.message_ids[text] = message_id
+    elif len(receipt.removals) < _MAX_ENTRIES:
+        receipt.removals.append(what)
+
+
 def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> None:
     """Store a key-value line whose key may occur many times in a receipt. Unknown and malformed lines are ignored."""
     words = value.split(maxsplit=20)
-    counts = {"step": receipt.steps, "point": receipt.failures + receipt.manual, "name": receipt.names,
-              "reach": receipt.reach, "clock": receipt.clocks}  # fmt: skip
+    counts = {"step": receipt.steps, "name": receipt.names, "reach": receipt.reach, "clock": receipt.clocks}
     if len(counts.get(key, ())) >= _MAX_ENTRIES:
         return
     if key == "step" and len(words) == 2 and _WORD.fullmatch(words[0]) and words[1] in _STATES:
         receipt.steps[words[0]] = words[1]
-    elif key == "point" and value.startswith("not ok"):
-        what, _, todo = value.removeprefix("not ok - ")[:_MAX_VALUE_LENGTH].partition(" # TODO ")
-        what = re.sub(r"\\([\\#])", r"\1", what)
-        if not todo.startswith(_REMOVAL_MARKER):
-            (receipt.manual if todo else receipt.failures).append(f"{what}: {todo}" if todo else what)
-        elif len(receipt.removals) < _MAX_ENTRIES:
-            receipt.removals.append(what)
     elif key == "name" and len(words) > 1 and _is_ip_address(words[0]):
         receipt.names.update((word, words[0]) for word in words[1:] if _WORD.fullmatch(word) and "." not in word)
     elif key == "reach" and len(words) == 3 and _WORD.fullmatch(words[0]):

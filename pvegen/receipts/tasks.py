@@ -4,20 +4,25 @@ from __future__ import annotations
 
 from pvegen.receipts.parser import Receipt
 
-# Receipts have no message IDs. These are parts of the script messages "kernel.reboot" and "upgrade.other_release".
-PENDING_REBOOT = "a reboot is pending for: "
-OTHER_RELEASE = "an upgrade is under way, and this node does not run "
+# Keys of script messages. Receipts from before 0.5.0 have no IDs, but those scripts report neither finding.
+PENDING_REBOOT = "kernel.reboot"
+OTHER_RELEASE = "upgrade.other_release"
 
 
 def is_waiting_for_upgrade(receipt: Receipt) -> bool:
     """Return whether the script refused because an upgrade has left the node on another release."""
-    return any(OTHER_RELEASE in failure for failure in receipt.failures)
+    return OTHER_RELEASE in map(receipt.message_ids.get, receipt.failures)
+
+
+def list_reboot_findings(receipt: Receipt) -> list[str]:
+    """Return the failures and tasks that report a pending reboot."""
+    return [text for text in (*receipt.failures, *receipt.manual) if receipt.message_ids.get(text) == PENDING_REBOOT]
 
 
 def needs_only_reboot(receipt: Receipt) -> bool:
     """Return whether a pending reboot is the node's only failure or task."""
     findings = [*receipt.failures, *receipt.manual]
-    return bool(findings) and not receipt.bail and all(PENDING_REBOOT in finding for finding in findings)
+    return bool(findings) and not receipt.bail and findings == list_reboot_findings(receipt)
 
 
 def has_only_manual_tasks(receipt: Receipt) -> bool:

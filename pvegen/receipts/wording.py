@@ -16,7 +16,7 @@ def refine_advice(remarks: Iterable[Remark], summary: Summary, unreachable: Coll
         receipt = summary.latest.get(node)
         if remark.code == "next_run" and (node in offline or node in unreachable):
             yield Remark("next_offline" if node in offline else "next_unreachable", remark.facts)
-        elif remark.code == "next_typed" and tasks.PENDING_REBOOT in remark.facts["what"]:
+        elif remark.code == "next_typed" and receipt and remark.facts["what"] in tasks.list_reboot_findings(receipt):
             # The summary lists equal tasks only for the first node, but each node needs its own reboot.
             for name, other in summary.latest.items():
                 if remark.facts["what"] in other.manual:

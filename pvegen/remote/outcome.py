@@ -23,6 +23,7 @@ class Outcome(NamedTuple):
 def list_failures(session: Session, chosen: Sequence[str], call: str, connection: str) -> Iterator[str]:
     """Yield one line for each way in which nodes have failed. `connection` has the options for a suggested command."""
     rebooting = _list_nodes(session, tasks.needs_only_reboot)
+    upgrading = _list_nodes(session, tasks.is_waiting_for_upgrade)
     groups: dict[tuple[str, int], list[str]] = {}
     left = ", ".join(name for name in chosen if name not in session.statuses)
     for name, status in session.statuses.items():
@@ -30,7 +31,7 @@ def list_failures(session: Session, chosen: Sequence[str], call: str, connection
             continue
         if name in session.unreachable:
             key = "failed_login"
-        elif name in session.on_other_release:
+        elif name in upgrading:
             key = "failed_upgrade"
         elif name in rebooting and call == "verify":
             key = "reboot_pending"
@@ -50,14 +51,16 @@ def describe_success(session: Session, call: str, apply_options: str, connection
 
     pending = [name for name, status in session.statuses.items() if status == CHANGES_PENDING]
     removing = _list_nodes(session, lambda receipt: bool(receipt.removals))
+    rebooting = _list_nodes(session, tasks.needs_only_reboot)
     if call == "plan":
         waiting = [name for name in pending if name in session.plans and not session.plans[name].changes]
-        rebooting = [name for name in waiting if _lists_only_reboot(session.plans[name].manual_actions)]
+        rebooting = [name for name in waiting if name in rebooting and name not in removing]
+        # The plans have the removals among their changes.
+        removing, only_removing = [], []
     else:
         has_tasks = tasks.has_only_manual_tasks if call == "check" else lambda receipt: bool(receipt.manual)
         waiting = [name for name in _list_nodes(session, has_tasks) if call == "apply" or name in pending]
-        rebooting = _list_nodes(session, tasks.needs_only_reboot)
-    only_removing = _list_nodes(session, lambda receipt: bool(receipt.removals) and not receipt.manual)
+        only_removing = _list_nodes(session, lambda receipt: bool(receipt.removals) and not receipt.manual)
     if changing := [name for name in pending if name not in (*waiting, *only_removing)]:
         return describe("plans_apply" if call == "plan" else "waits", changing, apply_options)
     if removing and (pending or call == "apply"):
@@ -66,10 +69,6 @@ def describe_success(session: Session, call: str, apply_options: str, connection
         return describe("reboot_pending" if waiting == rebooting else "tasks_left", waiting)
     key = "prove" if call == "apply" else "nothing_waits"
     return describe(f"{key}_on" if is_partial else key, list(session.statuses))
-
-
-def _lists_only_reboot(actions: Sequence[str]) -> bool:
-    return bool(actions) and all(tasks.PENDING_REBOOT in action for action in actions)
 
 
 def _list_nodes(session: Session, condition: Callable[[Receipt], bool]) -> list[str]:

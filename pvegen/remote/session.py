@@ -9,7 +9,6 @@ from pathlib import Path
 
 from pvegen.catalogue import escape_unprintable
 from pvegen.errors import UserError
-from pvegen.receipts.tasks import OTHER_RELEASE
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.change import find_manual_change
@@ -44,8 +43,7 @@ class Session:
     - `advice`: converts the commands that the scripts suggest.
 
     After `run`, the attributes `statuses`, `receipts` and `plans` hold each node's results. `manual_steps` holds the
-    output of change.sh if the cluster needs manual steps. `unreachable` names the nodes whose login failed, and
-    `on_other_release` those that refused because of an upgrade.
+    output of change.sh if the cluster needs manual steps. `unreachable` names the nodes whose login failed.
     """
 
     def __init__(
@@ -63,7 +61,6 @@ class Session:
         self.plans: dict[str, SavedPlan] = {}
         self.manual_steps = ""
         self.unreachable: set[str] = set()
-        self.on_other_release: set[str] = set()
         self.advice = advice or Advice()
         self.success_statuses = _CHECK_STATUSES if action in ("check", "plan") else (0,)
         self._cluster, self._nodes, self._action, self._options = cluster, nodes, action, options
@@ -225,11 +222,13 @@ class Session:
         self.receipts[node.name] = run.finish(node.receipt_path)
 
     def _generate_and_download_plan(self, node: Node, run: ScriptRun) -> None:
-        """Run the script's `plan` action on a node, and download the resulting plan file.
+        """Run the script's `plan` action on a node, and download the plan file and the receipt, which has message IDs.
 
-        Nothing is downloaded after a failure, because the file on the node may be from an earlier run.
+        The plan is not used after a failure, because the file on the node may be from an earlier run.
         """
-        status = self.statuses[node.name] = run.run([node.script_path, "plan", node.plan_path, *self._options])
+        arguments = [node.script_path, "plan", node.plan_path, *self._options, "--receipt", node.receipt_path]
+        status = self.statuses[node.name] = run.run(arguments, node.receipt_path)
+        self.receipts[node.name] = run.finish(node.receipt_path)
         content = run.finish(node.plan_path)
         if status not in self.success_statuses or isinstance(node.ssh, DryRunSsh):
             return
@@ -323,8 +322,6 @@ class Session:
         """Return a function that prints text with the node's name in front of each line."""
 
         def print_lines(text: str) -> None:
-            if OTHER_RELEASE in text:
-                self.on_other_release.add(node.name)
             lines = self.advice.convert(text).removeprefix(f"{node.name}: ").split("\n")
             self._output.print_lines(node.name, [escape_unprintable(line) for line in lines])
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import os
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -178,3 +179,13 @@ class MockSshWorkstation:
             lines = path.read_text().splitlines() if path.exists() else []
             found[name] = [line.partition(" --receipt /")[0] for line in lines]
         return found
+
+
+def set_result(host: MockSshWorkstation, node: str, call: str, status: int, point: str, output: str = "") -> None:
+    """Makes the node's script print the output, and end with this status and a receipt that has the point."""
+    folder = host.get_node_folder(node)
+    (folder / "behave").write_text(f"echo {shlex.quote(output)}\nstatus={status}\n")
+    path = folder / f"{call}.receipt"
+    body = path.read_bytes().rpartition(b"digest ")[0].replace(b"status 0", b"status %d" % status)
+    body += f"{point}\n".encode()
+    path.write_bytes(body + f"digest {digest.compute_short_digest(body)}\n".encode())

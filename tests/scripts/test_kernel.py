@@ -7,9 +7,12 @@ from collections.abc import Iterator
 import pytest
 from sandbox import Sandbox
 
+from pvegen.receipts import tasks
+from pvegen.receipts.parser import parse_receipt
 from pvegen.shell.render import insert_script_digest
 
 from . import support
+from .receipt_support import APPLIED
 from .support import Run
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("kernel")]
@@ -90,10 +93,8 @@ def test_settings_are_planned_applied_and_undone_when_deleted(box: Sandbox) -> N
     tables = '[kernel]\nparameters = ["iommu=pt"]\nmodules = ["vfio"]\nblacklist = ["nouveau"]\n'
     describe(box, tables + '[sysctl]\n"vm.swappiness" = 10\n"vm.vfio" = 7\n')
     box.run(f"sh {support.PLACE} plan /root/plan --from kernel")
-    assert (
-        "a reboot is pending for: nouveau iommu"
-        in run_steps(box, "kernel", "apply", "--plan", "/root/plan").expect(0).stdout
-    )
+    assert "nouveau iommu # TODO" in run_steps(box, "kernel", "apply", "--plan", "/root/plan").expect(0).stdout
+    assert tasks.needs_only_reboot(parse_receipt("", box.read(APPLIED).encode()))
     assert box.read("/boot/grub/grub.cfg").split()[3:] == ["quiet", "iommu=pt"]
     assert "blacklist nouveau" in box.read("/boot/initrd")
     assert box.run("cat /root/kernel/sys/vm/*").stdout == "10\n7\n"
@@ -102,7 +103,7 @@ def test_settings_are_planned_applied_and_undone_when_deleted(box: Sandbox) -> N
     run_steps(box, "kernel", "verify").expect(0)
 
     describe(box, "")
-    assert "a reboot is pending for: iommu" in run_steps(box, "sysctl", "apply").expect(0).stdout
+    assert "iommu # TODO" in run_steps(box, "sysctl", "apply").expect(0).stdout
     assert box.read("/boot/grub/grub.cfg").split()[3:] == ["quiet", "iommu=soft"]
     assert box.run("cat /boot/initrd /root/kernel/sys/vm/*; find /etc -name '*pvegen*'").stdout == "60\n5\n"
     assert "kernel" not in box.run(f"sh {support.PLACE} steps").check().stdout
@@ -127,7 +128,7 @@ def test_the_next_apply_finishes_the_boot_entries(box: Sandbox) -> None:
     box.put("/root/fail", "")
     run_steps(box, "kernel", "apply").expect(1)
     box.run("rm /root/fail").check()
-    assert "reboot is pending" not in run_steps(box, "kernel", "apply").expect(0).stdout
+    assert tasks.PENDING_REBOOT not in run_steps(box, "kernel", "apply").expect(0).stdout
     assert "iommu=pt" not in box.read("/boot/grub/grub.cfg")
 
 

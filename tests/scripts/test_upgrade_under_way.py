@@ -6,6 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 
+from pvegen.receipts import tasks
+from pvegen.receipts.parser import parse_receipt
+
 from .nodes import Nodes, plain_description
 from .scheduled_check_support import fetch_subjects, inject_drift, run_scheduled_check
 
@@ -55,7 +58,8 @@ def test_a_node_with_the_other_release_names_the_upgrade(cluster: Nodes) -> None
     box, version = cluster["pve1"], "/etc/debian_version"
     start = f"cp {version} /run/version; echo 12.9 >{version}; touch {MARKER}; mkdir /etc/pve/pvegen-update"
     with inject_drift(box, start, f"cp /run/version {version}; rm -r {MARKER} /etc/pve/pvegen-update"):
-        refused = cluster.call("pve1", "check", "--only", "time").expect(78)
+        refused = cluster.call("pve1", "plan", "/run/plan", "--only", "time", "--receipt", "/root/r").expect(78)
+        assert tasks.is_waiting_for_upgrade(parse_receipt("", box.read("/root/r").encode()))
         assert "# id: upgrade.other_release" in refused.stdout and "need.release" not in refused.stdout
         box.run("touch /etc/pve/pvegen-update/pve1").check()
         assert (run_scheduled_check(box).status, fetch_subjects(box)) == (0, [])

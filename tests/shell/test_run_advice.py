@@ -2,36 +2,26 @@
 
 from __future__ import annotations
 
-import shlex
 import sys
 from pathlib import Path
 
 import pytest
-from helpers.run_support import NODES, MockSshWorkstation, run_on_terminal
+from helpers.run_support import NODES, MockSshWorkstation, run_on_terminal, set_result
 from helpers.workstation import ROOT
 
-from pvegen.receipts import digest, tasks
+from pvegen.receipts import tasks
 from pvegen.remote.advice import Advice
 from pvegen.remote.node_printer import NodePrinter
 from pvegen.wrapping import wrap_line
 
-REBOOT = f"point not ok - {tasks.PENDING_REBOOT}iommu=pt"
+REBOOT = f"id {tasks.PENDING_REBOOT}\npoint not ok - any text"
+UPGRADE = f"id {tasks.OTHER_RELEASE}\npoint not ok - host: any text"
 BY_HAND = "point not ok - user/a@pve has no password # TODO by hand: set it"
 
 
 @pytest.fixture
 def host(tmp_path: Path) -> MockSshWorkstation:
     return MockSshWorkstation(tmp_path)
-
-
-def set_result(host: MockSshWorkstation, node: str, call: str, status: int, point: str, output: str = "") -> None:
-    """Makes the node's script print the output, and end with this status and a receipt that has the point."""
-    folder = host.get_node_folder(node)
-    (folder / "behave").write_text(f"echo {shlex.quote(output)}\nstatus={status}\n")
-    path = folder / f"{call}.receipt"
-    body = path.read_bytes().rpartition(b"digest ")[0].replace(b"status 0", b"status %d" % status)
-    body += f"{point}\n".encode()
-    path.write_bytes(body + f"digest {digest.compute_short_digest(body)}\n".encode())
 
 
 @pytest.mark.parametrize(
@@ -42,14 +32,14 @@ def set_result(host: MockSshWorkstation, node: str, call: str, status: int, poin
         ("check", 2, "point not ok - user/b # TODO by plan", 4, "Removals are pending", "plan"),
         ("apply", 0, f"{REBOOT} # TODO by hand: reboot", 0, "A reboot is pending on: pve1, pve2.", "update"),
         ("verify", 1, REBOOT, 1, "A reboot is pending on: pve1, pve2.", "update"),
-        ("check", 78, f"point not ok - host: {tasks.OTHER_RELEASE}pve-9", 1, "pve1, pve2: not checked", "update"),
+        ("check", 78, UPGRADE, 1, "pve1, pve2: not checked", "update"),
     ],
 )
 def test_the_last_line_names_the_command_that_helps(
     host: MockSshWorkstation, call: str, status: int, point: str, exit_status: int, start: str, command: str
 ) -> None:
     for node in NODES[:2]:
-        set_result(host, node, call, status, point, output=point)
+        set_result(host, node, call, status, point)
     done = host.run(call)
     last = done.stdout.splitlines()[-1]
     assert done.returncode == exit_status and last.startswith(start) and last.endswith(f"pvegen run {command}"), done
@@ -58,8 +48,7 @@ def test_the_last_line_names_the_command_that_helps(
 
 def test_the_recognized_causes_are_messages_of_the_scripts() -> None:
     messages = "".join(path.read_text("utf-8") for path in (ROOT / "snippets/messages/en").iterdir())
-    assert f'"kernel.reboot" = "{tasks.PENDING_REBOOT}' in messages
-    assert f'"upgrade.other_release" = "{tasks.OTHER_RELEASE}' in messages
+    assert f'"{tasks.PENDING_REBOOT}" = ' in messages and f'"{tasks.OTHER_RELEASE}" = ' in messages
 
 
 @pytest.mark.parametrize("call", ["verify", "status"])

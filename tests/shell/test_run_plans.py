@@ -10,12 +10,14 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
-from helpers.run_support import NODES, SSH, MockSshWorkstation
+from helpers.run_support import NODES, SSH, MockSshWorkstation, set_result
 from helpers.saved_plan_support import HOSTS, JOIN, build_plan
+
+from pvegen.receipts import tasks
 
 # `plan` saves the node's file "pending". With --plan, the script refuses unless the given plan equals that file.
 PLANNING = """
-[ "$call" != plan ] || { cp "$box/pending" "$2"; exit 2; }
+[ "$call" != plan ] || { cp "$box/pending" "$2"; case $* in *--receipt*) cp "$box/check.receipt" "$last" ;; esac; exit 2; }
 case $* in *--plan*)
     cmp -s "$box/pending" "$box"/root/*.plan || { echo 'not ok 1 - /etc/hosts was modified'; exit 78; }
     [ "$call" = check ] || echo 'ssh-rsa NEW root@node' >"$box/root/.ssh/id_rsa.pub"
@@ -176,3 +178,22 @@ def test_a_refusal_is_not_summarized_as_no_changes(host_with_plans: MockSshWorks
     (host_with_plans.get_node_folder("pve2") / "behave").write_text("exit 78\n")
     output = host_with_plans.run("plan").stdout
     assert "No changes" not in output and "The plans for cluster mypve are incomplete" in output
+
+
+@pytest.mark.parametrize(
+    ("status", "point", "command"),
+    [
+        (2, f"id {tasks.PENDING_REBOOT}\npoint not ok - any text # TODO by hand: any", "update"),
+        (2, "point not ok - a reboot is pending for: iommu # TODO by hand: any", "verify"),
+        (2, "point not ok - user/a # TODO by plan: after another removal", "verify"),
+        (78, f"id {tasks.OTHER_RELEASE}\npoint not ok - any text", "update"),
+    ],
+)
+def test_the_last_line_of_a_plan_without_changes_follows_the_message_ids(
+    admin_host: MockSshWorkstation, status: int, point: str, command: str
+) -> None:
+    node = admin_host.get_node_folder("pve1")
+    set_result(admin_host, "pve1", "check", status, point)
+    (node / "behave").write_text(PLANNING.replace("exit 2", f"exit {status}"))
+    (node / "pending").write_bytes(build_plan("pve1"))
+    assert admin_host.run("plan", "--node", "pve1").stdout.endswith(f": pvegen run {command}\n")

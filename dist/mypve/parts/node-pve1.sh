@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e84dcfa6bbb4e10290ddb8355daa49ceb17adff9747ee1971f377fe8033c73cc'
+digest='6b420602fadfd55bd75be74fd1a0c724eb01ac69c07b946b105edd6fd564b1b0'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f4940f9dc7cfcc059b029afaaa40321ead4b02aa285dc65e5e9d40f3a909d0d7'
+digest='74de385cea1132a3fdc72c5d0b4cac1663b58a05c5842f69476d0fb543299f29'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='30170a4dafd5b9af01521c437ea841825a0065a831f2f42859b9e8df6ebbb668'
+digest='0fb129ab96cbacb9bbf7ef3c9a6029c8c2b45117469dc516e58e9080c80a0320'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='122f2a7855123eef5aa1fc2c382dca55ec15ee5b526b40bd5d144abb006e4451'
+digest='7e2c3620bb942a24c5bb5075951eb2017f4b3d0cff8fc2c3804ee8476d3a5ab4'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

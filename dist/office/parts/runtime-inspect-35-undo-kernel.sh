@@ -182,7 +182,7 @@ report_pending_reboot() {
     case $call in
         verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
         rollback) point ok "a reboot is pending for: $reboot_reasons" ;;
-        *) point 'not ok' "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
+        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
     esac
 }
 

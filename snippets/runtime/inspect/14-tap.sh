@@ -113,6 +113,12 @@ failed() {
     detail "$@"
 }
 
+# report_task --fault ID TEXT DIRECTIVE: reports a task for the administrator, with the ID that "failed" would give it.
+report_task() {
+    note "id: $2"
+    point 'not ok' "$3" "$4"
+}
+
 # differs [--fault ID TEXT] WHAT HOW DIFF FUNCTION...: handles a difference from the description. check lists it as a
 # change, apply calls the state-changing function, and verify fails with TEXT.
 differs() {

@@ -41,6 +41,8 @@ receipt_lines() {
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind !~ /^(point|summary|bail)$/ { next }
         TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
+        # The values after the key may be long, and the ID of a custom check is free text.
+        TapId ~ /^[a-z_]+[.][a-z0-9_]+([|]|$)/ { sub(/[|].*/, "", TapId); $0 = "id " TapId "\n" $0 }
         TapKind == "summary" { $0 = "step " TapStep " " (TapIsOk ? "ok" : TapDirective == "TODO" ? "waits" : "failed") }
         TapKind == "bail" { $0 = "bail " TapText }
         (bytes += length($0) + 1) > 60000 { print "cut"; exit }

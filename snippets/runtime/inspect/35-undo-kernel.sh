@@ -115,6 +115,6 @@ report_pending_reboot() {
     case $call in
         verify) failed {{ fault("kernel.reboot", found=v("$reboot_reasons")) }} help {{ m("kernel.reboot_do") }} ;;
         rollback) point ok {{ m("kernel.reboot", found=v("$reboot_reasons")) }} ;;
-        *) point 'not ok' {{ m("kernel.reboot", found=v("$reboot_reasons")) }} {{ m("kernel.reboot_todo") }} ;;
+        *) report_task {{ fault("kernel.reboot", found=v("$reboot_reasons")) }} {{ m("kernel.reboot_todo") }} ;;
     esac
 }
