@@ -8,7 +8,7 @@ from pvegen.receipts.summary import Build, Summary
 from pvegen.receipts.text_report import (
     LISTS,
     NODES_PER_TABLE,
-    format_report_message,
+    format_remarks,
     format_verdict,
     list_table_rows,
     load_receipt_messages,
@@ -52,8 +52,8 @@ def format_summary_html(summary: Summary, built: Build | None) -> str:
     starts = range(0, len(summary.nodes), NODES_PER_TABLE)
     lists = ""
     for title, name in LISTS:
-        if remarks := getattr(summary, name):
-            items = "".join(f"<li>{html.escape(format_report_message(remark))}</li>" for remark in remarks)
+        if remarks := format_remarks(getattr(summary, name), summary):
+            items = "".join(f"<li>{html.escape(remark)}</li>" for remark in remarks)
             lists += f"<h2>{html.escape(messages[title])}</h2>\n<ul>{items}</ul>\n"
     return _PAGE.format(
         title=html.escape(messages["title"].format(cluster=summary.cluster)),

@@ -8,6 +8,7 @@ from typing import Any
 
 from pvegen.receipts import text_report
 from pvegen.receipts.summary import Build, Remark, Summary
+from pvegen.receipts.wording import refine_advice
 
 
 def format_summary_json(summary: Summary, built: Build | None) -> str:
@@ -21,7 +22,7 @@ def format_summary_json(summary: Summary, built: Build | None) -> str:
         "complete": summary.complete,
         "nodes": nodes,
         "contradictions": _serialize_remarks(summary.inconsistencies),
-        "next": _serialize_remarks(summary.next_actions),
+        "next": _serialize_next_actions(summary),
         "left_out": _serialize_remarks(summary.ignored),
     }
     return json.dumps(document, indent=2)
@@ -39,6 +40,21 @@ def _serialize_receipt(summary: Summary, node: str, built: Build | None) -> dict
     )  # fmt: skip
     known = {"as_built": expected and expected == receipt.script, "build": past_build and past_build._asdict()}
     return {"file": receipt.source, **known, **{key: getattr(receipt, key) for key in keys}}
+
+
+def _serialize_next_actions(summary: Summary) -> list[dict[str, Any]]:
+    """Return the next actions. `code` is the node's general state, and `advice` names the text for its cause."""
+    return [
+        {
+            "code": remark.code,
+            "advice": advice.code,
+            "text": text_report.format_report_message(advice),
+            **remark.facts,
+            **advice.facts,
+        }
+        for remark in summary.next_actions
+        for advice in refine_advice([remark], summary, ())
+    ]
 
 
 def _serialize_remarks(remarks: Sequence[Remark]) -> list[dict[str, Any]]:

@@ -58,6 +58,13 @@ def format_report_message(remark: Remark, run: RemoteRun | None = None) -> str:
     return run.convert(text.format(**facts))
 
 
+def format_remarks(remarks: Sequence[Remark], summary: Summary, run: RemoteRun | None = None) -> list[str]:
+    """Return the items of one list of the report. The advice fits the cause, and a shared remark appears once."""
+    refined = refine_advice(remarks, summary, run.unreachable if run else ())
+    texts = [format_report_message(remark, run) for remark in merge_shared_remarks(refined, load_receipt_messages())]
+    return [text for text in texts if text]
+
+
 def format_summary_text(summary: Summary, built: Build | None, run: RemoteRun | None = None) -> str:
     """Return the cluster's status as text: tables, inconsistencies, next actions, ignored files and overall result.
 
@@ -71,9 +78,7 @@ def format_summary_text(summary: Summary, built: Build | None, run: RemoteRun | 
             "",
         ]
     for title, name in LISTS:
-        refined = refine_advice(getattr(summary, name), summary, run.unreachable if run else ())
-        texts = [format_report_message(remark, run) for remark in merge_shared_remarks(refined, messages)]
-        if remarks := [text for text in texts if text]:
+        if remarks := format_remarks(getattr(summary, name), summary, run):
             lines += [messages[title], *(line for remark in remarks for line in _format_list_item(remark)), ""]
     if summary.complete or run is None or run.call in ("verify", "status"):
         lines.append(wrap_for_terminal(format_verdict(summary)))

@@ -23,8 +23,9 @@ from hypothesis import strategies as st
 from pvegen import build, errors
 from pvegen.describe import load as description
 from pvegen.main import run
-from pvegen.receipts import built, digest, text_report
+from pvegen.receipts import built, digest, tasks, text_report
 from pvegen.receipts.html_report import format_summary_html
+from pvegen.receipts.json_report import format_summary_json
 from pvegen.receipts.parser import BrokenReceipt, Receipt, parse_receipt
 from pvegen.receipts.summary import Build, summarize_receipts
 
@@ -623,3 +624,23 @@ def test_accepted_drift_is_not_a_failure() -> None:
     summary = summarize_receipts([accepted, *ALL[1:]], BUILT, NOW)
     assert summary.complete and "\nnames         accepted" in text_report.format_summary_text(summary, BUILT)
     assert '<td class="waits">accepted</td>' in format_summary_html(summary, BUILT)
+
+
+@pytest.mark.parametrize(
+    ("point", "down", "expected"),
+    [
+        ("point not ok - any text", ("pve3",), [("next_unsound", "next_members"), ("next_run", "next_offline")]),
+        (f"id {tasks.PENDING_REBOOT}\npoint not ok - any text", (), [("next_unsound", "next_reboot")]),
+        (f"id {tasks.OTHER_RELEASE}\npoint not ok - any text", (), [("next_unsound", "next_upgrade")]),
+        (f"id {tasks.PENDING_REBOOT}\npoint ok - a\npoint not ok - b", (), [("next_unsound", "next_unsound")]),
+    ],
+)
+def test_all_formats_give_the_advice_that_fits_the_cause(
+    point: str, down: tuple[str, ...], expected: list[tuple[str, str]]
+) -> None:
+    failed = build_receipt("pve1", point, status=1, members=format_members(*BUILT.order, down=down))
+    summary = summarize_receipts([failed, *(other for other in ALL[1:] if other.node not in down)], BUILT, NOW)
+    actions = json.loads(format_summary_json(summary, BUILT))["next"]
+    assert [(action["code"], action["advice"]) for action in actions] == expected
+    for report in (text_report.format_summary_text(summary, BUILT), html.unescape(format_summary_html(summary, BUILT))):
+        assert all(action["text"] in " ".join(report.split()) for action in actions), report
