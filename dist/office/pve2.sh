@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='20f62da51c0926661d35fd24276ff0b5bd9124112d6f2d6f9bf8570063c1c0ec'
+digest='6957354efad7c821cdb68ba9f77724c46597130d6b94de0101f29a136361f1ec'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -734,7 +734,7 @@ remove_key_backup() {
 
 # ---------------------------------------------------------------------------
 # Corosync links.
-# CHAPTER links 214cf57b0a5a00c2ee34ba6bd1f149b10dafa9b5eb065a34c2036c858cd8eac4
+# CHAPTER links 8fb5de56512d94eb8d35e2b8cd1ed8e66759dac9eeb8683d24650e9685e85590
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
@@ -758,7 +758,7 @@ expect_links() {
     leave_to_people --fault 'links.work' 'a corosync link is down' \
         'every corosync link reaches all online nodes' 'repair the link; the cluster runs on the remaining links. See: corosync-cfgtool -s' 'Check the cable, and that UDP ports 5405-5412 are open on that network. See on both nodes: corosync-cfgtool -s; ip addr' within 5 are_links_up
     if [ "$call" != verify ] || ! is_member; then return 0; fi
-    expect --fault 'links.loaded' 'corosync has not loaded a link of corosync.conf' \
+    expect --fault 'links.loaded' 'corosync has not loaded a link that corosync.conf lists' \
         'corosync has loaded the links of corosync.conf' 0 'The cluster cannot use this link, and a node that restarts may not find the others. Reload the file: corosync-cfgtool -R. If that fails, see why: journalctl -b -u corosync. Corosync cannot change the address of a loaded link: restore it in /etc/pve/corosync.conf, and increase config_version.' within 5 are_links_loaded
 }
 
@@ -772,7 +772,7 @@ are_links_up() {
     [ -z "$actual" ]
 }
 
-# are_links_loaded: returns whether the running corosync has each link of corosync.conf, with its address. It keeps its
+# are_links_loaded: returns whether the running corosync has each link in corosync.conf, with its address. It keeps its
 # old links if a reload fails or never happens, and refuses to change an address (check_things_have_not_changed in
 # totemconfig.c). Corosync 3.0 lists even a refused link, so it must be in knet's statistics too, if knet is used.
 are_links_loaded() {

@@ -36,6 +36,19 @@ acl = [
 ]
 notifications.matcher = [{ name = "failures", match_severity = ["error"], target = ["mail-to-root"], comment = "Errors" }]
 file = [{ path = "/etc/motd.d/welcome", content = "Welcome\\n", mode = "0600" }]
+sysctl = { "net.ipv4.tcp_fin_timeout" = 30, "net.ipv4.tcp_syn_retries" = 4 }
+service = [{ name = "fstrim.timer", state = "stopped" }]
+firewall.enable = false
+firewall.management = ["10.0.0.0/24", "10.0.5.0/24"]
+firewall.allow = ["9100/tcp", "9200/tcp from 10.0.6.0/24"]
+firewall.policy_in = "REJECT"
+firewall.alias = [{ name = "monitor", cidr = "10.0.0.20", comment = "Prometheus" }, { name = "spare", cidr = "10.0.0.21" }]
+firewall.ipset = [{ name = "probes", cidr = ["monitor", "10.0.6.0/24"], comment = "Probes" }]
+firewall.group = [{ name = "web", rule = [{ type = "in", action = "ACCEPT", macro = "HTTP" }, { type = "in", action = "ACCEPT", macro = "HTTPS" }] }]
+firewall.rule = [
+    { type = "in", action = "ACCEPT", source = "+probes", proto = "tcp", dport = 9300, comment = "Metrics" },
+    { type = "in", action = "DROP", proto = "tcp", dport = 23, log = "info", enable = false },
+]
 """
     + support.PLAIN.replace("format = 1", "")
 ) | {"format": 1}

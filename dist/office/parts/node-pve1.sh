@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0fb129ab96cbacb9bbf7ef3c9a6029c8c2b45117469dc516e58e9080c80a0320'
+digest='61ee52dc7aa7567fb112cf4cf46cae58cbb65949cc219300952efa84d099a3a0'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='20f62da51c0926661d35fd24276ff0b5bd9124112d6f2d6f9bf8570063c1c0ec'
+digest='6957354efad7c821cdb68ba9f77724c46597130d6b94de0101f29a136361f1ec'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

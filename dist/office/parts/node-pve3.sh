@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7e2c3620bb942a24c5bb5075951eb2017f4b3d0cff8fc2c3804ee8476d3a5ab4'
+digest='313ed9da52e37a2d77fa373ec999fa626226eba1baa9119d4765eeec9407b992'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -126,6 +126,7 @@ class Firewall(Table):
         default=None,
         unmanaged=True,
         derived="a firewall that was never configured is enabled",
+        risk_rule="firewall",
     )
     policy_in: str | None = declare_optional_key(
         POLICY, "The verdict on incoming connections that match no rule.", '"DROP"', _FILE + "`policy_in`"

@@ -35,7 +35,7 @@ are_links_up() {
     [ -z "$actual" ]
 }
 
-# are_links_loaded: returns whether the running corosync has each link of corosync.conf, with its address. It keeps its
+# are_links_loaded: returns whether the running corosync has each link in corosync.conf, with its address. It keeps its
 # old links if a reload fails or never happens, and refuses to change an address (check_things_have_not_changed in
 # totemconfig.c). Corosync 3.0 lists even a refused link, so it must be in knet's statistics too, if knet is used.
 are_links_loaded() {
