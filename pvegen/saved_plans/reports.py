@@ -15,6 +15,8 @@ from pvegen.saved_plans.summary import PlanSummary, SharedChange, SharedText, li
 from pvegen.wrapping import wrap_for_terminal
 
 _EXPLAINED_MARKS = ("conditional", "unknown", "grants-access")
+# The marker of the nodes' output filter.
+_HIDDEN = "(hidden)"
 
 
 def format_plans_as_text(summary: PlanSummary, convert_advice: Callable[[str], str] = str) -> str:
@@ -26,6 +28,7 @@ def format_plans_as_text(summary: PlanSummary, convert_advice: Callable[[str], s
     rows = [[escape_unprintable(cell) for cell in row] for row in _list_table_rows(summary)]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     lines += ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+    lines += map(wrap_for_terminal, _list_legends(summary))
     for warning in list_plan_mismatch_warnings(summary):
         lines += ["", wrap_for_terminal(warning)]
     for heading, changes in _group_by_risk(summary):
@@ -50,6 +53,8 @@ def format_plans_as_markdown(summary: PlanSummary) -> str:
         "|---" * len(header) + "|",
     ]
     lines += [f"| {' | '.join(format_code_span(cell) if cell else '' for cell in row)} |" for row in rows]
+    for legend in _list_legends(summary):
+        lines += ["", escape_markdown(legend)]
     for warning in list_plan_mismatch_warnings(summary):
         lines += ["", f"> {escape_markdown(warning)}"]
     for heading, changes in _group_by_risk(summary):
@@ -132,6 +137,15 @@ def _list_table_rows(summary: PlanSummary) -> list[list[str]]:
         counts = [sum(mark in change.marks for change in plan.changes) for mark in ("conditional", "irreversible")]
         rows.append([plan.node, str(len(plan.changes)), *map(str, counts), plan.code, plan.options])
     return rows if any(plan.options for plan in summary.plans) else [row[:-1] for row in rows]
+
+
+def _list_legends(summary: PlanSummary) -> Iterator[str]:
+    """Yield the explanations that these plans need below the table."""
+    changes = [shared.change for shared in summary.changes]
+    if any("conditional" in change.marks for change in changes):
+        yield plan_message("legend_conditional")
+    if any(_HIDDEN in line for change in changes for line in change.details):
+        yield plan_message("legend_hidden")
 
 
 def _group_by_risk(summary: PlanSummary) -> Iterator[tuple[str, Iterator[SharedChange]]]:

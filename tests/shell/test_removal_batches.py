@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from helpers.runtime_support import read_chapters
+from helpers.runtime_support import read_chapters, run_runtime
 
 # The folder "left" has the records of the undescribed objects, and "groups" has one file of members for each group.
 MOCKS = """
@@ -59,3 +59,14 @@ def test_a_failed_command_ends_its_batch(tmp_path: Path) -> None:
     *steps, failure = remove(tmp_path, "user/a", "user/b", "user/c", refused="user/b")
     assert steps == ["decide", "user/a", "user/b", "decide"]
     assert failure.startswith("failed exclusive.not_removed") and "user/b" in failure
+
+
+def test_a_plan_explains_the_placeholder_and_the_settings_in_lines_that_are_not_compared() -> None:
+    output = run_runtime(
+        f"""{read_chapters("exclusive")}
+        line_break='\n' removal_name=a removal_effects=''
+        removal_commands='pveum usermod a --groups <GROUPS>' removal_options='' && describe_remove_object
+        removal_commands='pveum userdel a' removal_options=-enable=1 && describe_remove_object"""
+    )
+    starts = [line.split()[0] for line in output.splitlines()]
+    assert starts == ["removal", "run", "info", "removal", "run", "info", "-enable=1"] and "info <GROUPS> " in output

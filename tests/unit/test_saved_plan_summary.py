@@ -33,6 +33,7 @@ Planned changes for cluster mypve
 node  changes  conditional  irreversible  code
 pve1  3        0            0             {pve1}
 pve2  3        1            1             {pve2}
+The changes include the conditional ones, which a node does not count as pending.
 
 Irreversible changes:
 
@@ -45,13 +46,13 @@ Network:
       (conditional: made only if it is needed by then)
       run ifreload -a
 
-Cluster-wide settings:
+Cluster membership and cluster-wide settings:
 
   pve1: [access] user/a@pve: create
       (the previous values cannot be read yet)
       +enable=1
 
-Services:
+Services and host settings:
 
   pve1: [time] chrony: enable
       run systemctl enable chrony
@@ -186,3 +187,12 @@ def test_all_unusable_paths_are_named(folder: Path, capsys: pytest.CaptureFixtur
     assert run_with_error_handling(run, ["plan", "empty", "missing.plan", "pve1.plan"]) == 1
     error = capsys.readouterr().err
     assert "empty contains no .plan files" in error and "cannot read missing.plan: No such file" in error
+
+
+@pytest.mark.parametrize(
+    ("change", "legend"), [(NETWORK, "legend_conditional"), (f"{USER}\n-a=(hidden)", "legend_hidden")]
+)
+def test_a_legend_appears_only_if_a_change_needs_it(change: str, legend: str) -> None:
+    for format_plans in (format_plans_as_text, format_plans_as_markdown):
+        needed, plain = (format_plans(summarize(build_plan("pve1", one))).replace("\\", "") for one in (change, UNIT))
+        assert plan_message(legend) in needed and plan_message(legend) not in plain

@@ -96,6 +96,8 @@ describe_remove_object() {
     printf 'removal %s\n' "$removal_name"
     case $line_break$removal_effects in *"${line_break}grants "*) printf 'mark grants-access\n' ;; esac
     for_each_line print_removal_command "$removal_commands"
+    case $removal_commands in *' <GROUPS>'*) printf 'info %s\n' {{ m("exclusive.plan_groups") }} ;; esac
+    if [ -n "$removal_options" ]; then printf 'info %s\n' {{ m("exclusive.plan_options") }}; fi
     printf '%s' "$removal_options$removal_effects"
 }
 
