@@ -229,11 +229,13 @@ def run_on_nodes(
     ask_password = partial(_prompt_member_password, cluster)
     session = Session(cluster, chosen, call, script_options, ask_password, receipt_folder, advice)
     succeeded = session.run(1 if call == "apply" else len(chosen) if call == "status" else jobs or len(chosen))
+    passed = [word for word in words if word != "--take-back"]
     apply_options = [
         *connection,
         *(word for name in only for word in ("--node", name)),
         *(["--plan", str(plan_folder)] if plan_folder else []),
-        *(["--", *words] if words else []),
+        *(["--take-back"] if "--take-back" in words else []),
+        *(["--", *passed] if passed else []),
     ]
     if session.manual_steps and not succeeded:
         again = run_message("go_on", options=format_options(apply_options))

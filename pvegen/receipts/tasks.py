@@ -4,14 +4,20 @@ from __future__ import annotations
 
 from pvegen.receipts.parser import Receipt
 
-# Keys of script messages. Receipts from before 0.5.0 have no IDs, but those scripts report neither finding.
+# Keys of script messages. Receipts from before 0.5.0 have no IDs, and get the general advice.
 PENDING_REBOOT = "kernel.reboot"
 OTHER_RELEASE = "upgrade.other_release"
+OLDER_SCRIPT = "need.newest"
 
 
 def is_waiting_for_upgrade(receipt: Receipt) -> bool:
     """Return whether the script refused because an upgrade has left the node on another release."""
     return OTHER_RELEASE in map(receipt.message_ids.get, receipt.failures)
+
+
+def would_revert_changes(receipt: Receipt) -> bool:
+    """Return whether the script refused because it is older than the last one applied."""
+    return OLDER_SCRIPT in map(receipt.message_ids.get, receipt.failures)
 
 
 def list_reboot_findings(receipt: Receipt) -> list[str]:

@@ -20,8 +20,11 @@ _MAX_CELL_WIDTH = 20
 _MAX_VALUE_LENGTH = 2000
 LISTS = (("contradictions", "inconsistencies"), ("todo", "next_actions"), ("left_out", "ignored"))
 """The message key of each list's title, and the field of Summary that holds the list."""
-# After check and apply, the last line of `pvegen run` has the command for these.
-_ADVISED_BY_RUN = ("next_apply", "next_prove", "next_verify", "next_removals")
+# The actions of `pvegen run` whose last line has the command for a remark.
+_ADVISED_BY_RUN = {
+    **dict.fromkeys(("next_apply", "next_prove", "next_verify", "next_removals"), ("check", "apply")),
+    **dict.fromkeys(("next_reboot", "next_upgrade"), ("check", "apply", "verify")),
+}
 
 
 class RemoteRun(NamedTuple):
@@ -51,7 +54,7 @@ def format_report_message(remark: Remark, run: RemoteRun | None = None) -> str:
     text = messages[remark.code]
     if run is None:
         return text.format(**facts)
-    if code not in _ADVISED_BY_RUN or run.call in ("check", "apply"):
+    if code not in _ADVISED_BY_RUN or run.call in _ADVISED_BY_RUN[code]:
         text = messages.get(f"{code}_over_ssh", text)
     else:
         text = messages[f"{code}_status"]

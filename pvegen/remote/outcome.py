@@ -24,6 +24,7 @@ def list_failures(session: Session, chosen: Sequence[str], call: str, connection
     """Yield one line for each way in which nodes have failed. `connection` has the options for a suggested command."""
     rebooting = _list_nodes(session, tasks.needs_only_reboot)
     upgrading = _list_nodes(session, tasks.is_waiting_for_upgrade)
+    reverting = _list_nodes(session, tasks.would_revert_changes)
     groups: dict[tuple[str, int], list[str]] = {}
     left = ", ".join(name for name in chosen if name not in session.statuses)
     for name, status in session.statuses.items():
@@ -33,6 +34,8 @@ def list_failures(session: Session, chosen: Sequence[str], call: str, connection
             key = "failed_login"
         elif name in upgrading:
             key = "failed_upgrade"
+        elif name in reverting:
+            key = "failed_older"
         elif name in rebooting and call == "verify":
             key = "reboot_pending"
         else:

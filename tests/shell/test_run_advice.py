@@ -44,11 +44,13 @@ def test_the_last_line_names_the_command_that_helps(
     last = done.stdout.splitlines()[-1]
     assert done.returncode == exit_status and last.startswith(start) and last.endswith(f"pvegen run {command}"), done
     assert "run apply" not in done.stdout and "Fix th" not in done.stdout
+    assert done.stdout.count("pvegen run update") <= 1, done.stdout
 
 
 def test_the_recognized_causes_are_messages_of_the_scripts() -> None:
     messages = "".join(path.read_text("utf-8") for path in (ROOT / "snippets/messages/en").iterdir())
-    assert f'"{tasks.PENDING_REBOOT}" = ' in messages and f'"{tasks.OTHER_RELEASE}" = ' in messages
+    for key in (tasks.PENDING_REBOOT, tasks.OTHER_RELEASE, tasks.OLDER_SCRIPT):
+        assert f'"{key}" = ' in messages
 
 
 @pytest.mark.parametrize("call", ["verify", "status"])

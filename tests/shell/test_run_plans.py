@@ -66,7 +66,7 @@ def test_plans_are_collected_and_summarized(admin_host: MockSshWorkstation) -> N
     assert workstation.read_tree(admin_host.folder / FOLDER) == {f"{node}.plan": make_plan(node) for node in NODES}
     assert list_calls(admin_host, "pve2") == ["plan /root/pve2.plan --quiet --overwrite --take-back"]
     assert "\n  pve1, pve2, pve3: [names] /etc/hosts: change\n" in result.stdout
-    assert result.stdout.endswith(f": pvegen run apply --plan {FOLDER} -- --overwrite --take-back\n")
+    assert result.stdout.endswith(f": pvegen run apply --plan {FOLDER} --take-back -- --overwrite\n")
     assert (
         not (admin_host.folder / "receipts").exists()
         and list((admin_host.get_node_folder("pve1") / "run/desk").iterdir()) == []
@@ -184,9 +184,10 @@ def test_a_refusal_is_not_summarized_as_no_changes(host_with_plans: MockSshWorks
     ("status", "point", "command"),
     [
         (2, f"id {tasks.PENDING_REBOOT}\npoint not ok - any text # TODO by hand: any", "update"),
-        (2, "point not ok - a reboot is pending for: iommu # TODO by hand: any", "verify"),
+        (2, "point not ok - a reboot is pending for iommu # TODO by hand: any", "verify"),
         (2, "point not ok - user/a # TODO by plan: after another removal", "verify"),
         (78, f"id {tasks.OTHER_RELEASE}\npoint not ok - any text", "update"),
+        (78, f"id {tasks.OLDER_SCRIPT}\npoint not ok - any text", "plan --take-back"),
     ],
 )
 def test_the_last_line_of_a_plan_without_changes_follows_the_message_ids(
