@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6b420602fadfd55bd75be74fd1a0c724eb01ac69c07b946b105edd6fd564b1b0'
+digest='7f11e52c09d13e406710f55705ed5331c689b62892825c7f380aa548787af3c2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1329,7 +1329,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet b67676f705ae8836d2c0d91fb25f69fc73e96b6df944dd6370a6a47f36353d90
+# RUNTIME 0.5.0 etcnet 6f9c5a52ec003c65332376199c54b30de4e8fb5bf96c137e508f38d229bc3b87
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3647,6 +3647,8 @@ may_need_filter() {
 hide_in_change() {
     if is_merged_file "$@"; then
         hide_secrets diff "$1"
+    elif is_generated_file "$1"; then
+        hide_secrets diff "$1" '-+ '
     elif [ -n "${3:-}" ]; then
         hide_secrets diff "$1" +
     elif is_private_file "$@"; then
@@ -3654,6 +3656,17 @@ hide_in_change() {
     else
         hide_secrets diff "$1" '+ '
     fi
+}
+
+# is_generated_file PATH: returns whether all of the file comes from a description, so that an earlier plan has shown it.
+# Other files that the store lists can also have lines of the node.
+is_generated_file() {
+    case $1 in
+        /etc/default/grub.d/zz-pvegen.cfg | /etc/modprobe.d/zz-pvegen.conf) ;;
+        /etc/modules-load.d/pvegen.conf | /etc/sysctl.d/zz-pvegen.conf) ;;
+        *) return 1 ;;
+    esac
+    [ -f "$1" ] && ! is_private_file "$1" && grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
 }
 
 # is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
@@ -4539,8 +4552,9 @@ report_edited_path() {
 print_restore_diff() {
     if [ -L "$1" ] || [ ! -f "$state_dir/written$1" ]; then return 0; fi
     if is_private_file "$1" || is_private_file "$state_dir/first$1"; then return 0; fi
+    if is_generated_file "$1"; then set -- "$1" '- '; fi
     diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | shorten_diff |
-        hide_secrets diff "$1"
+        hide_secrets diff "$1" "${2:-}"
 }
 
 # describe_restore_path PATH SERVICE: describes the return to the original file, for a plan.
@@ -4942,9 +4956,9 @@ report_pending_reboot() {
     reboot_reasons=$(list_reboot_reasons | paste -s -d ' ' -)
     if [ -z "$reboot_reasons" ]; then return 0; fi
     case $call in
-        verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
-        rollback) point ok "a reboot is pending for: $reboot_reasons" ;;
-        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
+        verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
+        rollback) point ok "a reboot is pending for $reboot_reasons" ;;
+        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" 'TODO by hand: reboot the node, or use pvegen run update' ;;
     esac
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6957354efad7c821cdb68ba9f77724c46597130d6b94de0101f29a136361f1ec'
+digest='264f3a15479f25435520ffcb3dda9d8ce13f19b3f26e6c81e4272e5dbd4ef5e7'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1589,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 dc4b91f3cf61821b407da25b0a960da91e5c1f8d55e33a4ebde008683ddad39b
+# RUNTIME 0.5.0 ifupdown2 8f1d0d68e5a3d36662b6e082461fd3df4fe5e76493d2f5c035a32c794bea14ac
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3910,6 +3910,8 @@ may_need_filter() {
 hide_in_change() {
     if is_merged_file "$@"; then
         hide_secrets diff "$1"
+    elif is_generated_file "$1"; then
+        hide_secrets diff "$1" '-+ '
     elif [ -n "${3:-}" ]; then
         hide_secrets diff "$1" +
     elif is_private_file "$@"; then
@@ -3917,6 +3919,17 @@ hide_in_change() {
     else
         hide_secrets diff "$1" '+ '
     fi
+}
+
+# is_generated_file PATH: returns whether all of the file comes from a description, so that an earlier plan has shown it.
+# Other files that the store lists can also have lines of the node.
+is_generated_file() {
+    case $1 in
+        /etc/default/grub.d/zz-pvegen.cfg | /etc/modprobe.d/zz-pvegen.conf) ;;
+        /etc/modules-load.d/pvegen.conf | /etc/sysctl.d/zz-pvegen.conf) ;;
+        *) return 1 ;;
+    esac
+    [ -f "$1" ] && ! is_private_file "$1" && grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
 }
 
 # is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
@@ -4802,8 +4815,9 @@ report_edited_path() {
 print_restore_diff() {
     if [ -L "$1" ] || [ ! -f "$state_dir/written$1" ]; then return 0; fi
     if is_private_file "$1" || is_private_file "$state_dir/first$1"; then return 0; fi
+    if is_generated_file "$1"; then set -- "$1" '- '; fi
     diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | shorten_diff |
-        hide_secrets diff "$1"
+        hide_secrets diff "$1" "${2:-}"
 }
 
 # describe_restore_path PATH SERVICE: describes the return to the original file, for a plan.
@@ -5205,9 +5219,9 @@ report_pending_reboot() {
     reboot_reasons=$(list_reboot_reasons | paste -s -d ' ' -)
     if [ -z "$reboot_reasons" ]; then return 0; fi
     case $call in
-        verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
-        rollback) point ok "a reboot is pending for: $reboot_reasons" ;;
-        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
+        verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
+        rollback) point ok "a reboot is pending for $reboot_reasons" ;;
+        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" 'TODO by hand: reboot the node, or use pvegen run update' ;;
     esac
 }
 

@@ -103,10 +103,24 @@ def test_settings_are_planned_applied_and_undone_when_deleted(box: Sandbox) -> N
     run_steps(box, "kernel", "verify").expect(0)
 
     describe(box, "")
-    assert "iommu # TODO" in run_steps(box, "sysctl", "apply").expect(0).stdout
+    plan = box.run(f"sh {support.PLACE} plan /root/plan --from sysctl >/dev/null; cat /root/plan").stdout
+    assert "\n-pvegen_parameters='iommu=pt'\n" in plan and "(hidden)" not in plan, plan
+    assert "iommu # TODO" in run_steps(box, "sysctl", "apply", "--plan", "/root/plan").expect(0).stdout
     assert box.read("/boot/grub/grub.cfg").split()[3:] == ["quiet", "iommu=soft"]
     assert box.run("cat /boot/initrd /root/kernel/sys/vm/*; find /etc -name '*pvegen*'").stdout == "60\n5\n"
     assert "kernel" not in box.run(f"sh {support.PLACE} steps").check().stdout
+
+
+def test_only_an_unedited_file_of_an_earlier_description_is_shown(box: Sandbox) -> None:
+    describe(box, '[kernel]\nparameters = ["iommu=pt"]\n')
+    run_steps(box, "kernel", "apply").expect(0)
+    describe(box, '[kernel]\nparameters = ["iommu=on"]\n')
+    assert "-pvegen_parameters='iommu=pt'" in run_steps(box, "kernel", "check").expect(2).stdout
+    box.run("echo 'login Sekret' >>/etc/default/grub.d/zz-pvegen.cfg").check()
+    changed = run_steps(box, "kernel", "check", "--overwrite").expect(2).stdout
+    describe(box, "")
+    for output in (changed, run_steps(box, "kernel", "check", "--overwrite").expect(2).stdout):
+        assert "-(hidden)" in output and "Sekret" not in output, output
 
 
 def test_described_files_reach_the_initramfs_and_the_boot_entries(box: Sandbox) -> None:

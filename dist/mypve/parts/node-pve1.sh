@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6b420602fadfd55bd75be74fd1a0c724eb01ac69c07b946b105edd6fd564b1b0'
+digest='7f11e52c09d13e406710f55705ed5331c689b62892825c7f380aa548787af3c2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

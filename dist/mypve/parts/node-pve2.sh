@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='74de385cea1132a3fdc72c5d0b4cac1663b58a05c5842f69476d0fb543299f29'
+digest='f7accb5a7b4f3def5d3f487ea0966ed76dc75eb0eb61d590749ca97acb9a3aa1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

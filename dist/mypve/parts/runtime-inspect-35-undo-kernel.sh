@@ -180,9 +180,9 @@ report_pending_reboot() {
     reboot_reasons=$(list_reboot_reasons | paste -s -d ' ' -)
     if [ -z "$reboot_reasons" ]; then return 0; fi
     case $call in
-        verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
-        rollback) point ok "a reboot is pending for: $reboot_reasons" ;;
-        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for: $reboot_reasons" 'TODO by hand: reboot, or run: pvegen run update' ;;
+        verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
+        rollback) point ok "a reboot is pending for $reboot_reasons" ;;
+        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" 'TODO by hand: reboot the node, or use pvegen run update' ;;
     esac
 }
 

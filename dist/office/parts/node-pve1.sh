@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='61ee52dc7aa7567fb112cf4cf46cae58cbb65949cc219300952efa84d099a3a0'
+digest='cb78247c622acf7830d9faeb1f709d5a50e526b8793c7261339a7d915fc47a6a'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

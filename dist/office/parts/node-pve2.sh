@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6957354efad7c821cdb68ba9f77724c46597130d6b94de0101f29a136361f1ec'
+digest='264f3a15479f25435520ffcb3dda9d8ce13f19b3f26e6c81e4272e5dbd4ef5e7'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

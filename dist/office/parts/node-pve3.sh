@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='313ed9da52e37a2d77fa373ec999fa626226eba1baa9119d4765eeec9407b992'
+digest='728e8e1610df4c5ca818eae1af3066cb8ba1b1dab42b3090b1db5b3aee5f46af'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

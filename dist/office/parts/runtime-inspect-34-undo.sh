@@ -125,8 +125,9 @@ report_edited_path() {
 print_restore_diff() {
     if [ -L "$1" ] || [ ! -f "$state_dir/written$1" ]; then return 0; fi
     if is_private_file "$1" || is_private_file "$state_dir/first$1"; then return 0; fi
+    if is_generated_file "$1"; then set -- "$1" '- '; fi
     diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | shorten_diff |
-        hide_secrets diff "$1"
+        hide_secrets diff "$1" "${2:-}"
 }
 
 # describe_restore_path PATH SERVICE: describes the return to the original file, for a plan.

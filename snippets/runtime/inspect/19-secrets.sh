@@ -31,6 +31,8 @@ may_need_filter() {
 hide_in_change() {
     if is_merged_file "$@"; then
         hide_secrets diff "$1"
+    elif is_generated_file "$1"; then
+        hide_secrets diff "$1" '-+ '
     elif [ -n "${3:-}" ]; then
         hide_secrets diff "$1" +
     elif is_private_file "$@"; then
@@ -38,6 +40,17 @@ hide_in_change() {
     else
         hide_secrets diff "$1" '+ '
     fi
+}
+
+# is_generated_file PATH: returns whether all of the file comes from a description, so that an earlier plan has shown it.
+# Other files that the store lists can also have lines of the node.
+is_generated_file() {
+    case $1 in
+        /etc/default/grub.d/zz-pvegen.cfg | /etc/modprobe.d/zz-pvegen.conf) ;;
+        /etc/modules-load.d/pvegen.conf | /etc/sysctl.d/zz-pvegen.conf) ;;
+        *) return 1 ;;
+    esac
+    [ -f "$1" ] && ! is_private_file "$1" && grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
 }
 
 # is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
