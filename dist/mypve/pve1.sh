@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7f11e52c09d13e406710f55705ed5331c689b62892825c7f380aa548787af3c2'
+digest='0214ef98c6e301d6aa48b8207a62d7583813bd4e16783bb5fa08942bd7b6afb2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1329,7 +1329,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 6f9c5a52ec003c65332376199c54b30de4e8fb5bf96c137e508f38d229bc3b87
+# RUNTIME 0.5.0 etcnet baa2dfa53768580f82c5c597371484146d5016fb4af14cfa2589612e9d2ebe5d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3658,7 +3658,7 @@ hide_in_change() {
     fi
 }
 
-# is_generated_file PATH: returns whether all of the file comes from a description, so that an earlier plan has shown it.
+# is_generated_file PATH: returns whether all of the file comes from a description, whose plan has shown it.
 # Other files that the store lists can also have lines of the node.
 is_generated_file() {
     case $1 in

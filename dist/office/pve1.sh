@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cb78247c622acf7830d9faeb1f709d5a50e526b8793c7261339a7d915fc47a6a'
+digest='2ee9125fcc5544aaca5961acc1b12d6acff02de6b240d0f936ca86c7502307e1'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1265,7 +1265,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 8f1d0d68e5a3d36662b6e082461fd3df4fe5e76493d2f5c035a32c794bea14ac
+# RUNTIME 0.5.0 ifupdown2 52713aeed0ccb6edb18e319f1d5709227c91a582a3911d38c7995ae151d4a5a1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3597,7 +3597,7 @@ hide_in_change() {
     fi
 }
 
-# is_generated_file PATH: returns whether all of the file comes from a description, so that an earlier plan has shown it.
+# is_generated_file PATH: returns whether all of the file comes from a description, whose plan has shown it.
 # Other files that the store lists can also have lines of the node.
 is_generated_file() {
     case $1 in

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='264f3a15479f25435520ffcb3dda9d8ce13f19b3f26e6c81e4272e5dbd4ef5e7'
+digest='6cebbb42ba56900bef081e0a80a753dc93590a55da82de0547bff4acb20eaff5'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1589,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 8f1d0d68e5a3d36662b6e082461fd3df4fe5e76493d2f5c035a32c794bea14ac
+# RUNTIME 0.5.0 ifupdown2 52713aeed0ccb6edb18e319f1d5709227c91a582a3911d38c7995ae151d4a5a1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3921,7 +3921,7 @@ hide_in_change() {
     fi
 }
 
-# is_generated_file PATH: returns whether all of the file comes from a description, so that an earlier plan has shown it.
+# is_generated_file PATH: returns whether all of the file comes from a description, whose plan has shown it.
 # Other files that the store lists can also have lines of the node.
 is_generated_file() {
     case $1 in

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ipaddress
 import json
 import re
+from collections.abc import Sized
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -178,7 +179,9 @@ def _parse_test_point(receipt: Receipt, value: str, message_id: str) -> None:
 def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> None:
     """Store a key-value line whose key may occur many times in a receipt. Unknown and malformed lines are ignored."""
     words = value.split(maxsplit=20)
-    counts = {"step": receipt.steps, "name": receipt.names, "reach": receipt.reach, "clock": receipt.clocks}
+    counts: dict[str, Sized] = {
+        "step": receipt.steps, "name": receipt.names, "reach": receipt.reach, "clock": receipt.clocks,
+    }  # fmt: skip
     if len(counts.get(key, ())) >= _MAX_ENTRIES:
         return
     if key == "step" and len(words) == 2 and _WORD.fullmatch(words[0]) and words[1] in _STATES:

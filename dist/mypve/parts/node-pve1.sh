@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7f11e52c09d13e406710f55705ed5331c689b62892825c7f380aa548787af3c2'
+digest='0214ef98c6e301d6aa48b8207a62d7583813bd4e16783bb5fa08942bd7b6afb2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

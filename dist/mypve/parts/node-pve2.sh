@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f7accb5a7b4f3def5d3f487ea0966ed76dc75eb0eb61d590749ca97acb9a3aa1'
+digest='e74eff08a795401b553c5b80e1fe69f568ac484fff65f408bcdaad80f4267cde'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

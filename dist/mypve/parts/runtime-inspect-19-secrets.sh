@@ -324,7 +324,7 @@ hide_in_change() {
     fi
 }
 
-# is_generated_file PATH: returns whether all of the file comes from a description, so that an earlier plan has shown it.
+# is_generated_file PATH: returns whether all of the file comes from a description, whose plan has shown it.
 # Other files that the store lists can also have lines of the node.
 is_generated_file() {
     case $1 in

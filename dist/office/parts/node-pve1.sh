@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cb78247c622acf7830d9faeb1f709d5a50e526b8793c7261339a7d915fc47a6a'
+digest='2ee9125fcc5544aaca5961acc1b12d6acff02de6b240d0f936ca86c7502307e1'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='264f3a15479f25435520ffcb3dda9d8ce13f19b3f26e6c81e4272e5dbd4ef5e7'
+digest='6cebbb42ba56900bef081e0a80a753dc93590a55da82de0547bff4acb20eaff5'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='728e8e1610df4c5ca818eae1af3066cb8ba1b1dab42b3090b1db5b3aee5f46af'
+digest='94211d5851eff8253fdcfc626713cd685833b4eb5483a4ae30eb9f021573dccc'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
