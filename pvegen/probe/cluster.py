@@ -10,7 +10,13 @@ from typing import Any
 
 from pvegen.errors import UserError
 from pvegen.probe import corosync, import_message
-from pvegen.probe.access import find_directory_realms, import_realm_sync_jobs, import_realms, import_user_config
+from pvegen.probe.access import (
+    find_directory_realms,
+    import_realm_sync_jobs,
+    import_realms,
+    import_user_config,
+    mark_users_without_password,
+)
 from pvegen.probe.acme import import_acme
 from pvegen.probe.collections import import_section_config_objects
 from pvegen.probe.corosync import CorosyncConfig, Member
@@ -298,6 +304,7 @@ def _import_cluster_objects(
     if with_all_users:
         directories = {realm: is_synced for realm, is_synced in directories.items() if is_synced}
     tables, told = import_user_config(facts.lines["account"], directories)
+    mark_users_without_password(tables, facts.lines["no-password"])
     data |= tables
     notes |= told
     datacenter = import_datacenter_options(facts.lines["option"])

@@ -218,12 +218,22 @@ print_cluster_objects() {
         sed -e 's/[[:blank:]]*#.*//' -e '/^$/d' -e 's/^/host-firewall /' /etc/pve/local/host.fw
     print_options option datacenter /etc/pve/datacenter.cfg
     read_user_entries | sed 's/^/account /'
+    print_users_without_password
     # High availability, notifications and so on.
     for file in ha/resources.cfg ha/groups.cfg ha/rules.cfg status.cfg notifications.cfg replication.cfg mapping/pci.cfg \
         mapping/usb.cfg mapping/directory.cfg sdn/controllers.cfg sdn/ipams.cfg sdn/dns.cfg sdn/zones.cfg sdn/vnets.cfg \
         sdn/subnets.cfg; do
         print_options "object $file" sections "/etc/pve/$file"
     done
+}
+
+# print_users_without_password: prints the users of the realm pve that are not in shadow.cfg, which omits the realm from
+# their names (store_password in PVE::Auth::PVE). It skips non-ASCII names, which that file encodes differently.
+print_users_without_password() {
+    [ -r /etc/pve/priv ] || return 0
+    read_user_entries | LC_ALL=C awk -F : '
+        BEGIN { while ((getline <"/etc/pve/priv/shadow.cfg") > 0) has_password[$1 "@pve"] }
+        $1 == "user" && $2 ~ /^[!-~]+@pve$/ && !($2 in has_password) { print "no-password", $2 }'
 }
 
 # print_other_files: prints the names of the files that cannot be imported, with the names of their sections if the format

@@ -71,7 +71,7 @@ def test_dropped_and_undescribed_objects_are_removed(lab: MakeLab, tmp_path: Pat
         pveum acl modify / --groups ops --roles Administrator""", timeout=300).check()  # fmt: skip
     source.unlink()
     run(0, "import", "--ssh", "10.0.0.11", "--exclusive", "-o", source.name)
-    imported = source.read_text("utf-8").replace('name = "anna@pve"\n', 'name = "anna@pve"\nneeds_password = false\n')
+    imported = source.read_text("utf-8")
     imported = imported.replace('name = "pve1"\ntarget', 'name = "mypve"\ntarget')
     source.write_text(imported, "utf-8")
     print(imported)

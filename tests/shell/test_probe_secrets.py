@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 import subprocess
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -138,3 +139,13 @@ def test_an_acme_account_is_exported_without_its_key_and_the_built_in_plugin_is_
         "acme account default directory https://10.0.0.9:14000/dir",
         *(f"object priv/acme/plugins.cfg {line}" for line in ("dns: zone", "api cf", "data <hidden>")),
     ]
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_a_user_without_a_password_is_imported_as_not_needing_one(tmp_path: Path, awk: str) -> None:
+    users = "".join(f"user:{name}:1:0::::::\n" for name in ("anna@pve", "ann@pve", "ci@pve", "ben@pam"))
+    files = {"user.cfg": f"{users}token:ci@pve!build:0:0::\n", "priv/shadow.cfg": "anna:$5$PLANTEDhash:\n"}
+    facts = run_probe(tmp_path, files, awk)
+    assert find_planted(facts) == set()
+    imported = tomllib.loads(import_facts(tmp_path, facts))["user"]
+    assert [user for user in imported if "needs_password" in user] == [{"name": "ann@pve", "needs_password": False}]
