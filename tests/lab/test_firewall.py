@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 import pytest
-from scripts.firewall_support import CLUSTER_FW
+from sandbox.waiting import wait_until
+from scripts.firewall_support import CLUSTER_FW, GUARD, TRIAL
 from scripts.import_cluster_support import PROBE
 from scripts.workstation import SSHWorkstation
 
@@ -33,6 +34,7 @@ from .descriptions import description
 
 pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.xdist_group("firewall")]
 
+ALL_FILES = f"cat {CLUSTER_FW} /etc/pve/nodes/*/host.fw"
 FIREWALL = """
 [firewall]
 management = ["10.0.0.1"]
@@ -67,6 +69,11 @@ print encode_json(\%found);
 class Site(NamedTuple):
     nodes: Lab
     workstation: SSHWorkstation
+
+    def describe(self, text: str) -> None:
+        self.nodes.rebuild(text)
+        (self.workstation.folder / "cluster.toml").write_text(text, "utf-8")
+        self.workstation.pvegen("build", "--no-lint").check_returncode()
 
     def can_connect(self, address: str, port: int) -> bool:
         program = f"import socket; socket.create_connection(({address!r}, {port}), 3)"
@@ -110,6 +117,38 @@ def test_the_import_has_nothing_to_do_after_proxmox_ve_has_rewritten_the_file(si
     assert "[[node.firewall.rule]]" in imported and "Left unchanged: firewall" not in imported, imported
     nodes.rebuild(imported)
     assert nodes.call("pve1", "check", "--only", "firewall").expect(0).changes == 0
+
+
+def test_a_rule_that_locks_the_workstation_out_of_another_node_is_reverted(site: Site) -> None:
+    before = site.nodes["pve1"].run(ALL_FILES).stdout
+    site.describe(describe(rejected_port=22))
+    done = site.workstation.pvegen("run", "apply")
+    assert done.returncode == 1 and "The new login to pve2 failed" in done.stdout, done.stdout
+    assert site.nodes["pve1"].run(ALL_FILES).stdout == before
+    wait_until(lambda: site.can_connect("10.0.0.12", 22), "pve2 accepts SSH again", every=1)
+    assert not site.can_connect("10.0.0.11", 9200)
+
+
+def test_a_change_that_cuts_corosync_is_reverted_although_the_script_was_killed(site: Site) -> None:
+    """An undescribed rule in the group pvegen starts to match corosync when its alias changes."""
+    first = site.nodes["pve1"]
+    first.run(
+        f"sed -i 's/^.group pvegen.$/&\\nIN DROP -source spare -p udp\\nOUT DROP -dest spare -p udp/' {CLUSTER_FW}"
+    ).check()
+    before = first.run(ALL_FILES).stdout
+    site.nodes.rebuild(describe().replace("192.0.2.1", "10.0.0.8/29"))
+    first.run("systemd-run --unit applying sh /root/pve1.sh apply --only firewall").check()
+    first.run(f"until [ -e {TRIAL}/ready ]; do sleep 1; done; systemctl kill -s KILL applying", timeout=300).check()
+    for node in site.nodes.node.values():
+        # Tracked connections would pass.
+        node.run("conntrack -D -p udp")
+    opened = "iptables -S INPUT | grep -q 5404:5412"
+    first.run(f"until {opened}; do sleep 1; done", timeout=60).check()
+    for node in site.nodes.node.values():
+        node.run(f"while [ -e {GUARD} ]; do sleep 1; done; ! {opened}", timeout=300).check()
+    assert first.run(ALL_FILES).stdout == before
+    assert not site.can_connect("10.0.0.11", 9200)
+    site.nodes.until_whole()
 
 
 def test_every_parameter_of_the_api_is_a_key_or_an_exception(site: Site) -> None:
