@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0214ef98c6e301d6aa48b8207a62d7583813bd4e16783bb5fa08942bd7b6afb2'
+digest='86ed033375bd2a89f06fdc6c7c3feb6f9c8bab61b2a9337599b2b8932739494b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1329,7 +1329,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet baa2dfa53768580f82c5c597371484146d5016fb4af14cfa2589612e9d2ebe5d
+# RUNTIME 0.5.0 etcnet 8b31c004a3ea6bb89a3b877217fe8b4049013de2ccc4276ea8118f0ea846d72e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7806,7 +7806,7 @@ answers() {
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 
-# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has decided whether the neighbour is reachable.
+# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has finished probing the neighbour.
 is_neighbour_probe_over() {
     ! has_neighbour_state 'DELAY|PROBE' "$@"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e74eff08a795401b553c5b80e1fe69f568ac484fff65f408bcdaad80f4267cde'
+digest='e7307dc8d9b15c0ba9b0035ddf43fd811bbf1c34058ecd6a9877a7ed673c0388'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1654,7 +1654,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet baa2dfa53768580f82c5c597371484146d5016fb4af14cfa2589612e9d2ebe5d
+# RUNTIME 0.5.0 etcnet 8b31c004a3ea6bb89a3b877217fe8b4049013de2ccc4276ea8118f0ea846d72e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8131,7 +8131,7 @@ answers() {
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 
-# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has decided whether the neighbour is reachable.
+# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has finished probing the neighbour.
 is_neighbour_probe_over() {
     ! has_neighbour_state 'DELAY|PROBE' "$@"
 }

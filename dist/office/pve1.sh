@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2ee9125fcc5544aaca5961acc1b12d6acff02de6b240d0f936ca86c7502307e1'
+digest='6408479d35e7a0129213dba1a74ed18b34ae7e221c0692978af2a0ebb648e926'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1265,7 +1265,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 52713aeed0ccb6edb18e319f1d5709227c91a582a3911d38c7995ae151d4a5a1
+# RUNTIME 0.5.0 ifupdown2 7c690f5fb9077cb058832f134c60bf087fc9111eeb93f0bba29cab4551c489cd
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7745,7 +7745,7 @@ answers() {
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 
-# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has decided whether the neighbour is reachable.
+# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has finished probing the neighbour.
 is_neighbour_probe_over() {
     ! has_neighbour_state 'DELAY|PROBE' "$@"
 }

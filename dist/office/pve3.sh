@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='94211d5851eff8253fdcfc626713cd685833b4eb5483a4ae30eb9f021573dccc'
+digest='a1403b63ba1771b2d6b8bbb684fa2d3d0238e829e9382c4024ed50346c902ffb'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1589,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 52713aeed0ccb6edb18e319f1d5709227c91a582a3911d38c7995ae151d4a5a1
+# RUNTIME 0.5.0 ifupdown2 7c690f5fb9077cb058832f134c60bf087fc9111eeb93f0bba29cab4551c489cd
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8069,7 +8069,7 @@ answers() {
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 
-# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has decided whether the neighbour is reachable.
+# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has finished probing the neighbour.
 is_neighbour_probe_over() {
     ! has_neighbour_state 'DELAY|PROBE' "$@"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0214ef98c6e301d6aa48b8207a62d7583813bd4e16783bb5fa08942bd7b6afb2'
+digest='86ed033375bd2a89f06fdc6c7c3feb6f9c8bab61b2a9337599b2b8932739494b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

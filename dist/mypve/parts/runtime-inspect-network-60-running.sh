@@ -516,7 +516,7 @@ answers() {
     has_neighbour_state 'REACHABLE|PERMANENT' "$@"
 }
 
-# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has decided whether the neighbour is reachable.
+# is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has finished probing the neighbour.
 is_neighbour_probe_over() {
     ! has_neighbour_state 'DELAY|PROBE' "$@"
 }

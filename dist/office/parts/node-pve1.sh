@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2ee9125fcc5544aaca5961acc1b12d6acff02de6b240d0f936ca86c7502307e1'
+digest='6408479d35e7a0129213dba1a74ed18b34ae7e221c0692978af2a0ebb648e926'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

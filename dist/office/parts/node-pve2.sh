@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6cebbb42ba56900bef081e0a80a753dc93590a55da82de0547bff4acb20eaff5'
+digest='25ade311880534cccbbb7d2b87336aa99304bfd49958c9b96f9a9275ebbb8e56'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

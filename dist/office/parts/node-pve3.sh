@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='94211d5851eff8253fdcfc626713cd685833b4eb5483a4ae30eb9f021573dccc'
+digest='a1403b63ba1771b2d6b8bbb684fa2d3d0238e829e9382c4024ed50346c902ffb'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
