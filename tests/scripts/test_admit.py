@@ -192,7 +192,7 @@ def test_close_waits_for_a_run_that_may_be_writing_sshd_config(box: Sandbox) -> 
     box.run(f"flock /run/pvegen/lock sh -c '{holds}' >/dev/null 2>&1 &").check()
     wait(box, "[ -e /run/held ]")
     assert support.apply(box).status == 78
-    box.run("{ /usr/bin/sleep 1.5; echo >/run/go; } >/dev/null 2>&1 &").check()
+    box.run("{ until pgrep -f '^flock -w'; do /usr/bin/sleep 0.05; done; echo >/run/go; } >/dev/null 2>&1 &").check()
     run_script(box, "close").expect(0)
     assert box.run("flock -n /run/pvegen/lock true").status == 0
     assert read_root_login_settings(box) == CLOSED

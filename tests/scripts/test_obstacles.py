@@ -110,14 +110,14 @@ def test_a_confirm_timeout_too_large_for_systemd_is_a_usage_error(make: Make, se
 
 def test_close_names_the_process_that_holds_the_lock(make: Make) -> None:
     box = make(held=HELD)
-    box.run(
-        "mkdir -p /run/pvegen; flock /run/pvegen/lock sleep 4 >/dev/null 2>&1 & while flock -n /run/pvegen/lock true; do :; done"
-    ).check()
+    box.put("/root/hold", "touch /run/held\nuntil pgrep -f '^flock -w'; do sleep 0.1; done\n")
+    holder = "flock /run/pvegen/lock sh /root/hold"
+    box.run(f"mkdir -p /run/pvegen; {holder} >/dev/null 2>&1 & until [ -e /run/held ]; do sleep 0.1; done").check()
     done = support.run(box, "close", tap=False)
     assert done.status == 0 and "waiting up to 60 s: another pvegen script is running" in " ".join(
         done.stdout.split()
     ), done
-    assert "flock /run/pvegen/lock sleep 4" in " ".join(done.stdout.split())
+    assert holder in " ".join(done.stdout.split())
 
 
 def test_apply_refuses_when_flock_is_missing(make: Make) -> None:

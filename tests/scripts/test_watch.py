@@ -112,7 +112,8 @@ def test_a_stopped_postfix_is_reported_until_it_runs_again(alone: Sandbox) -> No
 @pytest.mark.weekly
 def test_a_hung_check_is_reported_and_accepted_findings_stay_accepted(alone: Sandbox) -> None:
     """An aborted check gives no information about the steps that it did not reach."""
-    limit = "timeout -k 60 30m"
+    # SIGALRM makes timeout act as if its time were up (cleanup in timeout.c of coreutils).
+    hanging = "#!/bin/sh\npkill -ALRM -f '^timeout -k 60 30m'\nexec sleep 3600\n"
     with inject_drift(alone, "echo Europe/Berlin >/etc/timezone", "echo Europe/Moscow >/etc/timezone"):
         assert check_and_fetch_subjects(alone) == ["pve1 (alone): not as described: time"]
         support.run(alone, "watch", "accept", "time", tap=False).expect(0)
@@ -125,17 +126,11 @@ def test_a_hung_check_is_reported_and_accepted_findings_stay_accepted(alone: San
                 mail.split()
             )
         assert check_and_fetch_subjects(alone) == ["pve1 (alone): as described again"]
-        original = alone.read(NEWEST)
-        support.edit(alone, (limit, "timeout -k 60 20s"), path=NEWEST)
-        with inject_drift(
-            alone,
-            "printf '#!/bin/sh\\nexec sleep 3600\\n' >/usr/sbin/getent; chmod +x /usr/sbin/getent",
-            "rm /usr/sbin/getent",
-        ):
+        alone.put("/root/getent", hanging, 0o755)
+        with inject_drift(alone, "mv /root/getent /usr/sbin/getent", "rm /usr/sbin/getent"):
             run_scheduled_check(alone)
             (mail,) = fetch_mails(alone)
-            assert "not as described: watch\n" in mail and "INTERRUPTED in step bridge" in mail
-        alone.put(NEWEST, original)
+            assert "not as described: watch\n" in mail and "INTERRUPTED in step names" in mail
         assert check_and_fetch_subjects(alone) == ["pve1 (alone): as described again"]
     assert (run_scheduled_check(alone).status, fetch_mails(alone)) == (0, [])
 
