@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 import pytest
 from sandbox.waiting import wait_until
-from scripts.firewall_support import CLUSTER_FW, GUARD, TRIAL
+from scripts.firewall_support import CLUSTER_FW, GUARD, ON_TRIAL
 from scripts.import_cluster_support import PROBE
 from scripts.workstation import SSHWorkstation
 
@@ -138,7 +138,7 @@ def test_a_change_that_cuts_corosync_is_reverted_although_the_script_was_killed(
     before = first.run(ALL_FILES).stdout
     site.nodes.rebuild(describe().replace("192.0.2.1", "10.0.0.8/29"))
     first.run("systemd-run --unit applying sh /root/pve1.sh apply --only firewall").check()
-    first.run(f"until [ -e {TRIAL}/ready ]; do sleep 1; done; systemctl kill -s KILL applying", timeout=300).check()
+    first.run(f"{ON_TRIAL}; systemctl kill -s KILL applying", timeout=300).check()
     for node in site.nodes.node.values():
         # Tracked connections would pass.
         node.run("conntrack -D -p udp")
@@ -149,6 +149,22 @@ def test_a_change_that_cuts_corosync_is_reverted_although_the_script_was_killed(
     assert first.run(ALL_FILES).stdout == before
     assert not site.can_connect("10.0.0.11", 9200)
     site.nodes.until_whole()
+
+
+def test_an_unconfirmed_change_is_reverted_after_a_power_cut_of_all_nodes(site: Site) -> None:
+    nodes = site.nodes
+    before = nodes["pve1"].run(ALL_FILES).stdout
+    nodes.rebuild(describe(rejected_port=22))
+    nodes["pve1"].run("systemd-run sh /root/pve1.sh apply --only firewall --take-back").check()
+    nodes["pve1"].run(ON_TRIAL, timeout=300).check()
+    assert not site.can_connect("10.0.0.12", 22)
+    for node in nodes.node.values():
+        node.cut_power()
+    nodes.start(*nodes.node)
+    for node in nodes.node.values():
+        node.run(f"while [ -e {GUARD} ]; do sleep 1; done", timeout=300).check()
+    assert nodes["pve1"].run(ALL_FILES).stdout == before
+    wait_until(lambda: site.can_connect("10.0.0.12", 22), "pve2 accepts SSH again", every=1)
 
 
 def test_every_parameter_of_the_api_is_a_key_or_an_exception(site: Site) -> None:
