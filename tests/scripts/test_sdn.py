@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from .nodes import Nodes, description
+from .plan_support import make_plan, parse_changes
 
 pytestmark = pytest.mark.sandbox
 
@@ -49,9 +50,7 @@ def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending(
         failed = nodes.apply("pve1", "--only", "sdn-running")
         assert failed.status == 1 and "the SDN configuration is not active on: pve2" in failed.stdout, failed
         assert nodes.verify("pve2").status == 1
-        assert (
-            "TODO by hand: the SDN configuration is not active on: pve2" in nodes.call("pve2", "check").expect(2).stdout
-        )
+        assert "TODO run pvesh set /nodes/pve2/network" in nodes.call("pve2", "check").expect(2).stdout
 
         other.fail("network-reload", on=False)
         # A reload that fails halfway has already recorded the version.
@@ -65,6 +64,20 @@ def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending(
         box.run("pvesh set /cluster/sdn").check()
         assert nodes.apply("pve1", "--only", "sdn-running").expect(0).changes == 0
         nodes.verify("pve2").expect(0)
+
+
+def test_a_node_that_joins_after_the_activation_plans_and_reloads_its_own_network() -> None:
+    with Nodes(description("pve-9", 2, tables=PLAN)) as nodes:
+        nodes.apply("pve1").expect(0)
+        nodes.prepare("pve2")
+        plan = parse_changes(make_plan(nodes["pve2"], path="/root/pve2.sh"))
+        nodes["pve1"].forget_calls()
+        joined = nodes.join("pve2")
+        (reload,) = [change for change in plan if change.step == "sdn-running"]
+        assert reload.is_conditional and "run pvesh set /nodes/pve2/network" in reload.lines
+        assert "pvesh set /nodes/pve2/network" in joined.stdout
+        assert not [call for call in nodes["pve1"].calls("pvesh") if "set" in call]
+        assert nodes.call("pve2", "check", "--from", "sdn").expect(0).changes == 0
 
 
 @pytest.mark.weekly

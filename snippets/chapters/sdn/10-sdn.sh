@@ -5,8 +5,14 @@
 
 # want_sdn_running: ensures that the SDN configuration is active on every node.
 want_sdn_running() {
-    if [ "$phase" = need ] || ! in_its_cluster sdn; then return 0; fi
+    if [ "$phase" = need ]; then return 0; fi
     thing={{ m("sdn.running") }} thing_lacks='' thing_ran=''
+    if [ -z "$makes" ] && [ -n "$new_membership" ]; then conditionally reload_own_network; fi
+    in_its_cluster sdn || return 0
+    if [ -z "$makes" ] && [ "$call" != verify ] && is_sdn_missing_after_join; then
+        reload_own_network || return 0
+        within "$limit_network" is_sdn_active || :
+    fi
     # SDN objects that wait for another node are applied as soon as they are created, and so are planned removals.
     case $planned_changes in
         *"${line_break}change sdn "* | *"${line_break}change exclusive removal sdn/"*)
@@ -15,10 +21,7 @@ want_sdn_running() {
     esac
     if is_sdn_pending && is_made_here; then
         sdn_unfit=''
-        if [ "$call" = apply ]; then
-            sdn_unfit=$(list_failing_nodes '[ ! -e /etc/network/interfaces.new ] && ifreload -a -s &&
-            grep -q -E "^source +/etc/network/interfaces.d/([*]|sdn)" /etc/network/interfaces')
-        fi
+        if [ "$call" = apply ]; then sdn_unfit=$(list_nodes_unfit_for_reload); fi
         if [ -n "$sdn_unfit" ]; then
             failed {{ fault("sdn.inactive") }} found {{ m("sdn.unfit", nodes=v("$sdn_unfit")) }} help {{ m("sdn.unfit_do") }}
             return 0
@@ -35,6 +38,28 @@ want_sdn_running() {
     else
         failed {{ fault("sdn.inactive") }} found {{ m("sdn.lacks", nodes=v("$sdn_lacks")) }} help {{ m("sdn.lacks_do") }}
     fi
+}
+
+# is_sdn_missing_after_join: returns whether the cluster's SDN is active, and this node has never loaded it but can. A
+# join does not create the SDN interfaces; only a reload does (PVE::API2::Network, reload_network_config).
+is_sdn_missing_after_join() {
+    [ -e /etc/pve/sdn/.running-config ] && [ ! -s /etc/network/interfaces.d/sdn ] && ! is_sdn_pending &&
+        ! is_sdn_active && { [ "$call" != apply ] || [ -z "$(list_nodes_unfit_for_reload)" ]; }
+}
+
+# reload_own_network: activates the SDN on this node alone. Succeeds only if it has run the command.
+reload_own_network() {
+    makes=yes
+    change_thing pvesh set "/nodes/$node/network"
+    set -- "$?"
+    makes=''
+    return "$1"
+}
+
+# list_nodes_unfit_for_reload: prints the nodes on which a reload would fail, activate another change or omit the SDN.
+list_nodes_unfit_for_reload() {
+    list_failing_nodes '[ ! -e /etc/network/interfaces.new ] && ifreload -a -s &&
+        grep -q -E "^source +/etc/network/interfaces.d/([*]|sdn)" /etc/network/interfaces'
 }
 
 # is_sdn_pending: returns whether the SDN configuration has pending changes, including those that check has just listed
