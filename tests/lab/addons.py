@@ -46,6 +46,12 @@ def install_packages(root: Path, packages: Sequence[str]) -> Path:
     return path
 
 
+def download_packages(root: Path, packages: Sequence[str]) -> list[Path]:
+    """Returns the files of these packages, and of the dependencies that the root file system lacks."""
+    layer = install_packages(root, [*packages, "--download-only", "-oDir::Cache::Archives=/srv"])
+    return sorted(layer.glob("srv/*.deb"))
+
+
 def _make_layer(path: Path, root: Path, packages: Sequence[str]) -> None:
     new = path.with_suffix(".new")
     shutil.rmtree(new, ignore_errors=True)
