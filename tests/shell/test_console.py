@@ -27,6 +27,8 @@ UNWRAPPED_MESSAGES = {
     "api.option",
     "cluster.login_first",
     "cluster.names_first",
+    "exclusive.plan_groups",
+    "exclusive.plan_options",
     "firewall.shadowed",
     "disks.formats",
     "disks.guests_unknown_do",
