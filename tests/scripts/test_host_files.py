@@ -98,6 +98,21 @@ def test_files_are_written_as_planned_and_restored_when_they_leave_the_descripti
     assert box.tree("/etc/site.conf", "/etc/systemd/system", "/srv", "/opt") == before
 
 
+def test_a_path_changes_between_file_and_directory_once_its_entries_are_undone(box: Sandbox) -> None:
+    as_directory, as_file = format_file("/etc/site/deep/a", content="a\n"), format_file("/etc/site", content="b\n")
+    for present, wanted, fault in (
+        (as_directory, as_file, "file.not_plain"),
+        (as_file, as_directory, "files.no_directory"),
+    ):
+        install(box, present)
+        run(box, "apply", "--take-back").expect(0)
+        install(box, wanted)
+        assert list_faults(run(box, "check", "--take-back").expect(78)) == [fault]
+        install(box)
+        run(box, "apply", "--take-back").expect(0)
+        assert not box.exists("/etc/site")
+
+
 def test_unsafe_places_and_manual_edits_are_refused(box: Sandbox) -> None:
     private = format_file("/etc/private.conf", content="a\n", mode="600")
     install(box, private)

@@ -70,7 +70,7 @@ require_twice() {
 
 # need_host_file PATH OWNER: requires that the file can be written, and that its owner exists.
 need_host_file() {
-    if need_real_path "$1"; then need_safe "$1"; fi
+    if need_real_path "$1" && need_no_file_above "$1"; then need_safe "$1"; fi
     need_owner "$1" "$2"
 }
 
@@ -78,7 +78,7 @@ need_host_file() {
 need_host_directory() {
     if [ -L "$1" ] || { [ -e "$1" ] && [ ! -d "$1" ]; }; then
         need_failed {{ fault("files.no_directory", path=v("$1")) }} {{ m("files.no_directory_do", path=v("$1")) }}
-    elif need_real_path "$1" && [ ! -d "$1" ]; then
+    elif need_real_path "$1" && need_no_file_above "$1" && [ ! -d "$1" ]; then
         need_replaceable "$1"
     fi
     need_owner "$1" "$2"
@@ -91,6 +91,16 @@ need_real_path() {
     real_path=${real_path%/}/${1##*/}
     case $1:$real_path in "$1:$1" | /lib/*":/usr$1") return 0 ;; esac
     need_failed {{ fault("files.linked", path=v("$1"), real=v("$real_path")) }} {{ m("files.linked_do", real=v("$real_path")) }}
+    return 1
+}
+
+# need_no_file_above PATH: requires that no parent of PATH is a file, and returns whether that is so.
+need_no_file_above() {
+    nearest_parent=${1%/*}
+    until [ -e "${nearest_parent:-/}" ]; do nearest_parent=${nearest_parent%/*}; done
+    if [ -d "$nearest_parent/" ]; then return 0; fi
+    need_failed {{ fault("files.no_directory", path=v("$nearest_parent")) }} \
+        {{ m("files.no_directory_do", path=v("$nearest_parent")) }}
     return 1
 }
 
