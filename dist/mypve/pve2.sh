@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e7307dc8d9b15c0ba9b0035ddf43fd811bbf1c34058ecd6a9877a7ed673c0388'
+digest='3357d4681503fe8c598a4715930c6e888600354a4f7bbb79f85c0884c66de87b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1654,7 +1654,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 8b31c004a3ea6bb89a3b877217fe8b4049013de2ccc4276ea8118f0ea846d72e
+# RUNTIME 0.5.0 etcnet 3000b777c37ef582d9a0b90fe97787fec884facdda28887ad21c1aa58f7455aa
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1662,7 +1662,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 051659fdd9320daabb5384a7a4c1888fe3de5cf299b8b1f6b1d8a1215e8b5621
+# HANDS af806fb0bf6118d41059a28b1d05aaf9285bb68e33266d3e39f138646fa4593a
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1857,6 +1857,10 @@ keep_original() {
     if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
         # An unlisted backup was left by a run that was killed before it changed the file.
         rm -f "$state_dir/first$1" 2>/dev/null
+        # PATH may once have been a directory with files of ours.
+        if [ -d "$state_dir/written$1" ]; then
+            find "$state_dir/first$1" "$state_dir/written$1" -type d -empty -delete 2>/dev/null
+        fi
         if is_there "$1"; then
             { copy_whole "$1" "$state_dir/first$1" && flush "$state_dir/first$1"; } || cannot_write
         fi

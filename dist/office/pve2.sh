@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='25ade311880534cccbbb7d2b87336aa99304bfd49958c9b96f9a9275ebbb8e56'
+digest='9dbbd0a8d67939379f5ce98bb1b3a6f6bad91ce495e00c9c2d317d741a625895'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1589,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 7c690f5fb9077cb058832f134c60bf087fc9111eeb93f0bba29cab4551c489cd
+# RUNTIME 0.5.0 ifupdown2 d3fad95b0091e3f5f7880fc27fcd731f88c1d93521874c005ce1e95514834e5d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1597,7 +1597,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0327e4e8aaab62cea1ff984a82790f782be680a238e72f0d8f158acbd561f116
+# HANDS 7abf5b09eae473ca2f1d4559eff8bcbecfdd61889e30b1c6bbd1ebca7ac9d441
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1792,6 +1792,10 @@ keep_original() {
     if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
         # An unlisted backup was left by a run that was killed before it changed the file.
         rm -f "$state_dir/first$1" 2>/dev/null
+        # PATH may once have been a directory with files of ours.
+        if [ -d "$state_dir/written$1" ]; then
+            find "$state_dir/first$1" "$state_dir/written$1" -type d -empty -delete 2>/dev/null
+        fi
         if is_there "$1"; then
             { copy_whole "$1" "$state_dir/first$1" && flush "$state_dir/first$1"; } || cannot_write
         fi

@@ -71,6 +71,24 @@ def test_entries_that_would_harm_a_node_are_errors(name: str, state: str, errors
     assert list_errors(format_entry(name, state)) == errors
 
 
+@pytest.mark.parametrize(
+    ("tables", "is_warned"),
+    [
+        ("", False),
+        ("[packages]\ninstall = ['dnsmasq']\n", True),
+        ("[node.packages]\ninstall = ['dnsmasq']\n", True),
+        ("[packages]\ninstall = ['dnsmasq']\n" + format_entry("dnsmasq", "stopped", "pve1"), True),
+        ("[packages]\ninstall = ['dnsmasq']\n" + format_entry("dnsmasq", "stopped", "pve2"), False),
+        ("[packages]\ninstall = ['dnsmasq']\n" + format_entry("dnsmasq.service"), False),
+    ],
+)
+def test_a_dhcp_zone_warns_about_the_default_instance_of_dnsmasq(tables: str, is_warned: bool) -> None:
+    zone = "[[sdn.zone]]\nzone = 'guests'\ntype = 'simple'\ndhcp = 'dnsmasq'\nnodes = ['pve2']\n"
+    loaded = load_description_text("cluster.toml", (BASE + tables + zone).encode())
+    assert loaded.view
+    assert ("PVE947" in [one.code for one in loaded.mistakes]) == is_warned
+
+
 @pytest.mark.parametrize("name", TARGETS.list_names())
 def test_nodes_protect_the_dependencies_of_the_units_that_their_target_needs(name: str) -> None:
     target = TARGETS.load(name)

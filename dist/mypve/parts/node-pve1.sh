@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='86ed033375bd2a89f06fdc6c7c3feb6f9c8bab61b2a9337599b2b8932739494b'
+digest='9744876002d3633e261172a5596de3ed36b4ae7420cc581446c12d4cd65e6420'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e7307dc8d9b15c0ba9b0035ddf43fd811bbf1c34058ecd6a9877a7ed673c0388'
+digest='3357d4681503fe8c598a4715930c6e888600354a4f7bbb79f85c0884c66de87b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -52,6 +52,10 @@ keep_original() {
     if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
         # An unlisted backup was left by a run that was killed before it changed the file.
         rm -f "$state_dir/first$1" 2>/dev/null
+        # PATH may once have been a directory with files of ours.
+        if [ -d "$state_dir/written$1" ]; then
+            find "$state_dir/first$1" "$state_dir/written$1" -type d -empty -delete 2>/dev/null
+        fi
         if is_there "$1"; then
             { copy_whole "$1" "$state_dir/first$1" && flush "$state_dir/first$1"; } || cannot_write
         fi

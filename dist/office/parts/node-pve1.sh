@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6408479d35e7a0129213dba1a74ed18b34ae7e221c0692978af2a0ebb648e926'
+digest='f2b8d93aae85fcf5c8e1c5f1999f111991f6387b29127552644ae77bf83b7afa'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='25ade311880534cccbbb7d2b87336aa99304bfd49958c9b96f9a9275ebbb8e56'
+digest='9dbbd0a8d67939379f5ce98bb1b3a6f6bad91ce495e00c9c2d317d741a625895'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

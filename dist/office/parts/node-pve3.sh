@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a1403b63ba1771b2d6b8bbb684fa2d3d0238e829e9382c4024ed50346c902ffb'
+digest='946df7308b8b03a46539e7039ac8684bbcf8f378cf7351567599de33f7caf156'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,4 +1,4 @@
-"""Checks SDN VNets and subnets against the type of their zone (PVE::Network::SDN::Zones::*)."""
+"""Checks SDN VNets and subnets against their zone (PVE::Network::SDN::Zones::*), and the zones' DHCP servers."""
 
 from __future__ import annotations
 
@@ -8,14 +8,18 @@ from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.document.source import Path
+from pvegen.describe.model.node_scope import select_node_entries
 
 # The zone types whose VNets need a tag (vnet_update_hook of each plugin).
 _TAGGED = ("vlan", "vxlan", "evpn")
 
 
 def check_sdn(context: CheckContext) -> None:
-    """Check all VNets and subnets."""
+    """Check all zones, VNets and subnets."""
     sdn = context.description.sdn
+    for number, zone in enumerate(sdn.zone):
+        if zone.dhcp and (nodes := _list_nodes_with_default_dnsmasq(context, zone)):
+            context.report("PVE947", ("sdn", "zone", number, "dhcp"), node=nodes[0], zone=zone.zone)
     zones = {zone.zone: zone.type for zone in sdn.zone}
     vnets = {vnet.vnet: vnet for vnet in sdn.vnet}
     for number, vnet in enumerate(sdn.vnet):
@@ -28,6 +32,18 @@ def check_sdn(context: CheckContext) -> None:
             context.report("PVE676", (*here, "vnet"), value=subnet.vnet)
         if context.is_valid(here, (*here, "subnet"), (*here, "gateway"), (*here, "dhcp-range")):
             _check_subnet_addresses(context, here, subnet)
+
+
+def _list_nodes_with_default_dnsmasq(context: CheckContext, zone: Any) -> list[str]:
+    """Return the zone's nodes that install dnsmasq, and have no [[service]] entry for it."""
+    description = context.description
+    return [
+        node.name
+        for node in description.node
+        if node.name in (zone.nodes or (node.name,))
+        and "dnsmasq" in {*description.packages.install, *node.packages.install} - {*node.packages.remove}
+        and all(service.name != "dnsmasq" for service in select_node_entries(description.service, node.name, "name"))
+    ]
 
 
 def _check_vnet_tag(context: CheckContext, here: Path, vnet: Any, kind: str) -> None:
