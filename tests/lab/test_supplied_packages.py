@@ -1,4 +1,7 @@
-"""`[packages] install` supplies Debian's corosync-qdevice and dnsmasq in the same `apply` that needs them."""
+"""`[packages] install` supplies Debian's corosync-qdevice and dnsmasq in the same `apply` that needs them.
+
+The firewall drops everything else in both directions, so the test also covers its rules for the QDevice and SDN.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,7 @@ from scripts.workstation import SSHWorkstation
 from . import addons, real
 from .conftest import MakeLab
 from .descriptions import PVE, description
-from .node import Node
+from .sdn_support import GUEST_MAC, attach_guest, enable_sdn_reload, request_dhcp_offer
 from .updating import offer_packages
 
 pytestmark = [pytest.mark.lab, pytest.mark.real]
@@ -18,6 +21,9 @@ pytestmark = [pytest.mark.lab, pytest.mark.real]
 TABLES = """
 [packages]
 install = ["corosync-qdevice", "dnsmasq"]
+[[service]]
+name = "dnsmasq"
+state = "stopped"
 [qdevice]
 address = "10.0.0.13"
 [[sdn.zone]]
@@ -33,17 +39,19 @@ subnet = "10.1.0.0/24"
 vnet = "web"
 gateway = "10.1.0.1"
 dhcp-range = ["start-address=10.1.0.100,end-address=10.1.0.199"]
+[[sdn.zone]]
+zone = "overlay"
+type = "vxlan"
+peers = ["10.0.0.11", "10.0.0.12"]
+[[sdn.vnet]]
+vnet = "wide"
+zone = "overlay"
+tag = 100
+[firewall]
+management = ["10.0.0.1"]
+policy_out = "DROP"
+rule = [{ type = "in", action = "ACCEPT", macro = "SSH", source = "+management" }, { type = "in", action = "DROP" }]
 """
-WIREGUARD = "/usr/share/perl5/PVE/Network/SDN/WireGuard.pm"
-
-
-def enable_sdn_reload(node: Node) -> None:
-    """Adapts a root with Debian's ifupdown2 or an older pve-network to the checks in PVE::API2::Network."""
-    node.run(r"sed -i '/^Package: ifupdown2$/,/^$/s/^\(Version: [^-]*\).*/\1-1+pmx1/' /var/lib/dpkg/status").check()
-    if not node.exists(WIREGUARD):
-        node.put(WIREGUARD, "package PVE::Network::SDN::WireGuard; sub generate_wireguard_config { } 1;\n")
-    # Debian's build fails without this directory, which iproute2 no longer ships.
-    node.run("mkdir -p /etc/iproute2/rt_tables.d && ifreload -a").check()
 
 
 def test_one_apply_installs_the_packages_and_sets_up_the_qdevice_and_dhcp(lab: MakeLab, tmp_path: Path) -> None:
@@ -77,3 +85,14 @@ def test_one_apply_installs_the_packages_and_sets_up_the_qdevice_and_dhcp(lab: M
     for node in nodes.node.values():
         assert "Quorate Qdevice" in node.run("pvecm status").check().stdout
         assert "dnsmasq" in node.run("systemctl is-active dnsmasq@guests && ss -H -l -u -p sport = :67").check().stdout
+
+    for number, node in enumerate(nodes.node.values(), 1):
+        # Established connections pass any rule.
+        node.run("iptables -S PVEFW-HOST-OUT | tail -n 2 | grep -q DROP && systemctl restart corosync-qdevice").check()
+        attach_guest(node, "wide", f"10.2.0.{number}/24")
+        node.run("until corosync-qdevice-tool -s | grep -q '^State:.*Connected'; do sleep 1; done", timeout=120).check()
+    first = nodes["pve1"]
+    first.run("ip netns exec wide ping -c 1 -w 20 10.2.0.2").check()
+    attach_guest(first, "web", "10.1.0.2/24")
+    first.run(f"echo {GUEST_MAC},10.1.0.100 >>/etc/dnsmasq.d/guests/ethers && systemctl restart dnsmasq@guests").check()
+    assert request_dhcp_offer(first, "web") == "10.1.0.100"

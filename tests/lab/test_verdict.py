@@ -24,6 +24,7 @@ from .cluster import Lab
 from .conftest import MakeLab
 from .descriptions import description
 from .guest_support import guest, wait_for_service
+from .sdn_support import enable_sdn_reload
 
 pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.xdist_group("verdict")]
 
@@ -151,6 +152,8 @@ def test_disabled_ha_services_fail_verify_until_the_advised_repair(imported_clus
 def test_sdn_commit_at_boot_leaves_all_nodes_healthy(imported_cluster: tuple[Lab, str]) -> None:
     """A node's boot raises the SDN version: all nodes stay healthy."""
     nodes = rebuild(imported_cluster, SDN)
+    for node in nodes.node.values():
+        enable_sdn_reload(node)
     nodes.apply("pve1", "--from", "sdn").expect(0)
     second = nodes["pve2"]
     nodes["pve3"].reboot()
@@ -165,6 +168,7 @@ def test_sdn_commit_at_boot_leaves_all_nodes_healthy(imported_cluster: tuple[Lab
 def test_sdn_commit_without_a_reload_fails_verify(standalone: Lab) -> None:
     """A pending SDN change is committed without a reload of this node, as at another node's boot: verify fails."""
     node = standalone["pve1"]
+    enable_sdn_reload(node)
     standalone.rebuild(description(real.get_target(), 1, tables=SDN))
     standalone.apply("pve1", "--from", "sdn").expect(0)
     # This reload writes the old configuration again, so only the text of the file shows that it is outdated.
