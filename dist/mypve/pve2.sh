@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3357d4681503fe8c598a4715930c6e888600354a4f7bbb79f85c0884c66de87b'
+digest='af395b26d247ba36da030054b1c041b914d97bdc5081e8acf61a3844315aa959'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1654,7 +1654,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet 3000b777c37ef582d9a0b90fe97787fec884facdda28887ad21c1aa58f7455aa
+# RUNTIME 0.5.0 etcnet a608d1d0345e3d94146bf1039a6046caf8ab91e8f55a132cbbc58ed3e6528fd5
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3937,6 +3937,8 @@ function strip_comment_sign(text) {
 function hide_in_quotation(text,    at) {
     if (Path != "") return hide_in_line(Path, text)
     at = index(text, ": ")
+    if (text ~ /^a command of [^:]*: ((pre|post)-)?(up|down)[ \t]/)
+        return substr(text, 1, at + 1) hide_in_line("/etc/network/interfaces", substr(text, at + 2))
     if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
     if (text !~ /^\//) return text
     return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f2b8d93aae85fcf5c8e1c5f1999f111991f6387b29127552644ae77bf83b7afa'
+digest='c541f00a43cf0e6905fb4faa294d0773ca96318c711a26a62931fe9099e2fd64'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1265,7 +1265,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 d3fad95b0091e3f5f7880fc27fcd731f88c1d93521874c005ce1e95514834e5d
+# RUNTIME 0.5.0 ifupdown2 e857228d05151da560d86cfb2c59c6935ea0d5eec90332cfcf960581d181cc80
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3551,6 +3551,8 @@ function strip_comment_sign(text) {
 function hide_in_quotation(text,    at) {
     if (Path != "") return hide_in_line(Path, text)
     at = index(text, ": ")
+    if (text ~ /^a command of [^:]*: ((pre|post)-)?(up|down)[ \t]/)
+        return substr(text, 1, at + 1) hide_in_line("/etc/network/interfaces", substr(text, at + 2))
     if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
     if (text !~ /^\//) return text
     return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9dbbd0a8d67939379f5ce98bb1b3a6f6bad91ce495e00c9c2d317d741a625895'
+digest='a2906a82c8c9eaaad77f71a497aae13ae93d250b89bed51fc6931fded784ff34'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1589,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 d3fad95b0091e3f5f7880fc27fcd731f88c1d93521874c005ce1e95514834e5d
+# RUNTIME 0.5.0 ifupdown2 e857228d05151da560d86cfb2c59c6935ea0d5eec90332cfcf960581d181cc80
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3875,6 +3875,8 @@ function strip_comment_sign(text) {
 function hide_in_quotation(text,    at) {
     if (Path != "") return hide_in_line(Path, text)
     at = index(text, ": ")
+    if (text ~ /^a command of [^:]*: ((pre|post)-)?(up|down)[ \t]/)
+        return substr(text, 1, at + 1) hide_in_line("/etc/network/interfaces", substr(text, at + 2))
     if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
     if (text !~ /^\//) return text
     return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))

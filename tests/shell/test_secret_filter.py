@@ -149,6 +149,11 @@ def test_a_refusal_quotes_only_the_keyword_and_addresses_of_an_unknown_line() ->
     ]
 
 
+def test_a_refusal_names_the_program_of_a_hook_without_its_arguments() -> None:
+    quoted = "a command of the interface: post-up /usr/local/sbin/tune"
+    assert run(pipe(f"{quoted} {SECRET}", "hide_secrets quote")) == f"{quoted} (hidden)\n"
+
+
 def test_the_output_the_log_and_the_source_of_the_receipt_are_filtered(tmp_path: Path) -> None:
     (tmp_path / "file").write_text(f"login {SECRET}\n")
     output = run(f"""

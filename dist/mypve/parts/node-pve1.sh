@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9744876002d3633e261172a5596de3ed36b4ae7420cc581446c12d4cd65e6420'
+digest='d12958b829212406a3a467e3ce42ae133c10ba6043100d34da8799f6da9f4877'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3357d4681503fe8c598a4715930c6e888600354a4f7bbb79f85c0884c66de87b'
+digest='af395b26d247ba36da030054b1c041b914d97bdc5081e8acf61a3844315aa959'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

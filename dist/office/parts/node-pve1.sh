@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f2b8d93aae85fcf5c8e1c5f1999f111991f6387b29127552644ae77bf83b7afa'
+digest='c541f00a43cf0e6905fb4faa294d0773ca96318c711a26a62931fe9099e2fd64'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

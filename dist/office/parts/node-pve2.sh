@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9dbbd0a8d67939379f5ce98bb1b3a6f6bad91ce495e00c9c2d317d741a625895'
+digest='a2906a82c8c9eaaad77f71a497aae13ae93d250b89bed51fc6931fded784ff34'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

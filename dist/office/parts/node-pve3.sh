@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='946df7308b8b03a46539e7039ac8684bbcf8f378cf7351567599de33f7caf156'
+digest='29a4432fdbfc1a839dafa5b441aa492d509ee520bf2ce8334f81f22d7ca6fbdf'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -47,6 +47,8 @@ function strip_comment_sign(text) {
 function hide_in_quotation(text,    at) {
     if (Path != "") return hide_in_line(Path, text)
     at = index(text, ": ")
+    if (text ~ /^a command of [^:]*: ((pre|post)-)?(up|down)[ \t]/)
+        return substr(text, 1, at + 1) hide_in_line("/etc/network/interfaces", substr(text, at + 2))
     if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
     if (text !~ /^\//) return text
     return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))
