@@ -90,7 +90,9 @@ def _pick_alternative_value(kind: Kind, value: Any, example: Any, quoted: list[s
     if kind.schema.get("enum"):
         return next((word for word in kind.schema["enum"] if word != value), None)
     if isinstance(value, ipaddress.IPv4Interface | ipaddress.IPv6Interface):
-        return ipaddress.ip_interface(f"{value.ip + 1}/{value.network.prefixlen}")
+        # The next address often belongs to the next node, so this takes one from the other half of the network.
+        other = type(value.ip)(int(value.ip) ^ max(value.network.num_addresses // 2, 1))
+        return ipaddress.ip_interface(f"{other}/{value.network.prefixlen}")
     for text in (*_list_similar_texts(str(example)), *quoted):
         try:
             found = kind.parse(text)

@@ -52,7 +52,8 @@ def test_a_line_with_an_address_is_traced_to_the_key_that_holds_it(example: str,
     held: dict[str, set[str]] = {}
     for leaf in vary.list_leaf_keys(load_example(example).description):
         for value in leaf.value if isinstance(leaf.value, tuple) else (leaf.value,):
-            if not str(leaf.path[-1]).endswith("network") and ADDRESS.fullmatch(text := str(value).split("/")[0]):
+            text = str(value).split(" from ")[-1].split("/")[0]  # firewall.allow has the form "PORT/tcp from ADDRESS"
+            if not str(leaf.path[-1]).endswith("network") and ADDRESS.fullmatch(text):
                 held.setdefault(text, set()).add(".".join(map(str, leaf.path)))
     every = set().union(*held.values())
     seen = 0
