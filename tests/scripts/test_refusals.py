@@ -740,7 +740,7 @@ def test_a_clock_earlier_than_the_pve_release_is_refused(make: Make, date_output
 @pytest.mark.parametrize(("shell", "built"), [("bash", "Debian's"), ("bash-posix", "ALT's")])
 def test_check_ignores_exported_bash_functions(make: Make, shell: str, built: str) -> None:
     """ALT's /bin/sh is a bash without programmable completion."""
-    box = make(support.PLAIN, held=HELD)
+    box = make(support.PLAIN, held=HELD, sh="bash-posix" if built == "ALT's" else "dash")
     usual = support.check(box).expect(2)
     if built == "ALT's":
         support.edit(box, ("\nset -u\n", "\nenable -n compgen complete compopt help\nset -u\n"))

@@ -102,7 +102,9 @@ def test_findings_that_were_accepted_under_a_release_stay_accepted(cluster: Node
     cluster["pve3"].power_off()
     try:
         wait(box, "corosync-cmapctl -m stats | grep 'node2.link1.connected.* 0'")
-        wait(box, """tr -d ' \\n\\t' </etc/pve/.members | grep '"online":0'""")
+        # While corosync forms the new membership, pve2 can be offline for a moment too.
+        only_pve3 = '"quorate":1.*"pve2":{[^}]*"online":1.*"pve3":{[^}]*"online":0'
+        wait(box, f"tr -d ' \\n\\t' </etc/pve/.members | grep '{only_pve3}'")
         with inject_drift(box, "systemctl stop crond", "systemctl start crond"):
             for step in ("create", "services", "watch"):
                 support.run(box, "watch", "accept", step, path="/root/released.sh", tap=False).expect(0)

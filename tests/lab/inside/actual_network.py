@@ -21,15 +21,19 @@ def _run_json(box: Sandbox, command: str) -> list[dict[str, Any]]:
 def read_links(box: Sandbox) -> Links:
     """Returns {interface: its attributes}."""
     found = {}
-    for link in _run_json(box, "ip -j -d link show"):
+    links = _run_json(box, "ip -j -d link show")
+    masters = {link.get("master") for link in links}
+    for link in links:
         info = link.get("linkinfo", {})
+        # A bridge without ports has no carrier once udev has set its MAC address.
+        is_empty_bridge = info.get("info_kind") == "bridge" and link["ifname"] not in masters
         found[link["ifname"]] = {
             **info.get("info_data", {}),
             "kind": info.get("info_kind"),
             "parent": link.get("link"),
             "master": link.get("master"),
             "mtu": link["mtu"],
-            "up": "UP" in link["flags"] and "LOWER_UP" in link["flags"],
+            "up": "UP" in link["flags"] and ("LOWER_UP" in link["flags"] or is_empty_bridge),
         }
     return found
 
