@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='af395b26d247ba36da030054b1c041b914d97bdc5081e8acf61a3844315aa959'
+digest='8849624951ddea9346c460aaf95f048fa02d5bf1e873a665247df34d84bf9c8b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1654,7 +1654,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 etcnet a608d1d0345e3d94146bf1039a6046caf8ab91e8f55a132cbbc58ed3e6528fd5
+# RUNTIME 0.5.0 etcnet c657add386029f2efa030cedafed03a6866dba20701c30706800d4875b562b7e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4918,9 +4918,10 @@ reload_changed_services() {
     if [ "$phase" != want ]; then return 0; fi
     for changed_service in $(list_changed_services | grep -v -x -e 'daemon-reload.*' -e initramfs -e boot-entries); do
         look_at_unit "$changed_service"
-        case $unit_load in
+        case $unit_load:$unit_active in
             # systemctl fails for these. In check, the unit may come with an earlier change.
-            not-found | masked) conditionally settle_service && forget_pending "$changed_service" ;;
+            not-found:* | masked:*) conditionally settle_service && forget_pending "$changed_service" ;;
+            *:active) settle_service && expect_still_running "$changed_service" ;;
             *) settle_service ;;
         esac
     done
@@ -4929,6 +4930,17 @@ reload_changed_services() {
 # settle_service: reloads $changed_service.
 settle_service() {
     settle "$changed_service" systemctl reload-or-try-restart "$changed_service"
+}
+
+# expect_still_running UNIT: fails if the reload has stopped the unit. systemctl succeeds even if the signal ends the
+# program, as it does with Debian's prometheus-node-exporter.
+expect_still_running() {
+    if ! is_changing; then return 0; fi
+    look_at_unit "$1"
+    case $unit_active in inactive | failed)
+        failed --fault "files.reload_stopped|unit=$1" "$1 stopped when it was reloaded" help "Start it: systemctl start $1. If it does not support a reload, use restart instead of reload in [[file]]. Otherwise see: journalctl -u $1"
+        ;;
+    esac
 }
 
 # --- Undoing accounts. No account or home directory is ever deleted. The entries and their data are:
@@ -5083,8 +5095,8 @@ shorten_diff() {
 }
 
 # reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name
-# "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted. A source of the boot files has the name
-# "initramfs" or "boot-entries".
+# "daemon-reload". Any file whose unit must be restarted has "daemon-reload+UNIT". A source of the boot files has the
+# name "initramfs" or "boot-entries".
 reload_after_files() {
     if [ "$phase" != want ]; then return 0; fi
     if list_changed_services | grep -q -x -e initramfs -e boot-entries; then

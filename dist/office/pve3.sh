@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='29a4432fdbfc1a839dafa5b441aa492d509ee520bf2ce8334f81f22d7ca6fbdf'
+digest='be72fc29654c5b8751535f60d80cf76e533dc3ac10b8a4a0ec7069277a2bbccd'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1589,7 +1589,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.5.0 ifupdown2 e857228d05151da560d86cfb2c59c6935ea0d5eec90332cfcf960581d181cc80
+# RUNTIME 0.5.0 ifupdown2 fedfe7a5ed1419c4beb681ba5f115798aa0d607abf1045bfa789b6c7bcc17694
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4856,9 +4856,10 @@ reload_changed_services() {
     if [ "$phase" != want ]; then return 0; fi
     for changed_service in $(list_changed_services | grep -v -x -e 'daemon-reload.*' -e initramfs -e boot-entries); do
         look_at_unit "$changed_service"
-        case $unit_load in
+        case $unit_load:$unit_active in
             # systemctl fails for these. In check, the unit may come with an earlier change.
-            not-found | masked) conditionally settle_service && forget_pending "$changed_service" ;;
+            not-found:* | masked:*) conditionally settle_service && forget_pending "$changed_service" ;;
+            *:active) settle_service && expect_still_running "$changed_service" ;;
             *) settle_service ;;
         esac
     done
@@ -4867,6 +4868,17 @@ reload_changed_services() {
 # settle_service: reloads $changed_service.
 settle_service() {
     settle "$changed_service" systemctl reload-or-try-restart "$changed_service"
+}
+
+# expect_still_running UNIT: fails if the reload has stopped the unit. systemctl succeeds even if the signal ends the
+# program, as it does with Debian's prometheus-node-exporter.
+expect_still_running() {
+    if ! is_changing; then return 0; fi
+    look_at_unit "$1"
+    case $unit_active in inactive | failed)
+        failed --fault "files.reload_stopped|unit=$1" "$1 stopped when it was reloaded" help "Start it: systemctl start $1. If it does not support a reload, use restart instead of reload in [[file]]. Otherwise see: journalctl -u $1"
+        ;;
+    esac
 }
 
 # --- Undoing accounts. No account or home directory is ever deleted. The entries and their data are:
@@ -5021,8 +5033,8 @@ shorten_diff() {
 }
 
 # reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name
-# "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted. A source of the boot files has the name
-# "initramfs" or "boot-entries".
+# "daemon-reload". Any file whose unit must be restarted has "daemon-reload+UNIT". A source of the boot files has the
+# name "initramfs" or "boot-entries".
 reload_after_files() {
     if [ "$phase" != want ]; then return 0; fi
     if list_changed_services | grep -q -x -e initramfs -e boot-entries; then

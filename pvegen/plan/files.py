@@ -82,11 +82,12 @@ def _get_default_mode(file: File, target: Target) -> str:
 
 
 def _name_follow_up(file: File, target: Target) -> str:
-    """Return the name for the shell function on_change. reload_after_files explains the names for unit files."""
+    """Return the name for the shell function on_change. reload_after_files explains the special names."""
     if file.directory:
         return ""
-    if get_configured_unit(file.path):
-        return f"daemon-reload+{file.reload}" if file.reload else "daemon-reload"
+    if file.restart or get_configured_unit(file.path):
+        unit = file.restart or file.reload
+        return f"daemon-reload+{unit}" if unit else "daemon-reload"
     if boot_follow_up := get_boot_follow_up(file.path):
         return boot_follow_up
     return file.reload or (target.ssh["unit"] if get_validating_program(file.path) == "sshd" else "")

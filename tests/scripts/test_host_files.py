@@ -98,6 +98,34 @@ def test_files_are_written_as_planned_and_restored_when_they_leave_the_descripti
     assert box.tree("/etc/site.conf", "/etc/systemd/system", "/srv", "/opt") == before
 
 
+def test_restart_restarts_the_unit_and_a_reload_that_stops_it_fails(box: Sandbox) -> None:
+    box.put("/etc/systemd/system/agent.service", f"{UNIT}ExecReload=systemctl stop agent\n")
+    box.run("systemctl start agent").check()
+    install(box, format_file("/etc/default/agent", content="a\n", restart="agent"))
+    run(box, "apply").expect(0)
+    assert support.list_unit_changes(box)[-1] == ["systemctl", "try-restart", "agent"]
+
+    install(box, format_file("/etc/default/agent", content="b\n", reload="agent"))
+    assert run(box, "apply").expect(1).failure_ids == ["files.reload_stopped|unit=agent"]
+
+
+@pytest.mark.parametrize("keys", [("reload", "restart"), ("restart", "reload", "restart")], ids="-".join)
+def test_the_undo_follows_the_last_description_of_an_unchanged_file(box: Sandbox, keys: tuple[str, ...]) -> None:
+    box.put("/etc/systemd/system/relay.service", f"[Unit]\nStartLimitBurst=100\n{UNIT}")
+    box.run("systemctl start relay").check()
+    plain, secret = format_file("/etc/a", content="a\n"), format_file("/etc/b", secret=True)
+    for key in keys:
+        install(box, f'{plain}{key} = "relay"\n{secret}{key} = "relay"\n')
+        run(box, "apply", "--take-back").expect(0)
+        if not box.exists("/etc/b"):
+            box.put("/root/secret", SECRET)
+            support.run(box, "secret", "file/etc/b", "--data-file", "/root/secret").expect(0)
+    install(box)
+    box.forget_calls()
+    run(box, "apply").expect(0)
+    assert support.list_unit_changes(box) == [["systemctl", "daemon-reload"], ["systemctl", "try-restart", "relay"]]
+
+
 def test_a_path_changes_between_file_and_directory_once_its_entries_are_undone(box: Sandbox) -> None:
     as_directory, as_file = format_file("/etc/site/deep/a", content="a\n"), format_file("/etc/site", content="b\n")
     for present, wanted, fault in (

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d12958b829212406a3a467e3ce42ae133c10ba6043100d34da8799f6da9f4877'
+digest='23235b893a0e7c0584b29c284b04e334e7fbf7bca0a75c26844902c23725267c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

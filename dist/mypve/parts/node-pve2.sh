@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='af395b26d247ba36da030054b1c041b914d97bdc5081e8acf61a3844315aa959'
+digest='8849624951ddea9346c460aaf95f048fa02d5bf1e873a665247df34d84bf9c8b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -44,8 +44,8 @@ shorten_diff() {
 }
 
 # reload_after_files: makes systemd and the services load the changed files. A unit file has the on_change name
-# "daemon-reload", or "daemon-reload+UNIT" if that unit must be restarted. A source of the boot files has the name
-# "initramfs" or "boot-entries".
+# "daemon-reload". Any file whose unit must be restarted has "daemon-reload+UNIT". A source of the boot files has the
+# name "initramfs" or "boot-entries".
 reload_after_files() {
     if [ "$phase" != want ]; then return 0; fi
     if list_changed_services | grep -q -x -e initramfs -e boot-entries; then

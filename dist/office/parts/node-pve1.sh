@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c541f00a43cf0e6905fb4faa294d0773ca96318c711a26a62931fe9099e2fd64'
+digest='09335bf43f342617df714a1ac83f09779326c02889301cdbe6352febfc505043'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

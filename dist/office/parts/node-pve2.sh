@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a2906a82c8c9eaaad77f71a497aae13ae93d250b89bed51fc6931fded784ff34'
+digest='5359dba4b0d2f02d5081b11deb40b6a6f50dfa52d9d3bd5beb81bb1fb1f3bbde'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='29a4432fdbfc1a839dafa5b441aa492d509ee520bf2ce8334f81f22d7ca6fbdf'
+digest='be72fc29654c5b8751535f60d80cf76e533dc3ac10b8a4a0ec7069277a2bbccd'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

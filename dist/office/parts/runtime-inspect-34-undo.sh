@@ -160,9 +160,10 @@ reload_changed_services() {
     if [ "$phase" != want ]; then return 0; fi
     for changed_service in $(list_changed_services | grep -v -x -e 'daemon-reload.*' -e initramfs -e boot-entries); do
         look_at_unit "$changed_service"
-        case $unit_load in
+        case $unit_load:$unit_active in
             # systemctl fails for these. In check, the unit may come with an earlier change.
-            not-found | masked) conditionally settle_service && forget_pending "$changed_service" ;;
+            not-found:* | masked:*) conditionally settle_service && forget_pending "$changed_service" ;;
+            *:active) settle_service && expect_still_running "$changed_service" ;;
             *) settle_service ;;
         esac
     done
@@ -171,5 +172,16 @@ reload_changed_services() {
 # settle_service: reloads $changed_service.
 settle_service() {
     settle "$changed_service" systemctl reload-or-try-restart "$changed_service"
+}
+
+# expect_still_running UNIT: fails if the reload has stopped the unit. systemctl succeeds even if the signal ends the
+# program, as it does with Debian's prometheus-node-exporter.
+expect_still_running() {
+    if ! is_changing; then return 0; fi
+    look_at_unit "$1"
+    case $unit_active in inactive | failed)
+        failed --fault "files.reload_stopped|unit=$1" "$1 stopped when it was reloaded" help "Start it: systemctl start $1. If it does not support a reload, use restart instead of reload in [[file]]. Otherwise see: journalctl -u $1"
+        ;;
+    esac
 }
 

@@ -31,7 +31,7 @@ def check_files(context: CheckContext) -> None:
         if context.is_valid((*here, "path")) and _check_path(context, (*here, "path"), file):
             _check_login_file(context, here, file)
             _check_boot_file(context, here, file)
-        _check_reload(context, (*here, "reload"), file)
+        _check_reload_and_restart(context, here, file)
         if file.secret and file.mode and file.mode[-1] != "0":
             context.report("PVE780", (*here, "mode"), value=file.mode)
     places: dict[File, Path] = {file: ("file", number, "path") for number, file in enumerate(files)}
@@ -77,15 +77,18 @@ def _find_overridden_unit(name: str) -> str:
     return next((unit for unit in needed if unit.startswith(stem) and unit.endswith(f".{kind}")), "")
 
 
-def _check_reload(context: CheckContext, path: Path, file: File) -> None:
-    """Check that `reload` belongs to a file, and cannot interrupt guests, the network or the cluster."""
-    if file.reload is None:
+def _check_reload_and_restart(context: CheckContext, here: Path, file: File) -> None:
+    """Check that a file has only one of these keys, and that it cannot interrupt guests, the network or the cluster."""
+    key, unit = ("restart", file.restart) if file.restart else ("reload", file.reload)
+    if unit is None:
         return
-    unit = file.reload.removesuffix(".service")
-    if file.directory:
-        context.report("PVE775", path, "key", first="directory", second="reload")
-    elif matches_unit(unit, (*NEEDED_UNITS, *SHUTDOWN_UNITS)) and not matches_unit(unit, _RELOADABLE):
-        context.report("PVE781", path, value=file.reload)
+    name = unit.removesuffix(".service")
+    if file.directory or (file.reload and file.restart):
+        context.report("PVE775", (*here, key), "key", first="directory" if file.directory else "reload", second=key)
+    elif host_paths.get_boot_follow_up(file.path):
+        context.report("PVE787", (*here, key), value=file.path, name=key)
+    elif matches_unit(name, (*NEEDED_UNITS, *SHUTDOWN_UNITS)) and not matches_unit(name, _RELOADABLE):
+        context.report("PVE781", (*here, key), value=unit, name=key)
 
 
 def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
@@ -110,10 +113,8 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
 
 
 def _check_boot_file(context: CheckContext, here: Path, file: File) -> None:
-    """Check that a source of the boot files has no other follow-up, and leaves blacklisting to [kernel]."""
+    """Check that a source of the boot files leaves blacklisting to [kernel]."""
     follow_up = host_paths.get_boot_follow_up(file.path)
-    if follow_up and file.reload:
-        context.report("PVE787", (*here, "reload"), value=file.path)
     if follow_up == "initramfs" and re.search(rb"(?m)^[ \t]*blacklist[ \t]", file.data):
         context.report("PVE788", (*here, "path"), value=file.path)
 

@@ -117,6 +117,15 @@ class File(Table):
         default=None,
         derived="sshd for its own files, otherwise none",
     )
+    restart: str | None = declare_toml_key(
+        UNIT,
+        "The unit to restart after the file has changed, if it is running. Use it instead of `reload` for a setting "
+        "that the service reads only at its start, as with most files in `/etc/default`.",
+        "`systemctl try-restart`",
+        '"prometheus-node-exporter"',
+        default=None,
+        derived="none",
+    )
     nodes: tuple[str, ...] = declare_nodes_key()
 
     @property

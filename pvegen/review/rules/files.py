@@ -41,4 +41,4 @@ def _assess_file(file: File) -> str:
         return "login"
     if get_boot_follow_up(file.path):
         return "reboot"
-    return "service" if file.reload or get_configured_unit(file.path) else "file"
+    return "service" if file.reload or file.restart or get_configured_unit(file.path) else "file"

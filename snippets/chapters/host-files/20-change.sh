@@ -23,6 +23,16 @@ record_host_file() {
     { "$2" >"$state_dir/save.new" && replace "$state_dir/save.new" "$state_dir/written$1"; } || cannot_write
 }
 
+# record_follow_up PATH: makes the undo of a recorded file reload or restart what is now described. undo_paths reads
+# the newest record. The older ones stay, because they identify a reload that a killed run has left pending.
+record_follow_up() {
+    newest_record=$(grep -e "^$step .*$(print_path_pattern "$1")" "$state_dir/paths" | tail -n 1)
+    case $newest_record in '' | "$step ${on_change:--} "*) return 0 ;; esac
+    newest_record="$step ${on_change:--} ${newest_record#"$step "* }"
+    remove_lines paths "$newest_record" " $1"
+    add_line paths "$newest_record"
+}
+
 # set_host_directory PATH MODE OWNER: creates the directory, or records its attributes, and then sets them.
 set_host_directory() {
     if [ -d "$1" ]; then
