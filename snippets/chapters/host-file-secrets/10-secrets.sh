@@ -24,7 +24,7 @@ want_secret_file() {
 want_secret_content() {
     if has_given_secret "$1" && has_checksum "$1" "$3" && has_attributes "$1" "$4" "$5"; then
         if [ "$phase" = want ]; then same "$1"; fi
-        if is_changing; then record_follow_up "$1"; fi
+        record_follow_up "$1"
         return 0
     fi
     require_twice need_host_file "$1" "$5"

@@ -10,7 +10,7 @@ want_host_file() {
         if [ "$phase" = want ]; then same "$1"; fi
         # A manual edit has since been added to the description.
         if is_changing && ! is_ours "$1"; then record_host_file "$1" "$2" "$3"; fi
-        if is_changing; then record_follow_up "$1"; fi
+        record_follow_up "$1"
         return 0
     fi
     require_twice need_host_file "$1" "$5"

@@ -26,6 +26,7 @@ record_host_file() {
 # record_follow_up PATH: makes the undo of a recorded file reload or restart what is now described. undo_paths reads
 # the newest record. The older ones stay, because they identify a reload that a killed run has left pending.
 record_follow_up() {
+    if ! is_changing; then return 0; fi
     newest_record=$(grep -e "^$step .*$(print_path_pattern "$1")" "$state_dir/paths" | tail -n 1)
     case $newest_record in '' | "$step ${on_change:--} "*) return 0 ;; esac
     newest_record="$step ${on_change:--} ${newest_record#"$step "* }"
