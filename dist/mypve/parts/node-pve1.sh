@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='23235b893a0e7c0584b29c284b04e334e7fbf7bca0a75c26844902c23725267c'
+digest='fdbf4adae35bc1ef365c3e89d4def6505539f76361b1f6d88b1c2410f86b7df2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

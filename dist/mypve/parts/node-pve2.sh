@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8849624951ddea9346c460aaf95f048fa02d5bf1e873a665247df34d84bf9c8b'
+digest='aa85aa7afd70fd560bd09101c5da3f3ee79515874cd89e9b6c2fb2a3697f27e9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

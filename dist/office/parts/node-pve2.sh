@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5359dba4b0d2f02d5081b11deb40b6a6f50dfa52d9d3bd5beb81bb1fb1f3bbde'
+digest='00e31ef7984d1fd8a74804265f2e67647f5941a2edc95597a7f504ae21c65c1a'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='be72fc29654c5b8751535f60d80cf76e533dc3ac10b8a4a0ec7069277a2bbccd'
+digest='3163af2e96f9d737093e682a7c2738a0d4f6010791133fd21c7270ae90013e86'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
