@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='aa85aa7afd70fd560bd09101c5da3f3ee79515874cd89e9b6c2fb2a3697f27e9'
+digest='49412c3f783c139c1ef60e60b945a27cbda914781a9e26f143f5d3d986750f3b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1654,7 +1654,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 5f6e2a88d21ac32d010607c12ca2579b5de0a52b2dc584301d84659bc11ff8d6
+# RUNTIME 0.6.0 etcnet 07631042c03ef19ac8a0d64c762fa95f27e3421f511572493b23fc5790dd9b7d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1662,7 +1662,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS af806fb0bf6118d41059a28b1d05aaf9285bb68e33266d3e39f138646fa4593a
+# HANDS 01f1b567e0c23676e886249c2d8a0b98ddb2053083aacbd5ce81c46ddbfc306c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1997,9 +1997,26 @@ record_build() {
 # record_entry KEY [DATA]: records that the step is about to change KEY. An earlier record stays, so DATA can be the
 # state before our first change.
 record_entry() {
-    if read_entry "$1" >/dev/null; then return 0; fi
+    if has_entry "$1"; then return 0; fi
     touch "$state_dir/entries" || cannot_write
     add_line entries "$step $1 ${2:-}"
+}
+
+# write_record WHAT FUNCTION...: calls the function that records WHAT; see report_takeover.
+write_record() {
+    shift
+    "$@"
+}
+
+# take_over_path PATH FUNCTION: records a file that already has the content that "FUNCTION PATH" prints. The file is its
+# own original, and no service has to load it.
+take_over_path() {
+    set -- "$1" "$2" "$on_change"
+    on_change ''
+    keep_original "$1"
+    on_change "$3"
+    { "$2" "$1" >"$state_dir/save.new" && replace "$state_dir/save.new" "$state_dir/written$1"; } || cannot_write
+    record_checksum "$1" "$(sum_of "$state_dir/written$1")"
 }
 
 # forget_entry KEY: removes the step's record of KEY, if the run is making changes.
@@ -4780,6 +4797,7 @@ find_recorded_steps() {
 
 # run_steps: runs the script's steps, and then undoes the absent ones, so that removals follow all additions.
 run_steps() {
+    if [ "$phase" = need ]; then need_readable_records; fi
     each_step
     for absent_step in $absent_steps; do
         if step "$absent_step" 'undo what is no longer described'; then undo_whole_step; fi
@@ -4796,18 +4814,88 @@ is_changing() {
     [ "$phase" = want ] && { [ "$call" = apply ] || [ "$call" = rollback ]; }
 }
 
-# list_gone_entries [KEPT-KEY...]: prints "KEY DATA" for each other entry of the step, the newest first.
-list_gone_entries() {
-    kept=" $* " awk -v step="$step" '
-        $1 == step && !index(ENVIRON["kept"], " " $2 " ") { found = substr($0, length($1) + 2) "\n" found }
-        END { printf "%s", found }' "$(existing "$state_dir/entries")"
+# stop_for_records: stops the run because the store's lists cannot be read. That must not pass for "nothing to undo".
+stop_for_records() {
+    stop "the records in $state_dir cannot be read, so it is unknown what must be undone" "Check the disk and the free memory, or restore $state_dir from a backup."
 }
 
-# read_entry KEY: prints the data that the step has recorded for KEY. Fails if there is no such entry.
+# need_readable_records: requires that the store's lists can be read to their end.
+need_readable_records() {
+    for record_file in "$state_dir/paths" "$state_dir/entries"; do
+        if ! is_there "$record_file"; then continue; fi
+        { [ -f "$record_file" ] && cat "$record_file" >/dev/null 2>&1; } || stop_for_records
+    done
+}
+
+# list_gone_entries [KEPT-KEY...]: prints "KEY DATA" for each other entry of the step, the newest first. Fails if they
+# cannot be read. The keys go through a pipe, because an argument or an environment variable holds only 128 KiB. The
+# line "." proves that all of them have arrived.
+list_gone_entries() {
+    printf '%s\n' "$@" . | awk -v step="$step" '
+        !is_list { for (i = 1; i <= NF; i++) kept[$i]; last = $0; next }
+        $1 == step && !($2 in kept) { gone[++count] = substr($0, length($1) + 2) }
+        END { if (last != ".") exit 2; while (count) print gone[count--] }
+    ' - is_list=1 "$(existing "$state_dir/entries")"
+}
+
+# list_gone_paths [KEPT-PATH...]: prints "SERVICE PATH" for each other path that the step has written, a directory after
+# its contents. The parents of a kept path are kept too. Fails like list_gone_entries.
+list_gone_paths() {
+    unsorted_paths=$(printf '%s\n' "$@" . | awk -v step="$step" '
+        !is_list { last = $0; do kept[$0]; while (sub("/[^/]*$", "")); next }
+        $1 != step { next }
+        { path = substr($0, index($0, " /") + 1) }
+        !(path in kept) { service[path] = $2 }
+        END { if (last != ".") exit 2; for (path in service) print service[path], path }
+    ' - is_list=1 "$(existing "$state_dir/paths")") || return 1
+    printf '%s' "$unsorted_paths" | sort -r -k 2
+}
+
+# has_entry KEY: returns whether the step has recorded KEY. Stops the run if that cannot be read.
+has_entry() {
+    read_entry "$1" >/dev/null
+    case $? in 0) ;; 3) return 1 ;; *) stop_for_records ;; esac
+}
+
+# has_path_record PATH: returns whether the step has recorded the file. Stops the run if that cannot be read.
+has_path_record() {
+    grep -q -e "^$step .*$(print_path_pattern "$1")" "$(existing "$state_dir/paths")"
+    case $? in 0) ;; 1) return 1 ;; *) stop_for_records ;; esac
+}
+
+# want_entry WHAT KEY [DATA]: reports something that already is as described, and ensures that the step has recorded it.
+want_entry() {
+    if [ "$phase" != want ]; then return 0; fi
+    if has_entry "$2"; then same "$1"; else report_takeover "$1" record_entry "$2" "${3:-}"; fi
+}
+
+# want_path_record PATH [FUNCTION]: works like want_entry for a file with the described content, which FUNCTION prints.
+want_path_record() {
+    if [ "$phase" != want ]; then return 0; fi
+    if has_path_record "$1"; then same "$1"; else report_takeover "$1" take_over_path "$1" "${2:-cat}"; fi
+}
+
+# report_takeover WHAT FUNCTION...: handles something that is as described, but has no record, so that deleting it from
+# the description would undo nothing. That is a pending change, for which FUNCTION writes the record. verify passes.
+report_takeover() {
+    if [ "$call" = verify ]; then
+        same "$1"
+    else
+        differs "$1" 'take over' '' write_record "$@"
+    fi
+}
+
+# describe_write_record WHAT FUNCTION...: describes a takeover, for a plan. It has no details, so every plan allows it:
+# a planned change becomes a takeover if a package or a reboot has made it first.
+describe_write_record() {
+    printf 'record %s\n' "$1"
+}
+
+# read_entry KEY: prints the data that the step has recorded for KEY. Fails, with 3 if there is no such entry.
 read_entry() {
     start="$step $1 " awk '
         index($0, ENVIRON["start"]) == 1 { print substr($0, length(ENVIRON["start"]) + 1); is_found = 1; exit }
-        END { exit !is_found }' "$(existing "$state_dir/entries")"
+        END { exit is_found ? 0 : 3 }' "$(existing "$state_dir/entries")"
 }
 
 # print_other_lines LIST START [END]: prints a list of the store without the lines that have this start and end.
@@ -4821,7 +4909,7 @@ print_other_lines() {
 # only after that has succeeded, so a killed run repeats it.
 undo_entries() {
     if [ "$phase" != want ]; then return 0; fi
-    gone_entries=$(shift && list_gone_entries "$@")$line_break
+    gone_entries=$(shift && list_gone_entries "$@")$line_break || stop_for_records
     while [ -n "${gone_entries#"$line_break"}" ]; do
         gone_entry=${gone_entries%%"$line_break"*} gone_entries=${gone_entries#*"$line_break"}
         if "$1" "${gone_entry%% *}" "${gone_entry#* }"; then forget_entry "${gone_entry%% *}"; fi
@@ -4830,11 +4918,7 @@ undo_entries() {
 
 # undo_paths [KEPT-PATH...]: restores each other path that the step has written. The step must then settle the services.
 undo_paths() {
-    gone_paths=$(kept=$(printf '\n%s' "$@" .) awk -v step="$step" '
-        $1 != step { next }
-        { path = substr($0, index($0, " /") + 1) }
-        !index(ENVIRON["kept"], "\n" path "\n") && !index(ENVIRON["kept"], "\n" path "/") { service[path] = $2 }
-        END { for (path in service) print service[path], path }' "$(existing "$state_dir/paths")" | sort -r -k 2)
+    gone_paths=$(list_gone_paths "$@") || stop_for_records
     for_each_line undo_path "$gone_paths"
 }
 
@@ -5530,9 +5614,9 @@ format_sysctl_change() {
 
 # --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change
 
-# undo_units [KEPT-UNITS]: returns the other units that we have changed to their earlier state.
+# undo_units [KEPT-UNITS...]: returns the other units that we have changed to their earlier state.
 undo_units() {
-    undo_entries undo_unit "${1:-}"
+    undo_entries undo_unit "$@"
 }
 
 # undo_unit UNIT 'FILE ACTIVE': returns the unit to this state, unless the node has come to need it.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fdbf4adae35bc1ef365c3e89d4def6505539f76361b1f6d88b1c2410f86b7df2'
+digest='c67368976ed5cdc67cffda4c662fe6dac4453899eecd0dde6e5ae05b72db0ff2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='aa85aa7afd70fd560bd09101c5da3f3ee79515874cd89e9b6c2fb2a3697f27e9'
+digest='49412c3f783c139c1ef60e60b945a27cbda914781a9e26f143f5d3d986750f3b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -3,9 +3,26 @@
 # record_entry KEY [DATA]: records that the step is about to change KEY. An earlier record stays, so DATA can be the
 # state before our first change.
 record_entry() {
-    if read_entry "$1" >/dev/null; then return 0; fi
+    if has_entry "$1"; then return 0; fi
     touch "$state_dir/entries" || cannot_write
     add_line entries "$step $1 ${2:-}"
+}
+
+# write_record WHAT FUNCTION...: calls the function that records WHAT; see report_takeover.
+write_record() {
+    shift
+    "$@"
+}
+
+# take_over_path PATH FUNCTION: records a file that already has the content that "FUNCTION PATH" prints. The file is its
+# own original, and no service has to load it.
+take_over_path() {
+    set -- "$1" "$2" "$on_change"
+    on_change ''
+    keep_original "$1"
+    on_change "$3"
+    { "$2" "$1" >"$state_dir/save.new" && replace "$state_dir/save.new" "$state_dir/written$1"; } || cannot_write
+    record_checksum "$1" "$(sum_of "$state_dir/written$1")"
 }
 
 # forget_entry KEY: removes the step's record of KEY, if the run is making changes.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='24f5d5d2223c14e7824f56aa5fcef022ff01a42c1edb78cfcb5156d92f882101'
+digest='f9c962a9cbbbb82c63538a34a680888db97dd81fa61dce06ee7bf47be760034a'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

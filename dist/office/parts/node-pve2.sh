@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='00e31ef7984d1fd8a74804265f2e67647f5941a2edc95597a7f504ae21c65c1a'
+digest='f78957fffdb7044834063d809bf2a2a943c39c5dd44d93d44dbf6b3a68c67db6'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

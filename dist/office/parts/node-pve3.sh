@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3163af2e96f9d737093e682a7c2738a0d4f6010791133fd21c7270ae90013e86'
+digest='ebdd95c151c34428d4e1384b5db586828ae540d3daa85a91738ca828e1f8fd3e'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 7abf5b09eae473ca2f1d4559eff8bcbecfdd61889e30b1c6bbd1ebca7ac9d441
+# HANDS 8a2c490388019095b76a0612422540bc9f53293c0cde896c4b6fd3c3c10dd1d2
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -1,8 +1,8 @@
 # --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change
 
-# undo_units [KEPT-UNITS]: returns the other units that we have changed to their earlier state.
+# undo_units [KEPT-UNITS...]: returns the other units that we have changed to their earlier state.
 undo_units() {
-    undo_entries undo_unit "${1:-}"
+    undo_entries undo_unit "$@"
 }
 
 # undo_unit UNIT 'FILE ACTIVE': returns the unit to this state, unless the node has come to need it.

@@ -7,7 +7,7 @@
 want_host_file() {
     set -- "$1" "$2" "$3" "${4:-}" "${5:-}"
     if has_checksum "$1" "$3" && has_attributes "$1" "$4" "$5"; then
-        if [ "$phase" = want ]; then same "$1"; fi
+        want_path_record "$1" "$2"
         # A manual edit has since been added to the description.
         if is_changing && ! is_ours "$1"; then record_host_file "$1" "$2" "$3"; fi
         record_follow_up "$1"
@@ -28,7 +28,12 @@ want_host_file() {
 want_host_directory() {
     set -- "$1" "${2:-}" "${3:-}"
     if [ -d "$1" ] && [ ! -L "$1" ] && has_attributes "$@"; then
-        if [ "$phase" = want ]; then same "$1"; fi
+        # Only described attributes can be undone.
+        if [ -n "$2$3" ]; then
+            want_entry "$1" "$1" "$(stat -c '%a %u:%g' "$1")"
+        elif [ "$phase" = want ]; then
+            same "$1"
+        fi
         return 0
     fi
     require_twice need_host_directory "$1" "$3"

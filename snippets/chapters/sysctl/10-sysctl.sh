@@ -56,13 +56,12 @@ want_sysctl() {
         if [ "$sysctl_found" != "$2" ]; then need_ipv6_unused "$1" "$2"; fi
         return 0
     fi
-    # An unchanged value is recorded too, or a later drift would pass for the earlier value.
-    if is_changing && [ "$sysctl_found" != - ]; then record_entry "$1" "$sysctl_found"; fi
     if [ "$sysctl_found" != "$2" ]; then
+        if is_changing && [ "$sysctl_found" != - ]; then record_entry "$1" "$sysctl_found"; fi
         has_changed_sysctls=yes
         report_sysctl_change "$1" "$2"
     else
-        same "$1 = $2"
+        want_entry "$1 = $2" "$1" "$2"
         # A key such as net.ipv6.conf.all.disable_ipv6 also sets those of all interfaces.
         case ${has_changed_sysctls:-}:$1 in yes:net.*.conf.*) conditionally report_sysctl_change "$1" "$2" ;; esac
     fi

@@ -17,7 +17,7 @@ want_service() {
         report_service "$1" "$2" "$service_verbs"
         if [ "$call" = apply ]; then expect_service "$1" "$2"; fi
     elif [ "$unit_load" != not-found ]; then
-        same {{ m("service.has_state", unit=v("$1"), state=v("$2")) }}
+        want_entry {{ m("service.has_state", unit=v("$1"), state=v("$2")) }} "$1" "$(print_unit_record)"
     elif [ "$2" = stopped ]; then
         point ok "$1" {{ m("unit.skip_missing") }}
     fi
@@ -27,6 +27,20 @@ want_service() {
         stopped-disable | masked-mask) conditionally report_service "$1" "$2" stop ;;
         stopped-) if will_install_any; then conditionally report_service "$1" "$2" 'stop disable'; fi ;;
     esac
+}
+
+# print_unit_record: prints the state of the unit just examined, as the data of its entry.
+print_unit_record() {
+    case $unit_active in
+        active | activating) printf '%s\n' "$unit_file active" ;;
+        *) printf '%s\n' "$unit_file inactive" ;;
+    esac
+}
+
+# is_masked_by_us UNIT: returns whether an earlier description has masked the unit.
+is_masked_by_us() {
+    case $(read_entry "$1") in '' | masked\ *) return 1 ;; esac
+    awk -v unit="$1" '$1 == unit && $5 == "mask" { is_found = 1 } END { exit !is_found }' "$(existing "$state_dir/units")"
 }
 
 # is_unit_settled UNIT: reads the unit's state, and returns whether systemd has finished starting or stopping it.
@@ -52,7 +66,7 @@ find_service_verbs() {
         running-disabled | running-linked* | running-*-runtime) service_verbs=' enable' ;;
         stopped-enabled) service_verbs=' disable' ;;
         # A unit that the administrator has masked is stopped, too.
-        stopped-masked) service_verbs=$(read_entry "$1" | sed -n '/^masked /!s/.*/ unmask disable/p') ;;
+        stopped-masked) if is_masked_by_us "$1"; then service_verbs=' unmask disable'; else service_verbs=''; fi ;;
         masked-masked | running-* | stopped-*) service_verbs='' ;;
         *) service_verbs=' mask' ;;
     esac

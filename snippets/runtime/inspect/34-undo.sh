@@ -22,6 +22,7 @@ find_recorded_steps() {
 
 # run_steps: runs the script's steps, and then undoes the absent ones, so that removals follow all additions.
 run_steps() {
+    if [ "$phase" = need ]; then need_readable_records; fi
     each_step
     for absent_step in $absent_steps; do
         if step "$absent_step" {{ m("undo.title") }}; then undo_whole_step; fi
@@ -38,18 +39,88 @@ is_changing() {
     [ "$phase" = want ] && { [ "$call" = apply ] || [ "$call" = rollback ]; }
 }
 
-# list_gone_entries [KEPT-KEY...]: prints "KEY DATA" for each other entry of the step, the newest first.
-list_gone_entries() {
-    kept=" $* " awk -v step="$step" '
-        $1 == step && !index(ENVIRON["kept"], " " $2 " ") { found = substr($0, length($1) + 2) "\n" found }
-        END { printf "%s", found }' "$(existing "$state_dir/entries")"
+# stop_for_records: stops the run because the store's lists cannot be read. That must not pass for "nothing to undo".
+stop_for_records() {
+    stop {{ m("undo.unreadable", state=v("$state_dir")) }} {{ m("undo.unreadable_do", state=v("$state_dir")) }}
 }
 
-# read_entry KEY: prints the data that the step has recorded for KEY. Fails if there is no such entry.
+# need_readable_records: requires that the store's lists can be read to their end.
+need_readable_records() {
+    for record_file in "$state_dir/paths" "$state_dir/entries"; do
+        if ! is_there "$record_file"; then continue; fi
+        { [ -f "$record_file" ] && cat "$record_file" >/dev/null 2>&1; } || stop_for_records
+    done
+}
+
+# list_gone_entries [KEPT-KEY...]: prints "KEY DATA" for each other entry of the step, the newest first. Fails if they
+# cannot be read. The keys go through a pipe, because an argument or an environment variable holds only 128 KiB. The
+# line "." proves that all of them have arrived.
+list_gone_entries() {
+    printf '%s\n' "$@" . | awk -v step="$step" '
+        !is_list { for (i = 1; i <= NF; i++) kept[$i]; last = $0; next }
+        $1 == step && !($2 in kept) { gone[++count] = substr($0, length($1) + 2) }
+        END { if (last != ".") exit 2; while (count) print gone[count--] }
+    ' - is_list=1 "$(existing "$state_dir/entries")"
+}
+
+# list_gone_paths [KEPT-PATH...]: prints "SERVICE PATH" for each other path that the step has written, a directory after
+# its contents. The parents of a kept path are kept too. Fails like list_gone_entries.
+list_gone_paths() {
+    unsorted_paths=$(printf '%s\n' "$@" . | awk -v step="$step" '
+        !is_list { last = $0; do kept[$0]; while (sub("/[^/]*$", "")); next }
+        $1 != step { next }
+        { path = substr($0, index($0, " /") + 1) }
+        !(path in kept) { service[path] = $2 }
+        END { if (last != ".") exit 2; for (path in service) print service[path], path }
+    ' - is_list=1 "$(existing "$state_dir/paths")") || return 1
+    printf '%s' "$unsorted_paths" | sort -r -k 2
+}
+
+# has_entry KEY: returns whether the step has recorded KEY. Stops the run if that cannot be read.
+has_entry() {
+    read_entry "$1" >/dev/null
+    case $? in 0) ;; 3) return 1 ;; *) stop_for_records ;; esac
+}
+
+# has_path_record PATH: returns whether the step has recorded the file. Stops the run if that cannot be read.
+has_path_record() {
+    grep -q -e "^$step .*$(print_path_pattern "$1")" "$(existing "$state_dir/paths")"
+    case $? in 0) ;; 1) return 1 ;; *) stop_for_records ;; esac
+}
+
+# want_entry WHAT KEY [DATA]: reports something that already is as described, and ensures that the step has recorded it.
+want_entry() {
+    if [ "$phase" != want ]; then return 0; fi
+    if has_entry "$2"; then same "$1"; else report_takeover "$1" record_entry "$2" "${3:-}"; fi
+}
+
+# want_path_record PATH [FUNCTION]: works like want_entry for a file with the described content, which FUNCTION prints.
+want_path_record() {
+    if [ "$phase" != want ]; then return 0; fi
+    if has_path_record "$1"; then same "$1"; else report_takeover "$1" take_over_path "$1" "${2:-cat}"; fi
+}
+
+# report_takeover WHAT FUNCTION...: handles something that is as described, but has no record, so that deleting it from
+# the description would undo nothing. That is a pending change, for which FUNCTION writes the record. verify passes.
+report_takeover() {
+    if [ "$call" = verify ]; then
+        same "$1"
+    else
+        differs "$1" {{ m("undo.take_over") }} '' write_record "$@"
+    fi
+}
+
+# describe_write_record WHAT FUNCTION...: describes a takeover, for a plan. It has no details, so every plan allows it:
+# a planned change becomes a takeover if a package or a reboot has made it first.
+describe_write_record() {
+    printf 'record %s\n' "$1"
+}
+
+# read_entry KEY: prints the data that the step has recorded for KEY. Fails, with 3 if there is no such entry.
 read_entry() {
     start="$step $1 " awk '
         index($0, ENVIRON["start"]) == 1 { print substr($0, length(ENVIRON["start"]) + 1); is_found = 1; exit }
-        END { exit !is_found }' "$(existing "$state_dir/entries")"
+        END { exit is_found ? 0 : 3 }' "$(existing "$state_dir/entries")"
 }
 
 # print_other_lines LIST START [END]: prints a list of the store without the lines that have this start and end.
@@ -63,7 +134,7 @@ print_other_lines() {
 # only after that has succeeded, so a killed run repeats it.
 undo_entries() {
     if [ "$phase" != want ]; then return 0; fi
-    gone_entries=$(shift && list_gone_entries "$@")$line_break
+    gone_entries=$(shift && list_gone_entries "$@")$line_break || stop_for_records
     while [ -n "${gone_entries#"$line_break"}" ]; do
         gone_entry=${gone_entries%%"$line_break"*} gone_entries=${gone_entries#*"$line_break"}
         if "$1" "${gone_entry%% *}" "${gone_entry#* }"; then forget_entry "${gone_entry%% *}"; fi
@@ -72,11 +143,7 @@ undo_entries() {
 
 # undo_paths [KEPT-PATH...]: restores each other path that the step has written. The step must then settle the services.
 undo_paths() {
-    gone_paths=$(kept=$(printf '\n%s' "$@" .) awk -v step="$step" '
-        $1 != step { next }
-        { path = substr($0, index($0, " /") + 1) }
-        !index(ENVIRON["kept"], "\n" path "\n") && !index(ENVIRON["kept"], "\n" path "/") { service[path] = $2 }
-        END { for (path in service) print service[path], path }' "$(existing "$state_dir/paths")" | sort -r -k 2)
+    gone_paths=$(list_gone_paths "$@") || stop_for_records
     for_each_line undo_path "$gone_paths"
 }
 
