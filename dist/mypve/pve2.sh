@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='49412c3f783c139c1ef60e60b945a27cbda914781a9e26f143f5d3d986750f3b'
+digest='c6bc2f56bffd81f2264dd2a6e136971b20c0c8da12a7d5e10473508d592d55b3'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1654,7 +1654,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 07631042c03ef19ac8a0d64c762fa95f27e3421f511572493b23fc5790dd9b7d
+# RUNTIME 0.6.0 etcnet 03882aacf8435a92b26b836c9ab2a84bd9a8331d17b661a16b05c928df2934ee
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -10523,30 +10523,33 @@ get_sudo_file() {
     printf '/etc/sudoers.d/pvegen-%s\n' "$1" | sed 's/[.]/+/2g'
 }
 
-# run_as_account NAME SCRIPT: runs a shell script with the account's permissions, and with its ~/.ssh as $1. All access
-# to a home directory goes through here, so a link in it leads only where its owner can go. The owner can take over the
-# process, which therefore gets a time limit, no terminal and none of the caller's other descriptors.
+# run_as_account NAME SCRIPT [PATH]: runs a shell script with the account's permissions, and with PATH or its ~/.ssh as
+# $1. All access to a home directory goes through here, so a link in it leads only where its owner can go. The owner can
+# take over the process, which therefore gets a time limit, no terminal and none of the caller's other descriptors.
 run_as_account() {
+    set -- "$1" "$2" "${3:-$(get_account_field passwd "$1" 6)/.ssh}"
     timeout -s KILL 20 setsid chroot --userspec="$1:$(id -g "$1")" / \
-        /bin/sh -c "$2" sh "$(get_account_field passwd "$1" 6)/.ssh" 2>/dev/null 3<&- 4<&- 5<&- 6<&- 7<&- 8>&- 9>&-
+        /bin/sh -c "$2" sh "$3" 2>/dev/null 3<&- 4<&- 5<&- 6<&- 7<&- 8>&- 9>&-
 }
 
-# print_account_key_file NAME: prints the account's authorized_keys, if it has one. Fails unless it is a readable
-# regular file of less than 1 MiB.
+# print_account_key_file NAME: prints the account's ~/.ssh/authorized_keys, like print_key_file.
 print_account_key_file() {
-    # shellcheck disable=SC2016 # for that shell
-    run_as_account "$1" 'set -- "$1/authorized_keys"
-        [ ! -e "$1" ] || { [ -f "$1" ] && [ "$(wc -c <"$1")" -lt 1048576 ] && awk 1 "$1"; }' </dev/null
+    print_key_file "$1" "$(get_account_field passwd "$1" 6)/.ssh/authorized_keys"
 }
 
 # read_authorized_keys <TEXT: prints "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]" for each key, as sshd
 # finds it (auth_check_authkey_line in OpenSSH). Options may hold secrets and are left out, like an unusual comment.
 read_authorized_keys() {
-    perl -MDigest::SHA=sha256_base64 -MMIME::Base64 -ne '
+    parse_authorized_keys '^[\w.@+:,/() -]{1,100}$'
+}
+
+# parse_authorized_keys PATTERN <TEXT: prints these records with the comments that match the regular expression.
+parse_authorized_keys() {
+    comments=$1 perl -MDigest::SHA=sha256_base64 -MMIME::Base64 -ne '
         next if /^[ \t]*#/;
         my ($options, $type, $key, $comment) = m{^[ \t]*+((?:[^ \t"]|"(?:\\"|[^"])*+")++[ \t]++)??
             ([a-z][a-z0-9@.-]++)[ \t]++(AAAA[A-Za-z0-9+/=]++)[ \t]*+(.*?)\s*$}x or next;
-        $comment = "" if $comment !~ m{^[\w.@+:,/() -]{1,100}$}a;
+        $comment = "" if $comment !~ m{$ENV{comments}}a;
         print join(" ", "SHA256:" . sha256_base64(decode_base64($key)), $., $options ? "options" : "plain", $type, $key,
             $comment eq "" ? () : $comment), "\n"'
 }
@@ -10649,6 +10652,18 @@ list_reboot_reasons() {
                 ;;
         esac
     done </run/pvegen/kernel | awk -F = '!seen[$1]++ { print $1 }'
+}
+
+# print_key_file NAME PATH: prints the file if sshd can read it, which it does with the user's permissions. Fails if
+# that cannot be told: the file is not regular, has 1 MiB or more, or is unreadable in a way that the user can change.
+print_key_file() {
+    if [ "$1" = root ]; then
+        [ ! -e "$2" ] || { [ -f "$2" ] && awk 1 "$2"; }
+        return
+    fi
+    # shellcheck disable=SC2016 # for that shell
+    run_as_account "$1" '[ ! -e "$1" ] || { [ ! -r "$1" ] && [ ! -O "$1" ] && [ ! -w "${1%/*}" ]; } ||
+        { [ -f "$1" ] && [ "$(wc -c <"$1")" -lt 1048576 ] && awk 1 "$1"; }' "$2" </dev/null
 }
 
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c67368976ed5cdc67cffda4c662fe6dac4453899eecd0dde6e5ae05b72db0ff2'
+digest='efbec28e86831a1f274eed7265de03ffe0624853a35bbd98ff607bb1f04f0283'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

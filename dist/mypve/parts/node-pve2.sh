@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='49412c3f783c139c1ef60e60b945a27cbda914781a9e26f143f5d3d986750f3b'
+digest='c6bc2f56bffd81f2264dd2a6e136971b20c0c8da12a7d5e10473508d592d55b3'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

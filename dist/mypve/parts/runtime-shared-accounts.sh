@@ -25,30 +25,33 @@ get_sudo_file() {
     printf '/etc/sudoers.d/pvegen-%s\n' "$1" | sed 's/[.]/+/2g'
 }
 
-# run_as_account NAME SCRIPT: runs a shell script with the account's permissions, and with its ~/.ssh as $1. All access
-# to a home directory goes through here, so a link in it leads only where its owner can go. The owner can take over the
-# process, which therefore gets a time limit, no terminal and none of the caller's other descriptors.
+# run_as_account NAME SCRIPT [PATH]: runs a shell script with the account's permissions, and with PATH or its ~/.ssh as
+# $1. All access to a home directory goes through here, so a link in it leads only where its owner can go. The owner can
+# take over the process, which therefore gets a time limit, no terminal and none of the caller's other descriptors.
 run_as_account() {
+    set -- "$1" "$2" "${3:-$(get_account_field passwd "$1" 6)/.ssh}"
     timeout -s KILL 20 setsid chroot --userspec="$1:$(id -g "$1")" / \
-        /bin/sh -c "$2" sh "$(get_account_field passwd "$1" 6)/.ssh" 2>/dev/null 3<&- 4<&- 5<&- 6<&- 7<&- 8>&- 9>&-
+        /bin/sh -c "$2" sh "$3" 2>/dev/null 3<&- 4<&- 5<&- 6<&- 7<&- 8>&- 9>&-
 }
 
-# print_account_key_file NAME: prints the account's authorized_keys, if it has one. Fails unless it is a readable
-# regular file of less than 1 MiB.
+# print_account_key_file NAME: prints the account's ~/.ssh/authorized_keys, like print_key_file.
 print_account_key_file() {
-    # shellcheck disable=SC2016 # for that shell
-    run_as_account "$1" 'set -- "$1/authorized_keys"
-        [ ! -e "$1" ] || { [ -f "$1" ] && [ "$(wc -c <"$1")" -lt 1048576 ] && awk 1 "$1"; }' </dev/null
+    print_key_file "$1" "$(get_account_field passwd "$1" 6)/.ssh/authorized_keys"
 }
 
 # read_authorized_keys <TEXT: prints "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]" for each key, as sshd
 # finds it (auth_check_authkey_line in OpenSSH). Options may hold secrets and are left out, like an unusual comment.
 read_authorized_keys() {
-    perl -MDigest::SHA=sha256_base64 -MMIME::Base64 -ne '
+    parse_authorized_keys '^[\w.@+:,/() -]{1,100}$'
+}
+
+# parse_authorized_keys PATTERN <TEXT: prints these records with the comments that match the regular expression.
+parse_authorized_keys() {
+    comments=$1 perl -MDigest::SHA=sha256_base64 -MMIME::Base64 -ne '
         next if /^[ \t]*#/;
         my ($options, $type, $key, $comment) = m{^[ \t]*+((?:[^ \t"]|"(?:\\"|[^"])*+")++[ \t]++)??
             ([a-z][a-z0-9@.-]++)[ \t]++(AAAA[A-Za-z0-9+/=]++)[ \t]*+(.*?)\s*$}x or next;
-        $comment = "" if $comment !~ m{^[\w.@+:,/() -]{1,100}$}a;
+        $comment = "" if $comment !~ m{$ENV{comments}}a;
         print join(" ", "SHA256:" . sha256_base64(decode_base64($key)), $., $options ? "options" : "plain", $type, $key,
             $comment eq "" ? () : $comment), "\n"'
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f9c962a9cbbbb82c63538a34a680888db97dd81fa61dce06ee7bf47be760034a'
+digest='6dee2b702f3978fb2547e6f46265da032aa50d6b8aa57fe51aa72472137276bc'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f78957fffdb7044834063d809bf2a2a943c39c5dd44d93d44dbf6b3a68c67db6'
+digest='c847b0c514bb9f37489b65f083b51e9e1f49830878a9264e255552d2df93dbd9'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ebdd95c151c34428d4e1384b5db586828ae540d3daa85a91738ca828e1f8fd3e'
+digest='056dcdc98ca28761aa222a44a825df84c35767cae9e0b08d93d32215d621e1a0'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
