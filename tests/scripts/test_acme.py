@@ -98,6 +98,10 @@ def test_credentials_reach_only_proxmox_ve(box: Sandbox) -> None:
         assert "Warning: line 2 " in set_credentials(box, f"A=b\n{line}\n").expect(0).stdout
     assert [set_credentials(box).expect(0).changes for _ in range(2)] == [1, 0]
     assert set_credentials(box, f"CF_Token={TOKEN} \n \n# A comment\n").expect(0).changes == 0
+    for line in ("CF_Token=", 'CF_Token=""', "CF_Token='' "):
+        [failure] = set_credentials(box, f"A=b\n{line}\n").expect(78).failure_ids
+        assert failure.startswith("acme.empty_value|")
+    assert set_credentials(box).expect(0).changes == 0
     assert "sets no variable" in set_credentials(box, "# CF_Token=x\n").expect(78).failures[0]
     box.fail("acme-challenge")
     assert "CF_Token=(hidden)" in run_steps(box, "apply").expect(1).stdout

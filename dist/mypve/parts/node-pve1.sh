@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='efbec28e86831a1f274eed7265de03ffe0624853a35bbd98ff607bb1f04f0283'
+digest='d77802e428afa1ff26bf9e6a50681c9c5a5e8d199ff36e655d1b3cd2f5ff053d'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c6bc2f56bffd81f2264dd2a6e136971b20c0c8da12a7d5e10473508d592d55b3'
+digest='32f10773d9f5b07ad4e1620f3abb0e4af34c4aded4d308096a4f3f922c345905'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

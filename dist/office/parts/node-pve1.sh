@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6dee2b702f3978fb2547e6f46265da032aa50d6b8aa57fe51aa72472137276bc'
+digest='75be9965cc53661b5211cd32c3ac96d396207a5a04c49dc61e8eb6968744efb7'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c847b0c514bb9f37489b65f083b51e9e1f49830878a9264e255552d2df93dbd9'
+digest='66e4cda73f81918539d06ede40cded176d77b82c1fc79f6cd2dedc5ff744e1ce'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='056dcdc98ca28761aa222a44a825df84c35767cae9e0b08d93d32215d621e1a0'
+digest='2c7cf1a299efb269fe403f5210601d2c79319a294cd819961fccebe6a3bd5f58'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -21,7 +21,7 @@ want_acme_credentials() {
 }
 
 # need_acme_credentials ID: reads --data-file into $file_text. Requires that it has only lines that the plugin can use
-# (_load_plugin_config in proxmox-acme), and that the plugin exists.
+# (_load_plugin_config in proxmox-acme), that no value is empty, and that the plugin exists.
 need_acme_credentials() {
     if [ -z "$data_file" ]; then
         need_failed {{ fault("acme.no_file") }} {{ m("acme.credentials_do", command=v("$secret_do")) }}
@@ -30,6 +30,8 @@ need_acme_credentials() {
     elif data_line=$(find_data_line -v -e '^([A-Za-z_][A-Za-z0-9_]*=.*)?$'); then
         need_failed {{ fault("acme.bad_line", file=v("$data_file"), line=v("$data_line")) }} \
             {{ m("acme.credentials_do", command=v("$secret_do")) }}
+    elif data_line=$(find_data_line -e "^[^=]*=(\"\"|'')?\$"); then
+        need_failed {{ fault("acme.empty_value", file=v("$data_file"), line=v("$data_line")) }} {{ m("acme.empty_value_do") }}
     elif data_line=$(find_data_line -e "^[^=]*=[\"']" -e '[[:blank:]]'); then
         announce {{ m("acme.quoted_line", file=v("$data_file"), line=v("$data_line")) }}
     fi
