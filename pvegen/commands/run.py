@@ -18,11 +18,13 @@ from pvegen.commands.password import prompt_password
 from pvegen.commands.receipts import show_receipts
 from pvegen.commands.run_secret import SecretFiles, set_missing_secrets, set_named_secret
 from pvegen.receipts.built import load_build
+from pvegen.receipts.parser import BrokenReceipt, load_receipt
 from pvegen.receipts.text_report import RemoteRun
 from pvegen.remote import nodes, plans, removals, run_error, run_message
+from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.advice import Advice, format_options
 from pvegen.remote.manual_commands import list_manual_commands
-from pvegen.remote.outcome import describe_success, list_failures
+from pvegen.remote.outcome import Outcome, add_remaining_access, describe_success, list_failures
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
 from pvegen.remote.update import run_rolling_update
@@ -195,7 +197,7 @@ def run_on_nodes(
     - `receipts`: the folder for the nodes' result files, which get one subfolder per cluster.
     - `plan_folder`: the action `plan` saves its plans here. Other actions may make only the changes in these plans.
 
-    Returns 0 for success, 4 if changes are pending, and 1 for a failure.
+    Returns 0 for success, 4 if changes are pending or access remains, and 1 for a failure.
     """
     folder = built or find_only_built_folder(Path("dist"))
     load_cluster = partial(nodes.load_cluster, folder, hosts, DryRunSsh if dry_run else Ssh)
@@ -207,8 +209,10 @@ def run_on_nodes(
         plan_folder = plan_folder or Path("plans", cluster.name)
     if plan_folder:
         plans.require_plan_support(cluster)
+    connection = _list_connection_options(built, hosts)
+    apply = ApplyCommand(connection, plan_folder, words)
     if plan_folder and call != "plan":
-        cluster = plans.attach_plans(cluster, names, plan_folder)
+        cluster = plans.attach_plans(cluster, names, plan_folder, apply)
     chosen = [node for node in cluster.nodes if node.name in names]
     script_options = [*_choose_output_options(cluster), *([] if verbose else ["--quiet"]), *words]
     receipt_folder = receipts / cluster.name
@@ -224,58 +228,75 @@ def run_on_nodes(
         else:
             print(*list_manual_commands(cluster, chosen, call, script_options, get_result_file), sep="\n")
         return 0
-    connection = _list_connection_options(built, hosts)
     advice = _make_advice(cluster, connection, plan_folder)
     ask_password = partial(_prompt_member_password, cluster)
     session = Session(cluster, chosen, call, script_options, ask_password, receipt_folder, advice)
-    succeeded = session.run(1 if call == "apply" else len(chosen) if call == "status" else jobs or len(chosen))
-    passed = [word for word in words if word != "--take-back"]
-    apply_options = [
-        *connection,
-        *(word for name in only for word in ("--node", name)),
-        *(["--plan", str(plan_folder)] if plan_folder else []),
-        *(["--take-back"] if "--take-back" in words else []),
-        *(["--", *passed] if passed else []),
-    ]
+    try:
+        succeeded = session.run(1 if call == "apply" else len(chosen) if call == "status" else jobs or len(chosen))
+    except errors.UserError as error:
+        if call != "apply" or not session.unreachable or not (members := session.list_reachable_members()):
+            raise
+        lines = advise_applying_others(cluster.names, session.unreachable, members, apply)
+        raise errors.UserError("\n".join([str(error), *lines])) from error
     if session.manual_steps and not succeeded:
-        again = run_message("go_on", options=format_options(apply_options))
         print_wrapped("", run_message("by_people"))
         print(session.manual_steps)
-        print_wrapped("", again)
+        print_wrapped("", run_message("go_on", options=apply.format_options(only)))
         return errors.EXIT_CHANGES
     if call != "plan":
         _save_receipts(session, receipt_folder, call)
     if succeeded and call == "apply" and not plan_folder and removals.can_ask():
-        succeeded = _offer_removals(session, load_cluster, script_options, receipt_folder)
+        succeeded = _offer_removals(session, cluster.names[0], load_cluster, script_options, receipt_folder)
     complete = False
     if call == "plan" and plan_folder:
         _save_and_summarize_plans(session, cluster, names, plan_folder)
     else:
         complete = _summarize_receipts(session, cluster, names, receipt_folder, call)
+    is_partial = len(chosen) < len(cluster.nodes)
     if not succeeded:
-        print_wrapped(*list_failures(session, names, call, format_options(connection)))
-        return errors.EXIT_FAILURE
-    if call in ("verify", "status"):
-        return 0 if complete or len(chosen) < len(cluster.nodes) else errors.EXIT_FAILURE
-    if session.manual_steps:
-        print_wrapped(run_message("left_behind"))
-        print(session.manual_steps, "", sep="\n")
-    outcome = describe_success(
-        session,
-        call,
-        format_options(apply_options),
-        format_options(connection),
-        is_partial=len(chosen) < len(cluster.nodes),
-    )
-    print_wrapped(outcome.text)
+        lines = list(list_failures(session, names, call, format_options(connection)))
+        if call == "plan" and session.plans and set(names) - session.plans.keys() == session.unreachable:
+            lines += advise_applying_others(cluster.names, session.unreachable, list(session.plans), apply)
+        outcome = Outcome("\n".join(lines), errors.EXIT_FAILURE)
+    elif call in ("verify", "status"):
+        outcome = Outcome("", 0 if complete or is_partial else errors.EXIT_FAILURE)
+    else:
+        if session.manual_steps:
+            print_wrapped(run_message("left_behind"))
+            print(session.manual_steps, "", sep="\n")
+        outcome = describe_success(
+            session, call, apply.format_options(only), format_options(connection), is_partial=is_partial
+        )
+    if call in ("apply", "verify", "status"):
+        outdated = _list_outdated_nodes(cluster, names, receipt_folder) if call == "apply" else []
+        outcome = add_remaining_access(outcome, session, cluster.names, outdated)
+    if outcome.text:
+        print_wrapped(outcome.text)
     return outcome.status
 
 
+def _list_outdated_nodes(cluster: nodes.Cluster, chosen: Sequence[str], place: Path) -> list[str]:
+    """Returns the nodes outside this run for which no saved receipt shows that they have the whole current build."""
+
+    def is_current(name: str) -> bool:
+        try:
+            receipt = load_receipt(_get_receipt_path(place, name, "apply"))
+        except (BrokenReceipt, OSError):
+            return False
+        return receipt.status == 0 and not receipt.part and receipt.script == load_build(cluster.folder).digests[name]
+
+    return [name for name in cluster.names if name not in chosen and not is_current(name)]
+
+
 def _offer_removals(
-    session: Session, load_cluster: Callable[[], nodes.Cluster], script_options: Sequence[str], receipt_folder: Path
+    session: Session,
+    first: str,
+    load_cluster: Callable[[], nodes.Cluster],
+    script_options: Sequence[str],
+    receipt_folder: Path,
 ) -> bool:
     """Offers to make the removals that an apply has left, and adds the results to it. Returns False if they failed."""
-    pending = removals.list_nodes_with_removals(session.receipts)
+    pending = removals.list_nodes_with_removals(session.parse_receipts(), first)
     if pending and (
         removal := removals.remove_after_confirmation(
             load_cluster, pending, script_options, receipt_folder, session.advice

@@ -7,6 +7,7 @@ from typing import Any
 
 from pvegen import network
 from pvegen.describe.derivation.views import NodeView, View
+from pvegen.plan.cluster_build import compute_cluster_build
 from pvegen.plan.network import list_main_nics
 from pvegen.plan.script import Step
 from pvegen.plan.units import list_node_services
@@ -27,6 +28,7 @@ def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
         "mac": node.node.mac,
         "mac_nics": network.replace_macs_with_nic_names(list_main_nics(node), network.list_nic_macs(node)),
         "machine_id": node.node.machine_id,
+        "cluster_build": [compute_cluster_build(view, target), view.nodes[0].name] if view.is_cluster else [],
     }
     return Step("host", "host", values)
 

@@ -21,6 +21,7 @@ _OFFSET = re.compile(r"-?[0-9]{1,8}")
 _STATES = ("ok", "waits", "failed", "accepted")
 # It follows "# TODO" in a test point.
 _REMOVAL_MARKER = "by plan"
+_CHANGE_MARKER = "ok - changed: "
 _MAX_VALUE_LENGTH = 400
 # The limit for each kind of repeated line. A cluster has at most about 32 nodes.
 _MAX_ENTRIES = 100
@@ -45,6 +46,8 @@ class Receipt:
     - `failures`: the text of each failed check.
     - `manual`: actions left to the administrator, such as entering a password.
     - `removals`: the undescribed objects that only a plan can remove.
+    - `remaining_access`: the accounts and keys that are not described, but still work.
+    - `changed_steps`: the steps in which the run has changed something.
     - `message_ids`: the message ID of each failure or manual action that has one, by its text. Since pvegen 0.5.0.
     - `names`: the address to which each other node's name resolves.
     - `reach`: whether each other node answered.
@@ -73,6 +76,8 @@ class Receipt:
     failures: list[str] = field(default_factory=list)
     manual: list[str] = field(default_factory=list)
     removals: list[str] = field(default_factory=list)
+    remaining_access: list[str] = field(default_factory=list)
+    changed_steps: set[str] = field(default_factory=set)
     message_ids: dict[str, str] = field(default_factory=dict)
     names: dict[str, str] = field(default_factory=dict)
     reach: dict[str, bool] = field(default_factory=dict)
@@ -80,6 +85,11 @@ class Receipt:
     members: dict[str, bool] | None = None
     member_of: str = ""
     quorate: bool = False
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the run has failed. An apply that ends with 2 has finished, but has left access in place."""
+        return self.status != 0 and (self.call, self.status) != ("apply", 2)
 
     @property
     def complete(self) -> bool:
@@ -141,9 +151,10 @@ def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Re
     )
     for key in ("pvegen", "target", "pve", "kernel", "part", "bail"):
         setattr(receipt, key, first.get(key, "").strip())
-    before, message_id = 0, ""
+    before, message_id, has_changed = 0, "", False
     for key, value in lines:
         if key == "point":
+            has_changed |= value.startswith(_CHANGE_MARKER)
             _parse_test_point(receipt, value, message_id)
         else:
             _parse_repeatable_receipt_field(receipt, key, value)
@@ -152,7 +163,9 @@ def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Re
             # Findings that the administrator has accepted are not failures.
             if value.endswith(" accepted"):
                 del receipt.failures[before:]
-            before = len(receipt.failures)
+            if has_changed and (step := value.partition(" ")[0]) in receipt.steps:
+                receipt.changed_steps.add(step)
+            before, has_changed = len(receipt.failures), False
     return receipt
 
 
@@ -181,6 +194,7 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
     words = value.split(maxsplit=20)
     counts: dict[str, Sized] = {
         "step": receipt.steps, "name": receipt.names, "reach": receipt.reach, "clock": receipt.clocks,
+        "access": receipt.remaining_access,
     }  # fmt: skip
     if len(counts.get(key, ())) >= _MAX_ENTRIES:
         return
@@ -192,6 +206,8 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
         receipt.reach[words[0]] = words[2] == "answers"
     elif key == "clock" and len(words) == 2 and _WORD.fullmatch(words[0]) and _OFFSET.fullmatch(words[1]):
         receipt.clocks[words[0]] = int(words[1]) / 1000
+    elif key == "access" and words:
+        receipt.remaining_access.append(value[:_MAX_VALUE_LENGTH])
     elif key == "members":
         _parse_cluster_members(receipt, value)
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from pvegen.receipts.history import PastBuild
 from pvegen.receipts.parser import Receipt
+from pvegen.receipts.tasks import ROOT_KEY
 
 # Tolerances in seconds: between a node's clock and the workstation's, and between the clocks of two nodes.
 _WORKSTATION_CLOCK_TOLERANCE = 300
@@ -292,7 +293,7 @@ def _list_next_actions(
     if receipt.call == "check" and receipt.status != 78:
         return [_make_report_message("next_apply" if receipt.status else "next_prove", node=node)]
     if (
-        receipt.status != 0
+        receipt.has_failed
         and receipt.failures
         and not receipt.bail
         and _are_failures_awaiting_manual_action(receipt.failures, latest)
@@ -303,14 +304,17 @@ def _list_next_actions(
             for what in receipt.failures
             if _MANUAL_COMMAND.search(what)
         ]
-    if receipt.status != 0:
+    if receipt.has_failed:
         why = receipt.bail or (receipt.failures[0] if receipt.failures else f"status {receipt.status}")
         text = "next_unsound" if receipt.call == "verify" else "next_mend"
         return [_make_report_message(text, node=node, why=why, call=receipt.call)]
     if receipt.call != "check" and (receipt.manual or receipt.removals):
         remarks = [_make_report_message("next_typed", node=node, what=what) for what in receipt.manual]
         if receipt.removals:
-            remarks.append(_make_report_message("next_removals", node=node, objects=", ".join(receipt.removals)))
+            # A node that has just joined reports the root keys that it has brought, but the first node removes them.
+            is_shared = all(name.startswith(ROOT_KEY) for name in receipt.removals)
+            remover = built.order[0] if built and is_shared else node
+            remarks.append(_make_report_message("next_removals", node=remover, objects=", ".join(receipt.removals)))
         return remarks
     if not receipt.complete:
         return [_make_report_message("next_whole", node=node, call=receipt.call)]
@@ -341,6 +345,7 @@ def _merge_duplicate_actions(remarks: list[Remark]) -> list[Remark]:
     found: dict[tuple[str, str], Remark] = {}
     for number, remark in enumerate(remarks):
         what = _MANUAL_COMMAND.sub("", remark.facts["what"]) if remark.code == "next_typed" else str(number)
+        what = repr(remark.facts) if remark.code == "next_removals" else what
         found.setdefault((remark.code, what), remark)
     return list(found.values())
 

@@ -8,6 +8,9 @@ from pvegen.receipts.parser import Receipt
 PENDING_REBOOT = "kernel.reboot"
 OTHER_RELEASE = "upgrade.other_release"
 OLDER_SCRIPT = "need.newest"
+OTHER_BUILD = "build.other"
+ROOT_KEY = "root-key/"
+"""The start of the name of a root key, in plans and receipts."""
 
 
 def is_waiting_for_upgrade(receipt: Receipt) -> bool:
@@ -17,7 +20,13 @@ def is_waiting_for_upgrade(receipt: Receipt) -> bool:
 
 def would_revert_changes(receipt: Receipt) -> bool:
     """Return whether the script refused because it is older than the last one applied."""
-    return OLDER_SCRIPT in map(receipt.message_ids.get, receipt.failures)
+    is_refused = receipt.call != "verify" and is_of_other_build(receipt)
+    return is_refused or OLDER_SCRIPT in map(receipt.message_ids.get, receipt.failures)
+
+
+def is_of_other_build(receipt: Receipt) -> bool:
+    """Return whether the script found that the cluster has applied another build last."""
+    return OTHER_BUILD in map(receipt.message_ids.get, receipt.failures)
 
 
 def list_reboot_findings(receipt: Receipt) -> list[str]:

@@ -91,6 +91,11 @@ class Cluster:
     stated: Mapping[str, Any]
 
     @property
+    def names(self) -> list[str]:
+        """The names of the nodes, beginning with the first node, which applies the cluster-wide settings."""
+        return [node.name for node in self.nodes]
+
+    @property
     def join_minutes(self) -> int:
         """The maximum minutes that joining the cluster may take. The node scripts use the same formula."""
         return (self.limits.get("join", 600) + self.limits.get("quorum", 120)) // 60 + 1

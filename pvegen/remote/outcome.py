@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from pvegen import errors
 from pvegen.receipts import tasks
-from pvegen.receipts.parser import BrokenReceipt, Receipt, parse_receipt
+from pvegen.receipts.parser import Receipt
 from pvegen.remote import run_message
+from pvegen.remote.absent_nodes import describe_absent_nodes
+from pvegen.remote.remaining_access import list_members_left_behind, list_nodes_with_access
 from pvegen.remote.session import CHANGES_PENDING, Session
 
 
 class Outcome(NamedTuple):
-    """The last line of a run in which no node failed, and the exit status of pvegen."""
+    """The last lines of a run, and the exit status of pvegen."""
 
     text: str
     status: int
@@ -41,7 +42,8 @@ def list_failures(session: Session, chosen: Sequence[str], call: str, connection
         else:
             key = "failed" if left else "failed_last"
         groups.setdefault((key, status), []).append(name)
-    for (key, status), names in groups.items():
+    # Nothing is known about an unreachable node, so it gets the last line.
+    for (key, status), names in sorted(groups.items(), key=lambda group: group[0][0] == "failed_login"):
         yield run_message(key, nodes=", ".join(names), call=call, status=status, left=left, options=connection)
 
 
@@ -74,11 +76,22 @@ def describe_success(session: Session, call: str, apply_options: str, connection
     return describe(f"{key}_on" if is_partial else key, list(session.statuses))
 
 
+def add_remaining_access(outcome: Outcome, session: Session, nodes: Sequence[str], outdated: Sequence[str]) -> Outcome:
+    """Make the last line of an apply or verify say where undescribed access remains. Such a run never ends with 0.
+
+    `nodes` are all nodes of the cluster. `outdated` are those outside the run that may lack the current build.
+    """
+    receipts = session.parse_receipts()
+    found, absent = list_nodes_with_access(receipts, nodes), list_members_left_behind(receipts, outdated)
+    if not found and not absent:
+        return outcome
+    lines = [*outcome.text.splitlines(), *(describe_absent_nodes(nodes, absent, list(receipts)) if absent else ())]
+    if found:
+        names = ", ".join(name for name in nodes if name in (*found, *absent, *session.unreachable))
+        lines[-1:] = [" ".join([run_message("access_remains", nodes=names), *lines[-1:]])]
+    return Outcome("\n".join(lines), outcome.status or errors.EXIT_CHANGES)
+
+
 def _list_nodes(session: Session, condition: Callable[[Receipt], bool]) -> list[str]:
     """Return the nodes that have returned a valid receipt which meets the condition."""
-    names = []
-    for name, data in session.receipts.items():
-        with contextlib.suppress(BrokenReceipt):
-            if condition(parse_receipt(name, data)):
-                names.append(name)
-    return names
+    return [name for name, receipt in session.parse_receipts().items() if condition(receipt)]

@@ -10,6 +10,7 @@ from pvegen.bundle.file import write_atomically
 from pvegen.errors import UserError
 from pvegen.receipts.built import load_build
 from pvegen.remote import run_error, run_message
+from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.saved_plans.parser import SUFFIX, SavedPlan, load_plan
 
@@ -25,7 +26,7 @@ def require_plan_support(cluster: Cluster) -> None:
         raise run_error("plans_unsupported", folder=cluster.folder)
 
 
-def attach_plans(cluster: Cluster, names: Sequence[str], folder: Path) -> Cluster:
+def attach_plans(cluster: Cluster, names: Sequence[str], folder: Path, apply: ApplyCommand) -> Cluster:
     """Load the saved plan file of each named node from a folder, and return the cluster with these plans attached.
 
     Raises one UserError for all plans that are missing, invalid, or not made by the node's built script.
@@ -38,9 +39,13 @@ def attach_plans(cluster: Cluster, names: Sequence[str], folder: Path) -> Cluste
             nodes.append(replace(node, plan=plan))
         except UserError as error:
             problems.append(str(error))
-    if problems:
-        raise UserError("\n".join([*problems, run_message("plans_unusable")]))
-    return replace(cluster, nodes=nodes)
+    if not problems:
+        return replace(cluster, nodes=nodes)
+    problems.append(run_message("plans_unusable"))
+    # A node that is off gets no plan, however often the plans are made again.
+    if planned := [node.name for node in nodes if node.plan]:
+        problems += advise_applying_others(cluster.names, set(names) - set(planned), planned, apply)
+    raise UserError("\n".join(problems))
 
 
 def _load_node_plan(cluster: Cluster, node: Node, digest: str, folder: Path) -> SavedPlan:

@@ -8,7 +8,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from pvegen import errors
-from pvegen.receipts.parser import BrokenReceipt, parse_receipt
+from pvegen.receipts.parser import Receipt
+from pvegen.receipts.tasks import ROOT_KEY
 from pvegen.remote import run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.nodes import Cluster
@@ -18,16 +19,13 @@ from pvegen.saved_plans.reports import format_plans_as_text
 from pvegen.saved_plans.summary import summarize_plans
 
 
-def list_nodes_with_removals(receipts: Mapping[str, bytes]) -> list[str]:
-    """Return the nodes whose receipts list objects that only a plan can remove."""
-    return [node for node, data in receipts.items() if _has_removals(node, data)]
+def list_nodes_with_removals(receipts: Mapping[str, Receipt], first: str) -> list[str]:
+    """Return the nodes whose receipts list objects that only a plan can remove.
 
-
-def _has_removals(node: str, data: bytes) -> bool:
-    try:
-        return bool(parse_receipt(node, data).removals)
-    except BrokenReceipt:
-        return False
+    A join may bring a root key after the first node has run. Only the first node can remove it.
+    """
+    has_root_key = any(name.startswith(ROOT_KEY) for receipt in receipts.values() for name in receipt.removals)
+    return [node for node, receipt in receipts.items() if receipt.removals or (has_root_key and node == first)]
 
 
 def can_ask() -> bool:

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from pvegen.catalogue import escape_unprintable
 from pvegen.errors import UserError
+from pvegen.receipts.parser import BrokenReceipt, Receipt, parse_receipt
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.change import find_manual_change
@@ -90,6 +91,18 @@ class Session:
         finally:
             self._disconnect_all()
 
+    def parse_receipts(self) -> dict[str, Receipt]:
+        """Return the valid receipts of this run, by node."""
+        found = {}
+        for name, data in self.receipts.items():
+            with contextlib.suppress(BrokenReceipt):
+                found[name] = parse_receipt(name, data)
+        return found
+
+    def list_reachable_members(self) -> list[str]:
+        """Return the selected nodes that have accepted the login and are in a cluster."""
+        return [node.name for node in self._list_nodes_in_state("member") if node in self._nodes]
+
     def _find_reachable_nodes(self) -> list[Node]:
         """Return the selected nodes to which root can log in.
 
@@ -108,11 +121,11 @@ class Session:
         needed = {node.name for node in self._nodes}
         needed |= {node.joins for node in self._nodes if self._is_about_to_join(node)}
         failed = [self._logins[node.name] for node in nodes if node.name in needed and self._logins[node.name].error]
+        self.unreachable = {login.node.name for login in failed}
         if failed and (self._action == "apply" or len(failed) == len(self._nodes)):
             raise UserError(explain_failed_logins(failed))
         for login in failed:
             self.statuses[login.node.name] = LOST
-            self.unreachable.add(login.node.name)
             self._make_node_printer(login.node)(login.error)
         return [node for node in self._nodes if not self._logins[node.name].error]
 
@@ -220,6 +233,11 @@ class Session:
             with self._mark_as_running(node):
                 self.statuses[node.name] = run.run(arguments, node.receipt_path, stdin)
         self.receipts[node.name] = run.finish(node.receipt_path)
+        # Access that remains on one node must not keep the others from revoking theirs. The receipt names it.
+        if self._action == "apply" and self.statuses[node.name] == CHANGES_PENDING:
+            with contextlib.suppress(BrokenReceipt):
+                if not parse_receipt(node.name, self.receipts[node.name]).has_failed:
+                    self.statuses[node.name] = 0
 
     def _generate_and_download_plan(self, node: Node, run: ScriptRun) -> None:
         """Run the script's `plan` action on a node, and download the plan file and the receipt, which has message IDs.

@@ -13,7 +13,7 @@ from pvegen.describe.derivation.views import View, derive_cluster_settings, sort
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.source_file import SourceFile
 from pvegen.output.manifest import hash_description
-from pvegen.plan import Script, plan_node_scripts
+from pvegen.plan import Script, Step, plan_node_scripts
 from pvegen.review import variants as vary
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.review.edit import ChangedStep, Edit, Side
@@ -195,8 +195,7 @@ def _find_changed_steps(old: dict[str, Script], new: dict[str, Script]) -> list[
 def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
     if old.values != new.values:
         yield ChangedStep(new.node, "", "harmless")
-    before = {step.name: step for step in old.steps}
-    after = {step.name: step for step in new.steps}
+    before, after = _index_steps_by_name(old), _index_steps_by_name(new)
     for name in [*after, *(name for name in before if name not in after)]:
         was, now = before.get(name), after.get(name)
         if was != now:
@@ -212,6 +211,11 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
             if get_step_metadata(name).undone_if_omitted and risk == "left":
                 risk = get_step_metadata(name).risk
             yield ChangedStep(new.node, name, "harmless" if only_looks else risk)
+
+
+def _index_steps_by_name(script: Script) -> dict[str, Step]:
+    """Returns a script's steps without the cluster's build, which only repeats that another step has changed."""
+    return {step.name: step._replace(values=step.values | {"cluster_build": []}) for step in script.steps}
 
 
 def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> str:

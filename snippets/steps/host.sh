@@ -13,4 +13,7 @@ step_host() {
 {% if rivals %}
     need_no_rival {{ rivals }}
 {% endif %}
+{% if cluster_build %}
+    need_cluster_build {{ cluster_build }}
+{% endif %}
 }

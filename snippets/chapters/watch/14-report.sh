@@ -34,11 +34,13 @@ set_alert_headings() {
     fi
 }
 
-# can_apply_help: returns whether apply corrects a reported finding. All other findings carry their own advice.
+# can_apply_help: returns whether apply corrects a reported finding. All other findings carry their own advice. A
+# script of another build must not be applied.
 can_apply_help() {
     list_findings told | awk -F '\t' '
         $7 $8 == "" || $9 == "net.runs" { found = 1 }
-        END { exit !found }'
+        $9 == "build.other" { is_other_build = 1 }
+        END { exit !found || is_other_build }'
 }
 
 # get_last_check_time: prints when the last check ended; nothing if apply has run since.

@@ -1,0 +1,29 @@
+"""Identifies the part of a build that all nodes of a cluster must agree on."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+
+from pvegen.describe.derivation.views import View
+from pvegen.plan.cluster import plan_cluster_steps
+from pvegen.plan.exclusive import plan_exclusive_step
+from pvegen.targets import Target
+
+_ID_LENGTH = 16
+
+
+def compute_cluster_build(view: View, target: Target) -> str:
+    """Return a checksum of the cluster-wide settings and of who may log in. It is the same for all nodes.
+
+    Other settings do not count, so that an edit for one node leaves the scripts of the others unchanged.
+    """
+    description, first = view.description, view.nodes[0]
+    shared = [
+        first.name,
+        list(plan_cluster_steps(view, target, first)),
+        plan_exclusive_step(view),
+        description.ssh.root_keys,
+        [(account.name, account.nodes, account.keys, account.groups, account.sudo) for account in description.account],
+    ]
+    return hashlib.sha256(json.dumps(shared, sort_keys=True).encode()).hexdigest()[:_ID_LENGTH]

@@ -1,0 +1,47 @@
+"""Finds the nodes on which someone who has left the description may still log in."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+
+from pvegen.receipts import tasks
+from pvegen.receipts.parser import Receipt
+
+_UNDESCRIBED = "exclusive.undescribed"
+_API_LOGINS = ("user/", "token/")
+# A user or token that the script cannot remove. A missing password is a manual task too.
+_MANUAL_REMOVAL = re.compile(r"(?:user|token)/\S+: by hand(?!.*\.sh secret )")
+_LOGIN_STEPS = {"accounts", "root-keys", "exclusive"}
+
+
+def list_nodes_with_access(receipts: Mapping[str, Receipt], nodes: Sequence[str]) -> list[str]:
+    """Return the nodes on which undescribed access remains, according to the receipts of an apply or verify."""
+    if any(map(_has_cluster_wide_access, receipts.values())):
+        return list(nodes)
+    return [name for name, receipt in receipts.items() if receipt.remaining_access or tasks.is_of_other_build(receipt)]
+
+
+def _has_cluster_wide_access(receipt: Receipt) -> bool:
+    """Return whether a root key, user or token remains. Each of them is valid on all nodes."""
+    undescribed = [text for text in receipt.failures if receipt.message_ids.get(text) == _UNDESCRIBED]
+    names = (*receipt.remaining_access, *receipt.removals, *undescribed)
+    return any(name.startswith((tasks.ROOT_KEY, *_API_LOGINS)) for name in names) or any(
+        map(_MANUAL_REMOVAL.match, receipt.manual)
+    )
+
+
+def list_members_left_behind(receipts: Mapping[str, Receipt], outdated: Sequence[str]) -> list[str]:
+    """Return the cluster members that a run on other nodes may have left with old accounts and keys.
+
+    `outdated` are the nodes outside the run that are not known to have the current build. One that is offline always
+    counts, because nothing can be learned about it. The others count if the run has changed logins.
+    """
+    has_changed_logins = any(receipt.changed_steps & _LOGIN_STEPS for receipt in receipts.values())
+    members = {
+        name
+        for receipt in receipts.values()
+        for name, is_online in (receipt.members or {}).items()
+        if has_changed_logins or not is_online
+    }
+    return [name for name in outdated if name in members]

@@ -1,0 +1,67 @@
+"""The cluster's record of its builds, and what a script of another build does. The functions run on a folder."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers.runtime_support import read_chapters, run_runtime
+
+SETUP = """
+cluster_builds={folder}/cluster state_dir={folder} digest=mine node=pve1 take_back='' step=host phase=need
+subtest=requirements points=0 points_bad=0 bad=0 stage='' tap='' log='' text='' quiet='' line_break='
+'
+is_member() {{ true; }}
+pmxcfs_is_up() {{ true; }}
+is_upgrade_under_way() {{ false; }}
+"""
+
+
+def run_on(folder: Path, commands: str) -> str:
+    return run_runtime(read_chapters("cluster") + SETUP.format(folder=folder) + commands)
+
+
+@pytest.mark.parametrize(
+    ("recorded", "applied", "variation", "failing"),
+    [
+        (None, "mine", "", ""),
+        ("", "mine", "", ""),
+        ("b a", "mine", "", ""),
+        ("a b", "mine", "", "check apply verify"),
+        ("a b", "mine", "take_back=yes", "verify"),
+        ("a b", "mine", "is_upgrade_under_way() { true; }", ""),
+        ("a b", "mine", "is_member() { false; }", ""),
+        pytest.param("a b", "other", "", "", id="a new script may return to earlier settings"),
+        pytest.param("a b", "mine other", "", "verify", id="need_newest judges a reverted script"),
+        pytest.param("b", "mine", "", "verify", id="a node that is ahead can still be applied"),
+    ],
+)
+def test_a_script_of_another_build_is_reported(
+    tmp_path: Path, recorded: str | None, applied: str, variation: str, failing: str
+) -> None:
+    for name, lines in (("cluster", recorded), ("builds", applied)):
+        if lines is not None:
+            (tmp_path / name).write_text("".join(f"{line}\n" for line in lines.split()))
+    output = run_on(
+        tmp_path, f"{variation}\nfor call in check apply verify; do echo $call; need_cluster_build a pve1; done"
+    )
+    assert [
+        call for call in ("check", "apply", "verify") if f"{call}\n    # id: build.other\n" in output
+    ] == failing.split()
+
+
+@pytest.mark.parametrize(("build", "is_judged"), [("a", False), ("b", True)])
+def test_a_script_of_another_build_leaves_cluster_objects_alone(tmp_path: Path, build: str, is_judged: bool) -> None:
+    (tmp_path / "cluster").write_text("a\nb\n")
+    (tmp_path / "builds").write_text("mine\n")
+    commands = (
+        f"call=verify maker=pve1; need_cluster_build {build} pve1; if in_its_cluster user/a; then echo judged; fi"
+    )
+    assert ("judged" in run_on(tmp_path, commands)) == is_judged
+
+
+def test_only_the_first_node_records_and_the_list_stays_short(tmp_path: Path) -> None:
+    builds = [*map(str, range(60)), "58", "58"]
+    commands = f"first_node=pve1; for cluster_build in {' '.join(builds)}; do record_cluster_build; done\n"
+    run_on(tmp_path, commands + "node=pve2 cluster_build=x; record_cluster_build")
+    assert (tmp_path / "cluster").read_text().split() == [*map(str, range(10, 58)), "59", "58"]
