@@ -6,9 +6,12 @@ from pathlib import Path
 
 import pytest
 from helpers.runtime_support import read_chapters, run_runtime
+from helpers.workstation import get_renderer
+
+from pvegen.shell.call_graph import split_functions
 
 SETUP = """
-cluster_builds={folder}/cluster state_dir={folder} digest=mine node=pve1 take_back='' step=host phase=need
+state_dir={folder} digest=mine node=pve1 take_back='' step=host phase=need
 subtest=requirements points=0 points_bad=0 bad=0 stage='' tap='' log='' text='' quiet='' line_break='
 '
 is_member() {{ true; }}
@@ -18,7 +21,12 @@ is_upgrade_under_way() {{ false; }}
 
 
 def run_on(folder: Path, commands: str) -> str:
-    return run_runtime(read_chapters("cluster") + SETUP.format(folder=folder) + commands)
+    functions = "".join(
+        text.replace("/etc/pve/pvegen-builds", f"{folder}/cluster") + "\n"
+        for name, text in split_functions(get_renderer().get_runtime("etcnet").text)
+        if name.endswith("_cluster_build")
+    )
+    return run_runtime(read_chapters("cluster") + functions + SETUP.format(folder=folder) + commands)
 
 
 @pytest.mark.parametrize(
@@ -60,8 +68,12 @@ def test_a_script_of_another_build_leaves_cluster_objects_alone(tmp_path: Path, 
     assert ("judged" in run_on(tmp_path, commands)) == is_judged
 
 
-def test_only_the_first_node_records_and_the_list_stays_short(tmp_path: Path) -> None:
+def test_the_list_of_builds_stays_short(tmp_path: Path) -> None:
     builds = [*map(str, range(60)), "58", "58"]
-    commands = f"first_node=pve1; for cluster_build in {' '.join(builds)}; do record_cluster_build; done\n"
-    run_on(tmp_path, commands + "node=pve2 cluster_build=x; record_cluster_build")
+    run_on(tmp_path, f"for build in {' '.join(builds)}; do record_cluster_build $build; done")
     assert (tmp_path / "cluster").read_text().split() == [*map(str, range(10, 58)), "59", "58"]
+
+
+def test_only_the_first_node_records_its_build(tmp_path: Path) -> None:
+    commands = 'for first in pve2 pve1; do need_cluster_build a $first; echo "${build_to_record:--}"; done'
+    assert run_on(tmp_path, commands).split() == ["-", "a"]

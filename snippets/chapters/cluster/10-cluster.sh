@@ -25,7 +25,7 @@ set_maker() {
 # in_its_cluster OBJECT: returns whether the local /etc/pve is the cluster's, or will become it. A script of another
 # build does not know the cluster's objects, so it must neither judge them nor advise on them.
 in_its_cluster() {
-    if [ -n "$is_other_build" ]; then return 1; fi
+    if [ -n "${is_other_build:-}" ]; then return 1; fi
     # The "secret" command handles only the object that it names.
     if [ -n "${secret:-}" ] && [ "$secret" != "$1" ]; then return 1; fi
     # The maker of Ceph may be a node that joins. Its check plans for the time after the join.

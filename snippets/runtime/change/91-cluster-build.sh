@@ -1,10 +1,9 @@
-# record_cluster_build: on the first node, records this script's build as the cluster's, and keeps 50 builds. Without
-# quorum the record stays as it is, and verify reports that.
+# record_cluster_build BUILD: makes it the last of at most 50 builds in the cluster's list. Without quorum the list
+# stays as it is, and verify reports that.
 record_cluster_build() {
-    if [ "$node" != "$first_node" ] || ! pmxcfs_is_up || ! is_member; then return 0; fi
-    if [ "$(tail -n 1 "$(existing "$cluster_builds")")" = "$cluster_build" ]; then return 0; fi
-    {
-        { grep -s -v -x -e "$cluster_build" "$cluster_builds" | tail -n 49 && echo "$cluster_build"; } \
-            >"$cluster_builds.new" && mv -f "$cluster_builds.new" "$cluster_builds"
-    } 2>/dev/null
+    set -- "$1" /etc/pve/pvegen-builds
+    if ! pmxcfs_is_up; then return 0; fi
+    if is_member && [ "$(tail -n 1 "$(existing "$2")")" != "$1" ]; then
+        { grep -s -v -x -e "$1" "$2" | tail -n 49 && echo "$1"; } 2>/dev/null >"$2.new" && mv -f "$2.new" "$2"
+    fi
 }
