@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='32f10773d9f5b07ad4e1620f3abb0e4af34c4aded4d308096a4f3f922c345905'
+digest='767891bca671f048379a8dab5be96e3d46fdf73fc90ef89f32e2130327f5ba1a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -113,6 +113,8 @@ step_host() {
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
+    # need_cluster_build BUILD FIRST-NODE
+    need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
@@ -1654,7 +1656,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 2c74741a9d2d5e8607240b8c5f79f9864ed8bcc41de54e379675d1823881a6e0
+# RUNTIME 0.6.0 etcnet 4a6fbd45927f3de0c5930152a6076865dcfab97aac2dd1023cac68d909f2de2f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1662,7 +1664,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 01f1b567e0c23676e886249c2d8a0b98ddb2053083aacbd5ce81c46ddbfc306c
+# HANDS 0012f4a63bb1a58fcf97466b104309b77798e99b891c48798a3a553dff3ffe57
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2436,6 +2438,16 @@ reload_unit() {
 make_certificate() {
     run pvecm pvecm updatecerts --force || return 1
     run pveproxy systemctl try-restart pveproxy
+}
+
+# record_cluster_build BUILD: makes it the last of at most 50 builds in the cluster's list. Without quorum the list
+# stays as it is, and verify reports that.
+record_cluster_build() {
+    set -- "$1" /etc/pve/pvegen-builds
+    if ! pmxcfs_is_up; then return 0; fi
+    if is_member && [ "$(tail -n 1 "$(existing "$2")")" != "$1" ]; then
+        { grep -s -v -x -e "$1" "$2" | tail -n 49 && echo "$1"; } 2>/dev/null >"$2.new" && mv -f "$2.new" "$2"
+    fi
 }
 
 # --- Network change: the transaction
@@ -3606,6 +3618,7 @@ receipt_lines() {
         'pvegen 0.6.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     printf '%s' "$tap" | awk "$awk_tap"'
+        TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
         TapKind !~ /^(point|summary|bail)$/ { next }
         TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
         # The values after the key may be long, and the ID of a custom check is free text.
@@ -6862,6 +6875,33 @@ need_own_cluster() {
 
 # Advice for a node that has been removed from its cluster.
 removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
+
+# --- The cluster's build. A node that was off during a change still has its old script, and only the cluster can tell
+# it so. The first node lists its builds in /etc/pve/pvegen-builds, one on each line, the last applied one at the end.
+
+# need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script.
+# It sets $build_to_record on the first node, and $is_other_build if the requirement fails.
+need_cluster_build() {
+    if [ "$node" = "$2" ]; then build_to_record=$1; fi
+    if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
+    is_other_build=yes
+    need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
+}
+
+# has_cluster_other_build BUILD LIST: returns whether the list ends with another build. A script that this node has
+# never applied is taken for a new one. Runs that make or plan changes accept a node that is ahead of the cluster, and
+# leave a script that is older than this node's last one to need_newest.
+has_cluster_other_build() {
+    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ]; then return 1; fi
+    # During an upgrade, the nodes have the descriptions of two releases.
+    if ! is_member || is_upgrade_under_way; then return 1; fi
+    if [ "$call" = verify ]; then
+        grep -q -s -x -e "$digest" "$state_dir/builds"
+    else
+        [ -z "$take_back" ] && grep -q -x -e "$1" "$2" &&
+            [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+    fi
+}
 
 # want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
 # unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d77802e428afa1ff26bf9e6a50681c9c5a5e8d199ff36e655d1b3cd2f5ff053d'
+digest='c45e54c0cd898f388c21a21f40fe3e7c2726ddf36a1ff1acb2ba74a6ad31a836'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -114,6 +114,8 @@ step_host() {
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
+    # need_cluster_build BUILD FIRST-NODE
+    need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='32f10773d9f5b07ad4e1620f3abb0e4af34c4aded4d308096a4f3f922c345905'
+digest='767891bca671f048379a8dab5be96e3d46fdf73fc90ef89f32e2130327f5ba1a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -113,6 +113,8 @@ step_host() {
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
+    # need_cluster_build BUILD FIRST-NODE
+    need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 01f1b567e0c23676e886249c2d8a0b98ddb2053083aacbd5ce81c46ddbfc306c
+# HANDS 0012f4a63bb1a58fcf97466b104309b77798e99b891c48798a3a553dff3ffe57
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

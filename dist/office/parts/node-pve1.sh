@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='75be9965cc53661b5211cd32c3ac96d396207a5a04c49dc61e8eb6968744efb7'
+digest='3fb1defe35881792680b5e9f7bfa74c8843507e9b59a9a7a6617ca0aa98d34f8'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -111,6 +111,8 @@ step_host() {
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
+    # need_cluster_build BUILD FIRST-NODE
+    need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='66e4cda73f81918539d06ede40cded176d77b82c1fc79f6cd2dedc5ff744e1ce'
+digest='f561c2bb3b9ab5a2f7722d56883bd191743483065411c0847ac2652c8e7536e7'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -110,6 +110,8 @@ step_host() {
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
+    # need_cluster_build BUILD FIRST-NODE
+    need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2c7cf1a299efb269fe403f5210601d2c79319a294cd819961fccebe6a3bd5f58'
+digest='ec640369f424409579aded8a51cf7da7b898c58e85556efff76929a11f933752'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -110,6 +110,8 @@ step_host() {
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
+    # need_cluster_build BUILD FIRST-NODE
+    need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 8a2c490388019095b76a0612422540bc9f53293c0cde896c4b6fd3c3c10dd1d2
+# HANDS 5de8d573f70372122f61d4678c99caae5c1962f070462d1bf52f06e3bbcdeacc
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

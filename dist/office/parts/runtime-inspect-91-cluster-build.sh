@@ -1,0 +1,27 @@
+# --- The cluster's build. A node that was off during a change still has its old script, and only the cluster can tell
+# it so. The first node lists its builds in /etc/pve/pvegen-builds, one on each line, the last applied one at the end.
+
+# need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script.
+# It sets $build_to_record on the first node, and $is_other_build if the requirement fails.
+need_cluster_build() {
+    if [ "$node" = "$2" ]; then build_to_record=$1; fi
+    if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
+    is_other_build=yes
+    need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
+}
+
+# has_cluster_other_build BUILD LIST: returns whether the list ends with another build. A script that this node has
+# never applied is taken for a new one. Runs that make or plan changes accept a node that is ahead of the cluster, and
+# leave a script that is older than this node's last one to need_newest.
+has_cluster_other_build() {
+    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ]; then return 1; fi
+    # During an upgrade, the nodes have the descriptions of two releases.
+    if ! is_member || is_upgrade_under_way; then return 1; fi
+    if [ "$call" = verify ]; then
+        grep -q -s -x -e "$digest" "$state_dir/builds"
+    else
+        [ -z "$take_back" ] && grep -q -x -e "$1" "$2" &&
+            [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+    fi
+}
+
