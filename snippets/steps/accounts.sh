@@ -18,7 +18,9 @@ step_accounts() {
         {{ key.line | string }}
 {% endfor %}
 {% if account.ssh_keys %}
-    expect_account_keys {{ account.name }}
+    expect_account_keys {{ account.name }}{% for key in account.ssh_keys %} \
+        {{ key.fingerprint }}{% endfor %}
+
 {% endif %}
 {% if account.sudo %}
     want_sudo {{ account.name }} {{ sudoers_mode }}

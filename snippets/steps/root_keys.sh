@@ -11,5 +11,7 @@ step_root_keys() {
     want_exclusive_root_keys {{ kept | join(" ") | string }}{% for pattern in exceptions %} {{ pattern | string }}{% endfor %}
 
 {% endif %}
-    expect_shared_root_keys
+    expect_shared_root_keys{% for key in ssh_keys %} \
+        {{ key.fingerprint }}{% endfor %}
+
 }

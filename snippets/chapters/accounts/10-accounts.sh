@@ -9,9 +9,10 @@ want_account() {
     elif ! is_regular_account "$1"; then
         if [ "$call" = check ]; then has_future_homes=yes; fi
         differs {{ fault("account.missing", name=v("$1")) }} "account/$1" {{ m("file.create") }} '' \
-            create_account "$1" -m -p '*' -s "${3:-/bin/bash}" ${2:+-u "$2"} ${4:+-c "$4"}
+            create_account "$1" -m -p '*' -K PASS_MAX_DAYS=-1 -s "${3:-/bin/bash}" ${2:+-u "$2"} ${4:+-c "$4"}
     else
         want_account_open "$1"
+        want_no_aging "$1"
         want_account_field "$1" -s "$3"
         want_account_field "$1" -c "$4"
     fi
@@ -49,20 +50,39 @@ need_account() {
     fi
 }
 
-# want_account_open NAME: ensures that the account has not expired. Only the date that close_account sets is cleared.
+# want_account_open NAME: ensures that the account has not expired. Only the date that close_account sets is replaced,
+# by the one that the account had before.
 want_account_open() {
     if [ "$(get_account_field shadow "$1" 8)" = 1 ]; then
-        adopt_entry "$1" expired
         differs {{ fault("account.expired", name=v("$1")) }} "account/$1" {{ m("account.open") }} '' \
-            run "account/$1" usermod -e '' "$1"
-        return 0
+            open_account "$1" "$(read_saved_expiry "$1")"
+        if ! is_changing || ! is_account_expired "$1"; then return 0; fi
+    elif ! is_account_expired "$1" || ! has_entry "$1"; then
+        want_entry "account/$1" "$1" found
     fi
-    adopt_entry "$1" found
     if is_account_expired "$1"; then
         leave_access {{ fault("account.expired", name=v("$1")) }} {{ m("account.expired_do", name=v("$1")) }}
-    else
-        same "account/$1"
     fi
+}
+
+# read_saved_expiry NAME: prints the date that save_expiry has kept, or nothing for "never". Fails if there is none.
+read_saved_expiry() {
+    set -- "$(awk -v name="$1" '$1 == name { print "day=" $2 }' "$(existing "$state_dir/expiries")")"
+    case $1 in '') return 1 ;; day=[0-9]*) date -u -d "@$((${1#day=} * 86400))" +%Y-%m-%d ;; esac
+}
+
+# describe_open_account NAME DATE: describes the new expiry date, for a plan.
+describe_open_account() {
+    describe_call run usermod -e "$2" "$1"
+}
+
+# want_no_aging NAME: ensures that the missing password of an account that we have created does not expire, because PAM
+# would then reject its keys too. Scripts up to 0.5.0 left that to /etc/login.defs.
+want_no_aging() {
+    if [ "$(read_entry "$1")" != created ] || has_account_password "$1"; then return 0; fi
+    case $(get_account_field shadow "$1" 5) in '' | -1 | 99999) return 0 ;; esac
+    differs {{ fault("account.ages", name=v("$1")) }} "account/$1" {{ m("unit.to_run", command=v("chage -M -1 $1")) }} '' \
+        run "account/$1" chage -M -1 "$1"
 }
 
 # want_account_field NAME -s|-c VALUE: ensures the shell or comment, unless VALUE is empty.
@@ -78,7 +98,7 @@ want_account_group() {
         if getent group "$2" >/dev/null || will_install_any; then return 0; fi
         need_failed {{ fault("account.no_group", name=v("$1"), group=v("$2")) }} {{ m("account.no_group_do", group=v("$2")) }}
     elif is_in_group "$1" "$2"; then
-        adopt_entry "$1/group/$2" found
+        has_entry "$1/group/$2" || want_entry "account/$1 $2" "$1/group/$2" found
     else
         adopt_entry "$1/group/$2" added
         differs {{ fault("account.lacks_group", name=v("$1"), group=v("$2")) }} "account/$1" {{ m("account.join_group", group=v("$2")) }} '' \
@@ -91,22 +111,27 @@ want_account_key() {
     if [ "$phase" = need ]; then return 0; fi
     if is_regular_account "$1"; then
         if has_key "$1" "$2"; then
-            adopt_entry "$1/key/$2" found
-            same "$(name_key "$1" "$2")"
+            want_entry "$(name_key "$1" "$2")" "$1/key/$2" found
             return 0
         fi
-        require_editable_keys "$1" || return 0
+        if ! can_edit_key_file "$1" "$(get_key_file "$1")"; then
+            leave_access {{ fault("key.file", name=v("$1")) }} {{ m("key.file_do", name=v("$1")) }}
+            return 0
+        fi
     fi
     grant_key "$@" "$1/key/$2"
 }
 
-# expect_account_keys NAME: tests that sshd trusts the account's authorized_keys (safe_path in OpenSSH).
+# expect_account_keys NAME [FINGERPRINT...]: tests that sshd accepts these keys, and trusts the account's
+# authorized_keys (safe_path in OpenSSH; Debian's also trusts a group that has only the user).
 expect_account_keys() {
-    note_login_blockers "$1"
+    if ! is_regular_account "$1"; then return 0; fi
+    expect_key_logins "$@"
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
     if ! print_sshd_settings "$1" 0.0.0.0 | grep -q -x 'strictmodes yes'; then return 0; fi
     # shellcheck disable=SC2016 # for that shell
-    set -- "$1" 'find -H "${1%/*}" "$1" "$1/authorized_keys" -prune -perm -002'
+    set -- "$1" '[ ! -s "$1/authorized_keys" ] || find -H "${1%/*}" "$1" "$1/authorized_keys" -prune \
+        "(" -perm -002 -o -perm -020 ! -group "$(id -g)" -o ! -user 0 ! -user "$(id -u)" ")"'
     if [ -n "$(run_as_account "$1" "$2" </dev/null)" ]; then
         failed {{ fault("key.writable", name=v("$1")) }} help {{ m("key.writable_do", name=v("$1")) }}
     fi

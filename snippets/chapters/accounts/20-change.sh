@@ -7,6 +7,13 @@ create_account() {
     run "account/$new_account" useradd "$@" "$new_account"
 }
 
+# open_account NAME DATE: gives a closed account this expiry date. One that we have closed was open when we found it.
+open_account() {
+    if read_saved_expiry "$1" >/dev/null; then record_entry "$1" found; else record_entry "$1" expired; fi
+    run "account/$1" usermod -e "$2" "$1" || return 1
+    forget_expiry "$1"
+}
+
 # write_sudo_rule PATH MODE RULE: installs the rule once visudo has accepted it. sudo skips the temporary file, because
 # its name has a dot.
 write_sudo_rule() {

@@ -2,9 +2,11 @@
 # The described SSH keys of root and of accounts.
 # CHAPTER authorized-keys {{ digest }}
 
-# has_key OWNER FINGERPRINT: returns whether the key is authorized. Options that restrict it are left unchanged.
+# has_key OWNER FINGERPRINT: returns whether the main file has the key, or for an account any of its files. Root's other
+# files count for one node only. Options that restrict the key are left unchanged.
 has_key() {
-    list_keys_of "$1" | awk -v key="$2" '$1 == key { is_found = 1 } END { exit !is_found }'
+    list_keys_of "$1" | grep -q -e "^$2 " ||
+        { [ "$1" != root ] && print_all_key_files_of "$1" | read_authorized_keys | grep -q -e "^$2 "; }
 }
 
 # grant_key OWNER FINGERPRINT LINE ENTRY: reports a missing key. apply adds it, and records it as ENTRY.

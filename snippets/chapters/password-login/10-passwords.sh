@@ -9,7 +9,11 @@ want_no_password_login() {
         if [ "$phase" = want ]; then leave_access {{ fault("login.password") }} {{ m("login.password_do") }}; fi
         return 0
     fi
-    adopt_entry unit "$1"
+    if grep -q -x -F -e "# BEGIN pvegen $cluster: password login" "$sshd_config"; then
+        has_entry unit || want_entry {{ m("ssh.no_passwords") }} unit "$1"
+    else
+        adopt_entry unit "$1"
+    fi
     # PAM also asks for the password by keyboard-interactive, which ChallengeResponseAuthentication enables before
     # OpenSSH 8.7. The lines are indented, like the one for root's login, so that tools do not rewrite them.
     want_password_block "$1" ' PasswordAuthentication no
@@ -17,6 +21,30 @@ want_no_password_login() {
  ChallengeResponseAuthentication no
 '
     expect {{ check("ssh.no_passwords") }} 5 {{ m("ssh.no_passwords_do") }} are_passwords_disabled
+    if [ "$phase $call" != 'want verify' ] || ! are_passwords_disabled; then return 0; fi
+    set -- "$(list_password_logins | paste -s -d ';' -)"
+    if [ -n "$1" ]; then failed {{ fault("ssh.password_override", found=v("$1")) }} help {{ m("ssh.password_override_do") }}; fi
+}
+
+# list_password_logins: prints the local users with a password whom a Match block lets use it, each with one connection.
+list_password_logins() {
+    for password_user in root $(list_regular_accounts | cut -d ' ' -f 1); do
+        if ! has_account_password "$password_user" || is_account_expired "$password_user"; then continue; fi
+        print_user_sshd_settings "$password_user" | find_password_connection "$password_user" | {
+            read -r password_address password_port || exit 0
+            printf '%s\n' {{ m("ssh.login_from", name=v("$password_user"), address=v("$password_address"), port=v("$password_port")) }}
+        }
+    done
+}
+
+# find_password_connection NAME <SETTINGS: prints "ADDRESS PORT" of each connection on which a password alone logs in.
+find_password_connection() {
+    awk -v user="$1" '
+        $1 == "connection" { connection[++count] = $2 " " $3 }
+        /^(password|kbdinteractive)authentication yes$/ { is_offered[count] = 1 }
+        user == "root" && $1 == "permitrootlogin" && $2 != "yes" { is_blocked[count] = 1 }
+        $1 == "authenticationmethods" && !/ (any|password|keyboard-interactive[^, ]*)( |$)/ { is_blocked[count] = 1 }
+        END { for (i = 1; i <= count; i++) if (is_offered[i] && !is_blocked[i]) print connection[i] }'
 }
 
 # are_passwords_disabled: returns whether sshd accepts no passwords outside of Match blocks.
@@ -42,7 +70,7 @@ can_log_in_again_by_key() {
 # removed it since the login.
 is_root_key_in_use() {
     if printf '%s\n' "$2" | grep -q -e '^authorizedkeyscommand /'; then return 0; fi
-    printf '%s\n' "$2" | sed -n 's/^authorizedkeysfile //p' | tr ' ' '\n' | sed 's|%u|root|; s|%h|/root|; s|^[^/]|/root/&|' |
-        while read -r root_key_file; do awk 1 "$(existing "$root_key_file")"; done |
-        read_authorized_keys | grep -q -F -e "$1 "
+    printf '%s\n' "$2" | expand_key_settings root | while read -r root_key_kind root_key_file; do
+        if [ "$root_key_kind" != unseen ]; then print_key_file root "$root_key_file"; fi
+    done | read_authorized_keys | grep -q -F -e "$1 "
 }

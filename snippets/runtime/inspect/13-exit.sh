@@ -2,6 +2,7 @@
 
 # finish: prints the summary and exits, after all steps have run.
 finish() {
+    end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end 1 {{ m("text.bad", count=v("$bad"), again=v("$again")) }}; fi
     if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
         end 0 {{ m("upgrade.end_deferred", count=v("$deferred_changes")) }}

@@ -7,7 +7,7 @@ switch=/etc/pvegen-switch
 
 # begin_network_run: saves the last applied script as network.sh if it has network code, which a rollback may need.
 begin_network_run() {
-    if [ "$call" = apply ] && has_network_code "$state_dir/newest.sh"; then
+    if [ "$call" = apply ] && ! stays_older && has_network_code "$state_dir/newest.sh"; then
         replace "$state_dir/newest.sh" "$state_dir/network.sh" || cannot_write
     fi
 }

@@ -1,0 +1,88 @@
+
+# --- Whether sshd accepts the described keys
+
+# expect_key_logins OWNER [FINGERPRINT...]: in verify, tests that nothing keeps these keys from logging in. A setting
+# that blocks them only for some clients gets a note. A key that is missing has already been reported.
+expect_key_logins() {
+    if [ "$phase $call" != 'want verify' ] || [ "$#" = 1 ]; then
+        note_login_blockers "$1"
+        return 0
+    fi
+    note_unseen_keys "$1"
+    key_owner=$1 owner_settings=$(print_user_sshd_settings "$1")
+    shift
+    owner_blockers=$({ list_password_blockers "$key_owner" && list_general_blockers "$key_owner"; } | paste -s -d ';' -)
+    if [ -n "$owner_blockers" ]; then
+        failed {{ fault("account.blocked", name=v("$key_owner"), found=v("$owner_blockers")) }} help {{ m("account.blocked_do", name=v("$key_owner")) }}
+        return 0
+    fi
+    note_login_blockers "$key_owner"
+    owner_keys=$(list_key_sources "$key_owner" | while read -r read_kind read_file; do
+        if [ "$read_kind" != unseen ]; then list_keys_of "$key_owner" "$read_file"; fi
+    done)
+    for expected_key in "$@"; do
+        set -- "$(list_key_blockers "$expected_key" | paste -s -d ';' -)"
+        if [ -z "$1" ]; then continue; fi
+        failed {{ fault("key.rejected", name=v("$key_owner"), fingerprint=v("$expected_key"), found=v("$1")) }} help {{ m("key.rejected_do") }}
+    done
+}
+
+# list_password_blockers NAME: prints the states of the account that block key logins too: with PAM an expired password
+# (check_shadow_expiry in pam_unix), without it a locked one, and a missing shell (allowed_user in OpenSSH's auth.c).
+list_password_blockers() {
+    set -- "$1" "$(get_account_field passwd "$1" 7)"
+    if [ ! -x "${2:-/bin/sh}" ]; then printf '%s\n' {{ m("account.shell_missing", shell=v("$2")) }}; fi
+    if printf '%s\n' "$owner_settings" | grep -q -x 'usepam no'; then
+        case $(get_account_field shadow "$1" 2) in '!'*) printf '%s\n' {{ m("account.locked") }} ;; esac
+    elif getent shadow "$1" | awk -F : -v today=$(($(date +%s) / 86400)) '
+        $3 == "0" || $3 != "" && $5 ~ /^[0-9]+$/ && today - $3 > $5 + 0 { is_aged = 1 }
+        END { exit !is_aged }'; then
+        printf '%s\n' {{ m("account.aged", name=v("$1")) }}
+    fi
+}
+
+# list_general_blockers NAME: prints the sshd settings that block the user's key logins, if some do from every address.
+# A second factor blocks nothing. Match lines about anything but users and addresses are not judged.
+list_general_blockers() {
+    list_sshd_connections | while read -r tried_host tried_address tried_end; do
+        if [ "$tried_host $tried_end" = "$tried_address 0.0.0.0 22" ]; then
+            list_login_blockers "$1" "$tried_address" pubkey |
+                grep -v -e '^authorizedkeysfile ' -e '^authenticationmethods .*publickey' && continue
+        fi
+        echo
+    done | awk '!NF { is_open = 1 } NF && !seen[$0]++ { found = found $0 "\n" } END { if (!is_open) printf "%s", found }'
+}
+
+# list_key_blockers FINGERPRINT: prints the settings for which sshd rejects this key of $key_owner on every connection.
+list_key_blockers() {
+    set -- "$1" "$(printf '%s\n' "$owner_keys" | awk -v key="$1" '$1 == key { print $4, $5; exit }')"
+    if [ -z "$2" ]; then
+        has_key "$key_owner" "$1" || return 0
+        printf '%s\n' "$owner_settings" | grep -q -e '^authorizedkeyscommand /' ||
+            printf '%s\n' "$owner_settings" | grep -m 1 -e '^authorizedkeysfile '
+        return 0
+    fi
+    # The size of an RSA key is tested by sshkey_check_rsa_length in OpenSSH.
+    case $2 in ssh-rsa\ *) key_bits=$(printf '%s\n' "$2" | ssh-keygen -l -f - 2>/dev/null) ;; *) key_bits='' ;; esac
+    printf '%s\n' "$owner_settings" | awk -v type="${2%% *}" -v bits="${key_bits%% *}" '
+        /^pubkeyaccepted/ {
+            setting = $1
+            gsub(/rsa-sha2-[0-9]+/, "ssh-rsa")
+            if (index("," $2 ",", "," type ",")) is_accepted = 1
+        }
+        /^requiredrsasize / && bits != "" { if (bits + 0 < $2 + 0) size = $0; else is_long = 1 }
+        END {
+            if (setting != "" && !is_accepted) print setting
+            if (size != "" && !is_long) print size
+        }'
+    revoked_list=$(printf '%s\n' "$owner_settings" | sed -n 's/^revokedkeys //p' | sort -u)
+    case $revoked_list in '' | none | *"$line_break"*) return 0 ;; esac
+    if is_key_revoked "$1" "$2" "$revoked_list"; then printf 'revokedkeys %s\n' "$revoked_list"; fi
+}
+
+# is_key_revoked FINGERPRINT KEY PATH: returns whether a RevokedKeys file, which is a KRL or text, rejects the key. A
+# missing file rejects all keys (auth_key_is_revoked in OpenSSH's auth.c).
+is_key_revoked() {
+    [ ! -r "$3" ] || read_authorized_keys <"$3" | grep -q -e "^$1 " ||
+        printf '%s\n' "$2" | ssh-keygen -Q -f "$3" /dev/stdin 2>/dev/null | grep -q -e ' REVOKED$'
+}
