@@ -85,7 +85,7 @@ SOURCES = {
         r"(?<!point ')not ok|Subtest|Bail out|\$\{?tap\b",
         {
             FEEDS: """chapters/sdn/10-sdn.sh runtime/inspect/11-main.sh runtime/inspect/17-receipt.sh
-                runtime/inspect/21-plan-file.sh""",
+                runtime/inspect/21-plan-file.sh runtime/inspect/35-access-report.sh""",
             "writes it": """chapters/watch/14-report.sh qdevice_host.sh runtime/inspect/13-exit.sh
                 runtime/inspect/14-tap.sh runtime/inspect/16-waits.sh""",
         },

@@ -81,7 +81,7 @@ READ_ONLY_ARGUMENTS = {
         "list-jobs",
     },
     "wipefs": {"-n"},
-    "ssh-keygen": {"-l", "-F", "-y"},
+    "ssh-keygen": {"-l", "-F", "-y", "-Q"},
 }
 # Commands that run the command given as their argument.
 WRAPPER_COMMANDS = {"command", "env", "nice", "nohup", "setsid", "timeout", "time"}

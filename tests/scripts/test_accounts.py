@@ -92,7 +92,7 @@ def test_only_a_plan_removes_undescribed_accounts_and_keys(box: Sandbox) -> None
     box.run(f"useradd -m eve && useradd tf-1 && printf '%s\\n' '{BEN}' '{OWN}' >>{CLUSTER_KEYS}").check()
     kept = ["account/tf-*", "root-key/own"]
     describe(box, format_table("[exclusive]", tables=["account", "ssh.root_keys"], **{"except": kept}))
-    assert "TODO by plan" in support.run(box, "apply", "--from", "accounts").expect(0).stdout
+    assert "TODO by plan" in support.run(box, "apply", "--from", "accounts").expect(2).stdout
     assert read_expiry(box, "eve") == "" and BEN in box.read(CLUSTER_KEYS)
     plan_support.make_plan(box, "--from", "accounts")
     plan_support.apply_exactly(box, "--from", "accounts")

@@ -20,10 +20,12 @@ HOSTS = "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n"
 CLUSTER_KEYS, SECOND_FILE = "/etc/pve/priv/authorized_keys", "/root/.ssh/authorized_keys2"
 STORE, OLD = "/var/lib/pvegen/alone", "/root/old.sh"
 ACCOUNTS, ROOT_KEYS = ("--only", "accounts"), ("--only", "root-keys")
+RESTART = "systemctl reset-failed ssh; systemctl restart ssh"
 RESET = f"""
 rm -rf /var/lib/pvegen /var/lib/systemd/linger /etc/sudoers.d/pvegen-* /etc/keys {SECOND_FILE}
 for name in $(ls /home); do userdel -f -r "$name"; done
-cp /root/sshd_config /etc/ssh/sshd_config && cp /root/keys {CLUSTER_KEYS} && systemctl restart ssh
+cp /root/sshd_config /etc/ssh/sshd_config && cp /root/keys {CLUSTER_KEYS}
+{RESTART}
 """
 
 
@@ -61,7 +63,7 @@ def can_log_in(box: Sandbox, user: str) -> bool:
 
 def configure_sshd(box: Sandbox, first: str = "", last: str = "") -> None:
     box.put("/etc/ssh/sshd_config", f"{first}\n{box.read('/root/sshd_config')}\n{last}\n")
-    box.run("systemctl restart ssh").check()
+    box.run(RESTART).check()
 
 
 def add_account(box: Sandbox, name: str, key: str, options: str = "") -> None:
@@ -184,7 +186,7 @@ def test_a_renamed_cluster_is_refused_until_its_records_are_moved(box: Sandbox, 
     box.run(refused.stdout.split("to the new name: ")[1].splitlines()[0]).check()
     for step in ("accounts", "password-login"):
         support.apply(box, "--only", step).expect(0)
-    assert not can_log_in(box, "anna") and box.read("/etc/ssh/sshd_config").strip() == box.read("/root/sshd_config").strip()
+    assert not can_log_in(box, "anna") and box.read("/etc/ssh/sshd_config") == box.read("/root/sshd_config")
 
 
 def test_a_rollback_restores_expiry_dates_and_takes_nothing_that_it_found(box: Sandbox, key: str) -> None:
