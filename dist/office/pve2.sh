@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f561c2bb3b9ab5a2f7722d56883bd191743483065411c0847ac2652c8e7536e7'
+digest='ad7402a330b955125c723e1ac1a6f829699db349652550c38376048c517a4701'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1591,7 +1591,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 e0c330edf017baaf99ad5abe2680265e9505ae15a9fb419ddec9ca42f779e6b7
+# RUNTIME 0.6.0 ifupdown2 3c337b8108bda3ed393ecf7c345bd4fafa313057044e826cb55d9fb228a7e735
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1599,7 +1599,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 5de8d573f70372122f61d4678c99caae5c1962f070462d1bf52f06e3bbcdeacc
+# HANDS ffe566098c3f02e7986aabec92b3cb97ee4ef4fdc1372428dcaba998b042662e
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1911,13 +1911,10 @@ cannot_write() {
     stop "cannot write $1" 'Is the disk full or read-only? Does the file system support all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
 }
 
-# record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh. An
-# older script that can remove objects or undo entries does not become the newest by running only some steps:
-# need_newest has not compared the others.
+# record_build: appends this script's digest to the store's list "builds", and copies the script to newest.sh.
 record_build() {
+    if stays_older; then return 0; fi
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
-    if { is_word exclusive "$step_names" || [ -n "$recorded_steps" ]; } && [ -n "$only$from" ] && [ -z "$take_back" ] &&
-        [ "$last_build" != "$digest" ] && grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
     if [ -f "$script_file" ]; then
         cp "$script_file" "$state_dir/newest.new" || cannot_write
@@ -2018,19 +2015,40 @@ roll_back_by_undo() {
 }
 
 # close_account NAME: expires the account, which ends all logins (a locked password would still allow keys), and takes
-# its sudo rule, sudo groups and keys. The caller reports keys that cannot be removed.
+# its sudo rule, sudo groups, lingering and keys. The caller reports keys that cannot be removed.
 close_account() {
+    save_expiry "$1"
     run "account/$1" usermod -e 1 "$1" || return 1
     rm -f "$(get_sudo_file "$1")" || return 1
     for left_group in $(list_sudo_groups "$1"); do
         run "account/$1" gpasswd -d "$1" "$left_group" || return 1
     done
-    remove_keys_of "$1" all
+    if is_lingering "$1"; then end_lingering "$1" || return 1; fi
+    list_own_key_files "$1" | while read -r emptied_file; do remove_keys_of "$1" all "$emptied_file"; done
+    within 15 is_user_manager_settled "$1"
     return 0
 }
 
-# adopt_entry KEY [DATA]: records something that already is as described, if the run is making changes. It is then
-# undone when it leaves the description.
+# save_expiry NAME: keeps the expiry date of an account that we did not create, until the account is described again.
+save_expiry() {
+    set -- "$1" "$(get_account_field shadow "$1" 8)"
+    if [ "$2" = 1 ]; then return 0; fi
+    forget_expiry "$1"
+    case $(read_entry "$1") in '' | found) add_line expiries "$1 $2" ;; esac
+}
+
+# forget_expiry NAME: removes the account from the store's list "expiries", whose lines are "NAME [DAY]".
+forget_expiry() {
+    remove_lines expiries "$1 "
+}
+
+# end_lingering NAME: turns lingering off. If logind does not run, its file is removed directly
+# (method_set_user_linger in systemd's logind-dbus.c).
+end_lingering() {
+    run "account/$1" timeout 30 loginctl disable-linger "$1" || rm -f "/var/lib/systemd/linger/$1"
+}
+
+# adopt_entry KEY [DATA]: records the state before a change that the run is about to make, or has to leave out.
 adopt_entry() {
     if is_changing; then record_entry "$@"; fi
 }
@@ -2131,29 +2149,31 @@ write_password_block() {
 
 # --- Writing authorized_keys files
 
-# remove_keys_of OWNER FINGERPRINT|all: removes each line with this key, or with any key.
+# remove_keys_of OWNER FINGERPRINT|all PATH: removes each line with this key, or with any key, from the file.
 remove_keys_of() {
-    old_keys=$(print_key_file_of "$1") || return 1
+    old_keys=$(print_key_file_of "$1" "$3") || return 1
     key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys |
         awk -v key="$2" 'key == "all" || $1 == key { print $2 "d" }')
     if [ -z "$key_deletions" ]; then return 0; fi
     new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
-    write_key_file_of "$1" "$new_keys"
+    write_key_file_of "$1" "$new_keys" "$3"
 }
 
-# write_key_file_of OWNER TEXT: replaces the authorized_keys file atomically. Proxmox VE does the same with root's, and
+# write_key_file_of OWNER TEXT PATH: replaces the file atomically. Proxmox VE does the same with the cluster's, and
 # takes no lock (ssh_merge_keys in PVE/Cluster/Setup.pm).
 write_key_file_of() {
-    if [ "$1" != root ]; then
+    if [ "$1:$3" = root:/etc/pve/priv/authorized_keys ]; then
+        if { printf '%s\n' "$2" >"$3.$node" && mv -f "$3.$node" "$3"; } 2>/dev/null; then return 0; fi
+        note '/etc/pve is read-only without quorum. See: pvecm status'
+        return 1
+    elif [ "$1" = root ] || is_controlled_by_root "$3"; then
+        new_key_file=$(beside "$3")
+        copy_whole "$3" "$new_key_file" && printf '%s\n' "$2" >"$new_key_file" && replace "$new_key_file" "$3"
+    else
         # shellcheck disable=SC2016 # for that shell
-        printf '%s\n' "$2" | run_as_account "$1" 'umask 077 && mkdir -p "$1" && cd "$1" && rm -f .pvegen &&
-            cat >.pvegen && sync .pvegen && mv -fT .pvegen authorized_keys' >/dev/null
-        return
+        printf '%s\n' "$2" | run_as_account "$1" 'umask 077 && mkdir -p "${1%/*}" && cd "${1%/*}" && rm -f .pvegen &&
+            cat >.pvegen && sync .pvegen && mv -fT .pvegen "$1"' "$3" >/dev/null
     fi
-    set -- /etc/pve/priv/authorized_keys "$2"
-    if { printf '%s\n' "$2" >"$1.$node" && mv -f "$1.$node" "$1"; } 2>/dev/null; then return 0; fi
-    note '/etc/pve is read-only without quorum. See: pvecm status'
-    return 1
 }
 
 # --- Settings of the running kernel
@@ -2901,6 +2921,7 @@ END
     run_steps
     step=host # this applies to every run, whichever steps it selects
     need_database_log
+    need_own_store
     need_newest
     if [ -n "$plan_from" ]; then need_plan; fi
     subtest_end
@@ -3072,6 +3093,7 @@ as_typed() {
 
 # finish: prints the summary and exits, after all steps have run.
 finish() {
+    end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end 1 "Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
     if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
         end 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
@@ -3597,9 +3619,9 @@ need_newest() {
     if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
         failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
-    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || [ -n "$take_back" ]; then return 0; fi
-    if [ "$(tail -n 1 "$state_dir/builds" 2>/dev/null)" = "$digest" ]; then return 0; fi
-    if ! grep -q -s -x -e "$digest" "$state_dir/builds"; then return 0; fi
+    if [ "$bad" -gt 0 ] || [ "$call" = verify ]; then return 0; fi
+    if stays_older && [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
+    if [ -n "$take_back" ] || ! is_older_script; then return 0; fi
     reverted_changes=$({
         # There is no copy if the newest script was read from a pipe.
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
@@ -3621,12 +3643,59 @@ need_newest() {
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
+# is_older_script: returns whether the node has applied this script, and another one since.
+is_older_script() {
+    grep -q -s -x -e "$digest" "$state_dir/builds" && [ "$(tail -n 1 "$state_dir/builds")" != "$digest" ]
+}
+
+# stays_older: returns whether this is an older script that does not become the newest by this run. Only a complete
+# apply with --take-back says that the whole of the newer description is withdrawn.
+stays_older() {
+    { [ -z "$take_back" ] || [ -n "$only$from" ]; } && is_older_script
+}
+
 # print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's
 # variables.
 print_check_output() {
     call=check phase=want tap='' text='' quiet='' subtest=''
     run_steps
     subtest_end
+}
+
+# --- The store of a node whose cluster has been renamed
+
+# need_own_store: requires that no store under another cluster name has records that this script would miss.
+need_own_store() {
+    if [ -e "$state_dir" ]; then return 0; fi
+    for other_store in "${state_dir%/*}"/*; do
+        if [ -L "$other_store" ] || ! has_undo_records "$other_store"; then continue; fi
+        move_command=$(print_store_move "$other_store")
+        need_failed --fault "store.renamed|other=${other_store##*/}" "this node has records under the cluster name ${other_store##*/}. Without them, deleted entries such as accounts are not undone" \
+            "Keep the name ${other_store##*/} in [cluster], or move the records to the new name: $move_command"
+    done
+}
+
+# has_undo_records STORE: returns whether that store has records of one of $undo_steps.
+has_undo_records() {
+    awk -v steps=" $undo_steps " 'index(steps, " " $1 " ") { is_found = 1 } END { exit !is_found }' \
+        "$(existing "$1/paths")" "$(existing "$1/entries")"
+}
+
+# print_store_move STORE: prints the command that gives the store, and our blocks in shared files, this cluster's name.
+# The link keeps the earlier scripts and their timer working.
+print_store_move() {
+    {
+        printf '%s\n' "$1/written"
+        sed -n 's|^[^#][^/]* /|/|p' "$(existing "$1/paths")" | sort -u
+    } | while read -r marked_path; do
+        if [ -f "$marked_path" ] || [ "$marked_path" = "$1/written" ]; then
+            grep -r -l -s -F -e "# BEGIN pvegen ${1##*/}: " "$marked_path"
+        fi
+    done | awk -v old="${1##*/}" -v new="$cluster" '
+        NR == 1 { printf "sed -i \"s/ pvegen %s: / pvegen %s: /\"", old, new }
+        { printf " %s", $0 }
+        END { if (NR) printf " && " }'
+    printf '%s\n' "mv $1 $state_dir && ln -s $cluster $1"
 }
 
 # --- The filter that keeps secrets on the node. All output passes it, and a line of a node's file is shown only if it
@@ -4978,6 +5047,148 @@ expect_still_running() {
     esac
 }
 
+# --- Access that the description has withdrawn, but that remains on this node
+
+# note_access NAME: marks the next result as remaining access. "pvegen run" and the last line read these marks.
+note_access() {
+    note "access: $1"
+}
+
+# note_unrevoked NAME: does that in verify, for a revocation that apply has yet to make.
+note_unrevoked() {
+    if [ "$call" = verify ]; then note_access "$1"; fi
+}
+
+# leave_revocation NAME --fault ID TEXT ADVICE: reports a revocation that this run must not, or cannot, make, and fails.
+leave_revocation() {
+    note_access "$1"
+    shift
+    leave_access "$@"
+}
+
+# end_if_access_remains: ends an apply or verify with a last line that names the remaining access, if there is any.
+end_if_access_remains() {
+    if [ "$call" = check ]; then return 0; fi
+    case $tap in *"# access: "*) ;; *) return 0 ;; esac
+    set -- "$(printf '%s' "$tap" | awk "$awk_tap"'
+        TapKind == "note" && sub(/^access: /, "", TapText) && !seen[TapText]++ { names = names ", " TapText }
+        END { print substr(names, 3) }')"
+    if [ -z "$1" ]; then return 0; fi
+    set -- "Access remains on $node for: $1."
+    if [ "$bad" -gt 0 ]; then end 1 "$1 ""Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
+    end 2 "$1 ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+}
+
+# note_unseen_keys OWNER: names the sources of the user's keys that no script can read, each once in a run.
+note_unseen_keys() {
+    for_each_line note_unseen_source "$(list_key_sources "$1" | sed -n 's/^unseen //p')"
+}
+
+# note_unseen_source SETTING: names one such source.
+note_unseen_source() {
+    set -- "sshd may accept keys that this script cannot see or revoke: $1"
+    case $tap in *"$1"*) ;; *) note "also: $1" ;; esac
+}
+
+# --- The authorized_keys files of an OWNER, which is root or an account
+
+# can_edit_key_file OWNER PATH: returns whether the file can be read and replaced. An account's user controls that, and
+# must not be able to stop the run.
+can_edit_key_file() {
+    if [ "$2" = /etc/pve/priv/authorized_keys ]; then return 0; fi
+    print_key_file "$1" "$2" >/dev/null || return 1
+    if [ "$1" = root ] || is_controlled_by_root "$2"; then return 0; fi
+    # shellcheck disable=SC2016 # for that shell
+    run_as_account "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }' \
+        "${2%/*}" </dev/null >/dev/null
+}
+
+# is_controlled_by_root PATH: returns whether PATH is a file that no other user can replace, or redirect by a link.
+is_controlled_by_root() {
+    if [ -L "$1" ] || [ ! -f "$1" ]; then return 1; fi
+    while [ -n "$1" ]; do
+        set -- "${1%/*}"
+        [ -n "$(find "${1:-/}" -prune -type d -user 0 ! -perm -020 ! -perm -002)" ] || return 1
+    done
+}
+
+# get_key_file OWNER: prints the path of the owner's main file, to which described keys are added.
+get_key_file() {
+    if [ "$1" = root ]; then
+        echo /etc/pve/priv/authorized_keys
+    else
+        printf '%s\n' "$(get_account_field passwd "$1" 6)/.ssh/authorized_keys" | tr -s /
+    fi
+}
+
+# list_key_files_of OWNER: prints "cluster|own|shared PATH" for the files of list_key_sources and for the main file. A
+# rollback gets only that one, because no key was added to another.
+list_key_files_of() {
+    {
+        if [ "$call" != rollback ]; then list_key_sources "$1"; fi
+        if [ "$1" = root ]; then printf 'cluster '; else printf 'own '; fi
+        get_key_file "$1"
+    } | awk '$1 != "unseen" && !seen[substr($0, length($1) + 2)]++'
+}
+
+# list_files_with_key OWNER FINGERPRINT: prints those of these records whose file has the key, or cannot be read.
+list_files_with_key() {
+    list_key_files_of "$1" | while read -r searched_kind searched_file; do
+        lacks_key "$1" "$2" "$searched_file" || printf '%s %s\n' "$searched_kind" "$searched_file"
+    done
+}
+
+# print_key_file_of OWNER [PATH]: prints one of the owner's files, by default the main one. Fails if it cannot be read.
+print_key_file_of() {
+    set -- "$1" "${2:-$(get_key_file "$1")}"
+    case $2 in
+        /etc/pve/*) pmxcfs_is_up && print_key_file "$1" "$2" && pmxcfs_is_up ;;
+        *) print_key_file "$1" "$2" ;;
+    esac
+}
+
+# print_all_key_files_of OWNER: prints all of the owner's files that can be read.
+print_all_key_files_of() {
+    list_key_files_of "$1" | while read -r _ printed_file; do print_key_file_of "$1" "$printed_file"; done
+}
+
+# list_keys_of OWNER [PATH]: prints the records of read_authorized_keys. Fails if the file cannot be read.
+list_keys_of() {
+    listed_keys=$(print_key_file_of "$@") || return 1
+    [ -z "$listed_keys" ] || printf '%s\n' "$listed_keys" | read_authorized_keys
+}
+
+# lacks_key OWNER FINGERPRINT PATH: returns whether the file is known not to have the key.
+lacks_key() {
+    key_records=$(list_keys_of "$1" "$3") || return 1
+    case $line_break$key_records in *"$line_break$2 "*) return 1 ;; esac
+}
+
+# name_key OWNER FINGERPRINT [PATH]: prints the name of a key in the output and in plans. It includes a PATH other than
+# that of the main file.
+name_key() {
+    if [ -n "${3:-}" ] && [ "$3" != "$(get_key_file "$1")" ]; then set -- "$1" "$2 $3"; fi
+    if [ "$1" = root ]; then printf 'root-key/%s\n' "$2"; else printf 'account/%s %s\n' "$1" "$2"; fi
+}
+
+# print_key_removals OWNER FINGERPRINT|all PATH: prints the file's keys as the removed lines of a diff.
+print_key_removals() {
+    list_keys_of "$1" "$3" | awk -v key="$2" 'key == "all" || $1 == key { sub(/^[^ ]* [^ ]* [^ ]* /, "-"); print }'
+}
+
+# describe_remove_keys_of OWNER FINGERPRINT PATH: describes the removal of a key, for a plan.
+describe_remove_keys_of() {
+    describe_key_file "$1" "$3"
+}
+
+# describe_key_file OWNER [PATH]: describes a change of a key file by its lines, because others change that file too.
+describe_key_file() {
+    set -- "$1" "${2:-$(get_key_file "$1")}"
+    if [ "$1" != root ] && [ "$2" = "$(get_key_file "$1")" ]; then set -- "$1" "~$1/.ssh/authorized_keys"; fi
+    printf 'file %s\n' "$2"
+    print_change_difference
+}
+
 # --- Undoing accounts. No account or home directory is ever deleted. The entries and their data are:
 #   NAME                  "created"; "found" if it existed; "expired" if it existed and was expired
 #   NAME/key/FINGERPRINT  "added" or "found", as for root's keys
@@ -4996,15 +5207,30 @@ undo_account_entry() {
     if ! is_regular_account "$1"; then
         # Someone has deleted it, and a new account of that name must not inherit the rule.
         if [ -z "$2" ]; then revoke_sudo "$1"; fi
-    elif is_word "$1" "$kept_accounts" || [ "$call $(read_entry "$1")" = 'rollback found' ]; then
+    elif is_word "$1" "$kept_accounts" || is_restored_account "$1"; then
         undo_account_part "$@"
     elif [ -z "$2" ]; then
         want_account_closed "$1"
     else
-        # Closing the account takes its keys. If that has to wait, so do its other entries.
+        # Closing the account takes the keys in its own files. If that has to wait, so do its other entries.
         if is_login_account "$1"; then return 1; fi
-        case $2 in /group/*) revoke_group "$1" "${2#/group/}" ;; esac
+        case $2 in
+            /group/*) revoke_group "$1" "${2#/group/}" ;;
+            /key/*) require_unshared_key "$1" "${2#/key/}" ;;
+        esac
     fi
+}
+
+# is_restored_account NAME: returns whether this is the rollback of an account that existed before.
+is_restored_account() {
+    [ "$call" = rollback ] && is_word "$(read_entry "$1")" 'found expired'
+}
+
+# require_unshared_key NAME FINGERPRINT: reports, and fails, if a shared file has the key of a closed account. The key
+# then still logs in to the other users of that file.
+require_unshared_key() {
+    set -- "$1" "$2" "$(list_files_with_key "$1" "$2" | sed -n 's/^shared //p' | head -n 1)"
+    [ -z "$3" ] || leave_shared_key "$@"
 }
 
 # undo_account_part NAME PART DATA: undoes the entry NAMEPART of an account that stays in use.
@@ -5014,8 +5240,29 @@ undo_account_part() {
         /*:rollback:found) ;;
         /key/*) revoke_key_of "$1" "${2#/key/}" ;;
         /group/*) revoke_group "$1" "${2#/group/}" ;;
-        *) revoke_sudo "$1" && ! list_gone_entries | cut -d / -f 1 -s | grep -q -x -F -e "$1" ;;
+        :rollback:expired) want_account_expired "$1" && finish_account_undo "$1" ;;
+        *) finish_account_undo "$1" ;;
     esac
+}
+
+# finish_account_undo NAME: revokes sudo. Fails while that, or another entry of the account, is not undone.
+finish_account_undo() {
+    revoke_sudo "$1" || return 1
+    all_entries=$(list_gone_entries) || stop_for_records
+    case $line_break$all_entries in *"$line_break$1/"*) return 1 ;; esac
+}
+
+# want_account_expired NAME: ensures that an account which we have enabled is expired again. Fails if it is not.
+want_account_expired() {
+    if is_account_expired "$1"; then return 0; fi
+    if is_login_account "$1"; then spare_revocation "$1" 'expire again' || return 1; fi
+    differs "account/$1" 'expire again' '' run "account/$1" usermod -e 1 "$1"
+}
+
+# spare_revocation NAME CHANGE: reports that the administrator's own account keeps some access, and fails.
+spare_revocation() {
+    note_access "account/$1"
+    spare_login_account "$1" "$2"
 }
 
 # is_regular_account NAME: returns whether the account is local, and no system account.
@@ -5023,21 +5270,79 @@ is_regular_account() {
     list_regular_accounts | awk -v name="$1" '$1 == name { is_found = 1 } END { exit !is_found }'
 }
 
-# want_account_closed NAME: ensures that the account has expired, and has neither keys nor sudo. Fails if it has not.
+# want_account_closed NAME: ensures that the account has expired, and has no keys, sudo or processes. Fails otherwise.
 want_account_closed() {
-    if [ -z "$(print_account_access "$1")" ]; then return 0; fi
-    if is_login_account "$1"; then spare_login_account "$1" 'expire, and remove its keys and sudo' || return 1; fi
-    differs --fault "account.undescribed|name=$1" "account $1 is no longer described, but still has access" "account/$1" 'expire, and remove its keys and sudo' \
-        "$(print_account_access "$1")" close_account "$1" || return 1
-    ! is_changing || [ -z "$(print_account_access "$1")" ] || leave_access --fault "key.file|name=$1" "the SSH keys of $1 cannot be changed" "make ~$1/.ssh a directory, and authorized_keys in it a regular file, that $1 can read and write"
+    if [ -n "$(print_account_access "$1")" ]; then
+        if is_login_account "$1"; then spare_revocation "$1" 'expire, and remove its keys and sudo' || return 1; fi
+        note_unrevoked "account/$1"
+        differs --fault "account.undescribed|name=$1" "account $1 is no longer described, but still has access" "account/$1" 'expire, and remove its keys and sudo' \
+            "$(print_account_access "$1")" close_account "$1" || return 1
+    fi
+    require_nothing_left "$1"
+}
+
+# require_nothing_left NAME: reports, and fails, if a closed account has processes, or keys that close_account could not
+# remove. The script ends no process, because it may be in the middle of important work.
+require_nothing_left() {
+    if ! is_account_expired "$1"; then return 0; fi
+    left_processes=$(list_account_processes "$1")
+    if [ -n "$left_processes" ]; then
+        left_ids=$(printf '%s\n' "$left_processes" | cut -d ' ' -f 1 | paste -s -d ' ' -)
+        left_names=$(printf '%s\n' "$left_processes" | awk '{ sub(/^[^ ]* /, "") } !seen[$0]++' | paste -s -d , -)
+        leave_revocation "account/$1" --fault "account.processes|name=$1|found=$left_names" "account $1 is closed, but still has running processes: $left_names" \
+            "end them: loginctl terminate-user $1; kill -KILL $left_ids"
+        return 1
+    fi
+    is_changing || return 0
+    set -- "$1" "$(list_own_key_files "$1" | while read -r closed_file; do
+        if [ -n "$(list_keys_of "$1" "$closed_file")" ]; then printf '%s\n' "$closed_file"; fi
+    done | head -n 1)"
+    [ -z "$2" ] || leave_key_file "account/$1" "$1" "$2"
+}
+
+# list_account_processes NAME: prints "PID PROGRAM [session-N]" for the account's processes, and for those that it has
+# started with sudo, which stay in its slice. A privileged container has its own users with the same UIDs.
+list_account_processes() {
+    read_process_states | awk -F '[:\t]' -v uid="$(get_account_field passwd "$1" 3)" '
+        { split($1, path, "/"); pid = path[3] }
+        $2 == "Name" { gsub(/[^A-Za-z0-9_.()-]/, "?", $4); program[pid] = $4; pids[++count] = pid; next }
+        $2 == "Uid" && $4 == uid || index($4, "/user.slice/user-" uid ".slice/") == 1 { is_own[pid] = 1 }
+        $2 == "State" && $4 ~ /^Z/ || $4 ~ /^\/lxc[.\/]/ { is_excluded[pid] = 1 }
+        match($4, /\/session-[a-z0-9]+[.]scope$/) { session[pid] = " " substr($4, RSTART + 1, RLENGTH - 7) }
+        END {
+            for (i = 1; i <= count; i++)
+                if (is_own[pids[i]] && !is_excluded[pids[i]]) print pids[i], program[pids[i]] session[pids[i]]
+        }'
+}
+
+# read_process_states: prints "FILE:LINE" for the name, state, UIDs and control groups of each process.
+read_process_states() {
+    grep -a -s -H -E -e '^(Name|State|Uid|[0-9]+):' /proc/[0-9]*/status /proc/[0-9]*/cgroup
+}
+
+# is_user_manager_settled NAME: returns false while the account has a systemd instance but no session. logind stops it
+# when lingering ends, and 10 seconds after the last session (UserStopDelaySec).
+is_user_manager_settled() {
+    list_account_processes "$1" | awk '$2 == "systemd" { runs = 1 } NF > 2 { is_used = 1 } END { exit runs && !is_used }'
+}
+
+# is_lingering NAME: returns whether logind runs the account's services without a login.
+is_lingering() {
+    [ -e "/var/lib/systemd/linger/$1" ]
+}
+
+# list_own_key_files NAME: prints the key files that only this account uses.
+list_own_key_files() {
+    list_key_files_of "$1" | sed -n 's/^own //p'
 }
 
 # print_account_access NAME: prints what close_account would take from the account, as the removed lines of a diff.
 print_account_access() {
     is_account_expired "$1" || echo '-login'
     if [ -e "$(get_sudo_file "$1")" ]; then echo '-sudo'; fi
+    if is_lingering "$1"; then echo '-linger'; fi
     list_sudo_groups "$1" | sed 's/^/-group /'
-    print_key_removals "$1" all
+    list_own_key_files "$1" | while read -r own_key_file; do print_key_removals "$1" all "$own_key_file"; done
 }
 
 # list_sudo_groups NAME: prints the account's groups that grant sudo on Debian or ALT.
@@ -5055,7 +5360,8 @@ is_in_group() {
 # revoke_group NAME GROUP: ensures that the account is not in the group. Fails if it has to stay.
 revoke_group() {
     is_in_group "$1" "$2" || return 0
-    if is_login_account "$1"; then spare_login_account "$1" "remove from group $2" || return 1; fi
+    if is_login_account "$1"; then spare_revocation "$1" "remove from group $2" || return 1; fi
+    note_unrevoked "account/$1"
     differs --fault "account.extra_group|name=$1|group=$2" "account $1 is still in group $2, which is no longer described" "account/$1" "remove from group $2" '' \
         run "account/$1" gpasswd -d "$1" "$2"
 }
@@ -5063,7 +5369,8 @@ revoke_group() {
 # revoke_sudo NAME: ensures that the account has no sudo rule of ours. Fails if it has to stay.
 revoke_sudo() {
     if [ "$phase" != want ] || [ ! -e "$(get_sudo_file "$1")" ]; then return 0; fi
-    if is_login_account "$1"; then spare_login_account "$1" 'revoke sudo' || return 1; fi
+    if is_login_account "$1"; then spare_revocation "$1" 'revoke sudo' || return 1; fi
+    note_unrevoked "account/$1"
     differs --fault "account.extra_sudo|name=$1" "account $1 still has sudo, which is not described" "account/$1" 'revoke sudo' '' \
         run "account/$1" rm -f "$(get_sudo_file "$1")"
 }
@@ -5491,14 +5798,21 @@ undo_root_keys() {
     undo_entries undo_root_key "$@"
 }
 
-# undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it.
+# undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it. Each node revokes it
+# in its own files. A node that joins changes the cluster's file only if it has added the key, or with --only.
 undo_root_key() {
-    if [ "$call $2" = 'rollback found' ] || lacks_key root "$1"; then return 0; fi
-    case $(judge_root_key "$1" "$(list_node_keys)") in
-        node) return 0 ;;
-        unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
-    esac
-    revoke_key_of root "$1"
+    if [ "$call $2" = 'rollback found' ]; then return 0; fi
+    if [ -n "$(list_files_with_key root "$1")" ]; then
+        case $(judge_root_key "$1" "$(list_node_keys)") in
+            node) return 0 ;;
+            unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
+        esac
+    fi
+    if [ "$2" = found ] && [ "$only" != "$step" ] && is_word join "$step_names"; then
+        revoke_key_of root "$1" later
+    else
+        revoke_key_of root "$1"
+    fi
 }
 
 # list_node_keys: prints "key FINGERPRINT" for root's own keys on this node and on the other members, and "unasked NODE"
@@ -5524,7 +5838,7 @@ list_node_keys() {
 # PVE/Cluster/Setup.pm). That comment counts for nodes that cannot be asked, like the one of "pvegen run" for a join.
 judge_root_key() {
     look_member
-    { printf '%s\n' "$2" && list_keys_of root; } |
+    { printf '%s\n' "$2" && print_all_key_files_of root | parse_authorized_keys .; } |
         awk -v key="$1" -v members=" $member_nodes " -v nodes=" $other_nodes" '
         $1 == "key" && $2 == key { is_node = 1 }
         $1 == "unasked" { is_unasked[$2]; has_unasked = 1 }
@@ -5540,72 +5854,64 @@ judge_root_key() {
 
 # spare_possible_node_key FINGERPRINT: reports that the key stays, because it may be a node's.
 spare_possible_node_key() {
-    leave_access --fault "key.unsure|fingerprint=$1" "root's SSH key $1 is not described, but is kept because it may belong to a node that does not answer" 'repeat this when root can log in to all members over SSH'
+    leave_revocation "root-key/$1" --fault "key.unsure|fingerprint=$1" "root's SSH key $1 is not described, but is kept because it may belong to a node that does not answer" 'repeat this when root can log in to all members over SSH'
 }
 
 # spare_login_key OWNER FINGERPRINT: reports that the key stays, because the administrator may depend on it.
 spare_login_key() {
-    leave_access --fault "login.key|name=$1|fingerprint=$2" "the SSH key $2 of $1 is not described, but is kept because this login may depend on it" 'repeat this on the console, or log in directly with a key that stays, outside tmux and screen'
+    leave_revocation "$(name_key "$1" "$2")" --fault "login.key|name=$1|fingerprint=$2" "the SSH key $2 of $1 is not described, but is kept because this login may depend on it" 'repeat this on the console, or log in directly with a key that stays, outside tmux and screen'
 }
 
-# revoke_key_of OWNER FINGERPRINT: ensures that the key is not authorized. Fails if it has to stay.
-revoke_key_of() {
-    if lacks_key "$1" "$2"; then return 0; fi
-    if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
-    require_editable_keys "$1" || return 1
-    differs --fault "key.undescribed|name=$1|fingerprint=$2" "$1 still has the SSH key $2, which is no longer described" "$(name_key "$1" "$2")" 'remove: no longer described' \
-        "$(print_key_removals "$1" "$2")" remove_keys_of "$1" "$2"
+# leave_shared_key OWNER FINGERPRINT PATH: reports that the key stays in a file that others depend on too.
+leave_shared_key() {
+    leave_revocation "$(name_key "$1" "$2")" --fault "key.shared|name=$1|fingerprint=$2|path=$3" "the SSH key $2 is not described for $1, but is in $3, which others use too" "the script never edits a shared file. Delete the key from $3"
 }
 
-# require_editable_keys OWNER: reports, and fails, if an account's authorized_keys cannot be replaced. Its user controls
-# that, and must not be able to stop the run.
-require_editable_keys() {
-    if [ "$1" = root ]; then return 0; fi
-    # shellcheck disable=SC2016 # for that shell
-    set -- "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }'
-    if print_account_key_file "$1" >/dev/null && run_as_account "$1" "$2" </dev/null >/dev/null; then return 0; fi
-    leave_access --fault "key.file|name=$1" "the SSH keys of $1 cannot be changed" "make ~$1/.ssh a directory, and authorized_keys in it a regular file, that $1 can read and write"
-}
-
-# print_key_file_of OWNER: prints the authorized_keys file. Fails if it cannot be read.
-print_key_file_of() {
-    if [ "$1" = root ]; then
-        pmxcfs_is_up && awk 1 "$(existing /etc/pve/priv/authorized_keys)" && pmxcfs_is_up
+# leave_key_file NAME OWNER PATH: reports that the access NAME may remain, because the file cannot be read or replaced.
+leave_key_file() {
+    if [ "$3" = "$(get_key_file "$2")" ] && [ "$2" != root ]; then
+        leave_revocation "$1" --fault "key.file|name=$2" "the SSH keys of $2 cannot be changed" "make ~$2/.ssh a directory, and authorized_keys in it a regular file, that $2 can read and write"
     else
-        print_account_key_file "$1"
+        leave_revocation "$1" --fault "key.other_file|name=$2|path=$3" "the SSH keys of $2 in $3 cannot be read or changed" "delete $3, or make it a regular file that its user can read and replace"
     fi
 }
 
-# list_keys_of OWNER: prints the records of read_authorized_keys. Fails if the file cannot be read.
-list_keys_of() {
-    listed_keys=$(print_key_file_of "$1") && printf '%s\n' "$listed_keys" | read_authorized_keys
+# revoke_key_of OWNER FINGERPRINT [later]: ensures that none of the owner's files has the key. With "later", another
+# node removes it from the cluster's file. Fails if it stays in any.
+revoke_key_of() {
+    note_unseen_keys "$1"
+    files_with_key=$(list_files_with_key "$1" "$2")
+    if [ -z "$files_with_key" ]; then return 0; fi
+    if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
+    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} is_key_left=''
+    for_each_line revoke_key_in "$files_with_key"
+    [ -z "$is_key_left" ]
 }
 
-# lacks_key OWNER FINGERPRINT: returns whether the key is known not to be authorized.
-lacks_key() {
-    key_records=$(list_keys_of "$1") || return 1
-    case $line_break$key_records in *"$line_break$2 "*) return 1 ;; esac
+# revoke_key_in 'KIND PATH': revokes $revoked_key in one file, or sets $is_key_left.
+revoke_key_in() {
+    set -- "$revoked_owner" "$revoked_key" "${1#* }" "${1%% *}"
+    if [ "$4" = shared ]; then
+        leave_shared_key "$1" "$2" "$3"
+    elif [ "$4 $revoked_when" = 'cluster later' ] && [ "$call" != verify ]; then
+        leave_to_first_node "$2"
+    elif ! can_edit_key_file "$1" "$3"; then
+        leave_key_file "$(name_key "$1" "$2")" "$1" "$3"
+    else
+        note_unrevoked "$(name_key "$1" "$2")"
+        differs --fault "key.undescribed|name=$1|fingerprint=$2" "$1 still has the SSH key $2, which is no longer described" "$(name_key "$1" "$2" "$3")" 'remove: no longer described' \
+            "$(print_key_removals "$1" "$2" "$3")" remove_keys_of "$1" "$2" "$3"
+    fi || is_key_left=yes
 }
 
-# name_key OWNER FINGERPRINT: prints the name of a key in the output and in plans.
-name_key() {
-    if [ "$1" = root ]; then printf 'root-key/%s\n' "$2"; else printf 'account/%s %s\n' "$1" "$2"; fi
-}
-
-# print_key_removals OWNER FINGERPRINT|all: prints the keys as the removed lines of a diff.
-print_key_removals() {
-    list_keys_of "$1" | awk -v key="$2" 'key == "all" || $1 == key { sub(/^[^ ]* [^ ]* [^ ]* /, "-"); print }'
-}
-
-# describe_remove_keys_of OWNER FINGERPRINT: describes the removal of a key, for a plan.
-describe_remove_keys_of() {
-    describe_key_file "$1"
-}
-
-# describe_key_file OWNER: describes a change of authorized_keys by its lines, because others change that file too.
-describe_key_file() {
-    if [ "$1" = root ]; then echo 'file /etc/pve/priv/authorized_keys'; else echo "file ~$1/.ssh/authorized_keys"; fi
-    print_change_difference
+# leave_to_first_node FINGERPRINT: reports that the first node has yet to revoke one of root's keys, and fails.
+leave_to_first_node() {
+    if [ "$call" = check ]; then
+        point ok "root-key/$1" "SKIP ""the first node's script revokes it. If that node is down, run here: sh $again apply --only root-keys"
+        others_changes=$((others_changes + 1))
+        return 1
+    fi
+    leave_revocation "root-key/$1" --fault "key.undescribed|name=root|fingerprint=$1" "root still has the SSH key $1, which is no longer described" "the first node's script revokes it. If that node is down, run here: sh $again apply --only root-keys"
 }
 
 # --- Undoing the step "sysctl". Its entries are the described keys, each with the value that it had before.
@@ -11402,11 +11708,6 @@ run_as_account() {
         /bin/sh -c "$2" sh "$3" 2>/dev/null 3<&- 4<&- 5<&- 6<&- 7<&- 8>&- 9>&-
 }
 
-# print_account_key_file NAME: prints the account's ~/.ssh/authorized_keys, like print_key_file.
-print_account_key_file() {
-    print_key_file "$1" "$(get_account_field passwd "$1" 6)/.ssh/authorized_keys"
-}
-
 # read_authorized_keys <TEXT: prints "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]" for each key, as sshd
 # finds it (auth_check_authkey_line in OpenSSH). Options may hold secrets and are left out, like an unusual comment.
 read_authorized_keys() {
@@ -11522,6 +11823,141 @@ list_reboot_reasons() {
                 ;;
         esac
     done </run/pvegen/kernel | awk -F = '!seen[$1]++ { print $1 }'
+}
+
+# ask_sshd OPTION...: runs sshd's test mode, which prints its effective settings.
+ask_sshd() {
+    /usr/sbin/sshd -T "$@" </dev/null
+}
+
+# list_sshd_connections: prints "HOST ADDRESS LOCAL-ADDRESS LOCAL-PORT" for a connection from an unknown client, and for
+# one connection per value that a Match line names. sshd logs each such line, also those of included files
+# (match_cfg_line in OpenSSH's servconf.c).
+list_sshd_connections() {
+    ask_sshd -ddd -C user=root,host=0.0.0.0,addr=0.0.0.0,laddr=0.0.0.0,lport=22 2>&1 | awk -F "'" '
+        BEGIN { print_connection(0) }
+        $1 == "debug3: checking match for " {
+            split("", lists)
+            gsub(/["=]/, " ", $2)
+            for (i = split(tolower($2), word, " "); i > 1; i--) lists[word[i - 1]] = word[i]
+            for (i = gsub(/,/, ",", $2) + 1; i > 0; i--) print_connection(i)
+        }
+        function print_connection(place,    address, text) {
+            address = make_address(pick("address", place, "0.0.0.0"))
+            text = pick("host", place, address) " " address " " make_address(pick("localaddress", place, "0.0.0.0"))
+            gsub(/[*?]/, "1", text)
+            text = text " " pick("localport", place, 22)
+            if (!seen[text]++) print text
+        }
+        # Returns the value at this place of the list of the criterion, or its last one.
+        function pick(criterion, place, fallback,    count, value) {
+            if (!(criterion in lists)) return fallback
+            count = split(lists[criterion], value, ",")
+            if (place > count) place = count
+            sub(/^!/, "", value[place])
+            return value[place]
+        }
+        # Returns an address that matches the network or the pattern.
+        function make_address(pattern,    part) {
+            sub(/\/.*/, "", pattern)
+            if (pattern ~ /:/) sub(/::?[*]$/, "::1", pattern)
+            else while (split(pattern, part, ".") < 4) pattern = pattern ".1"
+            gsub(/[*?]/, "1", pattern)
+            return pattern
+        }'
+}
+
+# print_user_sshd_settings NAME: prints the user's settings for each of these connections. Each setting follows the line
+# "connection ADDRESS LOCAL-PORT". Nothing else is printed if sshd rejects its configuration.
+print_user_sshd_settings() {
+    list_sshd_connections | while read -r peer_host peer_address served_address served_port; do
+        echo "connection $peer_address $served_port"
+        ask_sshd -C "user=$1,host=$peer_host,addr=$peer_address,laddr=$served_address,lport=$served_port" 2>/dev/null
+    done
+}
+
+# expand_key_settings NAME <SETTINGS: prints "personal|fixed PATTERN" for each AuthorizedKeysFile, as
+# expand_authorized_keys in OpenSSH's auth.c expands it. A fixed one does not depend on the user. It prints
+# "unseen SETTING" for other sources of keys. If sshd gives no answer, its default files are assumed.
+expand_key_settings() {
+    name=$1 entry=$(getent passwd "$1" | head -n 1) awk '
+        BEGIN {
+            split(ENVIRON["entry"], field, ":")
+            token["u"] = ENVIRON["name"]; token["U"] = field[3]; token["h"] = field[6]; token["%"] = "%"
+        }
+        $1 == "authorizedkeysfile" { has_answer = 1; for (i = 2; i <= NF; i++) expand($i) }
+        $1 ~ /^(authorizedkeyscommand|trustedusercakeys)$/ && $2 != "none" { print_once("unseen " $1 " " $2) }
+        END {
+            if (has_answer) exit
+            expand(".ssh/authorized_keys")
+            expand(".ssh/authorized_keys2")
+            print "unseen sshd -T fails"
+        }
+        function expand(rest,    path, kind) {
+            if (tolower(rest) == "none" || rest == "/dev/null") return
+            kind = rest ~ /^[^\/]|%[uUh]/ ? "personal" : "fixed"
+            for (; match(rest, /%./); rest = substr(rest, RSTART + 2))
+                path = path substr(rest, 1, RSTART - 1) token[substr(rest, RSTART + 1, 1)]
+            path = path rest
+            if (path !~ /^\//) path = token["h"] "/" path
+            gsub(/\/\/+/, "/", path)
+            print_once(kind " " path)
+        }
+        function print_once(text) { if (!seen[text]++) print text }'
+}
+
+# list_key_sources NAME: prints one line for each place where sshd looks for the user's keys. A file may be missing.
+#   cluster PATH    root's file in /etc/pve
+#   own PATH        a file of this node that is read only for this user
+#   shared PATH     a file that is also read for other users or nodes, or to which one of root's files links
+#   unseen SETTING  keys that cannot be listed: an AuthorizedKeysCommand or a trusted CA
+list_key_sources() {
+    print_user_sshd_settings "$1" | expand_key_settings "$1" | while read -r source_kind source_pattern; do
+        if [ "$source_kind" = unseen ]; then
+            printf 'unseen %s\n' "$source_pattern"
+        elif is_read_for_others "$1" "$source_kind" "$source_pattern"; then
+            list_matching_key_files "$1" shared "$source_pattern"
+        else
+            list_matching_key_files "$1" own "$source_pattern"
+        fi
+    done | awk '!seen[$0]++'
+}
+
+# is_read_for_others NAME personal|fixed PATTERN: returns whether sshd has this AuthorizedKeysFile for another user too.
+# A personal one can be shared only with the same UID or home directory. "-" stands for a user that no Match line names.
+is_read_for_others() {
+    for key_reader in $({ echo '- - -' && list_regular_accounts && awk -F : '$3 == 0 { print $1, $3, $6 }' /etc/passwd; } |
+        awk -v name="$1" -v kind="$2" -v own="$(getent passwd "$1" | cut -d : -f 3,6)" '
+            BEGIN { split(own, field, ":") }
+            $1 != name && (kind == "fixed" || $2 == field[1] || $3 == field[2]) { print $1 }'); do
+        if print_user_sshd_settings "$key_reader" | expand_key_settings "$key_reader" |
+            grep -q -x -F -e "$2 $3"; then return 0; fi
+    done
+    return 1
+}
+
+# list_matching_key_files NAME own|shared PATTERN: prints the records of list_key_sources for one AuthorizedKeysFile,
+# which may have wildcards since OpenSSH 10.0. Only root's links are resolved: other users control theirs.
+list_matching_key_files() {
+    (
+        IFS=''
+        for key_path in $3; do
+            case $key_path in *[[:cntrl:]]*) printf 'unseen authorizedkeysfile %s\n' "$3" && continue ;; esac
+            if [ "$1" = root ]; then classify_root_key_file "$2" "$key_path"; else printf '%s %s\n' "$2" "$key_path"; fi
+        done
+    )
+}
+
+# classify_root_key_file own|shared PATH: prints the record of list_key_sources for one of root's files.
+classify_root_key_file() {
+    set -- "$1" "$(readlink -m "$2")" "$2"
+    case $2 in
+        /etc/pve/priv/authorized_keys) set -- cluster "$2" ;;
+        /etc/pve/*) set -- shared "$2" ;;
+        /root/*) ;;
+        *) if [ -L "$3" ]; then set -- shared "$2"; fi ;;
+    esac
+    printf '%s %s\n' "$1" "$2"
 }
 
 # print_key_file NAME PATH: prints the file if sshd can read it, which it does with the user's permissions. Fails if

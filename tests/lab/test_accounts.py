@@ -128,8 +128,8 @@ def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) 
         ).check()
         exclusive = format_table("[exclusive]", tables=["account", "ssh.root_keys"])
         nodes.rebuild(describe(format_table("[ssh]", root_keys=[new], disable_password_login=True), exclusive))
-        run_script("anna", "anna", "apply --only accounts")
-        assert "TODO by plan" in run_script("root", "old", "apply --only root-keys")
+        assert "# access: account/anna" in run_script("anna", "anna", "apply --only accounts", 2)
+        assert "TODO by plan" in run_script("root", "old", "apply --only root-keys", 2)
         assert all(workstation.can_log_in(*login) for login in (("anna", "anna"), ("root", "old"), ("root", "stray")))
         run_script("root", "new", "plan /root/plan --from accounts", 2)
         assert sum(change.kind == "removal" for change in parse_changes(node.read("/root/plan"))) == 2
@@ -151,3 +151,38 @@ def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) 
         nodes.call("pve1", "rollback").expect(0)
         nodes.until(lambda: workstation.run("root", "", "true").returncode == 0, "sshd accepts the password again", 30)
         assert not workstation.can_log_in("anna", "anna") and not workstation.can_log_in("root", "new", "pve2")
+
+
+def test_each_node_revokes_its_own_key_files_and_ends_lingering(tmp_path: Path) -> None:
+    with Lab(describe()) as nodes:
+        states.formed_by_pvecm(nodes)
+        node, workstation = nodes["pve2"], Workstation(nodes, tmp_path)
+        anna = workstation.create_key("anna")
+        nodes.rebuild(describe(format_table("[ssh]", root_keys=[anna]), declare_account("anna", keys=[anna])))
+        for name in ADDRESSES:
+            nodes.call(name, "apply", "--from", "accounts").expect(0)
+        node.run(f"echo '{anna}' >/root/.ssh/authorized_keys2").check()
+        nodes.call("pve2", "verify", "--only", "accounts").expect(0)
+        node.run("loginctl enable-linger anna").check()
+        service = "systemd-run --user --unit stay sleep 900"
+        nodes.until(lambda: workstation.run("anna", "anna", service, "pve2").returncode == 0, "the service starts", 30)
+        assert workstation.run("anna", "anna", "setsid sleep 901 >/dev/null 2>&1 &", "pve2").returncode == 0
+
+        # The second node cannot finish before the first, and names the command that ends the session.
+        nodes.rebuild(describe())
+        assert "# access: root-key/" in nodes.call("pve2", "apply", "--from", "quorum").expect(2).stdout
+        assert anna not in node.read("/root/.ssh/authorized_keys2") and workstation.can_log_in("root", "anna", "pve2")
+        nodes.call("pve1", "apply", "--only", "root-keys").expect(0)
+        assert not workstation.can_log_in("root", "anna", "pve2") and not workstation.can_log_in("anna", "anna", "pve2")
+        listed = nodes.call("pve2", "apply", "--only", "accounts").expect(2).stdout
+        assert "sleep session-" in listed and not node.exists("/var/lib/systemd/linger/anna")
+        node.run(listed.split("end them: ")[1].splitlines()[0])
+        nodes.until(lambda: node.run("pgrep -u anna").status == 1, "the processes end", 30)
+        nodes.call("pve2", "apply", "--only", "accounts").expect(0)
+
+        # Without a session, the end of lingering stops the user's services.
+        first = nodes["pve1"]
+        first.run("loginctl enable-linger anna").check()
+        nodes.until(lambda: workstation.run("anna", "anna", service).returncode == 0, "the service starts", 30)
+        nodes.call("pve1", "apply", "--only", "accounts").expect(0)
+        assert first.run("pgrep -u anna").status == 1

@@ -72,7 +72,7 @@ def test_a_rollback_restores_an_account_that_existed(box: Sandbox) -> None:
 
 def test_a_link_in_a_home_directory_is_not_followed_as_root(box: Sandbox) -> None:
     box.put("/root/private/authorized_keys", "", 0o600)
-    box.run("useradd -m carl && ln -s /root/private /home/carl/.ssh").check()
+    box.run("useradd -m -p '*' carl && ln -s /root/private /home/carl/.ssh").check()
     describe(box, declare_account("carl", keys=[BEN]))
     assert "TODO by hand" in run_step(box, "apply").expect(0).stdout
     assert box.read("/root/private/authorized_keys") == ""

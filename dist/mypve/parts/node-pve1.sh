@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c45e54c0cd898f388c21a21f40fe3e7c2726ddf36a1ff1acb2ba74a6ad31a836'
+digest='cbab1584e4f6a8453294c048638155dc0d2ff0c69fd263d32d3ef1d296da4863'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

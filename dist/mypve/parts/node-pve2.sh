@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='767891bca671f048379a8dab5be96e3d46fdf73fc90ef89f32e2130327f5ba1a'
+digest='dfe606649b0c7598e2e0b45ffdf50cbdc59b91008831f8087683e210b6938fa3'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

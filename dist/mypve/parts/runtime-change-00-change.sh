@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0012f4a63bb1a58fcf97466b104309b77798e99b891c48798a3a553dff3ffe57
+# HANDS 1b445afa34b3cae07a1fd36404bee91ba5dcd82723d8e28af88010c70f101eb5
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -7,14 +7,21 @@ undo_root_keys() {
     undo_entries undo_root_key "$@"
 }
 
-# undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it.
+# undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it. Each node revokes it
+# in its own files. A node that joins changes the cluster's file only if it has added the key, or with --only.
 undo_root_key() {
-    if [ "$call $2" = 'rollback found' ] || lacks_key root "$1"; then return 0; fi
-    case $(judge_root_key "$1" "$(list_node_keys)") in
-        node) return 0 ;;
-        unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
-    esac
-    revoke_key_of root "$1"
+    if [ "$call $2" = 'rollback found' ]; then return 0; fi
+    if [ -n "$(list_files_with_key root "$1")" ]; then
+        case $(judge_root_key "$1" "$(list_node_keys)") in
+            node) return 0 ;;
+            unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
+        esac
+    fi
+    if [ "$2" = found ] && [ "$only" != "$step" ] && is_word join "$step_names"; then
+        revoke_key_of root "$1" later
+    else
+        revoke_key_of root "$1"
+    fi
 }
 
 # list_node_keys: prints "key FINGERPRINT" for root's own keys on this node and on the other members, and "unasked NODE"
@@ -40,7 +47,7 @@ list_node_keys() {
 # PVE/Cluster/Setup.pm). That comment counts for nodes that cannot be asked, like the one of "pvegen run" for a join.
 judge_root_key() {
     look_member
-    { printf '%s\n' "$2" && list_keys_of root; } |
+    { printf '%s\n' "$2" && print_all_key_files_of root | parse_authorized_keys .; } |
         awk -v key="$1" -v members=" $member_nodes " -v nodes=" $other_nodes" '
         $1 == "key" && $2 == key { is_node = 1 }
         $1 == "unasked" { is_unasked[$2]; has_unasked = 1 }
@@ -56,71 +63,63 @@ judge_root_key() {
 
 # spare_possible_node_key FINGERPRINT: reports that the key stays, because it may be a node's.
 spare_possible_node_key() {
-    leave_access --fault "key.unsure|fingerprint=$1" "root's SSH key $1 is not described, but is kept because it may belong to a node that does not answer" 'repeat this when root can log in to all members over SSH'
+    leave_revocation "root-key/$1" --fault "key.unsure|fingerprint=$1" "root's SSH key $1 is not described, but is kept because it may belong to a node that does not answer" 'repeat this when root can log in to all members over SSH'
 }
 
 # spare_login_key OWNER FINGERPRINT: reports that the key stays, because the administrator may depend on it.
 spare_login_key() {
-    leave_access --fault "login.key|name=$1|fingerprint=$2" "the SSH key $2 of $1 is not described, but is kept because this login may depend on it" 'repeat this on the console, or log in directly with a key that stays, outside tmux and screen'
+    leave_revocation "$(name_key "$1" "$2")" --fault "login.key|name=$1|fingerprint=$2" "the SSH key $2 of $1 is not described, but is kept because this login may depend on it" 'repeat this on the console, or log in directly with a key that stays, outside tmux and screen'
 }
 
-# revoke_key_of OWNER FINGERPRINT: ensures that the key is not authorized. Fails if it has to stay.
-revoke_key_of() {
-    if lacks_key "$1" "$2"; then return 0; fi
-    if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
-    require_editable_keys "$1" || return 1
-    differs --fault "key.undescribed|name=$1|fingerprint=$2" "$1 still has the SSH key $2, which is no longer described" "$(name_key "$1" "$2")" 'remove: no longer described' \
-        "$(print_key_removals "$1" "$2")" remove_keys_of "$1" "$2"
+# leave_shared_key OWNER FINGERPRINT PATH: reports that the key stays in a file that others depend on too.
+leave_shared_key() {
+    leave_revocation "$(name_key "$1" "$2")" --fault "key.shared|name=$1|fingerprint=$2|path=$3" "the SSH key $2 is not described for $1, but is in $3, which others use too" "the script never edits a shared file. Delete the key from $3"
 }
 
-# require_editable_keys OWNER: reports, and fails, if an account's authorized_keys cannot be replaced. Its user controls
-# that, and must not be able to stop the run.
-require_editable_keys() {
-    if [ "$1" = root ]; then return 0; fi
-    # shellcheck disable=SC2016 # for that shell
-    set -- "$1" '[ -d "$1" ] && [ -w "$1" ] || { [ ! -e "$1" ] && [ ! -L "$1" ] && [ -w "${1%/*}" ]; }'
-    if print_account_key_file "$1" >/dev/null && run_as_account "$1" "$2" </dev/null >/dev/null; then return 0; fi
-    leave_access --fault "key.file|name=$1" "the SSH keys of $1 cannot be changed" "make ~$1/.ssh a directory, and authorized_keys in it a regular file, that $1 can read and write"
-}
-
-# print_key_file_of OWNER: prints the authorized_keys file. Fails if it cannot be read.
-print_key_file_of() {
-    if [ "$1" = root ]; then
-        pmxcfs_is_up && awk 1 "$(existing /etc/pve/priv/authorized_keys)" && pmxcfs_is_up
+# leave_key_file NAME OWNER PATH: reports that the access NAME may remain, because the file cannot be read or replaced.
+leave_key_file() {
+    if [ "$3" = "$(get_key_file "$2")" ] && [ "$2" != root ]; then
+        leave_revocation "$1" --fault "key.file|name=$2" "the SSH keys of $2 cannot be changed" "make ~$2/.ssh a directory, and authorized_keys in it a regular file, that $2 can read and write"
     else
-        print_account_key_file "$1"
+        leave_revocation "$1" --fault "key.other_file|name=$2|path=$3" "the SSH keys of $2 in $3 cannot be read or changed" "delete $3, or make it a regular file that its user can read and replace"
     fi
 }
 
-# list_keys_of OWNER: prints the records of read_authorized_keys. Fails if the file cannot be read.
-list_keys_of() {
-    listed_keys=$(print_key_file_of "$1") && printf '%s\n' "$listed_keys" | read_authorized_keys
+# revoke_key_of OWNER FINGERPRINT [later]: ensures that none of the owner's files has the key. With "later", another
+# node removes it from the cluster's file. Fails if it stays in any.
+revoke_key_of() {
+    note_unseen_keys "$1"
+    files_with_key=$(list_files_with_key "$1" "$2")
+    if [ -z "$files_with_key" ]; then return 0; fi
+    if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
+    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} is_key_left=''
+    for_each_line revoke_key_in "$files_with_key"
+    [ -z "$is_key_left" ]
 }
 
-# lacks_key OWNER FINGERPRINT: returns whether the key is known not to be authorized.
-lacks_key() {
-    key_records=$(list_keys_of "$1") || return 1
-    case $line_break$key_records in *"$line_break$2 "*) return 1 ;; esac
+# revoke_key_in 'KIND PATH': revokes $revoked_key in one file, or sets $is_key_left.
+revoke_key_in() {
+    set -- "$revoked_owner" "$revoked_key" "${1#* }" "${1%% *}"
+    if [ "$4" = shared ]; then
+        leave_shared_key "$1" "$2" "$3"
+    elif [ "$4 $revoked_when" = 'cluster later' ] && [ "$call" != verify ]; then
+        leave_to_first_node "$2"
+    elif ! can_edit_key_file "$1" "$3"; then
+        leave_key_file "$(name_key "$1" "$2")" "$1" "$3"
+    else
+        note_unrevoked "$(name_key "$1" "$2")"
+        differs --fault "key.undescribed|name=$1|fingerprint=$2" "$1 still has the SSH key $2, which is no longer described" "$(name_key "$1" "$2" "$3")" 'remove: no longer described' \
+            "$(print_key_removals "$1" "$2" "$3")" remove_keys_of "$1" "$2" "$3"
+    fi || is_key_left=yes
 }
 
-# name_key OWNER FINGERPRINT: prints the name of a key in the output and in plans.
-name_key() {
-    if [ "$1" = root ]; then printf 'root-key/%s\n' "$2"; else printf 'account/%s %s\n' "$1" "$2"; fi
-}
-
-# print_key_removals OWNER FINGERPRINT|all: prints the keys as the removed lines of a diff.
-print_key_removals() {
-    list_keys_of "$1" | awk -v key="$2" 'key == "all" || $1 == key { sub(/^[^ ]* [^ ]* [^ ]* /, "-"); print }'
-}
-
-# describe_remove_keys_of OWNER FINGERPRINT: describes the removal of a key, for a plan.
-describe_remove_keys_of() {
-    describe_key_file "$1"
-}
-
-# describe_key_file OWNER: describes a change of authorized_keys by its lines, because others change that file too.
-describe_key_file() {
-    if [ "$1" = root ]; then echo 'file /etc/pve/priv/authorized_keys'; else echo "file ~$1/.ssh/authorized_keys"; fi
-    print_change_difference
+# leave_to_first_node FINGERPRINT: reports that the first node has yet to revoke one of root's keys, and fails.
+leave_to_first_node() {
+    if [ "$call" = check ]; then
+        point ok "root-key/$1" "SKIP ""the first node's script revokes it. If that node is down, run here: sh $again apply --only root-keys"
+        others_changes=$((others_changes + 1))
+        return 1
+    fi
+    leave_revocation "root-key/$1" --fault "key.undescribed|name=root|fingerprint=$1" "root still has the SSH key $1, which is no longer described" "the first node's script revokes it. If that node is down, run here: sh $again apply --only root-keys"
 }
 

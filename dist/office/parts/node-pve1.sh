@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3fb1defe35881792680b5e9f7bfa74c8843507e9b59a9a7a6617ca0aa98d34f8'
+digest='4dfef135a138be30e6d49b5a6d8d73b04c53e7b62a5ec22f3dcdd99fc83263f5'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

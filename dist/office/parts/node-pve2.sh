@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f561c2bb3b9ab5a2f7722d56883bd191743483065411c0847ac2652c8e7536e7'
+digest='ad7402a330b955125c723e1ac1a6f829699db349652550c38376048c517a4701'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ec640369f424409579aded8a51cf7da7b898c58e85556efff76929a11f933752'
+digest='cd49b7911ad199380c34289ee2e601ecff733f9ca3de5ab7e87206eff9a40673'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

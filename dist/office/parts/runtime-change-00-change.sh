@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 5de8d573f70372122f61d4678c99caae5c1962f070462d1bf52f06e3bbcdeacc
+# HANDS ffe566098c3f02e7986aabec92b3cb97ee4ef4fdc1372428dcaba998b042662e
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -58,6 +58,7 @@ END
     run_steps
     step=host # this applies to every run, whichever steps it selects
     need_database_log
+    need_own_store
     need_newest
     if [ -n "$plan_from" ]; then need_plan; fi
     subtest_end

@@ -9,6 +9,7 @@ close_account() {
     done
     if is_lingering "$1"; then end_lingering "$1" || return 1; fi
     list_own_key_files "$1" | while read -r emptied_file; do remove_keys_of "$1" all "$emptied_file"; done
+    within 15 is_user_manager_settled "$1"
     return 0
 }
 
@@ -25,11 +26,10 @@ forget_expiry() {
     remove_lines expiries "$1 "
 }
 
-# end_lingering NAME: turns lingering off, and gives logind a moment to stop the user's services. If logind does not
-# run, the file is all there is to it (method_set_user_linger in systemd's logind-dbus.c).
+# end_lingering NAME: turns lingering off. If logind does not run, its file is removed directly
+# (method_set_user_linger in systemd's logind-dbus.c).
 end_lingering() {
-    if run "account/$1" timeout 30 loginctl disable-linger "$1"; then within 15 has_no_processes "$1"; fi
-    rm -f "/var/lib/systemd/linger/$1"
+    run "account/$1" timeout 30 loginctl disable-linger "$1" || rm -f "/var/lib/systemd/linger/$1"
 }
 
 # adopt_entry KEY [DATA]: records the state before a change that the run is about to make, or has to leave out.

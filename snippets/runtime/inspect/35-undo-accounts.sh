@@ -129,9 +129,10 @@ read_process_states() {
     grep -a -s -H -E -e '^(Name|State|Uid|[0-9]+):' /proc/[0-9]*/status /proc/[0-9]*/cgroup
 }
 
-# has_no_processes NAME: returns whether the account has no process.
-has_no_processes() {
-    [ -z "$(list_account_processes "$1")" ]
+# is_user_manager_settled NAME: returns false while the account has a systemd instance but no session. logind stops it
+# when lingering ends, and 10 seconds after the last session (UserStopDelaySec).
+is_user_manager_settled() {
+    list_account_processes "$1" | awk '$2 == "systemd" { runs = 1 } NF > 2 { is_used = 1 } END { exit runs && !is_used }'
 }
 
 # is_lingering NAME: returns whether logind runs the account's services without a login.
