@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dfe606649b0c7598e2e0b45ffdf50cbdc59b91008831f8087683e210b6938fa3'
+digest='ffcbd35646ee50323062d790c17d3b552f4d76a7afefa4b3ad3111c85d0d78e9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1656,7 +1656,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 907e3c26d9bf2f22ff9402e35e046819d1e71f9d6f0f946367fb178ac3e0f711
+# RUNTIME 0.6.0 etcnet a1018412b5a4ba94b545f949ddb1b6cdc7287ff74231cd2a30ce5921387518bf
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1664,7 +1664,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 1b445afa34b3cae07a1fd36404bee91ba5dcd82723d8e28af88010c70f101eb5
+# HANDS 0edf3a6529f5c89492ebfaef2225ec6162c56e18afbfb0266cf76434fd75c7cc
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1751,6 +1751,7 @@ run() {
     case $step-$allows_commands in
         site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
     esac
+    stop_exporting_tmpdir
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"
@@ -3037,6 +3038,14 @@ need_this_host() {
     read -r here </proc/sys/kernel/hostname
     here=${here%%.*}
     if [ "$here" != "$node" ]; then refuse "this script is for $node, but this host is $here"; fi
+}
+
+# stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR
+# keeps them off the disks, but /run is too small for an initramfs, and noexec. The shell still has the variable, so
+# its here-documents, which can hold secrets, stay in memory.
+stop_exporting_tmpdir() {
+    unset TMPDIR
+    TMPDIR=/run
 }
 
 # --- Command line
@@ -4503,6 +4512,7 @@ require_planned() {
 
 # with_commands_allowed COMMAND...: runs a planned change or a backup, in which "run" is allowed despite --plan.
 with_commands_allowed() {
+    stop_exporting_tmpdir
     allows_commands=yes
     "$@"
     set -- "$?"

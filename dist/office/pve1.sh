@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4dfef135a138be30e6d49b5a6d8d73b04c53e7b62a5ec22f3dcdd99fc83263f5'
+digest='491477a595d5fc1473d22696b96f5e22277ebbf1fbe45a3583a496c853fbd020'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1267,7 +1267,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 3c337b8108bda3ed393ecf7c345bd4fafa313057044e826cb55d9fb228a7e735
+# RUNTIME 0.6.0 ifupdown2 a91a2ae5009494f874ea0ef7788eea10072d2f8eb2663ca621b6da4070e73a9e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1275,7 +1275,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ffe566098c3f02e7986aabec92b3cb97ee4ef4fdc1372428dcaba998b042662e
+# HANDS 01ff5a628fd9b2000fa9390233d377889dd818e2c23001a5092a8014b6fd15ab
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1362,6 +1362,7 @@ run() {
     case $step-$allows_commands in
         site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
     esac
+    stop_exporting_tmpdir
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"
@@ -2651,6 +2652,14 @@ need_this_host() {
     read -r here </proc/sys/kernel/hostname
     here=${here%%.*}
     if [ "$here" != "$node" ]; then refuse "this script is for $node, but this host is $here"; fi
+}
+
+# stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR
+# keeps them off the disks, but /run is too small for an initramfs, and noexec. The shell still has the variable, so
+# its here-documents, which can hold secrets, stay in memory.
+stop_exporting_tmpdir() {
+    unset TMPDIR
+    TMPDIR=/run
 }
 
 # --- Command line
@@ -4117,6 +4126,7 @@ require_planned() {
 
 # with_commands_allowed COMMAND...: runs a planned change or a backup, in which "run" is allowed despite --plan.
 with_commands_allowed() {
+    stop_exporting_tmpdir
     allows_commands=yes
     "$@"
     set -- "$?"

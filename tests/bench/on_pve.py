@@ -54,11 +54,11 @@ for _ in range(int(rounds) + 1):
             sys.exit(done.stdout + done.stderr)
 print(json.dumps([statistics.median(times[script][1:]) for script in scripts]))
 """
-# Logs the start, end and arguments of a program if a node script calls it. Only node scripts set TMPDIR=/run.
+# Logs the start, end and arguments of a program if a node script calls it. Only node scripts set pvegen=clean.
 _WRAPPER = """\
 #!/bin/sh
 real=/opt/timed/${0##*/}
-[ "${TMPDIR:-}${IS_TIMED:-}" = /run ] || exec "$real" "$@"
+[ "${pvegen:-}${IS_TIMED:-}" = clean ] || exec "$real" "$@"
 read -r began _ </proc/uptime
 IS_TIMED=yes "$real" "$@"
 status=$?

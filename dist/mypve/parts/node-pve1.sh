@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cbab1584e4f6a8453294c048638155dc0d2ff0c69fd263d32d3ef1d296da4863'
+digest='c3d817abe8fa1f177b93db4afd67e20287d509f167ddcdfc610142c0ccb3a524'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

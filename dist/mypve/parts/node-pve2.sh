@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dfe606649b0c7598e2e0b45ffdf50cbdc59b91008831f8087683e210b6938fa3'
+digest='ffcbd35646ee50323062d790c17d3b552f4d76a7afefa4b3ad3111c85d0d78e9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

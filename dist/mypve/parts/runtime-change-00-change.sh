@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 1b445afa34b3cae07a1fd36404bee91ba5dcd82723d8e28af88010c70f101eb5
+# HANDS 0edf3a6529f5c89492ebfaef2225ec6162c56e18afbfb0266cf76434fd75c7cc
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

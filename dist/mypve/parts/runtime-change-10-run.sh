@@ -66,6 +66,7 @@ run() {
     case $step-$allows_commands in
         site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
     esac
+    stop_exporting_tmpdir
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"

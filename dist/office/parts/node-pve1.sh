@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4dfef135a138be30e6d49b5a6d8d73b04c53e7b62a5ec22f3dcdd99fc83263f5'
+digest='491477a595d5fc1473d22696b96f5e22277ebbf1fbe45a3583a496c853fbd020'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ad7402a330b955125c723e1ac1a6f829699db349652550c38376048c517a4701'
+digest='051f0404dc3433c3ccf992ae359388f6f7686c29344e556fed96eee8629c195f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

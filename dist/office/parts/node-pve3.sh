@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cd49b7911ad199380c34289ee2e601ecff733f9ca3de5ab7e87206eff9a40673'
+digest='e96281652051f054d84b764181754b2d31f428efb1c108f4802bab1f77618089'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

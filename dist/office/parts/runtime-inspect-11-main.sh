@@ -114,3 +114,11 @@ need_this_host() {
     if [ "$here" != "$node" ]; then refuse "this script is for $node, but this host is $here"; fi
 }
 
+# stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR
+# keeps them off the disks, but /run is too small for an initramfs, and noexec. The shell still has the variable, so
+# its here-documents, which can hold secrets, stay in memory.
+stop_exporting_tmpdir() {
+    unset TMPDIR
+    TMPDIR=/run
+}
+

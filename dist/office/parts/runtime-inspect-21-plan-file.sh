@@ -219,6 +219,7 @@ require_planned() {
 
 # with_commands_allowed COMMAND...: runs a planned change or a backup, in which "run" is allowed despite --plan.
 with_commands_allowed() {
+    stop_exporting_tmpdir
     allows_commands=yes
     "$@"
     set -- "$?"

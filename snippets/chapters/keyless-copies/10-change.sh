@@ -19,8 +19,9 @@ copy_database_without_keys() {
             exit 1
         fi
         # A certificate without its key would make the other nodes expect the wrong fingerprint (get_node_fingerprint
-        # in PVE/Cluster.pm). VACUUM drops the free pages, which may hold earlier keys.
-        sqlite3 "$full_copy" "
+        # in PVE/Cluster.pm). VACUUM drops the free pages, which may hold earlier keys. Its temporary files
+        # must stay in memory too.
+        TMPDIR=/run sqlite3 "$full_copy" "
             DELETE FROM tree WHERE name LIKE 'pveproxy-ssl.%'
                 AND parent IN (SELECT inode FROM tree WHERE name IN (${quoted_nodes%,}));
             VACUUM" || exit 1

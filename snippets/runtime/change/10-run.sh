@@ -66,6 +66,7 @@ run() {
     case $step-$allows_commands in
         site-*-) stop {{ m("site.unchecked_command", command=v("$*")) }} {{ m("site.unchecked_command_do") }} ;;
     esac
+    stop_exporting_tmpdir
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
     log_command "$run_file" "$@"

@@ -113,3 +113,11 @@ need_this_host() {
     here=${here%%.*}
     if [ "$here" != "$node" ]; then refuse {{ m("need.host_other", node=v("$node"), here=v("$here")) }}; fi
 }
+
+# stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR
+# keeps them off the disks, but /run is too small for an initramfs, and noexec. The shell still has the variable, so
+# its here-documents, which can hold secrets, stay in memory.
+stop_exporting_tmpdir() {
+    unset TMPDIR
+    TMPDIR=/run
+}
