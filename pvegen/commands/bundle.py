@@ -14,6 +14,7 @@ from pvegen.bundle import archive, file, format_bundle_message, make_bundle_erro
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder
 from pvegen.commands import options
 from pvegen.output.manifest import MANIFEST
+from pvegen.review.stale_build import require_current_build, warn_of_stale_build
 
 
 @click.command("bundle")
@@ -28,6 +29,7 @@ from pvegen.output.manifest import MANIFEST
     help="The output folder, or the file name of a single bundle. Default: the current folder.",
 )
 @click.option("--iso", is_flag=True, help="Also write an ISO image, for virtual media.")
+@options.old_build
 def command(**given: Any) -> int:
     """Pack a built folder into one file for air-gapped nodes.
 
@@ -36,7 +38,7 @@ def command(**given: Any) -> int:
     return write_bundles(**given)
 
 
-def write_bundles(folders: Sequence[Path], place: str, *, iso: bool) -> int:
+def write_bundles(folders: Sequence[Path], place: str, *, iso: bool, old_build: bool = False) -> int:
     """Writes a bundle for each built folder. Nothing is written if any folder was modified after the build.
 
     `place` is the output folder, or the name of a single bundle if it ends in .tar or .iso and is not an existing
@@ -47,7 +49,10 @@ def write_bundles(folders: Sequence[Path], place: str, *, iso: bool) -> int:
         raise make_bundle_error("one_name", path=place, count=len(folders))
     if named and not iso and Path(place).suffix.lower() == ".iso":
         raise make_bundle_error("without_iso", path=place)
-    bundles = [create_bundle_from_folder(folder) for folder in folders or [find_only_built_folder(Path("dist"))]]
+    folders = folders or [find_only_built_folder(Path("dist"))]
+    bundles = [create_bundle_from_folder(folder) for folder in folders]
+    for folder in folders:
+        (warn_of_stale_build if old_build else require_current_build)(folder)
     paths = [Path(place) if named else Path(place) / f"{one.cluster}.tar" for one in bundles]
     outputs = [
         output for one, path in zip(bundles, paths, strict=True) for output in _pack_bundle_files(one, path, iso=iso)

@@ -100,6 +100,7 @@ TARGET = CompletedName(_list_target_names)
 
 files = click.argument("files", nargs=-1, type=FILE, metavar="[FILE]...")
 strict = click.option("--strict", is_flag=True, help="Treat warnings as errors.")
+old_build = click.option("--old-build", is_flag=True, help="Use the build even if its description has changed since.")
 target = click.option(
     "--target", type=TARGET, metavar="NAME", help="The nodes' operating system; `pvegen targets` lists the names."
 )

@@ -9,8 +9,9 @@ import click
 
 from pvegen.commands import options
 from pvegen.errors import EXIT_FAILURE, UserError
-from pvegen.receipts.built import find_build, load_build
+from pvegen.receipts.built import find_build, get_build_folder, load_build
 from pvegen.receipts.summary import Build
+from pvegen.review.stale_build import warn_of_stale_build
 from pvegen.saved_plans import plan_message
 from pvegen.saved_plans.parser import SUFFIX, SavedPlan, load_plan
 from pvegen.saved_plans.reports import FORMATTERS
@@ -33,7 +34,10 @@ def command(paths: tuple[Path, ...], built: Path | None, form: str) -> int:
     several nodes share is shown once. The exit status is 1 if a plan is invalid, or was not made by the built script.
     """
     plans = _load_plans(paths)
-    summary = summarize_plans(plans, load_build(built) if built else _find_usable_build(plans[0].cluster))
+    build = load_build(built) if built else _find_usable_build(plans[0].cluster)
+    summary = summarize_plans(plans, build)
+    if build:
+        warn_of_stale_build(built or get_build_folder(build.cluster))
     print(FORMATTERS[form](summary))
     return EXIT_FAILURE if summary.outdated_nodes else 0
 

@@ -18,6 +18,7 @@ from pvegen.receipts.history import PastBuild, find_build_in_history
 from pvegen.receipts.html_report import format_summary_html
 from pvegen.receipts.parser import BrokenReceipt, Receipt, load_receipt
 from pvegen.receipts.summary import Build, Remark, summarize_receipts
+from pvegen.review.stale_build import find_edited_description
 
 
 @click.command("receipts")
@@ -77,6 +78,8 @@ def show_receipts(
     if not ours:
         raise UserError(text_report.load_receipt_messages()["none"])
     known = known or builds.find_build(cluster)
+    if known:
+        known = known._replace(edited_description=find_edited_description(built or builds.get_build_folder(cluster)))
     picture = summarize_receipts(
         ours, known, ignored=complaints, find_past_build=lambda receipt: _find_build_date(receipt, built, known)
     )

@@ -28,6 +28,7 @@ from pvegen.remote.outcome import Outcome, add_remaining_access, describe_succes
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
 from pvegen.remote.update import run_rolling_update
+from pvegen.review.stale_build import require_current_build, warn_of_stale_build
 from pvegen.saved_plans.reports import format_plans_as_text
 from pvegen.saved_plans.summary import summarize_plans
 from pvegen.wrapping import print_wrapped
@@ -90,6 +91,7 @@ def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
 @click.option(
     "--take-back", is_flag=True, help="Let the scripts revert the changes of newer ones, as after git revert."
 )
+@options.old_build
 @click.option("--dry-run", is_flag=True, help="Print the shell commands instead of running them.")
 @click.option(
     "--data-file",
@@ -161,7 +163,8 @@ def _set_secrets(
         raise click.UsageError("--dry-run and --jobs are not for secret.")
     cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, Ssh)
     chosen = _select_nodes(cluster, only)
-    advice = _make_advice(cluster, _list_connection_options(built, hosts))
+    warn_of_stale_build(cluster.folder)
+    advice = _make_advice(cluster, _list_connection_options(built, hosts, old_build=others["old_build"]))
     if words:
         return set_named_secret(words[0], chosen, files, advice, are_chosen=bool(only), verbose=verbose)
     return set_missing_secrets(chosen, advice, verbose=verbose)
@@ -186,6 +189,7 @@ def run_on_nodes(
     verbose: bool,
     receipts: Path,
     plan_folder: Path | None,
+    old_build: bool,
 ) -> int:
     """Runs an action such as check or apply on the cluster's nodes over ssh.
 
@@ -196,6 +200,7 @@ def run_on_nodes(
     - `jobs`: how many nodes run in parallel. By default all do, except for apply.
     - `receipts`: the folder for the nodes' result files, which get one subfolder per cluster.
     - `plan_folder`: the action `plan` saves its plans here. Other actions may make only the changes in these plans.
+    - `old_build`: plan, apply and verify accept a build whose description has changed since.
 
     Returns 0 for success, 4 if changes are pending or access remains, and 1 for a failure.
     """
@@ -203,13 +208,14 @@ def run_on_nodes(
     load_cluster = partial(nodes.load_cluster, folder, hosts, DryRunSsh if dry_run else Ssh)
     cluster = load_cluster()
     names = [node.name for node in _select_nodes(cluster, only)]
+    (require_current_build if call in ("plan", "apply", "verify") and not old_build else warn_of_stale_build)(folder)
     if call == "update":
         return run_rolling_update(cluster, words)
     if call == "plan":
         plan_folder = plan_folder or Path("plans", cluster.name)
     if plan_folder:
         plans.require_plan_support(cluster)
-    connection = _list_connection_options(built, hosts)
+    connection = _list_connection_options(built, hosts, old_build=old_build)
     apply = ApplyCommand(connection, plan_folder, words)
     if plan_folder and call != "plan":
         cluster = plans.attach_plans(cluster, names, plan_folder, apply)
@@ -327,9 +333,13 @@ def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
     return ["--text"] if sys.stdout.isatty() and all(b"--text" in node.script for node in cluster.nodes) else []
 
 
-def _list_connection_options(built: Path | None, hosts: Sequence[str]) -> list[str]:
-    """Returns the --built and --host options with which a follow-up command reaches the same nodes."""
-    return [*(["--built", str(built)] if built else []), *(word for host in hosts for word in ("--host", host))]
+def _list_connection_options(built: Path | None, hosts: Sequence[str], *, old_build: bool) -> list[str]:
+    """Returns the options with which a follow-up command uses the same build and reaches the same nodes."""
+    return [
+        *(["--built", str(built)] if built else []),
+        *["--old-build"] * old_build,
+        *(word for host in hosts for word in ("--host", host)),
+    ]
 
 
 def _make_advice(cluster: nodes.Cluster, connection: Sequence[str], plan_folder: Path | None = None) -> Advice:

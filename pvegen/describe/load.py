@@ -46,6 +46,18 @@ def load_description(path: str | os.PathLike[str], targets: Targets | None = Non
     return _load_with_reader(lambda: read_description_file(os.fspath(path)), targets, read_source)
 
 
+def load_unchecked_description(path: Path) -> View | None:
+    """Read a description's values without the checks, which need its target. Return None if they cannot be read."""
+    from pvegen.describe.parsing.converter import convert_to_description
+
+    try:
+        source, data, diagnostics = read_description_file(os.fspath(path))
+    except UnreadableDescription:
+        return None
+    converted = convert_to_description(source, data, None, DiskFolder(path.parent).read_file)
+    return None if has_errors(diagnostics + converted.mistakes) else derive_cluster_settings(converted.description)
+
+
 def load_description_text(
     name: str, text: str | bytes, targets: Targets | None = None, read_source: SourceReader | None = None
 ) -> LoadResult:

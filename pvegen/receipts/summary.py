@@ -26,12 +26,14 @@ class Build(NamedTuple):
     - `order`: the nodes, in the order in which their scripts run.
     - `digests`: the checksum of each node's script.
     - `joins`: the cluster member through which each node joins.
+    - `edited_description`: the description's file, if it is known to have changed since the build.
     """
 
     cluster: str
     order: list[str]
     digests: dict[str, str]
     joins: dict[str, str]
+    edited_description: str = ""
 
 
 class Remark(NamedTuple):
@@ -107,6 +109,8 @@ def summarize_receipts(
     ]
     if built is None:
         todo.append(_make_report_message("not_built", cluster=receipts[0].cluster))
+    elif built.edited_description:
+        todo.append(_make_report_message("stale_build", file=built.edited_description))
     steps = [step for step in steps if step != "host"]
     ignored = [*ignored, *_report_superseded_receipts(receipts, latest)]
     return Summary(

@@ -12,7 +12,7 @@ from typing import Any
 from pvegen import catalogue
 from pvegen.bundle.contents import read_build_folder, read_manifest
 from pvegen.remote import run_error
-from pvegen.remote.shell import build_remote_command
+from pvegen.remote.shell import OTHER_RUN, build_remote_command
 from pvegen.remote.ssh import Ssh
 from pvegen.saved_plans.parser import SavedPlan
 
@@ -58,13 +58,21 @@ class Node:
         """The options that restrict the node's script to the changes in its reviewed plan, if it has one."""
         return ["--plan", self.plan_path] if self.plan else []
 
+    @property
+    def checksums(self) -> str:
+        """The checksums of the files that `upload_script` writes, as lines of sha256sum separated by commas."""
+        files = {self.script_path: self.script} | ({self.plan_path: self.plan.content} if self.plan else {})
+        return ",".join(f"{hashlib.sha256(content).hexdigest()}  {path}" for path, content in files.items())
+
     def upload(self, path: str, content: bytes, source: Path | str = "") -> None:
         """Atomically write a file on the node. Raises UserError if that fails.
 
         `source` is the name of the local file, which is used only in the output of `--dry-run`.
         """
-        command = build_remote_command("put", file=path, sum=hashlib.sha256(content).hexdigest())
+        command = build_remote_command("runs", "put", file=path, sum=hashlib.sha256(content).hexdigest())
         result = self.ssh.run(command, content, source=source)
+        if result.status == OTHER_RUN:
+            raise run_error("other_run", node=self.name)
         if result.status:
             raise run_error("not_put", node=self.name, file=path, why=result.err.strip())
 

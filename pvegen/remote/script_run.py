@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Sequence
 
 from pvegen.remote import run_message
-from pvegen.remote.shell import build_remote_command
+from pvegen.remote.shell import OTHER_RUN, build_remote_command
 from pvegen.remote.ssh import LOST, CommandResult, DryRunSsh, Ssh
 
 # In seconds. A network change may take 180 seconds to be rolled back, and a node accepts no logins while it joins.
@@ -35,14 +35,17 @@ def _extract_result_file(result: CommandResult) -> bytes:
 
 
 class RunLostError(Exception):
-    """The node no longer answers, or has no record of the run. The message says which, and what to do."""
+    """The run was not started, or the node no longer answers or knows it. The message says which, and what to do."""
 
 
 class ScriptRun:
-    """One run of a script on a node over ssh. `print_line` receives each line of output as it arrives."""
+    """One run of a script on a node over ssh. `print_line` receives each line of output as it arrives.
 
-    def __init__(self, ssh: Ssh, name: str, print_line: Callable[[str], None]) -> None:
-        self._ssh, self._name, self._print_line = ssh, name, print_line
+    The script starts only if the uploaded files still have their `checksums`.
+    """
+
+    def __init__(self, ssh: Ssh, name: str, checksums: str, print_line: Callable[[str], None]) -> None:
+        self._ssh, self._name, self._checksums, self._print_line = ssh, name, checksums, print_line
         self._id = secrets.token_hex(4)
         self._offset = 0
         self._partial_line = b""
@@ -57,7 +60,16 @@ class ScriptRun:
         if self._stopped:
             self._ended = True
             raise RunLostError(run_message("not_begun"))
-        command = build_remote_command("start", "follow", arguments=arguments, id=self._id, receipt=receipt, offset=0)
+        command = build_remote_command(
+            "runs",
+            "start",
+            "follow",
+            arguments=arguments,
+            id=self._id,
+            receipt=receipt,
+            checksums=self._checksums,
+            offset=0,
+        )
         if isinstance(self._ssh, DryRunSsh):
             return self._ssh.run(command, source=run_message("password") if stdin else "").status
         try:
@@ -66,6 +78,8 @@ class ScriptRun:
                 status = self._reconnect()
         finally:
             self._ended = True
+        if status == OTHER_RUN:
+            raise RunLostError(run_message("other_run", node=self._name))
         if status == _UNKNOWN_RUN:
             raise RunLostError(run_message("restarted", node=self._name))
         if self._partial_line:
@@ -129,7 +143,7 @@ class ScriptRun:
             status = process.wait() if process.wait() >= 0 else LOST
         finally:
             self._ssh.close_process(process)
-        if not self._connected and status not in (LOST, _UNKNOWN_RUN):
+        if not self._connected and status not in (LOST, _UNKNOWN_RUN, OTHER_RUN):
             self._print_line(why)
         return status
 

@@ -264,7 +264,7 @@ class Session:
             else:
                 print_line(line)
 
-        run = self._active_runs[node.name] = ScriptRun(node.ssh, node.name, handle_line)
+        run = self._active_runs[node.name] = ScriptRun(node.ssh, node.name, node.checksums, handle_line)
         try:
             yield run
         finally:

@@ -10,6 +10,8 @@ from pvegen.shell.library import link_library
 from pvegen.shell.quote import quote_word, remove_internal_markers
 
 _PROGRAMS = Path(__file__).parent / "programs"
+OTHER_RUN = 253
+"""The exit status with which put.sh and start.sh report that another run uses the same files."""
 
 
 def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables: str | int) -> str:

@@ -434,8 +434,8 @@ def test_a_leftover_temporary_key_is_removed_by_the_next_run(admin_host: MockSsh
     ("names", "variables"),
     [
         (("greet",), ()),
-        (("put",), ("file", "sum")),
-        (("start", "follow"), ("id", "receipt", "offset")),
+        (("runs", "put"), ("file", "sum")),
+        (("runs", "start", "follow"), ("id", "receipt", "checksums", "offset")),
         (("follow",), ("id", "offset")),
         (("stop",), ("id",)),
         (("receipt",), ("id", "file")),

@@ -1,11 +1,16 @@
-# Atomically replaces $file with standard input, if its SHA-256 checksum is $sum.
+# Atomically replaces $file with standard input, if its SHA-256 checksum is $sum. A running script may still read its
+# file, so that is not replaced.
 umask 077
+new=$file.new.$$
+trap 'rm -f "$new"' EXIT
 # The disk may be full.
-cat >"$file.new" || { rm -f "$file.new"; exit 1; }
-if [ "$(sha256sum <"$file.new")" != "$sum  -" ]; then
-    rm -f "$file.new"
+cat >"$new" || exit 1
+if [ "$(sha256sum <"$new")" != "$sum  -" ]; then
     echo "$file was truncated in transit" >&2
     exit 1
 fi
+lock_runs
 # An unchanged file keeps its modification time.
-if cmp -s "$file.new" "$file"; then rm -f "$file.new"; else mv -f "$file.new" "$file"; fi
+if cmp -s "$new" "$file"; then exit 0; fi
+if [ -e "$file" ] && is_any_run_active; then exit 253; fi
+mv -f "$new" "$file"

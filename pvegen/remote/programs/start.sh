@@ -1,6 +1,10 @@
 # Starts the script in its own session, with its output in a file, so that it survives the end of this login.
 umask 077
 mkdir -p /run/pvegen/desk && cd /run/pvegen/desk || exit
+lock_runs
+# Another run may have replaced an upload since. A running one may still read or write the plan.
+printf '%s\n' "$checksums" | tr , '\n' | sha256sum -c >/dev/null 2>&1 || exit 253
+case "$* " in *'.plan '*) if is_any_run_active; then exit 253; fi ;; esac
 [ -z "$receipt" ] || rm -f "$receipt"
 # Remove the files of old runs that the workstation never collected.
 find . -type f -name '*.status' -mmin +15 | while read -r ended; do rm -f "${ended%.status}".*; done
@@ -17,6 +21,6 @@ setsid sh -c '
     trap : TERM
     sh "$@"
     echo "$?" >"$id.new" && mv -f "$id.new" "$id.status"
-' run "$id" "$@" <&3 3<&- >>"$id.lines" 2>&1 &
+' run "$id" "$@" <&3 3<&- 8<&- >>"$id.lines" 2>&1 &
 echo "$!" >"$id.pid"
-exec 3<&-
+exec 3<&- 8<&-

@@ -1,0 +1,50 @@
+"""Two `pvegen run` on one node never use each other's script or plan."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from pathlib import Path
+
+from helpers.run_plan_support import make_planning_workstation
+from helpers.run_support import SSH, MockSshWorkstation
+from sandbox.patience import LONGEST
+
+REFUSAL = "another `pvegen run` is using this node"
+
+
+def edit_built_script(host: MockSshWorkstation) -> None:
+    script, manifest = (host.folder / "dist/mypve" / name for name in ("pve1.sh", "manifest.toml"))
+    old = script.read_bytes()
+    script.write_bytes(old + b"# another build\n")
+    checksums = (hashlib.sha256(text).hexdigest() for text in (old, script.read_bytes()))
+    manifest.write_text(manifest.read_text().replace(*checksums))
+
+
+def test_a_running_script_keeps_its_files(tmp_path: Path) -> None:
+    host = make_planning_workstation(tmp_path)
+    node = host.get_node_folder("pve1")
+    os.mkfifo(node / "pause")
+    (node / "behave").write_text('[ "$call" != apply ] || cat "$box/pause"\n')
+    with host.start_run("apply", "--node", "pve1") as first:
+        # Opening the pipe waits for the script, and closing it lets the script continue.
+        with (node / "pause").open("w"):
+            uploaded = (node / "root/pve1.sh").read_bytes()
+            assert host.run("check", "--node", "pve1").returncode == 0
+            refused = [host.run("plan", "--node", "pve1")]
+            edit_built_script(host)
+            refused.append(host.run("check", "--node", "pve1"))
+        first.communicate(timeout=60 * LONGEST)
+    assert all(result.returncode == 1 and REFUSAL in result.stdout for result in refused), refused
+    assert (first.returncode, (node / "root/pve1.sh").read_bytes()) == (0, uploaded)
+    assert not list(node.glob("root/*.new*"))
+    assert host.run("check", "--node", "pve1").returncode == 0
+
+
+def test_a_script_that_was_replaced_after_its_upload_is_not_started(tmp_path: Path) -> None:
+    host = MockSshWorkstation(tmp_path)
+    replace = """*pvegen-lines*) echo '# another build' >>"$box/root/pve1.sh"\n"""
+    host.install_program("ssh", SSH.replace("LOGIN", "sh").replace("*pvegen-lines*)\n", replace))
+    result = host.run("apply")
+    assert result.returncode == 1 and REFUSAL in result.stdout, result
+    assert not any(host.list_calls().values())
