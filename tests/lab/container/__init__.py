@@ -68,6 +68,8 @@ ConditionCapability=
 ExecStart=
 ExecStart=!/usr/sbin/chronyd -x $DAEMON_OPTS
 """,
+    # Proxmox's corosync.service has this condition. Debian's lacks it, and can then fail during "pvecm create".
+    f"{UNITS}/corosync.service.d/lab.conf": "[Unit]\nConditionPathExists=/etc/corosync/corosync.conf\n",
     # Node scripts start these two if they are installed, but their units refuse to start in a container.
     f"{UNITS}/ksmtuned.service.d/lab.conf": PLACEHOLDER,
     f"{UNITS}/lxcfs.service.d/lab.conf": PLACEHOLDER,
