@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ffcbd35646ee50323062d790c17d3b552f4d76a7afefa4b3ad3111c85d0d78e9'
+digest='164fd59a25088286a09f7ec5bddd9e67672e2a22224fc28a510176ef57fdf29d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1656,7 +1656,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet a1018412b5a4ba94b545f949ddb1b6cdc7287ff74231cd2a30ce5921387518bf
+# RUNTIME 0.6.0 etcnet b2d249ba875abc17a5a42da503c5d4d27300e14d882936201621c29e91ef15bb
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1664,7 +1664,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0edf3a6529f5c89492ebfaef2225ec6162c56e18afbfb0266cf76434fd75c7cc
+# HANDS bdcff4fba53bd282045e943b3142e5429e543efe620c9cd137d6399c3ea8f34b
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2462,11 +2462,11 @@ make_certificate() {
 }
 
 # record_cluster_build BUILD: makes it the last of at most 50 builds in the cluster's list. Without quorum the list
-# stays as it is, and verify reports that.
+# stays as it is, and verify reports that. An older script that only corrects drift does not count.
 record_cluster_build() {
     set -- "$1" /etc/pve/pvegen-builds
     if ! pmxcfs_is_up; then return 0; fi
-    if is_member && [ "$(tail -n 1 "$(existing "$2")")" != "$1" ]; then
+    if is_member && is_last_applied && [ "$(tail -n 1 "$(existing "$2")")" != "$1" ]; then
         { grep -s -v -x -e "$1" "$2" | tail -n 49 && echo "$1"; } 2>/dev/null >"$2.new" && mv -f "$2.new" "$2"
     fi
 }
@@ -7204,19 +7204,18 @@ need_cluster_build() {
     need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
 }
 
-# has_cluster_other_build BUILD LIST: returns whether the list ends with another build. A script that this node has
-# never applied is taken for a new one. Runs that make or plan changes accept a node that is ahead of the cluster, and
-# leave a script that is older than this node's last one to need_newest.
+# has_cluster_other_build BUILD LIST: returns whether the list ends with another build than that of this node's last
+# script. Any other script is new, or is left to need_newest. Only verify reports a node that is ahead of the cluster.
 has_cluster_other_build() {
-    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ]; then return 1; fi
+    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ] || ! is_last_applied; then return 1; fi
     # During an upgrade, the nodes have the descriptions of two releases.
     if ! is_member || is_upgrade_under_way; then return 1; fi
-    if [ "$call" = verify ]; then
-        grep -q -s -x -e "$digest" "$state_dir/builds"
-    else
-        [ -z "$take_back" ] && grep -q -x -e "$1" "$2" &&
-            [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
-    fi
+    [ "$call" = verify ] || { [ -z "$take_back" ] && grep -q -x -e "$1" "$2"; }
+}
+
+# is_last_applied: returns whether this script is the last one in the node's history.
+is_last_applied() {
+    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
 }
 
 # want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='051f0404dc3433c3ccf992ae359388f6f7686c29344e556fed96eee8629c195f'
+digest='b0dbe6bcdfb2a160b43a6680e1a6ef78131f67221e4c1a0300a06f33a6062fe8'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1591,7 +1591,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 a91a2ae5009494f874ea0ef7788eea10072d2f8eb2663ca621b6da4070e73a9e
+# RUNTIME 0.6.0 ifupdown2 f537550c02dfe681549e7b366f3db255cdc802a6e27932144952a00d161bd232
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1599,7 +1599,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 01ff5a628fd9b2000fa9390233d377889dd818e2c23001a5092a8014b6fd15ab
+# HANDS 4d7116d1ecb811eda208ed9649b18248aabecc1404a773b827e116ff4a6fd368
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2397,11 +2397,11 @@ make_certificate() {
 }
 
 # record_cluster_build BUILD: makes it the last of at most 50 builds in the cluster's list. Without quorum the list
-# stays as it is, and verify reports that.
+# stays as it is, and verify reports that. An older script that only corrects drift does not count.
 record_cluster_build() {
     set -- "$1" /etc/pve/pvegen-builds
     if ! pmxcfs_is_up; then return 0; fi
-    if is_member && [ "$(tail -n 1 "$(existing "$2")")" != "$1" ]; then
+    if is_member && is_last_applied && [ "$(tail -n 1 "$(existing "$2")")" != "$1" ]; then
         { grep -s -v -x -e "$1" "$2" | tail -n 49 && echo "$1"; } 2>/dev/null >"$2.new" && mv -f "$2.new" "$2"
     fi
 }
@@ -7142,19 +7142,18 @@ need_cluster_build() {
     need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
 }
 
-# has_cluster_other_build BUILD LIST: returns whether the list ends with another build. A script that this node has
-# never applied is taken for a new one. Runs that make or plan changes accept a node that is ahead of the cluster, and
-# leave a script that is older than this node's last one to need_newest.
+# has_cluster_other_build BUILD LIST: returns whether the list ends with another build than that of this node's last
+# script. Any other script is new, or is left to need_newest. Only verify reports a node that is ahead of the cluster.
 has_cluster_other_build() {
-    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ]; then return 1; fi
+    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ] || ! is_last_applied; then return 1; fi
     # During an upgrade, the nodes have the descriptions of two releases.
     if ! is_member || is_upgrade_under_way; then return 1; fi
-    if [ "$call" = verify ]; then
-        grep -q -s -x -e "$digest" "$state_dir/builds"
-    else
-        [ -z "$take_back" ] && grep -q -x -e "$1" "$2" &&
-            [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
-    fi
+    [ "$call" = verify ] || { [ -z "$take_back" ] && grep -q -x -e "$1" "$2"; }
+}
+
+# is_last_applied: returns whether this script is the last one in the node's history.
+is_last_applied() {
+    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
 }
 
 # want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,

@@ -40,7 +40,7 @@ def run_on(folder: Path, commands: str) -> str:
         ("a b", "mine", "is_upgrade_under_way() { true; }", ""),
         ("a b", "mine", "is_member() { false; }", ""),
         pytest.param("a b", "other", "", "", id="a new script may return to earlier settings"),
-        pytest.param("a b", "mine other", "", "verify", id="need_newest judges a reverted script"),
+        pytest.param("a b", "mine other", "", "", id="need_newest judges a reverted script"),
         pytest.param("b", "mine", "", "verify", id="a node that is ahead can still be applied"),
     ],
 )
@@ -69,9 +69,16 @@ def test_a_script_of_another_build_leaves_cluster_objects_alone(tmp_path: Path, 
 
 
 def test_the_list_of_builds_stays_short(tmp_path: Path) -> None:
+    (tmp_path / "builds").write_text("mine\n")
     builds = [*map(str, range(60)), "58", "58"]
     run_on(tmp_path, f"for build in {' '.join(builds)}; do record_cluster_build $build; done")
     assert (tmp_path / "cluster").read_text().split() == [*map(str, range(10, 58)), "59", "58"]
+
+
+def test_an_older_script_is_not_recorded(tmp_path: Path) -> None:
+    (tmp_path / "builds").write_text("mine\nother\n")
+    run_on(tmp_path, "record_cluster_build a")
+    assert not (tmp_path / "cluster").exists()
 
 
 def test_only_the_first_node_records_its_build(tmp_path: Path) -> None:

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c3d817abe8fa1f177b93db4afd67e20287d509f167ddcdfc610142c0ccb3a524'
+digest='4d343452cb1ff9c8ac5ebe3a081e62fcd477452cd84711165e00922dec527c4c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ffcbd35646ee50323062d790c17d3b552f4d76a7afefa4b3ad3111c85d0d78e9'
+digest='164fd59a25088286a09f7ec5bddd9e67672e2a22224fc28a510176ef57fdf29d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

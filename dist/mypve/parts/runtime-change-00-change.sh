@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0edf3a6529f5c89492ebfaef2225ec6162c56e18afbfb0266cf76434fd75c7cc
+# HANDS bdcff4fba53bd282045e943b3142e5429e543efe620c9cd137d6399c3ea8f34b
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='491477a595d5fc1473d22696b96f5e22277ebbf1fbe45a3583a496c853fbd020'
+digest='14cfce4ffdd6ccdc8b180aade43c895620adaf87db7c6f67a0ce137171e1c0fd'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

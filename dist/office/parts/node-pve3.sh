@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e96281652051f054d84b764181754b2d31f428efb1c108f4802bab1f77618089'
+digest='118b604cd7f10cd38f20b9120c858017461ea1466a3ffe3df2abaaaf732ab36d'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 01ff5a628fd9b2000fa9390233d377889dd818e2c23001a5092a8014b6fd15ab
+# HANDS 4d7116d1ecb811eda208ed9649b18248aabecc1404a773b827e116ff4a6fd368
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -10,18 +10,17 @@ need_cluster_build() {
     need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
 }
 
-# has_cluster_other_build BUILD LIST: returns whether the list ends with another build. A script that this node has
-# never applied is taken for a new one. Runs that make or plan changes accept a node that is ahead of the cluster, and
-# leave a script that is older than this node's last one to need_newest.
+# has_cluster_other_build BUILD LIST: returns whether the list ends with another build than that of this node's last
+# script. Any other script is new, or is left to need_newest. Only verify reports a node that is ahead of the cluster.
 has_cluster_other_build() {
-    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ]; then return 1; fi
+    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ] || ! is_last_applied; then return 1; fi
     # During an upgrade, the nodes have the descriptions of two releases.
     if ! is_member || is_upgrade_under_way; then return 1; fi
-    if [ "$call" = verify ]; then
-        grep -q -s -x -e "$digest" "$state_dir/builds"
-    else
-        [ -z "$take_back" ] && grep -q -x -e "$1" "$2" &&
-            [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
-    fi
+    [ "$call" = verify ] || { [ -z "$take_back" ] && grep -q -x -e "$1" "$2"; }
+}
+
+# is_last_applied: returns whether this script is the last one in the node's history.
+is_last_applied() {
+    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
 }
 
