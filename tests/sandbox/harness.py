@@ -40,7 +40,7 @@ _CAPABILITIES = (
 class Sandbox(Machine):
     """One node with its own root file system, processes, network and host name, and the mocks of its system.
 
-    system: a folder in systems/ ("alt-p8", "pve-9"), or one of its variants ("alt-p11:9.1").
+    system: a folder in systems/ ("alt-p8", "pve-9"), or one of its variants ("alt-p11:9.1", "pve-9:iso-lvm").
     nics: {name: addresses with prefix length}. The first NIC's addresses are written to the system's own network
     configuration, which brings them up at boot. An empty list is an unconfigured NIC.
     switch: the switch for the NICs. By default the node gets its own, which answers on GATEWAY.
@@ -160,7 +160,7 @@ class Sandbox(Machine):
         assert self._disk is not None and self._node is None
         words = ["nsenter", "-t", str(self._disk.pid), "-m", "--", "unshare", "-m", "-p", "-n", "-u", "-i", "--fork"]
         words += ["--kill-child", "--propagation", "private", "dash", "-c", _BOOT, "boot", self._box, self.hostname]
-        self._node = Holder([*words, str(get_base_root())])
+        self._node = Holder([*words, str(get_base_root()), self.system.run_options])
         self.pid = self._node.child()
         self.root = Root(f"/proc/{self.pid}/root")
         self.switch.plug(self.hostname, self.pid, list(self.nics))

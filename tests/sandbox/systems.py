@@ -16,7 +16,7 @@ from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from . import real_etcnet
+from . import iso, real_etcnet
 from .base import get_base_root
 from .once import make_once
 from .system_definitions import SYSTEMS, read_definition
@@ -49,6 +49,8 @@ class System:
     hosts: the template of /etc/hosts, with {name} and {address}, if that file depends on the node.
     borrowed: {path: file of an unpacked Debian package}, for programs that conflict with installed ones.
     moved: {directory: the one that Debian has instead}, for packages that the system installs elsewhere.
+    generated: {path: (content, mode)} of the files that have no source file.
+    run_options: the mount options of /run.
     """
 
     name: str
@@ -68,16 +70,19 @@ class System:
     units: Mapping[str, Mapping[str, object]]
     packages: str
     owned: Mapping[str, str]
+    generated: Mapping[str, tuple[bytes, int]] = field(default_factory=dict)
+    run_options: str = "nodev,mode=755"
 
     @functools.cached_property
     def files(self) -> dict[str, tuple[bytes, int]]:
-        """{path: (content, mode)} of the mocks, their compiled modules, and root/, which takes precedence."""
+        """{path: (content, mode)} of the mocks, their compiled modules, root/ and `generated`. The last one counts."""
         found: dict[str, tuple[bytes, int]] = {}
         for top in (MOCKS / name for name in self.mocks):
             for file in sorted(p for p in top.rglob("*") if p.is_file() and "__pycache__" not in p.parts):
                 found["/" + str(file.relative_to(top))] = self._read_file(file)
         for path, file in {**self.own_files, **self.borrowed}.items():
             found[path] = self._read_file(file, path)
+        found |= self.generated
         return found | make_once(f"compiled for {self.name}", lambda: compile_modules(found))
 
     def _read_file(self, file: Path, path: str = "") -> tuple[bytes, int]:
@@ -103,6 +108,8 @@ def compile_modules(files: Mapping[str, tuple[bytes, int]]) -> dict[str, tuple[b
 def load_system(name: str) -> System:
     """Reads the system NAME or NAME:VARIANT. Raises FileNotFoundError or KeyError if there is none."""
     base, _, variant = name.partition(":")
+    if variant in iso.VARIANTS:
+        return iso.add_iso_layout(load_system(f"{base}:iso"), variant)
     found = read_definition(base)
     data = found.data
     changes = data["variant"][variant] if variant else {}

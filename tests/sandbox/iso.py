@@ -1,0 +1,146 @@
+"""The layout of a node that was installed from the ISO of Proxmox VE 8 or 9.
+
+The systems "pve-8" and "pve-9" have a variant for each boot layout, such as "pve-9:iso-lvm". The files follow
+extract_data in pve-installer's Proxmox/Install.pm. Repositories have example addresses, which no sandbox can reach.
+"""
+
+import re
+import sqlite3
+from collections.abc import Mapping
+from contextlib import closing
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from .base import get_base_root
+from .machine import Machine
+
+if TYPE_CHECKING:
+    from .systems import System
+
+VARIANTS = ("iso-lvm", "iso-zfs-uefi", "iso-zfs-bios")
+"""GRUB on LVM, which is the default; systemd-boot on ZFS; GRUB on the ESPs of ZFS."""
+SUITES = {"pve-8": "bookworm", "pve-9": "trixie"}
+RUN_OPTIONS = "nodev,nosuid,noexec,mode=755,size=100m"
+"""/run has a tenth of the memory (init in initramfs-tools), here of a node with 1 GB."""
+SUDO_FILES = ("/usr/bin/sudo", "/usr/sbin/visudo", "/etc/sudoers", "/etc/sudoers.d/README")
+
+# Proxmox/Install/StorageConfig.pm: get_lvm_thin_config and get_zfs_config
+_LOCAL = "dir: local\n\tpath /var/lib/vz\n\tcontent iso,vztmpl,backup,import\n\n"
+_LOCAL_LVM = "lvmthin: local-lvm\n\tthinpool data\n\tvgname pve\n\tcontent rootdir,images\n"
+_LOCAL_ZFS = "zfspool: local-zfs\n\tpool rpool/data\n\tsparse\n\tcontent images,rootdir\n"
+_HOOK = "/usr/share/proxmox-ve/pve-apt-hook"
+_FILES = {
+    "/etc/apt/apt.conf.d/10pveapthook": (
+        f'DPkg::Pre-Install-Pkgs {{ "{_HOOK}"; }};\nDPkg::Tools::Options::{_HOOK} "";\n'
+        f'DPkg::Tools::Options::{_HOOK}::Version "2";\nDPkg::Tools::Options::{_HOOK}::InfoFD "20";\n'
+    ),
+    "/etc/apt/apt.conf.d/76pveconf": 'APT::NeverAutoRemove { "^proxmox-kernel-.*-pve-signed$"; };\n',
+    "/etc/apt/apt.conf.d/76pveproxy": "// no proxy configured\n",
+    "/etc/modprobe.d/pve-blacklist.conf": "blacklist nvidiafb\n",
+    "/etc/modprobe.d/zfs.conf": "options zfs zfs_arc_max=107374182\n",
+}
+_BANNER_UNIT = {
+    "enabled": True,
+    "Type": "oneshot",
+    "RemainAfterExit": "yes",
+    "ExecStart": "/usr/bin/pvebanner",
+    "WantedBy": "getty.target",
+}
+
+
+def get_default_system(target: str) -> str:
+    """Returns the system that most users of TARGET have: for Proxmox VE 8 and 9, the ISO's default installation."""
+    return f"{target}:{VARIANTS[0]}" if target in SUITES else target
+
+
+def add_iso_layout(system: "System", variant: str) -> "System":
+    """Returns SYSTEM as the ISO installs it. VARIANT is one of VARIANTS."""
+    target = system.folder.name
+    sshd_config = system.own_files["/etc/ssh/sshd_config"].read_text()
+    texts = {
+        **_FILES,
+        **_build_apt_sources(target),
+        "/etc/ssh/sshd_config": re.sub(r"(?m)^#?PermitRootLogin.*", "PermitRootLogin yes", sshd_config),
+    }
+    files = {path: (text.encode(), 0o644) for path, text in texts.items()}
+    any_keyring = (get_base_root() / "usr/share/keyrings/debian-archive-keyring.gpg").read_bytes()
+    files["/usr/share/keyrings/proxmox-archive-keyring.gpg"] = (any_keyring, 0o644)
+    files["/var/lib/pve-cluster/config.db"] = (_build_database(_build_cluster_files(variant)), 0o600)
+    return replace(
+        system,
+        name=f"{target}:{variant}",
+        mocks=(*system.mocks, "iso"),
+        generated=files,
+        absent=(
+            *system.absent,
+            "/usr/bin/sudo",
+            "/usr/bin/sudoedit",
+            "/usr/sbin/visudo",
+            "/etc/sudoers",
+            "/etc/sudoers.d",
+        ),
+        units={**system.units, "pvebanner": _BANNER_UNIT},
+        # The ISOs 8.1 to 8.4 install this meta-package on every layout.
+        packages=system.packages + ("systemd-boot 252.36-1~deb12u1\n" if target == "pve-8" else ""),
+        run_options=RUN_OPTIONS,
+    )
+
+
+def install_sudo(node: Machine) -> None:
+    """Installs sudo, which the ISO does not."""
+    for path in SUDO_FILES:
+        file = get_base_root() / path.lstrip("/")
+        node.put(path, file.read_bytes(), file.stat().st_mode & 0o7777)
+    node.run("echo 'sudo 1.9.13p3-1' >>/var/lib/standin/packages").check()
+
+
+def _build_apt_sources(target: str) -> dict[str, str]:
+    """Returns {path: text} of the repositories of Debian, and the enterprise repositories of Proxmox VE and Ceph."""
+    suite, folder = SUITES[target], "/etc/apt/sources.list.d"
+    debian, enterprise = "http://mirror.example.org/debian", "https://enterprise.example.org/debian"
+    if target == "pve-8":
+        return {
+            "/etc/apt/sources.list": (
+                f"deb {debian} {suite} main contrib\n\ndeb {debian} {suite}-updates main contrib\n\n"
+                f"# security updates\ndeb {debian}-security {suite}-security main contrib\n"
+            ),
+            f"{folder}/pve-enterprise.list": f"deb {enterprise}/pve {suite} pve-enterprise\n",
+            f"{folder}/ceph.list": f"deb {enterprise}/ceph-quincy {suite} enterprise\n",
+        }
+    components = "main contrib non-free-firmware"
+    return {
+        f"{folder}/debian.sources": (
+            _format_stanza(debian, f"{suite} {suite}-updates", components, "debian")
+            + "\n"
+            + _format_stanza(f"{debian}-security", f"{suite}-security", components, "debian")
+        ),
+        f"{folder}/pve-enterprise.sources": _format_stanza(f"{enterprise}/pve", suite, "pve-enterprise", "proxmox"),
+        f"{folder}/ceph.sources": _format_stanza(f"{enterprise}/ceph-squid", suite, "enterprise", "proxmox"),
+    }
+
+
+def _format_stanza(address: str, suites: str, components: str, vendor: str) -> str:
+    keyring = f"/usr/share/keyrings/{vendor}-archive-keyring.gpg"
+    return f"Types: deb\nURIs: {address}\nSuites: {suites}\nComponents: {components}\nSigned-By: {keyring}\n"
+
+
+def _build_cluster_files(variant: str) -> dict[str, str]:
+    """Returns {name: text} of the initial files in /etc/pve."""
+    return {
+        "datacenter.cfg": "keyboard: en-us\n",
+        "user.cfg": "user:root@pam:1:0:::root@example.org::\n",
+        "storage.cfg": _LOCAL + (_LOCAL_ZFS if "zfs" in variant else _LOCAL_LVM),
+    }
+
+
+def _build_database(files: Mapping[str, str]) -> bytes:
+    """Returns a pmxcfs database with FILES in its top directory, as create_pmxcfs_db writes it."""
+    regular_file = 8
+    rows = [(0, "__version__", None), *((n, name, text.encode()) for n, (name, text) in enumerate(files.items(), 1))]
+    with closing(sqlite3.connect(":memory:")) as database:
+        database.execute(
+            "CREATE TABLE tree (inode INTEGER PRIMARY KEY, parent, version, writer, mtime, type, name, data)"
+        )
+        database.executemany(f"INSERT INTO tree VALUES (?, 0, 1, 0, unixepoch(), {regular_file}, ?, ?)", rows)
+        database.commit()
+        return database.serialize()
