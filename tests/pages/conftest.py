@@ -11,9 +11,10 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
+from sandbox.iso import get_default_system
 from sandbox.requirements import require_sandbox
 from scripts.nodes import Nodes
-from scripts.support import ROOT
+from scripts.support import ROOT, get_target
 
 from .runner import Console, Host, PageWorkstation
 
@@ -49,9 +50,8 @@ def nodes(page_workstation: PageWorkstation) -> Iterator[dict[str, Host]]:
         class LazyHosts(dict[str, Host]):
             def __missing__(self, name: str) -> Host:
                 require_sandbox()
-                made = stack.enter_context(
-                    Nodes((page_workstation.folder / "cluster.toml").read_text("utf-8"), key=False)
-                )
+                text = (page_workstation.folder / "cluster.toml").read_text("utf-8")
+                made = stack.enter_context(Nodes(text, key=False, system=get_default_system(get_target(text))))
                 page_workstation.nodes = made
                 for node, box in made.node.items():
                     box.remove(f"/root/{node}.sh")
