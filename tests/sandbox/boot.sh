@@ -1,6 +1,5 @@
 # Starts one node. `unshare` runs this as the first process in the node's own namespaces.
 # $1: the directory with layer/ upper/ work/ root/ standin/. $2: the host name. $3: the base root file system.
-# $4: the mount options of /run.
 set -eu
 box=$1
 layers="nodev,lowerdir=$box/layer:$3,upperdir=$box/upper,workdir=$box/work"
@@ -12,7 +11,7 @@ until mount -t overlay -o "$layers" node "$box/root" 2>/dev/null; do
 done
 cd "$box/root"
 mount --bind "$box/standin" var/lib/standin
-mount -t tmpfs -o "$4" run run
+mount -t tmpfs -o nodev,mode=755 run run
 mkdir run/lock run/sshd run/standin run/standin/old run/standin/proc run/standin/sys run/standin/dev
 
 # The kernel is the test machine's. Only the settings of the node's own network namespace are writable, and /sys shows

@@ -160,7 +160,7 @@ class Sandbox(Machine):
         assert self._disk is not None and self._node is None
         words = ["nsenter", "-t", str(self._disk.pid), "-m", "--", "unshare", "-m", "-p", "-n", "-u", "-i", "--fork"]
         words += ["--kill-child", "--propagation", "private", "dash", "-c", _BOOT, "boot", self._box, self.hostname]
-        self._node = Holder([*words, str(get_base_root()), self.system.run_options])
+        self._node = Holder([*words, str(get_base_root())])
         self.pid = self._node.child()
         self.root = Root(f"/proc/{self.pid}/root")
         self.switch.plug(self.hostname, self.pid, list(self.nics))

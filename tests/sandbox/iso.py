@@ -12,16 +12,15 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from .base import get_base_root
+from .boot_layouts import build_layout_files
 from .machine import Machine
 
 if TYPE_CHECKING:
     from .systems import System
 
-VARIANTS = ("iso-lvm", "iso-zfs-uefi", "iso-zfs-bios")
-"""GRUB on LVM, which is the default; systemd-boot on ZFS; GRUB on the ESPs of ZFS."""
+VARIANTS = {"iso-lvm": "grub", "iso-zfs-uefi": "systemd-boot", "iso-zfs-bios": "grub-on-esps"}
+"""{variant: its layout in `boot_layouts`}"""
 SUITES = {"pve-8": "bookworm", "pve-9": "trixie"}
-RUN_OPTIONS = "nodev,nosuid,noexec,mode=755,size=100m"
-"""/run has a tenth of the memory (init in initramfs-tools), here of a node with 1 GB."""
 SUDO_FILES = ("/usr/bin/sudo", "/usr/sbin/visudo", "/etc/sudoers", "/etc/sudoers.d/README")
 
 # Proxmox/Install/StorageConfig.pm: get_lvm_thin_config and get_zfs_config
@@ -36,8 +35,6 @@ _FILES = {
     ),
     "/etc/apt/apt.conf.d/76pveconf": 'APT::NeverAutoRemove { "^proxmox-kernel-.*-pve-signed$"; };\n',
     "/etc/apt/apt.conf.d/76pveproxy": "// no proxy configured\n",
-    "/etc/modprobe.d/pve-blacklist.conf": "blacklist nvidiafb\n",
-    "/etc/modprobe.d/zfs.conf": "options zfs zfs_arc_max=107374182\n",
 }
 _BANNER_UNIT = {
     "enabled": True,
@@ -50,7 +47,7 @@ _BANNER_UNIT = {
 
 def get_default_system(target: str) -> str:
     """Returns the system that most users of TARGET have: for Proxmox VE 8 and 9, the ISO's default installation."""
-    return f"{target}:{VARIANTS[0]}" if target in SUITES else target
+    return f"{target}:iso-lvm" if target in SUITES else target
 
 
 def add_iso_layout(system: "System", variant: str) -> "System":
@@ -63,6 +60,7 @@ def add_iso_layout(system: "System", variant: str) -> "System":
         "/etc/ssh/sshd_config": re.sub(r"(?m)^#?PermitRootLogin.*", "PermitRootLogin yes", sshd_config),
     }
     files = {path: (text.encode(), 0o644) for path, text in texts.items()}
+    files |= build_layout_files(VARIANTS[variant], [system.settings["kernel"]])
     any_keyring = (get_base_root() / "usr/share/keyrings/debian-archive-keyring.gpg").read_bytes()
     files["/usr/share/keyrings/proxmox-archive-keyring.gpg"] = (any_keyring, 0o644)
     files["/var/lib/pve-cluster/config.db"] = (_build_database(_build_cluster_files(variant)), 0o600)
@@ -82,7 +80,6 @@ def add_iso_layout(system: "System", variant: str) -> "System":
         units={**system.units, "pvebanner": _BANNER_UNIT},
         # The ISOs 8.1 to 8.4 install this meta-package on every layout.
         packages=system.packages + ("systemd-boot 252.36-1~deb12u1\n" if target == "pve-8" else ""),
-        run_options=RUN_OPTIONS,
     )
 
 

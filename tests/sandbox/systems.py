@@ -50,7 +50,6 @@ class System:
     borrowed: {path: file of an unpacked Debian package}, for programs that conflict with installed ones.
     moved: {directory: the one that Debian has instead}, for packages that the system installs elsewhere.
     generated: {path: (content, mode)} of the files that have no source file.
-    run_options: the mount options of /run.
     """
 
     name: str
@@ -71,7 +70,6 @@ class System:
     packages: str
     owned: Mapping[str, str]
     generated: Mapping[str, tuple[bytes, int]] = field(default_factory=dict)
-    run_options: str = "nodev,mode=755"
 
     @functools.cached_property
     def files(self) -> dict[str, tuple[bytes, int]]:

@@ -24,6 +24,7 @@ def test_node_starts_as_the_installer_leaves_it(make_sandbox: MakeSandbox, syste
     assert "https://10.0.0.251:8006/" in node.read("/etc/issue")
     assert "Permission denied" in node.run("cp /bin/true /run && /run/true").stderr
     assert "No space left" in node.run("fallocate -l 150M /run/initramfs").stderr
+    assert ("root=ZFS=rpool/" in node.read("/proc/cmdline")) == ("zfs" in system)
     assert "/pve-enterprise/binary-" in node.run("apt-get --print-uris update").check().stdout
     assert node.run("command -v sudo visudo").stdout == ""
     iso.install_sudo(node)
