@@ -69,3 +69,83 @@ change_apt_source() {
         !is_replaced { print }
         END { if (is_deb822) print "Suites: " suite "\nComponents: " components "\n" }'
 }
+
+# classify_apt_sources RELEASE <ENTRIES: finds what each repository is, from its suite and address. The input is the
+# records of read_apt_sources for all source files, each preceded by its path. The output has such a record for each URI
+# and suite, without a final slash in the URI, and with three more fields. They are empty where they are unknown:
+#   kind      proxmox, ceph, system or security
+#   release   Debian's codename, or ALT's branch
+#   age       older, same or newer, compared with RELEASE
+classify_apt_sources() {
+    # shellcheck disable=SC2016 # awk text
+    awk -F '\t' -v current="$1" '
+        function get_release(uri, suite,    path) {
+            path = uri "/" suite "/"
+            if (match(path, /\/([pc][0-9][0-9.f]*\/+branch|[Ss]isyphus)\//)) suite = substr(path, RSTART + 1)
+            else if (!(get_stem(suite) in Rank)) return ""
+            return get_stem(suite)
+        }
+        function get_stem(suite) {
+            sub(/[-\/].*/, "", suite)
+            return suite
+        }
+        function get_rank(release) {
+            if (release ~ /^[Ss]isyphus$/) return 1000
+            return release ~ /^p[0-9]+$/ ? substr(release, 2) + 0 : release in Rank ? Rank[release] : 0
+        }
+        function get_age(release) {
+            if (release == "" || current == "") return ""
+            if (release == current) return "same"
+            return !get_rank(release) ? "" : get_rank(release) < get_rank(current) ? "older" : "newer"
+        }
+        # Returns what follows the name in a suite of Debian, "-" for nothing, and "" for an entry that is not Debian.
+        function get_debian_part(suite, components,    stem) {
+            stem = get_stem(suite)
+            if (!(stem in Rank) && stem !~ /^((old)*stable|testing|unstable|sid)$/) return ""
+            if (components !~ /(^|[ \/])(main|contrib|non-free|non-free-firmware)( |$)/) return ""
+            return suite == stem ? "-" : substr(suite, length(stem) + 1)
+        }
+        function get_kind(uri, suite, components,    part) {
+            if (uri ~ /[^\/]\/ceph-([a-z]+$|(nautilus|octopus|pacific|quincy|reef|squid|tentacle)\/)/) return "ceph"
+            if (components ~ /^pve-?(enterprise|no-subscription|test)/) return "proxmox"
+            if (suite ~ /^[pc][0-9.f]+\/branch\//) return "system"
+            if (uri ~ /\/[pc][0-9.f]+\/+branch$/ && components ~ /(^| )classic( |$)/) return "system"
+            part = get_debian_part(suite, components)
+            if (part == "-security" || part == "/updates") return "security"
+            if (part != "-" && part !~ Additions) return ""
+            if (uri in IsDebian || uri ~ /^[a-z+]+:\/\/([^\/]*[.])?debian[.][a-z]+\/debian$/) return "system"
+            # Vendors also use HOST/debian with a codename and "main". So this counts only on a node without updates.
+            if (HasUpdates || !(suite in Rank) || components !~ /^(main|contrib|non-free|-firmware| )+$/) return ""
+            sub(/^[a-z+]+:\/\/[^\/]*/, "", uri)
+            return uri ~ /^\/(debian|debian\/packages|etc\/apt\/mirrors\/debian[.]list)$/ ? "system" : ""
+        }
+        BEGIN {
+            OFS = "\t"
+            Additions = "^-(updates|proposed-updates|backports|backports-sloppy)$"
+            total = split("wheezy jessie stretch buster bullseye bookworm trixie forky duke", names, " ")
+            for (i = 1; i <= total; i++) Rank[names[i]] = i
+            if (current ~ /^[a-z]+$/ && !(current in Rank)) Rank[current] = total + 1
+        }
+        {
+            uri_count = split($5, uris, " ")
+            suite_count = split($6, suites, " ")
+            for (i = 1; i <= uri_count; i++) for (j = 1; j <= suite_count; j++) {
+                sub(/\/+$/, "", uris[i])
+                Entry[++Count] = $1 OFS $2 OFS $3 OFS $4 OFS uris[i] OFS suites[j] OFS $7
+                # Only Debian and its mirrors have these suites.
+                if (get_debian_part(suites[j], $7) ~ Additions) IsDebian[uris[i]] = 1
+                if (get_debian_part(suites[j], $7) == "-updates") HasUpdates = 1
+            }
+        }
+        END {
+            for (i = 1; i <= Count; i++) {
+                $0 = Entry[i]
+                print $0, get_kind($5, $6, $7), get_release($5, $6), get_age(get_release($5, $6))
+            }
+        }'
+}
+
+# list_apt_entries NAME [FILE]: prints the records of read_apt_sources, each preceded by NAME.
+list_apt_entries() {
+    read_apt_sources "$@" | path=$1 awk '{ print ENVIRON["path"] "\t" $0 }'
+}

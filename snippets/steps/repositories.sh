@@ -8,7 +8,7 @@ step_repositories() {
     want_components {{ suite }} {{ security | string }} {{ components | join(" ") | string }} {{ backports | string }}
 {% endif %}
 {% for one in files %}
-    want_repository_file {{ one.path }} {{ one.text | heredoc }}
+    want_repository_file {{ one.path }} {{ suite | string }} {{ one.text | heredoc }}
 {% endfor %}
     need_usable_repositories
 }

@@ -17,7 +17,6 @@ PARSER = Parser(Language(tree_sitter_bash.language()))
 # Commands that change something, regardless of their arguments.
 MODIFYING_COMMANDS = {
     "apt",
-    "apt-get",
     "brctl",
     "chattr",
     "chgrp",
@@ -25,7 +24,6 @@ MODIFYING_COMMANDS = {
     "chown",
     "cp",
     "dd",
-    "dpkg",
     "eval",
     "exec",
     "ifdown",
@@ -60,6 +58,8 @@ MODIFYING_COMMANDS = {
 }
 # The read-only subcommands and options of these commands. Any other use counts as a change.
 READ_ONLY_ARGUMENTS = {
+    "apt-get": {"indextargets"},
+    "dpkg": {"--print-architecture"},
     "ip": {"show", "list", "get"},
     "modprobe": {"-n"},
     "pveceph": {"status"},
@@ -89,7 +89,7 @@ WRAPPER_COMMANDS = {"command", "env", "nice", "nohup", "setsid", "timeout", "tim
 HARMLESS_DEVICES = ("/dev/null", "/dev/tty", "/dev/stderr", "/dev/stdout")
 # State-changing functions that may be called directly. All others must be passed to `differs` as its command.
 DIRECTLY_CALLABLE = {
-    "accepts_writes", "does_apt_accept",
+    "accepts_writes", "download_with_apt",
     "open_apt_lists", "limit_apt_sources", "update_apt_lists", "query_apt", "close_apt_lists",
     "begin_changes", "cannot_write", "copy_cluster", "end_earlier_network_change", "roll_back", "take_lock",
     "adopt_entry", "run", "save_plan", "stage_file", "take_over",

@@ -150,7 +150,7 @@ def test_one_plan_adds_a_repository_and_installs_from_it(node: Node) -> None:
     support.run(box, *apply).expect(0)
     assert not box.exists(former)
     assert [node.is_installed(name) for name in ("agent", "extra", "os-prober")] == [True, False, False]
-    assert box.read("/etc/agent.conf") == "edited\n" and box.run("ls -d /run/pvegen-lists.*").stdout == ""
+    assert box.read("/etc/agent.conf") == "edited\n" and box.run("ls -d /dev/shm/pvegen-lists.*").stdout == ""
 
     # Nothing differs, so no repository is needed.
     box.run("mv /media/repo /media/away").check()

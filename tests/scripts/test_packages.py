@@ -64,6 +64,7 @@ def test_a_medium_replaces_the_enterprise_repository(node: Sandbox) -> None:
 def test_repositories_are_left_unchanged_if_apt_cannot_read_its_sources(node: Sandbox) -> None:
     node.put("/media/pve/dists/trixie/InRelease", "Suite: trixie\n")
     node.put("/etc/apt/sources.list.d/other.sources", "Suites: trixie\n\nEnabled: no\n")
-    stopped = apply(node)
-    assert stopped.status == 1 and "APT cannot read its sources" in stopped.stdout and "Malformed" in stopped.stdout
+    refused = apply(node).expect(78)
+    assert "APT cannot read its sources" in refused.stdout and "Malformed" in refused.stdout
+    assert " /etc/apt/sources.list.d/other.sources" in refused.stdout
     assert node.read(ENTERPRISE) == STANZA and not node.exists(PVEGEN_SOURCES)

@@ -5,11 +5,8 @@ from __future__ import annotations
 import re
 import subprocess
 from collections.abc import Iterator
-from functools import partial
 from hashlib import sha256
-from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from threading import Thread
 
 import pytest
 from helpers import workstation
@@ -188,6 +185,8 @@ deb-src http://ftp.example.org/debian bookworm main
 deb https://enterprise.example.org/debian/pve bookworm pve-enterprise
 deb [arch=amd64] http://download.example.org/debian/pve/ bookworm pve-no-subscription
 deb https://repo.example.net/linux/debian bookworm main
+deb https://vendor.example.net/debian stable main
+deb https://other.example.net/debian bookworm main
 deb https://packages.example.net/debian tool-bookworm main
 deb http://packages.example.net/debian bookworm extras main
 deb https://enterprise.example.org/debian/ceph-quincy bookworm enterprise
@@ -219,11 +218,15 @@ rpm [p11] http://ftp.example.org/pub/ALTLinux p11/branch/noarch classic
 """
 
 
-def extract_function(name: str) -> str:
-    """Returns one shell function of the chapter, set up to read files as they are on disk."""
-    found = re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", CHAPTER, re.MULTILINE | re.DOTALL)
+def format_call(mode: str, file: str, release: str, arguments: str) -> str:
+    """Returns shell code that calls process_source_entries on a node that has only this source file."""
+    found = re.search(r"^process_source_entries\(\) \{\n.*?^\}\n", CHAPTER, re.MULTILINE | re.DOTALL)
     assert found is not None
-    return f'with_planned_file() {{ file=$1; shift; "$@" "$file"; }}\n{READER}{found[0]}'
+    return (
+        f'with_planned_file() {{ file=$1; shift; "$@" "$file"; }}\n{READER}{found[0]}'
+        f"source_records=$(list_apt_entries {file} {file} | classify_apt_sources {release})\n"
+        f"process_source_entries {mode} {file} {arguments}"
+    )
 
 
 @pytest.mark.parametrize(
@@ -235,6 +238,8 @@ def extract_function(name: str) -> str:
         ("a.list", "system http://10.0.0.9/debian bookworm bookworm-updates/main contrib", False, ["ftp.example.org"]),
         ("a.list", "system http://ftp.example.org/debian bookworm bookworm-updates/main contrib", True, []),
         ("a.list", "security http://10.0.0.9/debian-security bookworm-security main", False, ["bookworm-security"]),
+        ("a.list", "proxmox http://download.example.org/debian/pve trixie pve-no-subscription", False, ["pve-enterprise", "pve-no-subscription"]),
+        ("a.list", "system http://ftp.example.org/debian bullseye bullseye-updates/main contrib", False, []),
         ("a.sources", "proxmox http://download.example.org/debian/pve trixie pve-no-subscription", False, ["URIs: https://enterprise.example.org/debian/pve"]),
         ("a.sources", "system http://10.0.0.9/debian trixie trixie-updates/main non-free-firmware", False, ["URIs: http://ftp"]),
         ("a.sources", "system http://ftp.example.org/debian trixie trixie-updates/main non-free-firmware", True, []),
@@ -253,7 +258,7 @@ def test_only_entries_that_offer_the_same_packages_from_another_uri_are_disabled
     given = f"'{kind}' '{uri}' '{suites}' '{components}' /"
     printed, tested = (
         subprocess.run(
-            ["sh", "-c", f"{extract_function('process_source_entries')}process_source_entries {mode} {file} {given}"],
+            ["sh", "-c", format_call(mode, file, re.split("[ /-]", suites)[0], given)],
             cwd=tmp_path,
             capture_output=True,
             text=True,
@@ -278,26 +283,8 @@ def test_only_entries_that_offer_the_same_packages_from_another_uri_are_disabled
 def test_without_a_subscription_all_enterprise_repositories_are_disabled(tmp_path: Path) -> None:
     """The installers of Proxmox VE 8 and 9 also enable the enterprise repository of Ceph."""
     (tmp_path / "a.list").write_text(LINES, "utf-8")
-    stated = "source_kind=proxmox source_uri=http://10.0.0.9/pve source_suites=bookworm source_components=x source_shut=https://enterprise.\n"
-    words = ["sh", "-c", f"{extract_function('process_source_entries')}{stated}process_source_entries print a.list"]
+    given = "proxmox http://10.0.0.9/pve bookworm x https://enterprise."
+    words = ["sh", "-c", format_call("print", "a.list", "bookworm", given)]
     done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=True)
+    assert done.stdout.count("enterprise.") == 2
     assert [line for line in done.stdout.splitlines() if "enterprise." in line and not line.startswith("# ")] == []
-
-
-def test_is_uri_available_detects_missing_files_and_a_stopped_server(tmp_path: Path) -> None:
-    (tmp_path / "dists").mkdir()
-    (tmp_path / "dists" / "InRelease").write_text("Suite: trixie\n", "utf-8")
-    handler = partial(SimpleHTTPRequestHandler, directory=str(tmp_path))
-    with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
-        Thread(target=server.serve_forever, daemon=True).start()
-        mirror = f"http://127.0.0.1:{server.server_port}"
-        asked = [
-            f"{mirror}/dists/InRelease",
-            f"{mirror}/dists/other",
-            f"file:{tmp_path}/dists/InRelease",
-            f"file:{tmp_path}/other",
-        ]
-        words = [["sh", "-c", f"{extract_function('is_uri_available')}is_uri_available {one}"] for one in asked]
-        assert [subprocess.run(one, check=False).returncode == 0 for one in words] == [True, False, True, False]
-        server.shutdown()
-    assert subprocess.run(words[0], check=False).returncode != 0

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import fcntl
+import re
 from pathlib import Path
 
 import pytest
 from helpers.awk_support import AWKS, run_awk
-from helpers.library_support import run_library
+from helpers.library_support import run_library, write_files
 from helpers.runtime_support import mock_output, read_chapters, run_runtime
 
 DEBIAN = """\
@@ -78,6 +79,71 @@ def test_only_changes_that_are_known_to_be_safe_pass(awk: str) -> None:
     assert found.splitlines() == [f"{verdict} {name}" for _, name, verdict in rows if verdict]
 
 
+# As dpkg-query prints them: the name, the source package, and the maintainer.
+INSTALLED = {
+    "": """\
+zfs-auto-snapshot:zfs-auto-snapshot Debian ZFS on Linux maintainers <zfs@example.org>
+pve-nag-buster:pve-nag-buster Someone <someone@example.org>
+proxmox-theme:proxmox-theme Someone <someone@example.org>
+grub-customizer:grub-customizer Someone <someone@example.org>
+""",
+    "vital": """\
+pve-esxi-import-tools:pve-esxi-import-tools Proxmox Support Team <support@example.org>
+pve-manager:pve-manager Someone <someone@example.org>
+zfs-initramfs:zfs-linux Debian ZFS on Linux maintainers <zfs@example.org>
+grub-efi-amd64-signed:grub-efi-amd64-signed GRUB Maintainers <grub@example.org>
+systemd-boot-efi:systemd Debian systemd Maintainers <systemd@example.org>
+frr-pythontools:frr Someone <someone@example.org>
+proxmox-kernel-6.14.8-2-pve:proxmox-kernel-6.14 Someone <someone@example.org>
+pve-unknown:${source:Package} ${Maintainer}
+""",
+}
+
+
+@pytest.mark.parametrize("verdict", INSTALLED)
+def test_only_a_package_that_is_known_to_be_an_add_on_may_be_removed(verdict: str, tmp_path: Path) -> None:
+    names = [line.partition(":")[0] for line in INSTALLED[verdict].splitlines()]
+    (tmp_path / "dpkg-query").write_text(f"#!/bin/sh\ncat <<'END'\n{INSTALLED[verdict]}END\n")
+    (tmp_path / "dpkg-query").chmod(0o755)
+    commands = f"PATH={tmp_path}:$PATH unwanted_packages='{' '.join(names)}'\nuname() {{ echo 6.14.8-2-pve; }}\n"
+    found = run_chapter(commands + "printf 'remove %s 1 -\\n' $unwanted_packages | list_unsafe_changes")
+    assert found.splitlines() == [f"{verdict} {name}" for name in names if verdict]
+
+
+# The lines of _status_detail in proxmox-boot-tool.
+GRUB, UEFI = (f"AB-CD is configured with: {loader} (versions: 6.8.12-9-pve)\n" for loader in ("grub", "uefi"))
+EFI, TOOL, BOOTED = "sys/firmware/efi/systab", "etc/kernel/proxmox-boot-uuids", "sys/firmware/efi/efivars/LoaderInfo-4a"
+PARTS = "systemd-boot-efi systemd-boot-tools"
+
+
+@pytest.mark.parametrize(
+    ("files", "status", "version", "parts", "is_spare"),
+    [
+        ([TOOL], GRUB * 2, "8.4.1", PARTS, True),
+        ([EFI], "", "8.4.1", PARTS, True),
+        ([EFI, TOOL], GRUB * 2, "8.4.1", "", True),
+        ([EFI, TOOL], GRUB, "8.4.1", PARTS, False),
+        ([EFI, TOOL], GRUB + UEFI, "8.4.1", PARTS, False),
+        ([EFI, TOOL, BOOTED], UEFI * 2, "8.4.1", PARTS, False),
+        ([EFI, TOOL, BOOTED], UEFI * 2, "9.0.3", PARTS, True),
+        ([EFI, TOOL, BOOTED], UEFI * 2, "9.0.3", "systemd-boot-efi", False),
+        ([EFI, BOOTED], "", "9.0.3", PARTS, False),
+    ],
+    ids=["bios", "lvm", "secure-boot", "unreadable", "mixed", "zfs-8", "zfs-9", "lacks-tools", "without-boot-tool"],
+)
+def test_systemd_boot_may_be_removed_only_where_the_node_boots_without_it(
+    files: list[str], status: str, version: str, parts: str, is_spare: bool, tmp_path: Path
+) -> None:
+    contents = {EFI: "", TOOL: "AB-CD\nEF-01\n", BOOTED: "\0".join("systemd-boot 252")}
+    write_files(tmp_path, {name: contents[name] for name in files} | {"proxmox-boot-tool": f"printf '{status}'"})
+    (tmp_path / "proxmox-boot-tool").chmod(0o755)
+    chapter = re.sub(r"/sys/firmware|/etc/kernel", rf"{tmp_path}\g<0>", read_chapters("install"))
+    packages = f"installed pve-manager {version}\n" + "".join(f"installed {name} 1\n" for name in parts.split())
+    commands = f"{mock_output('installed', packages)}PATH={tmp_path}:$PATH unwanted_packages=systemd-boot\n"
+    found = run_chapter(f"{chapter}{commands}echo remove systemd-boot 1 - | list_unsafe_changes")
+    assert found == ("" if is_spare else "loader systemd-boot\n")
+
+
 def test_the_holder_of_the_lock_is_found_without_taking_it(tmp_path: Path) -> None:
     chapter = read_chapters("install").replace("/var/cache/apt/archives/lock", f"{tmp_path}/lock")
     chapter = chapter.replace("/var/lib/dpkg/lock", f"{tmp_path}/absent")
@@ -103,6 +169,10 @@ def test_requirements_follow_the_changes_of_the_run() -> None:
 
 
 MIRROR = "http://10.0.0.9/mirror"
+
+
+def classify(records: str, release: str) -> str:
+    return "".join(f"{line}\n" for line in run_library(f"classify_apt_sources {release}", records))
 
 
 @pytest.mark.parametrize(
@@ -133,6 +203,7 @@ def test_components_are_added_only_to_the_base_system(
     entries: list[tuple[str, str, str]], additions: list[str]
 ) -> None:
     records = "".join("\t".join(["a", str(at), str(at), "deb", *entry]) + "\n" for at, entry in enumerate(entries))
+    records = classify(records, "trixie")
     variables = {"Release": "trixie", "Security": "trixie-security", "Components": "contrib non-free"}
     found = run_awk(["packages/components"], stdin=records, variables=variables | {"Backports": "trixie-backports"})
     assert found.splitlines() == additions
@@ -140,6 +211,7 @@ def test_components_are_added_only_to_the_base_system(
 
 def test_alt_gets_components_for_its_main_architecture() -> None:
     records = "".join(f"a\t1\t1\trpm\t{MIRROR}/p11/branch\t{part}\tclassic\n" for part in ("noarch", "x86_64"))
+    records = classify(records, "p11")
     variables = {"Release": "p11", "Security": "", "Components": "gostcrypto", "Backports": ""}
     assert run_awk(["packages/components"], stdin=records, variables=variables) == "a 1 1 x86_64 gostcrypto\n"
 

@@ -37,6 +37,35 @@ def test_only_a_described_role_may_keep_vm_monitor_until_after_the_upgrade(
     assert "PVEVMAdmin" not in done.stdout and "Auditing" not in done.stdout
 
 
+LOADER_FAILURE = "FAIL: systemd-boot meta-package installed. This will cause problems on upgrades of other packages."
+
+
+@pytest.mark.parametrize(
+    ("notes", "failure", "status"),
+    [("changed release", LOADER_FAILURE, 78), ("changed release", ROLE_FAILURE, 0), ("", LOADER_FAILURE, 0)],
+)
+def test_the_checker_runs_again_before_the_reboot_of_an_upgrade(
+    node: ScriptedNode, notes: str, failure: str, status: int
+) -> None:
+    node.set_version("9.0.3")
+    node.write(LOCK, f"format 2\nevacuated\n{notes}\n")
+    node.mock("pve8to9", f"echo \"{failure}\"; echo 'FAILURES: 1'")
+    done = node.call("run_reboot")
+    assert (done.returncode, bool(node.list_calls("^systemctl reboot"))) == (status, status == 0)
+    assert ("install systemd-boot-efi systemd-boot-tools systemd-boot-\n" in done.stdout) == (status == 78)
+
+
+def test_only_ceph_repositories_get_the_next_ceph_release(node: ScriptedNode) -> None:
+    lines = (
+        "deb http://ceph-mirror/debian/ceph-{} {suite} no-subscription\ndeb http://ceph-mirror/debian {suite} main\n"
+    )
+    node.write("etc/apt/sources.list", lines.format("reef", suite="bookworm"))
+    node.write("etc/apt/sources.list.d/vendor.list", "deb http://vendor/ceph-tools/debian stable main\n")
+    assert node.run('mkdir "$staged_sources"; stage_sources').stderr == ""
+    assert (node.root / "etc/apt/trixie/sources.list").read_text() == lines.format("squid", suite="trixie")
+    assert (node.root / "etc/apt/trixie/vendor.list").read_text() == "deb http://vendor/ceph-tools/debian stable main\n"
+
+
 def test_objects_of_the_new_description_are_no_warning_before_the_upgrade(node: ScriptedNode) -> None:
     failures = "access: role/Ops differs\taccess: thing.differs|command=x\nha: groups\tha: ha.groups\ntime: stopped\n"
     warnings = node.call("list_failure_warnings", failures).stdout

@@ -27,9 +27,10 @@ read_future_apt_file() (
     read_planned_file "$1"
 )
 
-# read_apt_errors OUTPUT: sets $actual to the last lines of APT's output, for a failure report.
+# read_apt_errors OUTPUT: sets $actual to the last lines of APT's output, for a failure report. They name the node's
+# files, not their copies.
 read_apt_errors() {
-    actual=$(printf '%s\n' "$1" |
+    actual=$(printf '%s\n' "$1" | sed 's,/dev/shm/pvegen-lists[.][^/]*/etc/,/etc/apt/,g' |
         grep -v -E -e '^(Reading|Building|Solving) .*[.][.][.]|^(Inst|Conf|Remv|Get|Hit|Ign)[ :]|^$' |
         tail -n 12)
 }

@@ -1,12 +1,13 @@
-# --- The functions that write the temporary lists. They write only to the directory $apt_dir, below /run
+# --- The functions that write the temporary lists. They write only to the directory $apt_dir. It is in /dev/shm,
+# because the lists can be larger than /run
 
 # open_apt_lists: creates a copy of APT's configuration as it is after this run, with empty lists.
 open_apt_lists() {
-    apt_dir=$(mktemp -d /run/pvegen-lists.XXXXXX) || cannot_write /run
+    apt_dir=$(mktemp -d /dev/shm/pvegen-lists.XXXXXX) || cannot_write /dev/shm
     undo=close_apt_lists
     if ! copy_apt_configuration || ! write_apt_options; then
         close_apt_lists
-        cannot_write /run
+        cannot_write /dev/shm
     fi
 }
 
@@ -75,6 +76,15 @@ query_apt() {
     apt_output=$(APT_CONFIG=$apt_dir/first.conf apt-get -c "$apt_dir/apt.conf" -q "$@" 2>&1 </dev/null 8>&-)
     set -- "$?"
     read_apt_errors "$apt_output"
+    return "$1"
+}
+
+# download_with_apt URI: returns whether APT can download the file, and sets $actual to its errors.
+download_with_apt() {
+    apt_output=$(APT_CONFIG=$apt_dir/first.conf timeout 60 /usr/lib/apt/apt-helper -q -o Acquire::Retries=0 \
+        download-file "$1" "$apt_dir/lists/partial/download" 2>&1 </dev/null 8>&-)
+    set -- "$?"
+    read_apt_errors "$(printf '%s\n' "$apt_output" | grep -e '^E:')"
     return "$1"
 }
 

@@ -179,12 +179,15 @@ need_no_unsafe_change() {
     vital_packages=$(select_packages vital "$unsafe_changes")
     unnamed_packages=$(select_packages unnamed "$unsafe_changes")
     updated_packages=$(select_packages update "$unsafe_changes")
+    loader_package=$(select_packages loader "$unsafe_changes")
     if [ -z "$vital_packages$unnamed_packages$updated_packages" ]; then
         updated_packages=$(select_packages upgrade "$unsafe_changes")
         if are_packages_dispensable "$updated_packages"; then updated_packages=''; fi
     fi
     if [ -n "$vital_packages" ]; then
         reject_packages {{ fault("packages.vital", names=v("$vital_packages")) }} {{ m("packages.vital_do") }}
+    elif [ -n "$loader_package" ]; then
+        reject_packages {{ fault("packages.loader") }} {{ m("packages.loader_do") }}
     elif [ -n "$updated_packages" ]; then
         reject_packages {{ fault("packages.update", names=v("$updated_packages")) }} {{ m("packages.update_do", again=v("$again")) }}
     elif [ -n "$unnamed_packages" ]; then
@@ -198,7 +201,46 @@ need_no_unsafe_change() {
 list_unsafe_changes() {
     used_kernels=$({ uname -r && cat /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin; } 2>/dev/null |
         tr '\n' ' ')
-    awk -v Removable="$unwanted_packages" -v Kernels="$used_kernels" "$awk_unsafe_packages" || echo 'vital ?'
+    listed_changes=$(cat) is_loader_spare=0
+    if printf '%s\n' "$listed_changes" | grep -q '^remove systemd-boot ' && is_systemd_boot_spare; then
+        is_loader_spare=1
+    fi
+    # shellcheck disable=SC2046 # one argument for each package
+    foreign_packages=$(list_foreign_packages $(printf '%s\n' "$listed_changes" | awk '$1 != "install" { print $2 }'))
+    printf '%s\n' "$listed_changes" | awk -v Removable="$unwanted_packages" -v Kernels="$used_kernels" \
+        -v Foreign="$foreign_packages" -v IsLoaderSpare="$is_loader_spare" "$awk_unsafe_packages" || echo 'vital ?'
+}
+
+# list_foreign_packages NAME...: prints "NAME:SOURCE-PACKAGE" for those that Proxmox does not maintain, on one line. ALT
+# builds Proxmox VE itself, so nothing is known there.
+list_foreign_packages() {
+    if [ "$#" = 0 ]; then return 0; fi
+    # shellcheck disable=SC2016 # a format of dpkg-query
+    dpkg-query -W -f '${Package}:${source:Package} ${Maintainer}\n' "$@" 2>/dev/null |
+        awk '$1 ~ /^[a-z0-9+.-]+:[a-z0-9+.-]+$/ && NF > 1 && tolower(substr($0, length($1) + 1)) !~ /proxmox/ {
+            printf "%s ", $1
+        }'
+}
+
+# is_systemd_boot_spare: returns whether the node can do without the meta-package systemd-boot. From Proxmox VE 9 on,
+# proxmox-boot-tool needs only its two parts (check_bootloader in PVE::CLI::pve8to9).
+is_systemd_boot_spare() {
+    if ! may_use_systemd_boot; then return 0; fi
+    [ -f /etc/kernel/proxmox-boot-uuids ] && read_package pve-manager && ! package_older pve-manager 9 &&
+        read_package systemd-boot-efi && read_package systemd-boot-tools
+}
+
+# may_use_systemd_boot: returns false only if it has not booted the node, and no EFI system partition of
+# proxmox-boot-tool has it. That tool calls it "uefi", and its status has one line for each partition that it can read.
+may_use_systemd_boot() {
+    if [ ! -d /sys/firmware/efi ]; then return 1; fi
+    if cat /sys/firmware/efi/efivars/LoaderInfo-* 2>/dev/null | tr -d '\000' | grep -a -q systemd-boot; then
+        return 0
+    fi
+    if [ ! -f /etc/kernel/proxmox-boot-uuids ]; then return 1; fi
+    grub_partitions=$(proxmox-boot-tool status 2>/dev/null </dev/null |
+        grep -v -E -e ' (uefi|systemd-boot) [(]' | grep -c -e 'configured with: grub ')
+    [ "$grub_partitions" = 0 ] || [ "$grub_partitions" != "$(grep -c . /etc/kernel/proxmox-boot-uuids)" ]
 }
 
 # are_packages_dispensable "NAME...": returns whether APT could remove these packages and keep all vital ones.
@@ -206,7 +248,7 @@ are_packages_dispensable() {
     if [ -z "$1" ]; then return 0; fi
     # shellcheck disable=SC2086 # split into words
     simulate_apt remove $1 || return 1
-    [ -z "$(select_packages vital "$(printf '%s\n' "$apt_output" | parse_apt_simulation | list_unsafe_changes)")" ]
+    ! printf '%s\n' "$apt_output" | parse_apt_simulation | list_unsafe_changes | grep -q -e '^vital ' -e '^loader '
 }
 
 # describe_pending_packages: prints the described changes in one line, without their dependencies.

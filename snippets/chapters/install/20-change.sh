@@ -8,6 +8,10 @@ change_packages() {
     set -- -c "$apt_dir/apt.conf" -qq -y install $(print_apt_arguments "$1" "$2")
     run apt-get apt-get --download-only "$@" ||
         stop {{ m("packages.download_failed") }} {{ m("packages.download_failed_do") }} "$run_output"
+    if is_word systemd-boot "$unwanted_packages" && may_use_systemd_boot; then
+        # Without the meta-package, "apt autoremove" would remove the boot loader.
+        run apt-mark apt-mark manual systemd-boot-efi systemd-boot-tools || return 1
+    fi
     for recorded_package in $changing_packages; do record_entry "$recorded_package"; done
     # In its own session, dpkg is not interrupted by Ctrl+C or a lost login. Our TMPDIR is writable only by root.
     run apt-get setsid env -u TMPDIR DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none \

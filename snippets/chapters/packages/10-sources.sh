@@ -26,6 +26,8 @@ want_source() {
         *) ;;
     esac
     source_uri=$(get_source_field 4) source_suites=$(get_source_field 5)
+    source_release=${source_suites%%[ /-]*}
+    source_records=$(list_planned_sources "$source_release")
     # Without a subscription, any enterprise repository makes every apt-get update fail.
     source_is_on='' source_shut=/
     if [ "$1" = proxmox ] && ! has_subscription; then source_shut=https://enterprise.; fi
@@ -49,17 +51,18 @@ want_source() {
     if [ -n "$source_is_on" ]; then
         want_no_sources "$source_own"
     else
-        if [ "$phase" != want ] && ! has_content "$source_own" "${source_text%x}" ''; then need_source "$2" "$3"; fi
         want_sources "$source_own" "$source_text"
+        if is_testing_changes && is_word "$source_own" "${changing_sources:-}"; then need_source "$2" "$3"; fi
     fi
+    expect_repository "$source_release" "$source_own" "${source_text%x}"
     case $phase-$1 in want-system | want-security) report_dropped_sources "$3 $4 $source_further" ;; *) ;; esac
 }
 
 # report_dropped_sources "KEPT...": names the other components and suites of the entries in $source_disabled.
 report_dropped_sources() {
     source_dropped=$(printf '%s' "$source_disabled" | awk -F '\t' -v kept=" $1 " '
-        $3 ~ /(^| )(deb|rpm)( |$)/ {
-            total = split($6 " " $5, word, " ")
+        $4 ~ /(^| )(deb|rpm)( |$)/ && $10 != "older" {
+            total = split($7 " " $6, word, " ")
             for (i = 1; i <= total; i++) if (!index(kept, " " word[i] " ") && !seen[word[i]]++) printf " %s", word[i]
         }')
     if [ -n "$source_dropped" ]; then note "also: "{{ m("packages.dropped", names=v("${source_dropped# }")) }}; fi
@@ -71,14 +74,27 @@ want_no_sources() {
     want_absent "$1"
 }
 
-# want_sources PATH CONTENT [edited]: ensures that the source file has this content, unless APT would then reject its
-# sources.
+# want_sources PATH CONTENT [edited]: ensures that the source file has this content. If it changes, it is added to
+# $changing_sources.
 want_sources() {
-    if [ "$phase $call" = 'want apply' ] && ! has_content "$1" "${2%x}" '' && ! does_apt_accept "$1" "$2"; then
-        stop {{ m("packages.unread", path=v("$1")) }} {{ m("packages.unread_do") }}
-    fi
+    has_content "$1" "${2%x}" '' || changing_sources="${changing_sources:-} $1"
     remember_apt_file "$1" printf %s "${2%x}"
     want_content "$1" "$2" '' "${3:-}"
+}
+
+# is_testing_changes: returns whether the run is testing the requirements of changes, which verify does not make.
+is_testing_changes() {
+    [ "$phase" = need ] && [ "$call" != verify ]
+}
+
+# need_accepted_sources: requires that APT accepts all its sources after the changes. This needs no network.
+need_accepted_sources() {
+    if ! is_testing_changes || [ -z "${changing_sources:-}" ]; then return 0; fi
+    open_apt_lists
+    if ! query_apt --print-uris update; then
+        need_failed {{ fault("packages.unread", path=v("${changing_sources# }")) }} {{ m("packages.unread_do") }} '' "$actual"
+    fi
+    close_apt_lists
 }
 
 # get_source_field NUMBER: prints that field of the entries that want_source was given, each value once.
@@ -88,18 +104,18 @@ get_source_field() {
 
 # need_source URI SUITES: requires that the repository has packages for this system.
 need_source() {
-    source_release=dists/${2%% *}/InRelease
-    if [ "$packages_by" != dpkg ]; then source_release=${2%% *}/base/release; fi
+    source_index=dists/${2%% *}/InRelease
+    if [ "$packages_by" != dpkg ]; then source_index=${2%% *}/base/release; fi
     case $1 in
         https://enterprise.*)
             need {{ check("packages.key", uri=v("$1")) }} {{ m("packages.key_do") }} has_subscription
             ;;
         *)
-            source_command="curl -I $1/$source_release"
+            source_command="curl -I $1/$source_index"
             source_place=${1#file:}
             if [ "$source_place" != "$1" ]; then source_command="ls ${source_place#//}"; fi
             need {{ check("packages.answers", uri=v("$1")) }} {{ m("packages.answers_do", command=v("$source_command")) }} \
-                is_uri_available "$1/$source_release"
+                is_uri_available "$1/$source_index"
             ;;
     esac
 }
@@ -109,55 +125,52 @@ has_subscription() {
     pvesubscription get 2>/dev/null | grep -q -i '^status: *active'
 }
 
-# is_uri_available URI: returns whether the file exists at this URI. It uses APT's proxy, if one is configured.
+# is_uri_available URI: returns whether APT can download this index of $source_own, with the proxies and passwords that
+# it has after this run. ALT's APT cannot download a single file, so it reads the whole repository.
 is_uri_available() {
-    case $1 in
-        file:*) [ -s "${1#file:}" ] ;;
-        *)
-            timeout 20 env "http_proxy=$(apt-config dump --format '%v' Acquire::http::Proxy 2>/dev/null)" \
-                perl -MHTTP::Tiny -e 'exit !HTTP::Tiny->new(timeout => 15)->head(shift)->{success}' "$1" >/dev/null 2>&1
-            ;;
-    esac
+    if [ "${1%%:*}" = file ]; then
+        [ -s "${1#file:}" ]
+        return
+    fi
+    open_apt_lists
+    if [ "$packages_by" = dpkg ]; then
+        download_with_apt "$1"
+    else
+        limit_apt_sources "$(basename "$source_own" .list)" && update_apt_lists
+    fi
+    set -- "$?"
+    close_apt_lists
+    return "$1"
 }
 
 # process_source_entries test|list|print PATH KIND URI SUITES COMPONENTS BLOCKED: "test" returns whether the file's
-# enabled entries provide the wanted repository. "list" prints the records of the entries for other URIs of this kind,
-# and of those whose URI begins with BLOCKED. "print" prints the file with these entries disabled.
+# entries in $source_records provide the wanted repository. "list" prints the records of the entries that compete with
+# it: those of this kind at other URIs, those of an earlier release at this URI, and those whose URI begins with
+# BLOCKED. "print" prints the file with these entries disabled.
 process_source_entries() {
     # shellcheck disable=SC2016 # awk text
-    source_others=$(with_planned_file "$2" read_apt_sources "$2" |
+    source_others=$(printf '%s\n' "$source_records" | path=$2 \
         awk -F '\t' -v mode="$1" -v kind="$3" -v uri="$4" -v suites="$5" -v components="$6" -v shut="$7" '
         function has_all(have, want, n, i, part) {
             n = split(want, part, " ")
             for (i = 1; i <= n; i++) if (index(" " have " ", " " part[i] " ") == 0) return 0
             return 1
         }
-        function kind_of(uri, suite, parts) {
-            if (uri ~ /\/ceph-[a-z]+$/) return "ceph"
-            if (parts ~ /^pve-?(enterprise|no-subscription|test)/) return "proxmox"
-            if (suite ~ /^[a-z]+(-security|\/updates)$/ && uri ~ /^[a-z+]+:\/\/[^\/]*(\/debian[-\/]security|\/etc\/apt\/mirrors\/debian-security[.]list)?$/)
-                return "security"
-            # Third-party repositories also use HOST/debian, but with their own suites or components.
-            if (suite ~ /^[pc][0-9.f]+\/branch\// ||
-                uri ~ /^[a-z+]+:\/\/[^\/]*\/(debian|debian\/packages|etc\/apt\/mirrors\/debian[.]list)$/ &&
-                suite ~ /^[a-z]+( |$|-(up|ba|pr))/ && parts ~ /^(main|contrib|non-free|-firmware| )+$/) return "system"
-            return ""
-        }
-        # Records the suites that an entry provides, and returns whether it must be disabled.
-        function is_other(type, at, suite, parts, i, place) {
-            gsub(/\/+( |$)/, " ", at)
-            sub(/ +$/, "", at)
-            for (i = split(at, place, " "); i > 0; i--)
-                if (place[i] != uri && (kind_of(place[i], suite, parts) == kind || index(place[i], shut) == 1)) return 1
-            if (at != uri) return 0
-            if (type ~ /(^| )(deb|rpm)( |$)/ && has_all(parts, components)) offered = offered " " suite
-            return 0
-        }
-        is_other($3, $4, $5, $6) { print }
-        END { if (mode == "test") exit !has_all(offered, suites) }') || return 1
+        $1 != ENVIRON["path"] { next }
+        { Record[++count] = $0 }
+        # One stanza may have several URIs and suites, and is disabled as a whole.
+        $5 == uri ? $10 == "older" : $8 == kind || index($5, shut) == 1 { is_competing[$2] = 1 }
+        END {
+            for (row = 1; row <= count; row++) {
+                $0 = Record[row]
+                if ($2 in is_competing) print
+                else if ($5 == uri && $4 ~ /(^| )(deb|rpm)( |$)/ && has_all($7, components)) offered = offered " " $6
+            }
+            if (mode == "test") exit !has_all(offered, suites)
+        }') || return 1
     case $1 in
         list) printf '%s\n' "$source_others" ;;
-        print) with_planned_file "$2" disable_apt_sources "$2" "$source_others" ;;
+        print) with_planned_file "$2" disable_apt_sources "$2" "$(printf '%s\n' "$source_others" | cut -f 2,3)" ;;
         *) ;;
     esac
 }

@@ -5,12 +5,13 @@
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_lacking_components={{ awk("packages/components") }}
 
-# want_repository_file PATH <<END: ensures that the source file or signing key has this content.
+# want_repository_file PATH RELEASE <<END: ensures that the source file or signing key has this content.
 want_repository_file() {
     repository_text=$(cat && printf x) || repository_text=''
     # The upgrade to Proxmox VE 9 changes the format, and update.sh edits the old file, so undo_paths would keep it.
     case $1 in *.sources) if is_there "${1%.*}.list"; then want_absent "${1%.*}.list"; fi ;; *) ;; esac
     want_further_sources "$1" "$repository_text"
+    case $1 in *.asc) ;; *) expect_repository "$2" "$1" "${repository_text%x}" ;; esac
 }
 
 # want_further_sources PATH CONTENT: ensures that the file has this content. If it changes, its name without the suffix,
@@ -27,8 +28,7 @@ want_further_sources() {
 # want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE: ensures that the repositories of the base system
 # offer these components, and the backports unless that suite is empty.
 want_components() {
-    if ! lacking_components=$(list_base_sources |
-        awk -v Release="$1" -v Security="$2" -v Components="$3" -v Backports="$4" "$awk_lacking_components"); then
+    if ! lacking_components=$(list_base_sources | find_lacking_components "$@"); then
         if [ "$phase" = need ]; then need_failed {{ fault("packages.no_system") }} {{ m("packages.no_system_do") }}; fi
         return 0
     fi
@@ -41,7 +41,27 @@ want_components() {
             want_absent "$components_file"
         fi
     done
-    if [ -z "$lacking_components" ] && [ "$phase" = want ]; then same {{ m("packages.has_components") }}; fi
+    if [ "$phase $call $packages_by" = 'want verify dpkg' ]; then
+        expect_components "$@"
+    elif [ -z "$lacking_components" ] && [ "$phase" = want ]; then
+        same {{ m("packages.has_components") }}
+    fi
+}
+
+# find_lacking_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE <ENTRIES: see components.awk above.
+find_lacking_components() {
+    classify_apt_sources "$1" |
+        awk -v Release="$1" -v Security="$2" -v Components="$3" -v Backports="$4" "$awk_lacking_components"
+}
+
+# expect_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE: fails unless APT uses all of these.
+expect_components() {
+    if unused_components=$(list_apt_indexes | find_lacking_components "$@") && [ -z "$unused_components" ]; then
+        same {{ m("packages.has_components") }}
+    else
+        failed {{ fault("packages.unused_components") }} found "$(printf '%s\n' "$unused_components" | cut -d ' ' -f 4-)" \
+            help {{ m("packages.unused_do") }}
+    fi
 }
 
 # list_base_sources: prints the path and the record of each enabled entry that is not from this step.
@@ -52,7 +72,7 @@ list_base_sources() {
             /etc/apt/sources.list | /etc/apt/sources.list.d/*.list | /etc/apt/sources.list.d/*.sources) ;;
             *) continue ;;
         esac
-        read_future_apt_file "$base_file" | read_apt_sources "$base_file" | awk -v path="$base_file" '{ print path "\t" $0 }'
+        read_future_apt_file "$base_file" | list_apt_entries "$base_file"
     done
 }
 
@@ -68,7 +88,7 @@ print_component_entries() {
 # need_usable_repositories: requires that APT accepts the future sources, and can download the lists of this step's.
 # It contacts the repositories only if a file or a key changes.
 need_usable_repositories() {
-    if [ "$phase" != need ] || [ "$call" = verify ] || [ -z "${untested_repositories:-}" ]; then return 0; fi
+    if ! is_testing_changes || [ -z "${untested_repositories:-}" ]; then return 0; fi
     need {{ check("packages.usable") }} {{ m("packages.usable_do") }} can_read_new_repositories
 }
 

@@ -56,6 +56,9 @@ run_packages() {
 run_reboot() {
     require_quiet_cluster
     require_ceph_can_spare_node
+{% if not by_rpm %}
+    check_upgraded_node
+{% endif %}
     warnings=$(list_pending_network_changes)
     confirm_warnings "$warnings"
 {% if leaves_etcnet %}

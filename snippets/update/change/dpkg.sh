@@ -18,11 +18,19 @@ install_packages() {
 stage_sources() {
     for file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         if [ -f "$file" ]; then
-            disable_apt_sources "$file" "$(read_apt_sources "$file" "$file" | awk -F '\t' '$4 ~ /^file:/')" "$file" |
-                sed -e "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
-                    -e "s/ceph-[a-z]*/ceph-$ceph_release/" >"$staged_sources/${file##*/}"
+            media=$(read_apt_sources "$file" "$file" | awk -F '\t' '$4 ~ /^file:/')
+            print_with_next_ceph "$file" | disable_apt_sources "$file" "$media" |
+                sed "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
+                    >"$staged_sources/${file##*/}"
         fi
     done
+}
+
+# print_with_next_ceph FILE: prints the source file, with $ceph_release in the addresses of its Ceph repositories.
+print_with_next_ceph() {
+    ceph_lines=$(list_apt_entries "$1" "$1" | classify_apt_sources "$suite" |
+        awk -F '\t' '$8 == "ceph" { print $2 "," $3 }')
+    sed "$(for range in $ceph_lines; do say "$range s,\\([^/]/ceph-\\)[a-z]*,\\1$ceph_release,g"; done)" "$1"
 }
 
 # activate_staged_sources: replaces the node's sources with them. The old files are kept as FILE.save.

@@ -1,7 +1,25 @@
-# check_upgrade: runs Proxmox's own checker, shows its warnings, and refuses if it reports a failure.
+# check_upgrade: runs Proxmox's own checker before the upgrade, and refuses if it reports a failure.
 check_upgrade() {
     command -v "$checker" >/dev/null ||
         refuse "$checker is missing. The last update of the current release installs it."
+    run_checker check_monitor_roles
+}
+
+# check_upgraded_node: runs the checker again before the first boot of the new release. Some faults count only now, such
+# as the meta-package of a boot loader that was needed until the upgrade (check_bootloader in PVE::CLI::pve8to9).
+check_upgraded_node() {
+    has_note 'changed release' && [ "$(get_major_version)" -eq "$oldest_major" ] || return 0
+    if command -v "$checker" >/dev/null; then
+        # check_upgrade has seen that the roles are described. The API no longer lists their dropped privilege.
+        run_checker true
+    else
+        say "$checker is missing, so the upgraded node is not checked again."
+    fi
+}
+
+# run_checker ROLE-TEST: shows the checker's warnings, and refuses if it reports a failure. The failure about roles is
+# accepted if the command ROLE-TEST succeeds.
+run_checker() {
     # The exit status is 0 whatever it finds, and the summary always has "WARNINGS:" and "FAILURES:" (checklist in
     # PVE::CLI::pve8to9). The Perl of Debian 10 ignores NO_COLOR.
     report=$(ANSI_COLORS_DISABLED=1 NO_COLOR=1 "$checker" --full </dev/null 2>&1)
@@ -14,11 +32,14 @@ check_upgrade() {
     # check_custom_pool_roles in PVE::CLI::pve8to9 fails on roles that "need to be adapted after the upgrade". That is
     # what apply does, and it cannot be done earlier: version 8 lacks the privileges that replace VM.Monitor.
     role_failure="^FAIL: .* role.* 'VM[.]Monitor' privilege"
-    if say "$checker_lines" | grep -q -e "$role_failure" && check_monitor_roles; then
+    if say "$checker_lines" | grep -q -e "$role_failure" && "$1"; then
         checker_lines=$(say "$checker_lines" | grep -v -e "$role_failure")
         accepted_failures=1
     fi
     say "${checker_lines:-$checker reports nothing that needs your attention.}"
+    if say "$checker_lines" | grep -q '^FAIL: systemd-boot meta-package' && [ "$(get_major_version)" -ge 9 ]; then
+        say 'To remove it and keep the boot loader: apt-get install systemd-boot-efi systemd-boot-tools systemd-boot-'
+    fi
     if ! say "$report" | grep -q "^FAILURES: *$accepted_failures\$"; then
         refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
     fi

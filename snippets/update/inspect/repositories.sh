@@ -28,7 +28,7 @@ get_suite_of() {
     fi
 }
 
-# list_source_entries: prints the records of read_apt_sources for this run's sources, each preceded by its file.
+# list_source_entries: prints the records of list_apt_entries for this run's sources.
 list_source_entries() {
     source_folder=$(get_other_sources)
     if [ -n "$source_folder" ]; then
@@ -37,10 +37,7 @@ list_source_entries() {
         set -- /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources
     fi
     for source_path; do
-        [ -f "$source_path" ] || continue
-        read_apt_sources "$source_path" "$source_path" | while read -r source_entry; do
-            printf '%s\t%s\n' "$source_path" "$source_entry"
-        done
+        [ ! -f "$source_path" ] || list_apt_entries "$source_path" "$source_path"
     done
 }
 

@@ -45,16 +45,15 @@ list_repository_faults() {
         say "gap no enabled APT repository offers Proxmox VE $1 (enable the branch $suite, or a mirror of it)"
     fi
     # shellcheck disable=SC2016 # awk text
-    list_source_entries | awk -F '\t' -v suite="$(get_suite_of "$1")" -v has_updates="$(say "$2" | grep -c '^Inst ')" '
+    list_source_entries | classify_apt_sources "$(get_suite_of "$1")" |
+        awk -F '\t' -v suite="$(get_suite_of "$1")" -v has_updates="$(say "$2" | grep -c '^Inst ')" '
         $4 ~ /-src$/ { next }
-        { count++; path = $5 "/" $6 "/" }
-        !match(path, /\/(p[0-9]+\/+branch|[Ss]isyphus)\//) || suite == "" { has_other = 1; next }
-        { branch = substr(path, RSTART + 1); sub(/\/.*/, "", branch) }
+        { count++; path = $5 "/" $6 "/"; branch = $9; age = $10 }
+        age == "" { has_other = 1; next }
         branch == suite && path !~ /-i586\// { has_part[path ~ /\/noarch\// ? "noarch" : "native"] = 1 }
         branch == suite { next }
         !seen[$1, branch]++ {
-            is_older = branch ~ /^p/ && substr(branch, 2) + 0 < substr(suite, 2) + 0
-            print (has_updates && !is_older ? "error " : "notice ") $1 " has a repository of " branch ", not " suite
+            print (has_updates && age == "newer" ? "error " : "notice ") $1 " has a repository of " branch ", not " suite
         }
         END {
             if (!count)

@@ -1,0 +1,123 @@
+"""Tests what real APT makes of the described repositories, and what real dpkg says about packages and files."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from lab import packages
+
+from . import support
+from .test_host_files import format_file
+from .test_package_installation import VENDOR, Node, node  # noqa: F401 - a fixture
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.needs("gpg")]
+
+MEDIUM = 'proxmox = "file:///media/pve"\n'
+OTHER = "/etc/apt/sources.list.d/other.list"
+PASSWORDS = "/etc/apt/auth.conf.d/mirror.conf"
+# It has every file of /pve, for the user "a" with the password "b". Nothing listens at the mirror's own address.
+PROXY = r"""
+use IO::Socket::INET;
+my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1:3128", Listen => 5, ReuseAddr => 1) or die;
+if (my $child = fork) { print $child; exit }
+close STDOUT; close STDERR;
+while (my $client = $server->accept) {
+    my $request = do { local $/ = "\r\n\r\n"; <$client> };
+    my $status = $request !~ /^Authorization: Basic YTpi\r/m ? 401 : $request =~ m{^GET \S+/pve/} ? 200 : 404;
+    print $client "HTTP/1.1 $status Status\r\nContent-Length: 2\r\nConnection: close\r\n\r\nx\n";
+}
+"""
+
+
+@pytest.fixture
+def fresh(node: Node) -> Iterator[Node]:  # noqa: F811
+    """Yields the shared node with a medium for Proxmox VE, and restores its APT configuration afterwards."""
+    node.box.put("/media/pve/dists/trixie/InRelease", "Suite: trixie\n")
+    node.box.run("cp -a /etc/apt /root/apt").check()
+    yield node
+    node.box.run("rm -rf /etc/apt /var/lib/pvegen && mv /root/apt /etc/apt").check()
+
+
+def install(node: Node, package: Path) -> None:  # noqa: F811
+    node.box.put("/root/package.deb", package.read_bytes())
+    node.box.run("dpkg --force-confold -i /root/package.deb").check()
+
+
+def test_check_names_an_entry_with_another_key(fresh: Node) -> None:
+    fresh.box.put(OTHER, "deb [signed-by=/etc/apt/keyrings/copy.gpg] file:///media/pve trixie pve-test\n")
+    refused = fresh.run(MEDIUM, "check", "--only", "packages").expect(78)
+    assert [one.partition("|")[0] for one in refused.failure_ids] == ["packages.unread"]
+    assert "Signed-By" in refused.stdout and " /etc/apt/keyrings/copy.gpg" in refused.stdout
+
+
+def test_verify_names_an_earlier_release_and_an_entry_that_apt_ignores(fresh: Node) -> None:
+    box, entry = fresh.box, "deb file:///media/pve bookworm pve-no-subscription\n"
+    box.put(OTHER, entry + entry.replace("bookworm", "trixie"))
+    older = f"packages.older|path={OTHER}|repository=file:///media/pve bookworm"
+    assert older in fresh.run(MEDIUM, "verify", "--only", "packages").expect(1).failure_ids
+    support.apply(box, "--only", "packages").expect(0)
+    assert box.read(OTHER) == f"# {entry}{entry.replace('bookworm', 'trixie')}"
+    support.run(box, "verify", "--only", "packages").expect(0)
+    box.put("/etc/apt/apt.conf.d/90parts", 'Dir::Etc::SourceParts "/root";\n')
+    unused = support.run(box, "verify", "--only", "packages").expect(1)
+    assert unused.failure_ids == ["packages.unused|uri=file:///media/pve"]
+
+
+@pytest.mark.weekly
+def test_verify_checks_further_repositories_and_components(fresh: Node) -> None:
+    box, step = fresh.box, ("--only", "repositories")
+    suites = ("trixie", "trixie-updates")
+    box.put("/etc/apt/sources.list", "".join(f"deb file:/media/debian {suite} main contrib\n" for suite in suites))
+    fresh.run(f'components = ["contrib"]\n{VENDOR}', "apply", *step).expect(0)
+    support.run(box, "verify", *step).expect(0)
+    box.put(OTHER, "deb file:///media/repo bookworm main\n")
+    box.put("/etc/apt/apt.conf.d/90list", 'Dir::Etc::SourceList "/dev/null";\n')
+    assert support.run(box, "verify", *step).expect(1).failure_ids == [
+        "packages.unused_components",
+        f"packages.older|path={OTHER}|repository=file:///media/repo bookworm",
+    ]
+
+
+def test_a_mirror_is_reached_with_the_proxy_and_the_password_of_apt(fresh: Node) -> None:
+    box, steps = fresh.box, ("check", "--from", "apt-files")
+    lines = 'proxmox = "http://127.0.0.1:9/pve"\n'
+    lines += format_file("/etc/apt/apt.conf.d/90proxy", content='Acquire::http::Proxy "http://127.0.0.1:3128";\n')
+    proxy = box.run(["perl", "-e", PROXY]).check().stdout
+    try:
+        refused = fresh.run(lines, *steps).expect(78)
+        assert refused.failure_ids == ["packages.answers|uri=http://127.0.0.1:9/pve"] and " 401 " in refused.stdout
+        box.put(PASSWORDS, "machine http://127.0.0.1:9 login a password b\n", 0o600)
+        support.run(box, *steps).expect(2)
+        missing = fresh.run(lines.replace("/pve", "/other"), "check", "--from", "apt-files").expect(78)
+        assert " 404 " in missing.stdout
+    finally:
+        box.run(["kill", proxy]).check()
+
+
+def test_add_ons_with_the_names_of_vital_packages_are_removed(fresh: Node, tmp_path: Path) -> None:
+    names = ["pve-nag-buster", "zfs-auto-snapshot"]
+    for name in names:
+        install(fresh, packages.build(tmp_path, name, "1", {}))
+    fresh.run(f"remove = {names}", "apply", "--only", "install").expect(0)
+    assert not any(map(fresh.is_installed, names))
+
+
+@pytest.mark.weekly
+def test_the_boot_loader_outlasts_its_meta_package(fresh: Node, tmp_path: Path) -> None:
+    box, parts = fresh.box, ["systemd-boot-efi", "systemd-boot-tools"]
+    for name in parts:
+        install(fresh, packages.build(tmp_path, name, "1", {}, fields=["Source: systemd"]))
+    install(fresh, packages.build(tmp_path, "systemd-boot", "1", {}, depends=", ".join(parts)))
+    box.run(["apt-mark", "auto", *parts]).check()
+    box.put("/root/firmware/efi/efivars/LoaderInfo-4a", "systemd-boot 257")
+    box.run("mount --bind /root/firmware /sys/firmware").check()
+    refused = fresh.run('remove = ["systemd-boot"]', "check", "--only", "install").expect(78)
+    assert refused.failure_ids == ["packages.loader"]
+    box.put("/etc/kernel/proxmox-boot-uuids", "AB-CD\n")
+    support.apply(box, "--only", "install").expect(0)
+    box.run("umount /sys/firmware; rm /etc/kernel/proxmox-boot-uuids").check()
+    assert (
+        not fresh.is_installed("systemd-boot") and box.run(["apt-mark", "showmanual", *parts]).stdout.split() == parts
+    )
