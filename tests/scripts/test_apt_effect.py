@@ -6,11 +6,14 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from helpers.apt_repository_support import build_script
 from lab import packages
+
+from pvegen.shell.render import insert_script_digest
 
 from . import support
 from .test_host_files import format_file
-from .test_package_installation import VENDOR, Node, node  # noqa: F401 - a fixture
+from .test_package_installation import NODE, VENDOR, Node, node  # noqa: F401 - a fixture
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.needs("gpg")]
 
@@ -46,7 +49,9 @@ def install(node: Node, package: Path) -> None:  # noqa: F811
 
 
 def test_check_names_an_entry_with_another_key(fresh: Node) -> None:
-    fresh.box.put(OTHER, "deb [signed-by=/etc/apt/keyrings/copy.gpg] file:///media/pve trixie pve-test\n")
+    fresh.box.put(
+        OTHER, "deb [check-valid-until=no signed-by=/etc/apt/keyrings/copy.gpg] file:///media/pve trixie pve-test\n"
+    )
     refused = fresh.run(MEDIUM, "check", "--only", "packages").expect(78)
     assert [one.partition("|")[0] for one in refused.failure_ids] == ["packages.unread"]
     assert "Signed-By" in refused.stdout and " /etc/apt/keyrings/copy.gpg" in refused.stdout
@@ -55,7 +60,7 @@ def test_check_names_an_entry_with_another_key(fresh: Node) -> None:
 def test_verify_names_an_earlier_release_and_an_entry_that_apt_ignores(fresh: Node) -> None:
     box, entry = fresh.box, "deb file:///media/pve bookworm pve-no-subscription\n"
     box.put(OTHER, entry + entry.replace("bookworm", "trixie"))
-    older = f"packages.older|path={OTHER}|repository=file:///media/pve bookworm"
+    older = f"packages.older|repository=file:///media/pve bookworm|path={OTHER}"
     assert older in fresh.run(MEDIUM, "verify", "--only", "packages").expect(1).failure_ids
     support.apply(box, "--only", "packages").expect(0)
     assert box.read(OTHER) == f"# {entry}{entry.replace('bookworm', 'trixie')}"
@@ -76,7 +81,7 @@ def test_verify_checks_further_repositories_and_components(fresh: Node) -> None:
     box.put("/etc/apt/apt.conf.d/90list", 'Dir::Etc::SourceList "/dev/null";\n')
     assert support.run(box, "verify", *step).expect(1).failure_ids == [
         "packages.unused_components",
-        f"packages.older|path={OTHER}|repository=file:///media/repo bookworm",
+        f"packages.older|repository=file:///media/repo bookworm|path={OTHER}",
     ]
 
 
@@ -96,6 +101,27 @@ def test_a_mirror_is_reached_with_the_proxy_and_the_password_of_apt(fresh: Node)
         box.run(["kill", proxy]).check()
 
 
+def test_an_empty_password_does_not_replace_a_working_one(fresh: Node) -> None:
+    box, words = fresh.box, ("secret", f"file{PASSWORDS}", "--data-file", "/root/given")
+    box.put("/root/given", "machine a login b password c\n")
+    fresh.run(format_file(PASSWORDS, secret=True), *words).expect(0)
+    for text in ("machine a login b password \n", " \n"):
+        box.put("/root/given", text)
+        assert support.run(box, *words).expect(78).failure_ids == ["secret.empty|file=/root/given"]
+    assert box.read(PASSWORDS) == "machine a login b password c\n"
+
+
+def test_the_undo_leaves_a_later_package_its_configuration_file(fresh: Node, tmp_path: Path) -> None:
+    box, path, step = fresh.box, "/etc/later.conf", ("--only", "files")
+    fresh.run(format_file(path, content="mine\n"), "apply", *step).expect(0)
+    install(fresh, packages.build(tmp_path, "later", "1", {path: "packaged\n"}, kept=[path]))
+    command = f"cp {path}.dpkg-dist {path}"
+    assert command in fresh.run("", "apply", "--overwrite", *step).expect(0).stdout and box.read(path) == "mine\n"
+    box.run(command).check()
+    support.apply(box, *step).expect(0)
+    assert box.read(path) == "packaged\n" and box.run(["grep", "-rF", path, "/var/lib/pvegen/alone/paths"]).status == 1
+
+
 def test_add_ons_with_the_names_of_vital_packages_are_removed(fresh: Node, tmp_path: Path) -> None:
     names = ["pve-nag-buster", "zfs-auto-snapshot"]
     for name in names:
@@ -112,12 +138,13 @@ def test_the_boot_loader_outlasts_its_meta_package(fresh: Node, tmp_path: Path) 
     install(fresh, packages.build(tmp_path, "systemd-boot", "1", {}, depends=", ".join(parts)))
     box.run(["apt-mark", "auto", *parts]).check()
     box.put("/root/firmware/efi/efivars/LoaderInfo-4a", "systemd-boot 257")
-    box.run("mount --bind /root/firmware /sys/firmware").check()
-    refused = fresh.run('remove = ["systemd-boot"]', "check", "--only", "install").expect(78)
+    script = build_script(f'{NODE}[packages]\nremove = ["systemd-boot"]\n')
+    box.put(support.PLACE, insert_script_digest(script.replace("/sys/firmware", "/root/firmware")))
+    refused = support.run(box, "check", "--only", "install").expect(78)
     assert refused.failure_ids == ["packages.loader"]
     box.put("/etc/kernel/proxmox-boot-uuids", "AB-CD\n")
     support.apply(box, "--only", "install").expect(0)
-    box.run("umount /sys/firmware; rm /etc/kernel/proxmox-boot-uuids").check()
+    box.run("rm /etc/kernel/proxmox-boot-uuids").check()
     assert (
         not fresh.is_installed("systemd-boot") and box.run(["apt-mark", "showmanual", *parts]).stdout.split() == parts
     )

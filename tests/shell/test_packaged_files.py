@@ -16,7 +16,8 @@ CONFIGURATION, PAGE = "/etc/agent.conf", "/usr/share/agent/page.js"
 # The reports are reduced to their verdicts. "undo" means that the usual undo restores the original.
 MOCKS = """
 line_break='
-' step=files phase=want call=check overwrite='' packages_by=dpkg state_dir=STORE
+' step=files phase=want call=check overwrite='' state_dir=STORE
+is_managed_by_dpkg() { true; }
 is_ours() { [ "$(cat "$1")" = mine ]; }
 same() { echo intact; }
 leave_to_people() { echo "$6"; }

@@ -15,7 +15,7 @@ expect_repository() {
     described_sources=$(printf '%s\n' "$3" | list_apt_entries "$2" | classify_apt_sources "$1")
     for_each_line report_older_source "$(list_planned_sources "$1" | select_older_sources)"
     # ALT's APT cannot list its indexes.
-    if [ "$call $packages_by" != 'verify dpkg' ]; then return 0; fi
+    if [ "$call" != verify ] || ! is_managed_by_dpkg; then return 0; fi
     described_uri=$(printf '%s\n' "$described_sources" | cut -f 5 | uniq)
     unused_indexes=$(list_apt_indexes | select_unused_indexes)
     if [ -z "$unused_indexes" ]; then

@@ -7,7 +7,7 @@ want_secret_file() {
     set -- "$1" "$2" "${3:-}"
     secret_do="$(as_typed secret "file$1") --data-file FILE"
     secret_do="sh $again $secret_do"
-    if [ "$phase $secret" = "need file$1" ]; then need_secret_content; fi
+    if [ "$phase $secret" = "need file$1" ]; then need_secret_content "$1"; fi
     if [ "$secret" = "file$1" ]; then
         want_secret_content "$1" print_given_secret "$(print_given_secret | sha256sum | cut -c -64)" "$2" "$3"
     elif has_given_secret "$1"; then
@@ -39,8 +39,8 @@ has_given_secret() {
         grep -q -e " $(sum_of "$1")$(print_path_pattern "$1")" "$state_dir/paths"
 }
 
-# need_secret_content: reads --data-file into $given_secret, in base64. A terminal is refused, because it would echo
-# the secret. A descriptor is duplicated, because it cannot be opened again if it is a socket.
+# need_secret_content PATH: reads --data-file into $given_secret, in base64. A terminal is refused, because it would
+# echo the secret. A descriptor is duplicated, because it cannot be opened again if it is a socket.
 need_secret_content() {
     # shellcheck disable=SC3045 # all supported shells have it
     ulimit -c 0 # a core file would contain the secret
@@ -55,6 +55,8 @@ need_secret_content() {
         need_failed {{ fault("files.no_data_file") }} "$secret_do"
     elif [ -z "$given_secret" ]; then
         need_failed {{ fault("files.no_data", file=v("$data_file"), seconds=v("$limit_password")) }} {{ m("secret.unreadable_do") }}
+    elif ! print_given_secret | grep -a -q '[^[:space:]]' || print_given_secret | has_empty_apt_credentials "$1"; then
+        need_failed {{ fault("secret.empty", file=v("$data_file")) }} {{ m("secret.empty_do") }}
     fi
 }
 

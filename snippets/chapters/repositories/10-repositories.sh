@@ -41,7 +41,7 @@ want_components() {
             want_absent "$components_file"
         fi
     done
-    if [ "$phase $call $packages_by" = 'want verify dpkg' ]; then
+    if [ "$phase $call" = 'want verify' ] && is_managed_by_dpkg; then
         expect_components "$@"
     elif [ -z "$lacking_components" ] && [ "$phase" = want ]; then
         same {{ m("packages.has_components") }}

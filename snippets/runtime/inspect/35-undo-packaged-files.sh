@@ -5,7 +5,7 @@
 # of the package, or the original one.
 undo_packaged_file() {
     if [ "${step#apt-}" != files ] || [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
-    if [ "$packages_by" = dpkg ]; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi || return 1
+    if is_managed_by_dpkg; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi || return 1
     is_original_outdated "$1" || return 1
     if has_packaged_content "$1"; then
         if [ "$phase" = want ]; then same {{ m("packaged.intact", path=v("$1"), name=v("$file_package")) }}; fi

@@ -10,7 +10,7 @@ list_apt_inputs() {
 judge_apt() {
     command -v apt-get >/dev/null || return 0
     judge_apt_answer {{ m("condition.apt_sources") }} apt-get -o Debug::NoLocking=true --print-uris update
-    if [ "$packages_by" != dpkg ]; then return 0; fi
+    if ! is_managed_by_dpkg; then return 0; fi
     judge_apt_answer {{ m("condition.apt_pins") }} apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
         -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null policy
 }

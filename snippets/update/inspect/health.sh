@@ -47,7 +47,7 @@ drop_expected_failures() {
         # The DNS or time server may be a guest that has yet to start. return_guests reports HA guests that stay off.
         /\t[a-z-]+: (net[.]nameserver_responds|peers[.]clock|ha[.]error)([|]|$)/ { next }
         # This run is what reboots the node.
-        /\tkernel: kernel[.]reboot([|]|$)/ { next }
+        /\t(kernel|files): kernel[.]reboot([|]|$)/ { next }
         # This run is what finishes the upgrade.
         /\trequirements: [a-z-]+: upgrade[.]overdue$/ { next }
         NF'
