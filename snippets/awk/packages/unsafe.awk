@@ -7,7 +7,7 @@
 #   upgrade   upgrades another package. That is safe only if no vital package depends on it
 #
 # Removable has the names in "remove", and Kernels the releases of the running and the pinned kernels. Foreign has
-# "NAME:SOURCE-PACKAGE" for installed packages that are known not to be Proxmox's. IsLoaderSpare is 1 if the node can do
+# "NAME:SOURCE-PACKAGE" for installed packages that Proxmox does not maintain. IsLoaderSpare is 1 if the node can do
 # without systemd-boot.
 
 BEGIN {

@@ -55,10 +55,15 @@ need_secret_content() {
         need_failed {{ fault("files.no_data_file") }} "$secret_do"
     elif [ -z "$given_secret" ]; then
         need_failed {{ fault("files.no_data", file=v("$data_file"), seconds=v("$limit_password")) }} {{ m("secret.unreadable_do") }}
-    elif ! print_given_secret | grep -a -q '[^[:space:]]' || print_given_secret | has_empty_apt_credentials "$1"; then
+    elif is_given_secret_empty "$1"; then
         need_failed {{ fault("secret.empty", file=v("$data_file")) }} {{ m("secret.empty_do") }}
     fi
 }
+
+# is_given_secret_empty PATH: returns whether the secret for this file is blank, or lacks a value that APT needs.
+is_given_secret_empty() {
+    ! print_given_secret | grep -a -q '[^[:space:]]' || print_given_secret | has_empty_apt_credentials "$1"
+} 2>/dev/null
 
 # print_given_secret: prints the content that need_secret_content has read.
 print_given_secret() {

@@ -248,7 +248,8 @@ are_packages_dispensable() {
     if [ -z "$1" ]; then return 0; fi
     # shellcheck disable=SC2086 # split into words
     simulate_apt remove $1 || return 1
-    ! printf '%s\n' "$apt_output" | parse_apt_simulation | list_unsafe_changes | grep -q -e '^vital ' -e '^loader '
+    set -- "$(printf '%s\n' "$apt_output" | parse_apt_simulation | list_unsafe_changes)"
+    [ -z "$(select_packages vital "$1")$(select_packages loader "$1")" ]
 }
 
 # describe_pending_packages: prints the described changes in one line, without their dependencies.

@@ -13,7 +13,7 @@ change_packages() {
         run apt-mark apt-mark manual systemd-boot-efi systemd-boot-tools || return 1
     fi
     for recorded_package in $changing_packages; do record_entry "$recorded_package"; done
-    # In its own session, dpkg is not interrupted by Ctrl+C or a lost login. Our TMPDIR is writable only by root.
-    run apt-get setsid env -u TMPDIR DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none \
+    # In its own session, dpkg is not interrupted by Ctrl+C or a lost login.
+    run apt-get setsid env DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none \
         NEEDRESTART_MODE=l apt-get "$@" || stop {{ m("packages.apt_failed") }} {{ m("packages.apt_failed_do") }} "$run_output"
 }

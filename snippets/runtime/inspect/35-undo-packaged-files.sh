@@ -37,7 +37,7 @@ is_original_outdated() {
 
 # has_packaged_content FILE: returns whether the file has $packaged_checksum, which is an MD5 or a SHA-256.
 has_packaged_content() {
-    [ -f "$1" ] && { md5sum <"$1" && sha256sum <"$1"; } | grep -q -x -F -e "$packaged_checksum  -"
+    [ -f "$1" ] && is_word "$packaged_checksum" "$(md5sum <"$1") $(sha256sum <"$1")"
 }
 
 # read_dpkg_file PATH: returns whether an installed package provides the file. Sets $file_package, $packaged_checksum,
