@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b0dbe6bcdfb2a160b43a6680e1a6ef78131f67221e4c1a0300a06f33a6062fe8'
+digest='7780440b1be3208528edc1277f0f9dfd37d70e6e6064defc41422e5d5070fa78'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1591,7 +1591,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 f537550c02dfe681549e7b366f3db255cdc802a6e27932144952a00d161bd232
+# RUNTIME 0.6.0 ifupdown2 31cc9b443fb8b7f75a0ed70ae31fb76be5dc88cc60d48112b9f1fb47fc082686
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4960,6 +4960,8 @@ undo_path() {
         release_path "$1"
     elif is_restored "$1" || { [ -d "$1" ] && [ ! -L "$1" ] && is_created_directory "$1"; }; then
         if is_changing; then finish_restoring "$1" "$2"; fi
+    elif undo_packaged_file "$1"; then
+        return 0
     elif { [ -d "$1" ] && [ ! -L "$1" ]; } || { [ -z "$overwrite" ] && ! is_ours "$1"; }; then
         report_edited_path "$1" "$2"
     elif [ "$phase" = need ]; then
@@ -5664,7 +5666,7 @@ report_pending_reboot() {
 # of the package, or the original one.
 undo_packaged_file() {
     if [ "${step#apt-}" != files ] || [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
-    if [ "$packages_by" = dpkg ]; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi || return 1
+    if is_managed_by_dpkg; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi || return 1
     is_original_outdated "$1" || return 1
     if has_packaged_content "$1"; then
         if [ "$phase" = want ]; then same "$1 is no longer described, and has the content of package $file_package"; fi
@@ -5696,7 +5698,7 @@ is_original_outdated() {
 
 # has_packaged_content FILE: returns whether the file has $packaged_checksum, which is an MD5 or a SHA-256.
 has_packaged_content() {
-    [ -f "$1" ] && { md5sum <"$1" && sha256sum <"$1"; } | grep -q -x -F -e "$packaged_checksum  -"
+    [ -f "$1" ] && is_word "$packaged_checksum" "$(md5sum <"$1") $(sha256sum <"$1")"
 }
 
 # read_dpkg_file PATH: returns whether an installed package provides the file. Sets $file_package, $packaged_checksum,
@@ -6489,6 +6491,11 @@ installed() {
         rpm -q --qf 'installed %{NAME} %{VERSION}\n' "$@"
 } 2>/dev/null
 
+# is_managed_by_dpkg: returns whether the node's packages are Debian's. ALT has rpm, and an older APT.
+is_managed_by_dpkg() {
+    dpkg-query -W pve-manager >/dev/null 2>&1
+}
+
 # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one query.
 query_packages() {
     # A step of the site's own may install packages without "run".
@@ -6629,6 +6636,37 @@ has_answer() {
 # forget_answers: makes every reader ask again.
 forget_answers() {
     current_answers=''
+}
+
+# --- The condition "apt": APT accepts its sources and its pins. One invalid entry stops every installation and update
+
+# list_apt_inputs: prints the paths that APT's answer depends on.
+list_apt_inputs() {
+    printf '%s\n' /etc/apt
+}
+
+# judge_apt: asks APT, without a network and without writing a file. With --print-uris, DoUpdate in private-update.cc
+# only reads the sources. An error in apt.conf fails both questions.
+judge_apt() {
+    command -v apt-get >/dev/null || return 0
+    judge_apt_answer 'APT'\''s list of repositories' apt-get -o Debug::NoLocking=true --print-uris update
+    if ! is_managed_by_dpkg; then return 0; fi
+    judge_apt_answer 'APT'\''s list of pins' apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
+        -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null policy
+}
+
+# judge_apt_answer SUBJECT COMMAND...: prints the verdict, with APT's first error. A failure without one is no answer.
+judge_apt_answer() {
+    if apt_errors=$(shift && consult "$@" 2>&1 >/dev/null </dev/null); then
+        printf 'works|%s\n' "$1"
+    elif apt_errors=$(printf '%s\n' "$apt_errors" | grep -m 1 -e '^E: '); then
+        printf 'broken|%s|%s\n' "$1" "${apt_errors#E: }"
+    fi
+}
+
+# print_apt_repair: prints the advice for a failure that remains, such as a source file that a package has added.
+print_apt_repair() {
+    printf '%s\n' 'Fix or remove the entry that APT names. To find the entries of a repository: grep -r ADDRESS /etc/apt/sources.list*. If a package has added a described repository again, remove the package'\''s entry.'
 }
 
 # --- systemd units

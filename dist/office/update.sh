@@ -99,6 +99,7 @@ run_packages() {
 run_reboot() {
     require_quiet_cluster
     require_ceph_can_spare_node
+    check_upgraded_node
     warnings=$(list_pending_network_changes)
     confirm_warnings "$warnings"
     rename_old_link_files
@@ -522,11 +523,19 @@ install_packages() {
 stage_sources() {
     for file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         if [ -f "$file" ]; then
-            disable_apt_sources "$file" "$(read_apt_sources "$file" "$file" | awk -F '\t' '$4 ~ /^file:/')" "$file" |
-                sed -e "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
-                    -e "s/ceph-[a-z]*/ceph-$ceph_release/" >"$staged_sources/${file##*/}"
+            media=$(read_apt_sources "$file" "$file" | awk -F '\t' '$4 ~ /^file:/')
+            print_with_next_ceph "$file" | disable_apt_sources "$file" "$media" |
+                sed "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
+                    >"$staged_sources/${file##*/}"
         fi
     done
+}
+
+# print_with_next_ceph FILE: prints the source file, with $ceph_release in the addresses of its Ceph repositories.
+print_with_next_ceph() {
+    ceph_lines=$(list_apt_entries "$1" "$1" | classify_apt_sources "$suite" |
+        awk -F '\t' '$8 == "ceph" { print $2 "," $3 }')
+    sed "$(for range in $ceph_lines; do say "$range s,\\([^/]/ceph-\\)[a-z]*,\\1$ceph_release,g"; done)" "$1"
 }
 
 # activate_staged_sources: replaces the node's sources with them. The old files are kept as FILE.save.
@@ -1377,7 +1386,7 @@ drop_expected_failures() {
         # The DNS or time server may be a guest that has yet to start. return_guests reports HA guests that stay off.
         /\t[a-z-]+: (net[.]nameserver_responds|peers[.]clock|ha[.]error)([|]|$)/ { next }
         # This run is what reboots the node.
-        /\tkernel: kernel[.]reboot([|]|$)/ { next }
+        /\t(kernel|files): kernel[.]reboot([|]|$)/ { next }
         # This run is what finishes the upgrade.
         /\trequirements: [a-z-]+: upgrade[.]overdue$/ { next }
         NF'
@@ -1652,7 +1661,7 @@ get_suite_of() {
     fi
 }
 
-# list_source_entries: prints the records of read_apt_sources for this run's sources, each preceded by its file.
+# list_source_entries: prints the records of list_apt_entries for this run's sources.
 list_source_entries() {
     source_folder=$(get_other_sources)
     if [ -n "$source_folder" ]; then
@@ -1661,10 +1670,7 @@ list_source_entries() {
         set -- /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources
     fi
     for source_path; do
-        [ -f "$source_path" ] || continue
-        read_apt_sources "$source_path" "$source_path" | while read -r source_entry; do
-            printf '%s\t%s\n' "$source_path" "$source_entry"
-        done
+        [ ! -f "$source_path" ] || list_apt_entries "$source_path" "$source_path"
     done
 }
 
@@ -1700,10 +1706,28 @@ describe_ceph_upgrade() {
     fi
 }
 
-# check_upgrade: runs Proxmox's own checker, shows its warnings, and refuses if it reports a failure.
+# check_upgrade: runs Proxmox's own checker before the upgrade, and refuses if it reports a failure.
 check_upgrade() {
     command -v "$checker" >/dev/null ||
         refuse "$checker is missing. The last update of the current release installs it."
+    run_checker check_monitor_roles
+}
+
+# check_upgraded_node: runs the checker again before the first boot of the new release. Some faults count only now, such
+# as the meta-package of a boot loader that was needed until the upgrade (check_bootloader in PVE::CLI::pve8to9).
+check_upgraded_node() {
+    has_note 'changed release' && [ "$(get_major_version)" -eq "$oldest_major" ] || return 0
+    if command -v "$checker" >/dev/null; then
+        # check_upgrade has seen that the roles are described. The API no longer lists their dropped privilege.
+        run_checker true
+    else
+        say "$checker is missing, so the upgraded node is not checked again."
+    fi
+}
+
+# run_checker ROLE-TEST: shows the checker's warnings, and refuses if it reports a failure. The failure about roles is
+# accepted if the command ROLE-TEST succeeds.
+run_checker() {
     # The exit status is 0 whatever it finds, and the summary always has "WARNINGS:" and "FAILURES:" (checklist in
     # PVE::CLI::pve8to9). The Perl of Debian 10 ignores NO_COLOR.
     report=$(ANSI_COLORS_DISABLED=1 NO_COLOR=1 "$checker" --full </dev/null 2>&1)
@@ -1716,11 +1740,14 @@ check_upgrade() {
     # check_custom_pool_roles in PVE::CLI::pve8to9 fails on roles that "need to be adapted after the upgrade". That is
     # what apply does, and it cannot be done earlier: version 8 lacks the privileges that replace VM.Monitor.
     role_failure="^FAIL: .* role.* 'VM[.]Monitor' privilege"
-    if say "$checker_lines" | grep -q -e "$role_failure" && check_monitor_roles; then
+    if say "$checker_lines" | grep -q -e "$role_failure" && "$1"; then
         checker_lines=$(say "$checker_lines" | grep -v -e "$role_failure")
         accepted_failures=1
     fi
     say "${checker_lines:-$checker reports nothing that needs your attention.}"
+    if say "$checker_lines" | grep -q '^FAIL: systemd-boot meta-package' && [ "$(get_major_version)" -ge 9 ]; then
+        say 'To remove it and keep the boot loader: apt-get install systemd-boot-efi systemd-boot-tools systemd-boot-'
+    fi
     if ! say "$report" | grep -q "^FAILURES: *$accepted_failures\$"; then
         refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
     fi
@@ -2250,6 +2277,86 @@ disable_apt_sources() {
         !is_deb822 { print "# " $0; next }
         tolower($0) !~ /^enabled:/ { print }
         NR == last { print "Enabled: no" }' "${3:--}"
+}
+
+# classify_apt_sources RELEASE <ENTRIES: finds what each repository is, from its suite and address. The input is the
+# records of read_apt_sources for all source files, each preceded by its path. The output has such a record for each URI
+# and suite, without a final slash in the URI, and with three more fields. They are empty where they are unknown:
+#   kind      proxmox, ceph, system or security
+#   release   Debian's codename, or ALT's branch
+#   age       older, same or newer, compared with RELEASE
+classify_apt_sources() {
+    # shellcheck disable=SC2016 # awk text
+    awk -F '\t' -v current="$1" '
+        function get_release(uri, suite,    path) {
+            path = uri "/" suite "/"
+            if (match(path, /\/([pc][0-9][0-9.f]*\/+branch|[Ss]isyphus)\//)) suite = substr(path, RSTART + 1)
+            else if (!(get_stem(suite) in Rank)) return ""
+            return get_stem(suite)
+        }
+        function get_stem(suite) {
+            sub(/[-\/].*/, "", suite)
+            return suite
+        }
+        function get_rank(release) {
+            if (release ~ /^[Ss]isyphus$/) return 1000
+            return release ~ /^p[0-9]+$/ ? substr(release, 2) + 0 : release in Rank ? Rank[release] : 0
+        }
+        function get_age(release) {
+            if (release == "" || current == "") return ""
+            if (release == current) return "same"
+            return !get_rank(release) ? "" : get_rank(release) < get_rank(current) ? "older" : "newer"
+        }
+        # Returns what follows the name in a suite of Debian, "-" for nothing, and "" for an entry that is not Debian.
+        function get_debian_part(suite, components,    stem) {
+            stem = get_stem(suite)
+            if (!(stem in Rank) && stem !~ /^((old)*stable|testing|unstable|sid)$/) return ""
+            if (components !~ /(^|[ \/])(main|contrib|non-free|non-free-firmware)( |$)/) return ""
+            return suite == stem ? "-" : substr(suite, length(stem) + 1)
+        }
+        function get_kind(uri, suite, components,    part) {
+            if (uri ~ /[^\/]\/ceph-([a-z]+$|(nautilus|octopus|pacific|quincy|reef|squid|tentacle)\/)/) return "ceph"
+            if (components ~ /^pve-?(enterprise|no-subscription|test)/) return "proxmox"
+            if (suite ~ /^[pc][0-9.f]+\/branch\//) return "system"
+            if (uri ~ /\/[pc][0-9.f]+\/+branch$/ && components ~ /(^| )classic( |$)/) return "system"
+            part = get_debian_part(suite, components)
+            if (part == "-security" || part == "/updates") return "security"
+            if (part != "-" && part !~ Additions) return ""
+            if (uri in IsDebian || uri ~ /^[a-z+]+:\/\/([^\/]*[.])?debian[.][a-z]+\/debian$/) return "system"
+            # Vendors also use HOST/debian with a codename and "main". So this counts only on a node without updates.
+            if (HasUpdates || !(suite in Rank) || components !~ /^(main|contrib|non-free|-firmware| )+$/) return ""
+            sub(/^[a-z+]+:\/\/[^\/]*/, "", uri)
+            return uri ~ /^\/(debian|debian\/packages|etc\/apt\/mirrors\/debian[.]list)$/ ? "system" : ""
+        }
+        BEGIN {
+            OFS = "\t"
+            Additions = "^-(updates|proposed-updates|backports|backports-sloppy)$"
+            total = split("wheezy jessie stretch buster bullseye bookworm trixie forky duke", names, " ")
+            for (i = 1; i <= total; i++) Rank[names[i]] = i
+            if (current ~ /^[a-z]+$/ && !(current in Rank)) Rank[current] = total + 1
+        }
+        {
+            uri_count = split($5, uris, " ")
+            suite_count = split($6, suites, " ")
+            for (i = 1; i <= uri_count; i++) for (j = 1; j <= suite_count; j++) {
+                sub(/\/+$/, "", uris[i])
+                Entry[++Count] = $1 OFS $2 OFS $3 OFS $4 OFS uris[i] OFS suites[j] OFS $7
+                # Only Debian and its mirrors have these suites.
+                if (get_debian_part(suites[j], $7) ~ Additions) IsDebian[uris[i]] = 1
+                if (get_debian_part(suites[j], $7) == "-updates") HasUpdates = 1
+            }
+        }
+        END {
+            for (i = 1; i <= Count; i++) {
+                $0 = Entry[i]
+                print $0, get_kind($5, $6, $7), get_release($5, $6), get_age(get_release($5, $6))
+            }
+        }'
+}
+
+# list_apt_entries NAME [FILE]: prints the records of read_apt_sources, each preceded by NAME.
+list_apt_entries() {
+    read_apt_sources "$@" | path=$1 awk '{ print ENVIRON["path"] "\t" $0 }'
 }
 
 # ask_ceph WORD...: prints Ceph's answer; fails without one. A node has no /etc/ceph/ceph.conf until pveceph has created

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4d343452cb1ff9c8ac5ebe3a081e62fcd477452cd84711165e00922dec527c4c'
+digest='c39c9239cad585b8831d895c8895a42dd6b3d8c88c686e59c60a91fe13fa2ba7'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

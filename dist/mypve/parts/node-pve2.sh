@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='164fd59a25088286a09f7ec5bddd9e67672e2a22224fc28a510176ef57fdf29d'
+digest='4d54a8cbcad73ed71778f52540d42d9b1ba55bcd999302fc00ac1b3f8692ff9b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

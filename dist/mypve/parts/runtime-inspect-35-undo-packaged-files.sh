@@ -5,7 +5,7 @@
 # of the package, or the original one.
 undo_packaged_file() {
     if [ "${step#apt-}" != files ] || [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
-    if [ "$packages_by" = dpkg ]; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi || return 1
+    if is_managed_by_dpkg; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi || return 1
     is_original_outdated "$1" || return 1
     if has_packaged_content "$1"; then
         if [ "$phase" = want ]; then same "$1 is no longer described, and has the content of package $file_package"; fi
@@ -37,7 +37,7 @@ is_original_outdated() {
 
 # has_packaged_content FILE: returns whether the file has $packaged_checksum, which is an MD5 or a SHA-256.
 has_packaged_content() {
-    [ -f "$1" ] && { md5sum <"$1" && sha256sum <"$1"; } | grep -q -x -F -e "$packaged_checksum  -"
+    [ -f "$1" ] && is_word "$packaged_checksum" "$(md5sum <"$1") $(sha256sum <"$1")"
 }
 
 # read_dpkg_file PATH: returns whether an installed package provides the file. Sets $file_package, $packaged_checksum,

@@ -64,6 +64,11 @@ installed() {
         rpm -q --qf 'installed %{NAME} %{VERSION}\n' "$@"
 } 2>/dev/null
 
+# is_managed_by_dpkg: returns whether the node's packages are Debian's. ALT has rpm, and an older APT.
+is_managed_by_dpkg() {
+    dpkg-query -W pve-manager >/dev/null 2>&1
+}
+
 # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one query.
 query_packages() {
     # A step of the site's own may install packages without "run".

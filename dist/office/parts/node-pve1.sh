@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='14cfce4ffdd6ccdc8b180aade43c895620adaf87db7c6f67a0ce137171e1c0fd'
+digest='e57e648bcc6438d3f3cd69722528b32dfeb74a44d06253ae2bbb69dbebabc08d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b0dbe6bcdfb2a160b43a6680e1a6ef78131f67221e4c1a0300a06f33a6062fe8'
+digest='7780440b1be3208528edc1277f0f9dfd37d70e6e6064defc41422e5d5070fa78'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='118b604cd7f10cd38f20b9120c858017461ea1466a3ffe3df2abaaaf732ab36d'
+digest='cf34420ceeea5d7b63956fe47fc5ca76b3219a89ef2e273604708743a969ce4d'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -155,6 +155,8 @@ undo_path() {
         release_path "$1"
     elif is_restored "$1" || { [ -d "$1" ] && [ ! -L "$1" ] && is_created_directory "$1"; }; then
         if is_changing; then finish_restoring "$1" "$2"; fi
+    elif undo_packaged_file "$1"; then
+        return 0
     elif { [ -d "$1" ] && [ ! -L "$1" ]; } || { [ -z "$overwrite" ] && ! is_ours "$1"; }; then
         report_edited_path "$1" "$2"
     elif [ "$phase" = need ]; then

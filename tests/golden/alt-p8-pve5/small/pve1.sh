@@ -45,6 +45,8 @@ step_host() {
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
+    # need_cluster_build BUILD FIRST-NODE
+    need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

@@ -53,6 +53,8 @@ step_host() {
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
+    # need_cluster_build BUILD FIRST-NODE
+    need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
@@ -284,6 +286,7 @@ END
     want_source security /etc/apt/sources.list.d/pvegen-security.list 'extra' <<'END'
 deb http://10.20.0.9/security bookworm-security main contrib
 END
+    need_accepted_sources # requires that APT accepts all its sources after the changes
 }
 
 # Adds APT components and repositories, each in a file of its own. A signing key is valid only for its repository.

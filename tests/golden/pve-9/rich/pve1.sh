@@ -53,6 +53,8 @@ step_host() {
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
+    # need_cluster_build BUILD FIRST-NODE
+    need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
@@ -296,6 +298,7 @@ Suites: trixie-security
 Components: main non-free-firmware
 Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg
 END
+    need_accepted_sources # requires that APT accepts all its sources after the changes
 }
 
 # Adds APT components and repositories, each in a file of its own. A signing key is valid only for its repository.
