@@ -40,6 +40,7 @@ def plan_firewall_step(view: View, target: Target | None = None) -> dict[str, An
     - `lines`: the same rules in the syntax of cluster.fw.
     - `are_all`: whether the description lists all rules, so that other rules are removed.
     - `has_ceph`: whether the rules include Ceph's ports.
+    - `sdn_objects`: the SDN objects whose peers are described, so that their rules are among `rules`.
     - `is_new`: whether to enable the firewall only if it has never been configured.
     - `described`: all other lines of cluster.fw and host.fw. Without `target`, their names have no scope.
     """
@@ -48,7 +49,10 @@ def plan_firewall_step(view: View, target: Target | None = None) -> dict[str, An
     rules = dict.fromkeys(
         [*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view), *_list_acme_rules(view)]
     )
-    described = [*list_cluster_traffic_lines(view, scope), *list_described_lines(view.description, scope)]
+    described = [
+        *list_cluster_traffic_lines(view, scope),
+        *list_described_lines(view.description, scope, list_vnet_lines(view)),
+    ]
     rules.update(dict.fromkeys(_list_allowed_rules(stated)))
     return {
         "maker": view.nodes[0].name,
@@ -57,6 +61,7 @@ def plan_firewall_step(view: View, target: Target | None = None) -> dict[str, An
         "lines": [_format_cluster_fw_line(*rule.split(" ")) for rule in rules],
         "are_all": stated.allow is not None,
         "has_ceph": any(" 6789" in rule for rule in rules),
+        "sdn_objects": [name for name, _ in _list_overlay_rules(view)],
         "enable": int(stated.enable is not False),
         "is_new": stated.enable is None,
         "described": described if stated.management else [],
@@ -81,10 +86,29 @@ def list_cluster_traffic_lines(view: View, scope: str = "") -> Iterator[str]:
     # The ports of an undescribed Ceph are in `allow`.
     ceph = [rule for rule in _list_allowed_rules(view.description.firewall) if rule.endswith(_CEPH_RULE_ENDINGS)]
     for peer, protocol, ports in map(str.split, [*_list_ceph_rules(view), *ceph, *_list_sdn_rules(view)]):
-        # A DHCP server answers to the client's port.
-        rules.append(f"OUT ACCEPT{_format_destination(peer)} -p {protocol} -dport {'68' if ports == '67' else ports}")
+        # A DHCP server answers to the client's port. The answers of a DNS server belong to the client's connection.
+        if ports != "53":
+            remote_ports = "68" if ports == "67" else ports
+            rules.append(f"OUT ACCEPT{_format_destination(peer)} -p {protocol} -dport {remote_ports}")
     if rules:
         yield from (f"[group {OWN}]", *dict.fromkeys(rules))
+
+
+def list_vnet_lines(view: View) -> list[str]:
+    """Return the rules for DHCPv6 and its router advertisements on the described VNets.
+
+    They cannot be in the group pvegen, whose rules have no interface (verify_rule in PVE::Firewall).
+    """
+    vnets = dict.fromkeys(subnet.vnet for subnet in _list_dhcp_subnets(view) if ":" in str(subnet.subnet))
+    return [
+        line
+        for vnet in vnets
+        for line in (
+            f"IN ACCEPT -i {vnet} -source fe80::/10 -p udp -dport 547",
+            f"OUT ACCEPT -i {vnet} -dest fe80::/10 -p udp -dport 546",
+            f"OUT ACCEPT -i {vnet} -p ipv6-icmp -icmp-type router-advertisement",
+        )
+    ]
 
 
 def list_allowed_lines(stated: Firewall) -> list[str]:
@@ -167,21 +191,40 @@ def _list_corosync_rules(view: View) -> Iterator[str]:
 
 
 def _list_sdn_rules(view: View) -> Iterator[str]:
-    """Yield the rules for VXLAN, BGP and DHCP traffic of the described SDN.
+    """Yield the rules for VXLAN, BGP, BFD, DHCP and DNS traffic of the described SDN.
 
     Proxmox VE opens none of these ports by itself (PVE::Firewall, enable_host_firewall).
     """
-    description = view.description
-    controllers = {str(one.controller): one for one in list_described_objects(description, "sdn.controller")}
-    for one in controllers.values():
-        if one.type in ("evpn", "bgp"):
-            yield from (_format_firewall_rule(peer, "tcp", "179") for peer in one.peers or ())
-    for zone in list_described_objects(description, "sdn.zone"):
+    for _, rules in _list_overlay_rules(view):
+        yield from rules
+    if any(zone.dhcp for zone in list_described_objects(view.description, "sdn.zone")):
+        yield _format_firewall_rule(None, "udp", "67")
+    for subnet in _list_dhcp_subnets(view):
+        # Without another DNS server, dnsmasq announces itself (configure_subnet in PVE::Network::SDN::Dhcp::Dnsmasq).
+        if getattr(subnet, "dhcp-dns-server") in (None, subnet.gateway):
+            yield from (_format_firewall_rule(subnet.subnet, protocol, "53") for protocol in ("udp", "tcp"))
+
+
+def _list_overlay_rules(view: View) -> Iterator[tuple[str, list[str]]]:
+    """Yield the name and the rules of each controller and zone whose peers are described."""
+    controllers = {str(one.controller): one for one in list_described_objects(view.description, "sdn.controller")}
+    for name, one in controllers.items():
+        if one.type in ("evpn", "bgp") and one.peers:
+            # Both turn on BFD, for one hop or several (generate_frr_config in EvpnPlugin and BgpPlugin).
+            services = (("tcp", "179"), ("udp", "3784"), ("udp", "4784"))
+            yield f"controllers/{name}", [_format_firewall_rule(peer, *port) for port in services for peer in one.peers]
+    for zone in list_described_objects(view.description, "sdn.zone"):
         controller = controllers.get(str(zone.controller)) if zone.type == "evpn" else None
-        peers = (controller.peers if controller else zone.peers if zone.type == "vxlan" else None) or ()
-        yield from (_format_firewall_rule(peer, "udp", str(getattr(zone, "vxlan-port") or 4789)) for peer in peers)
-        if zone.dhcp:
-            yield _format_firewall_rule(None, "udp", "67")
+        if peers := controller.peers if controller else zone.peers if zone.type == "vxlan" else None:
+            port = str(getattr(zone, "vxlan-port") or 4789)
+            yield f"zones/{zone.zone}", [_format_firewall_rule(peer, "udp", port) for peer in peers]
+
+
+def _list_dhcp_subnets(view: View) -> list[Any]:
+    """Return the described subnets of the zones with DHCP."""
+    zones = {zone.zone for zone in list_described_objects(view.description, "sdn.zone") if zone.dhcp}
+    vnets = {vnet.vnet for vnet in list_described_objects(view.description, "sdn.vnet") if vnet.zone in zones}
+    return [subnet for subnet in list_described_objects(view.description, "sdn.subnet") if subnet.vnet in vnets]
 
 
 def _list_acme_rules(view: View) -> Iterator[str]:

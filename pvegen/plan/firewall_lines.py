@@ -5,7 +5,7 @@ snippets/awk/pve_firewall/model.awk reads them, and explains the lines that star
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
@@ -19,8 +19,11 @@ RULE_OPTIONS = {
 }  # fmt: skip
 
 
-def list_described_lines(description: Description, scope: str) -> Iterator[str]:
-    """Yield the lines of the described options, objects and rules. `scope` precedes each name of an alias or IP set."""
+def list_described_lines(description: Description, scope: str, first_rules: Sequence[str] = ()) -> Iterator[str]:
+    """Yield the lines of the described options, objects and rules. `scope` precedes each name of an alias or IP set.
+
+    `first_rules` precede the rules of the cluster, and of each node that has rules.
+    """
     firewall = description.firewall
     yield from _format_section("[OPTIONS]", _list_options(firewall, "management", "allow", "enable"))
     aliases = [_add_comment(f"{one.name} {format_network(one.cidr)}", one.comment) for one in firewall.alias]
@@ -32,11 +35,11 @@ def list_described_lines(description: Description, scope: str) -> Iterator[str]:
     for group in firewall.group:
         yield _add_comment(f"[group {group.name.lower()}]", group.comment)
         yield from _list_rules(group.rule, scope)
-    yield from _format_section("[RULES]", _list_rules(firewall.rule, scope))
+    yield from _format_section("[RULES]", _list_rules(firewall.rule, scope, first_rules))
     for node in description.node:
         options = _format_section("[OPTIONS]", _list_options(node.firewall))
-        rules = _format_section("[RULES]", _list_rules(node.firewall.rule, scope))
-        yield from _format_section(f"@file node/{node.name}", options + rules)
+        rules = _list_rules(node.firewall.rule, scope, first_rules) if node.firewall.rule else []
+        yield from _format_section(f"@file node/{node.name}", options + _format_section("[RULES]", rules))
     if "firewall" in description.exclusive.tables:
         yield "@exclusive"
         yield from (f"@except {escape_non_ascii(pattern)}" for pattern in description.exclusive.exceptions)
@@ -52,8 +55,11 @@ def format_rule(rule: FirewallRule, scope: str = "") -> str:
     return " ".join(words)
 
 
-def _list_rules(rules: tuple[FirewallRule, ...], scope: str) -> list[str]:
-    return [_add_comment(format_rule(rule, scope), rule.comment) for rule in rules]
+def _list_rules(rules: tuple[FirewallRule, ...], scope: str, first_rules: Sequence[str] = ()) -> list[str]:
+    # A described rule takes the place of an equal one, also if it is disabled.
+    described = {format_rule(rule, scope).removeprefix("|") for rule in rules}
+    first = [line for line in first_rules if line not in described]
+    return [*first, *(_add_comment(format_rule(rule, scope), rule.comment) for rule in rules)]
 
 
 def _list_options(table: Table, *skipped: str) -> list[str]:

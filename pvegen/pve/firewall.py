@@ -14,6 +14,8 @@ MANAGEMENT = "management"
 """The IP set whose members can use SSH, the web interface and consoles."""
 BLACKLIST = "blacklist"
 """The IP set whose members are dropped before any rule applies (ruleset_chain_add_input_filters)."""
+LOCAL_NETWORK = "local_network"
+"""The alias that is always a member of MANAGEMENT. Without it, the node's subnet is (compile)."""
 OWN = "pvegen"
 """The security group that allows the cluster's own traffic, and the IP set of the nodes' addresses."""
 CEPH_PORTS = ("3300", "6789", "6800:7300")

@@ -18,7 +18,7 @@ from pvegen.plan.firewall import list_allowed_lines, list_management_networks, p
 from pvegen.plan.firewall_lines import format_rule
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
-from pvegen.pve.firewall import OWN
+from pvegen.pve.firewall import BLACKLIST, LOCAL_NETWORK, OWN
 from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
 from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.pve.text import escape_non_ascii
@@ -205,6 +205,9 @@ def _list_firewall_objects(old: Description, new: Description) -> Iterator[Dropp
 
 
 def _decide_firewall_fate(one: DroppedObject, new: Description) -> DroppedObject:
+    # Proxmox VE itself uses these, so [exclusive] leaves them.
+    if one.name in (f"firewall/alias/{LOCAL_NETWORK}", f"firewall/ipset/{BLACKLIST}"):
+        return one
     if "firewall" not in new.exclusive.tables:
         return one._replace(exclusive_tables=(*new.exclusive.tables, "firewall"))
     return one._replace(fate="excepted" if matches_any_pattern(one.name, new.exclusive.exceptions) else "removed")

@@ -9,8 +9,9 @@ step_firewall() {
 {% if described %}
     want_firewall_lines {{ described | join("\n") | lines }}
 {% endif %}
-{% if members and enable and not has_ceph %}
+{% if members and enable %}
     need {{ check("firewall.ceph") }} {{ m("firewall.ceph_do") }} keeps_no_ceph{{ " unless-off" | sh if is_new }}
+    need {{ check("firewall.overlay") }} {{ m("firewall.overlay_do") }} keeps_overlays_open {{ sdn_objects | join(" ") }}{{ " unless-off" | sh if is_new }}
 {% endif %}
     want_firewall {{ enable }}{{ " unless-off" | sh if is_new }}
 }

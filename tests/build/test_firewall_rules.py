@@ -33,7 +33,11 @@ EVPN = '[[sdn.controller]]\ncontroller = "evpn"\ntype = "evpn"\nasn = 65000\npee
         ),
         (
             f'{EVPN}[[sdn.zone]]\nzone = "one"\ntype = "evpn"\ncontroller = "evpn"\nvrf-vxlan = 100\nvxlan-port = 4790\n',
-            [f"-source 10.0.0.{n} -p {port}" for port in ("tcp -dport 179", "udp -dport 4790") for n in (1, 2)],
+            [
+                f"-source 10.0.0.{n} -p {port}"
+                for port in ("tcp -dport 179", "udp -dport 3784", "udp -dport 4784", "udp -dport 4790")
+                for n in (1, 2)
+            ],
         ),
         ('[[sdn.zone]]\nzone = "one"\ntype = "simple"\ndhcp = "dnsmasq"\n', ["-p udp -dport 67"]),
     ],
@@ -49,6 +53,42 @@ def plan_lines(text: str, tmp_path: Path) -> list[str]:
     view = workstation.load_view_from_text(text, tmp_path)
     lines: list[str] = plan_firewall_step(view, load_builtin_target(view.description.cluster.target))["described"]
     return lines
+
+
+DHCP = """
+[sdn]
+zone = [{ zone = "one", type = "simple", ipam = "pve", dhcp = "dnsmasq" }, { zone = "two", type = "simple" }]
+vnet = [{ vnet = "dual", zone = "one" }, { vnet = "other", zone = "one" }, { vnet = "static", zone = "two" }]
+subnet = [
+    { subnet = "10.1.0.0/24", vnet = "dual", gateway = "10.1.0.1" },
+    { subnet = "fd01::/64", vnet = "dual", gateway = "fd01::1" },
+    { subnet = "10.2.0.0/24", vnet = "other", gateway = "10.2.0.1", dhcp-dns-server = "10.0.0.53" },
+    { subnet = "fd03::/64", vnet = "static", gateway = "fd03::1" },
+]
+"""
+
+
+def test_dns_is_open_only_to_the_subnets_of_a_dhcp_zone_and_dhcpv6_only_on_its_vnets(tmp_path: Path) -> None:
+    final_drop = '[[node.firewall.rule]]\ntype = "in"\naction = "DROP"\n'
+    text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + final_drop + FIREWALL + DHCP
+    values = plan_firewall_step(workstation.load_view_from_text(text, tmp_path))
+    dns = [f"{subnet} {protocol} 53" for subnet in ("10.1.0.0/24", "fd01::/64") for protocol in ("udp", "tcp")]
+    assert values["rules"] == ["any udp 67", *dns]
+    dhcpv6 = [
+        "[RULES]",
+        "IN ACCEPT -i dual -source fe80::/10 -p udp -dport 547",
+        "OUT ACCEPT -i dual -dest fe80::/10 -p udp -dport 546",
+        "OUT ACCEPT -i dual -p ipv6-icmp -icmp-type router-advertisement",
+    ]
+    own = ["[group pvegen]", "OUT ACCEPT -p udp -dport 68"]
+    assert values["described"] == [*own, *dhcpv6, "@file node/pve1", *dhcpv6, "IN DROP"]
+
+
+def test_exclusive_does_not_promise_to_remove_what_proxmox_ve_uses_by_itself() -> None:
+    objects = 'alias = [{ name = "local_network", cidr = "10.0.0.1" }]\nipset = [{ name = "blacklist" }]\n'
+    exclusive = declare_exclusive("firewall")
+    dropped = list_dropped_objects(load_view(FIREWALL + objects + exclusive), load_view(FIREWALL + exclusive))
+    assert [one.fate for one in dropped] == ["stays", "stays"]
 
 
 def test_the_clusters_own_traffic_is_allowed_in_both_directions(tmp_path: Path) -> None:

@@ -29,7 +29,8 @@ SOURCES = {
         {
             FEEDS: f"""chapters/empty-disks/14-guests.sh chapters/join-storages/10-storages.sh
                 chapters/joining/10-join.sh chapters/objects/20-values.sh chapters/storage-health/10-health.sh
-                chapters/acme-orders/10-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh pvegen/probe/probe.sh""",
+                chapters/acme-orders/10-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh pvegen/probe/probe.sh
+                chapters/firewall/15-traffic.sh""",
             "names objects by their file, for cluster_values": """chapters/acme-credentials/10-credentials.sh
                 chapters/acme-domains/10-domains.sh chapters/acme/10-acme.sh chapters/cluster/10-cluster.sh
                 chapters/objects/30-present-values.sh chapters/prerequisites/10-prerequisites.sh
@@ -76,7 +77,8 @@ SOURCES = {
     "guest configurations": Source(
         r"qemu-server|/lxc/|/etc/pve/(nodes|local)/\S*\.conf\b",
         {
-            FEEDS: f"chapters/exclusive/20-listing.sh update/inspect/guests.sh dead_cluster.sh {CHANGE}/migrate.sh",
+            FEEDS: f"""chapters/exclusive/20-listing.sh update/inspect/guests.sh dead_cluster.sh {CHANGE}/migrate.sh
+                chapters/firewall/15-traffic.sh""",
             HANDLES: "runtime/inspect/36-rollback.sh chapters/join-by-api/10-join.sh",
             "names a path of the API": "update/inspect/ha.sh",
         },

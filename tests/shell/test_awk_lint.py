@@ -19,6 +19,7 @@ STATE = (*COMMON, "running/state_lines")
 HEIRS, MENTIONS = "running/heirs", "running/mentions"
 ETCNET_MODEL = ("etcnet/model", "etcnet/parse")
 ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "edit_comments", "print", "main")
+FIREWALL_CHAINS = ("common/words", "common/addresses", "pve_firewall/model", "pve_firewall/chains")
 REMOVAL = ("model", "undescribed", "verdicts", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
@@ -34,6 +35,10 @@ PROGRAMS = {
         "pve_firewall/merge",
         "pve_firewall/effects",
     ),
+    "firewall-flows": ("pve_firewall/flows", *FIREWALL_CHAINS),
+    "firewall-access": (*FIREWALL_CHAINS, "pve_firewall/access"),
+    "firewall-overlays": ("common/words", "common/addresses", "pve_firewall/overlays"),
+    "firewall-loaded": ("pve_firewall/loaded",),
     "zpool-vdevs": ("disks/vdevs",),
     "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"etcnet/{name}" for name in ETCNET_EDITS)),
     "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),

@@ -1,6 +1,7 @@
 # Merges the described lines into the present files. It prints these records:
 #   text FILE LINE       a line of the resulting file
-#   change FILE LINE     a difference: "-" or "+", the section in brackets, and the entry
+#   change FILE LINE     a difference: "-" or "+", the section in brackets, the entry, and for a rule its position
+#   rule LINE            an enabled, described rule as it is in the resulting file, without its comment
 #   risky                some change is not known to leave all logins possible
 #   extra NETWORK        an undescribed member of the management IP set that stays
 #   precedes NAME        an undescribed rule that stays, and takes effect before a described one
@@ -12,6 +13,10 @@
 
 END {
     for (Number = 1; Number <= FileCount; Number++) parse_file(Files[Number])
+    for (Number = 1; Number <= FileCount; Number++)
+        if (Size["want", Files[Number], "rules"]) HasDescribedRules = 1
+    # Proxmox VE uses these without a reference (compile and ruleset_chain_add_input_filters in PVE::Firewall).
+    IsUsed["local_network"] = IsUsed["blacklist"] = 1
     for (Number = 1; Number <= FileCount; Number++) add_own_group(Files[Number])
     # An object is merged after all those that can refer to it.
     for (Number = 1; Number <= FileCount; Number++) merge_sections(Files[Number], "^(none|options|rules)$")
@@ -20,18 +25,6 @@ END {
     merge_sections("cluster", "^aliases$")
     report_shadowed_rules()
     for (Number = 1; Number <= FileCount; Number++) print_file(Files[Number])
-}
-
-function parse_file(file,    i, section) {
-    parse_list("have" SUBSEP file SUBSEP "aliases", "aliases")
-    parse_list("want" SUBSEP file SUBSEP "aliases", "aliases")
-    for (i = 1; i <= SectionCount[file]; i++) {
-        section = Sections[file, i]
-        if (section == "aliases") continue
-        parse_list("have" SUBSEP file SUBSEP section, section)
-        parse_list("want" SUBSEP file SUBSEP section, section)
-    }
-    if (Size["want", file, "rules"]) HasDescribedRules = 1
 }
 
 # Makes "GROUP pvegen" the wanted rule 0 of the cluster, and of each node that has rules.
@@ -101,6 +94,7 @@ function match_entries(    i, number, key) {
 # predecessor, so that it takes effect before an older version of itself.
 function merge_in_order(    i, last, followers, numbers, count, at, has_rules) {
     for (i = 1; i <= Size[Have]; i++) {
+        if (Key[Have, i] != "") Position[Have, i] = RuleCount[Have]++
         if ((Have, i) in Match) {
             IsMoved[Have, i] = Match[Have, i] == 0 ? has_rules : Match[Have, i] < last + 0
             if (Match[Have, i] > last + 0) last = Match[Have, i]
@@ -111,39 +105,61 @@ function merge_in_order(    i, last, followers, numbers, count, at, has_rules) {
         if (Key[Have, i] != "") has_rules = 1
     }
     for (at = 0; at <= Size[Want]; at++) {
+        Position[Want, at] = RuleCount[Want] + 0
         if (at || Want in HasOwnGroup) put_described(at, (Want, at) in Match ? Match[Want, at] : 0)
         count = split(followers[at], numbers, " ")
         for (i = 1; i <= count; i++) put_undescribed(numbers[i], at + 1)
     }
 }
 
+# Returns an entry as a difference shows it. Like Proxmox VE, it counts the rules of a list from 0.
+function format_entry(entry) {
+    return Value[entry] (entry in Position ? " (position " Position[entry] ")" : "")
+}
+
 # Adds a described entry to the result. PRESENT is the number of its present version, or 0.
-function put_described(number, present,    want, have, is_same, comment) {
+function put_described(number, present,    want, have, is_same, comment, line) {
     want = Want SUBSEP number
     have = Have SUBSEP present
     comment = Comment[want]
-    is_same = present && tolower(Value[have]) == tolower(Value[want])
+    is_same = present && mask_host_bits(tolower(Value[have])) == mask_host_bits(tolower(Value[want]))
     if (present && Section == "ipset management") is_same = Value[have] !~ /^!/
-    if (is_same && (comment == "" || decode_escapes(comment) == Comment[have])) put_line(Text[have], 0)
-    else put_line(decode_escapes(Text[want]) (comment == "" && Comment[have] != "" ? " # " Comment[have] : ""), 0)
+    if (!is_same && Section == "ipset management") spell_as_local_network(want)
+    if (is_same && (comment == "" || decode_escapes(comment) == Comment[have])) line = Text[have]
+    else line = decode_escapes(Text[want]) (comment == "" && Comment[have] != "" ? " # " Comment[have] : "")
+    put_line(line, 0)
+    RuleCount[Want]++
+    sub(/[ \t]*#.*/, "", line)
+    if (Rule[want, "type"] != "" && line !~ /^[|]/) print "rule", line
     if (is_same && !IsMoved[have]) {
         if (comment != "" && decode_escapes(comment) != Comment[have]) report_change("+", Value[want] " # " comment, 1)
         return
     }
-    if (present) report_change("-", Value[have], 1)
+    if (present) report_change("-", format_entry(have), 1)
     if (number && Section ~ /^(rules|group )/ && !is_accepting(want) && Value[want] !~ /^[|]/) IsNewBlock[want] = 1
-    report_change("+", Value[want] (comment == "" ? "" : " # " comment), is_safe_to_put(want, IsMoved[have]))
+    report_change("+", format_entry(want) (comment == "" ? "" : " # " comment), is_safe_to_put(want, IsMoved[have]))
+}
+
+# Proxmox VE adds the alias local_network to the management networks. With two spellings of it, no rules would load.
+function spell_as_local_network(entry,    list, i, cidr) {
+    list = "have" SUBSEP "cluster" SUBSEP "aliases"
+    for (i = 1; i <= Size[list]; i++) {
+        cidr = drop_first_word(Value[list, i])
+        if (Key[list, i] == "local_network" && format_prefix(cidr) == Key[entry]) Text[entry] = cidr
+    }
 }
 
 # Keeps or removes an undescribed entry. FOLLOWING is the number of the first described rule after it.
 function put_undescribed(number, following,    entry, fate) {
     entry = Have SUBSEP number
+    if (Key[entry] == "GROUP pvegen") RuleCount[Want]++
     if (Key[entry] == "" || Section == "options" || Key[entry] == "GROUP pvegen") return put_line(Text[entry], 0)
     if ((File, Section) in IsComplete) return report_change("-", Value[entry], is_safe_to_remove(entry))
     if (Section == "aliases") fate = decide_fate("firewall/alias/" Key[entry], Key[entry])
     else fate = decide_fate(format_entry_name(entry), "")
-    if (fate == "removed") return report_change("-", Value[entry], 0)
+    if (fate == "removed") return report_change("-", format_entry(entry), 0)
     put_line(Text[entry], fate == "pending")
+    RuleCount[Want]++
     if (fate == "pending" || Section == "aliases") return
     if (Section == "ipset management") print "extra", Value[entry]
     if (Section ~ /^ipset /) return

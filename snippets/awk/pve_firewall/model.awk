@@ -50,6 +50,17 @@ function parse_header(line) {
     return line
 }
 
+function parse_file(file,    i, section) {
+    parse_list("have" SUBSEP file SUBSEP "aliases", "aliases")
+    parse_list("want" SUBSEP file SUBSEP "aliases", "aliases")
+    for (i = 1; i <= SectionCount[file]; i++) {
+        section = Sections[file, i]
+        if (section == "aliases") continue
+        parse_list("have" SUBSEP file SUBSEP section, section)
+        parse_list("want" SUBSEP file SUBSEP section, section)
+    }
+}
+
 # Fills in the keys, values and comments of a list. The aliases must be parsed before the IP sets.
 function parse_list(list, section,    i, entry, line) {
     for (i = 1; i <= Size[list]; i++) {
@@ -81,18 +92,17 @@ function parse_alias(entry, line,    word) {
 
 # A member is identified by its network. With the same one listed twice, for example through an alias or with host bits,
 # no node could load any rules (generate_ipset_chains, ipset restore).
-function parse_member(entry, line,    sign, cidr, bits) {
+function parse_member(entry, line,    sign, cidr) {
     sign = sub(/^![ \t]*/, "", line) ? "!" : ""
     line = tolower(line)
     sub(/^dc\//, "", line)
     cidr = line in Network ? Network[line] : parse_cidr(line, "")
     if (cidr == "") return
-    bits = format_bits(strip_prefix(cidr))
-    Key[entry] = length(bits) ":" substr(bits, 1, substr(cidr, index(cidr, "/") + 1) + 0)
+    Key[entry] = format_prefix(cidr)
     Value[entry] = sign (line in Network ? line : format_network(line))
 }
 
-# See parse_fw_rule. Rule[ENTRY, FIELD] has the fields type, action, proto and dport.
+# See parse_fw_rule. Rule[ENTRY, FIELD] has the fields type, action, macro, iface, source, dest, proto, dport and sport.
 function parse_rule(entry, line,    mark, word, count, i, option, name, names, key) {
     mark = sub(/^[|]/, "", line) ? "|" : ""
     count = split(line, word, " ")
@@ -111,12 +121,17 @@ function parse_rule(entry, line,    mark, word, count, i, option, name, names, k
     for (i = 1; i <= count; i++)
         if (option[names[i]] != "") key = key " -" names[i] " " option[names[i]]
     Value[entry] = mark word[1] " " word[2] key
-    Key[entry] = word[1] " " (word[1] == "GROUP" ? word[2] : toupper(word[2])) key
+    Key[entry] = word[1] " " (word[1] == "GROUP" ? word[2] : toupper(word[2])) mask_host_bits(key)
+    Rule[entry, "macro"] = tolower(substr(word[2], 1, index(word[2], "(") - 1))
     gsub(/.*[(]|[)]/, "", word[2])
     Rule[entry, "type"] = word[1]
     Rule[entry, "action"] = word[2]
+    Rule[entry, "iface"] = option["i"]
+    Rule[entry, "source"] = option["source"]
+    Rule[entry, "dest"] = option["dest"]
     Rule[entry, "proto"] = option["p"]
     Rule[entry, "dport"] = option["dport"]
+    Rule[entry, "sport"] = option["sport"]
 }
 
 # Since Proxmox VE 8, an alias or IP set may have the scope "dc/". Only the name of an IP set is case-sensitive.
@@ -130,6 +145,24 @@ function normalize_addresses(text) {
 function format_network(text) {
     text = parse_cidr(text, "")
     return text ~ (is_ipv6(text) ? "/128$" : "/32$") ? strip_prefix(text) : text
+}
+
+# Returns "32:" or "128:" and the bits that a network's addresses have in common, or "" if TEXT is no network.
+function format_prefix(text,    bits) {
+    if ((text = parse_cidr(text, "")) == "") return ""
+    bits = format_bits(strip_prefix(text))
+    return length(bits) ":" substr(bits, 1, substr(text, index(text, "/") + 1) + 0)
+}
+
+# Makes text comparable as the kernel sees it: 10.0.0.1/24 is 10.0.0.0/24.
+function mask_host_bits(text,    done, network) {
+    while (match(text, /[0-9a-f]*[.:][0-9a-f.:]*\/[0-9]+/)) {
+        done = done substr(text, 1, RSTART - 1)
+        network = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        done = done (format_prefix(network) == "" ? network : format_prefix(network))
+    }
+    return done text
 }
 
 # Records each name that a line may refer to.

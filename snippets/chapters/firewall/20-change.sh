@@ -1,8 +1,8 @@
 # --- State-changing functions of the firewall
 
-# change_firewall: replaces the changed files, on trial if that can lock somebody out.
+# change_firewall: replaces the changed files, on trial unless the firewall is disabled afterwards.
 change_firewall() {
-    if needs_firewall_trial; then
+    if [ "${new_enable:-$enabled}" = 1 ]; then
         try_firewall
     else
         stage_firewall_files && install_firewall_files && rm -r "$firewall_trial"
@@ -42,33 +42,21 @@ install_firewall_files() {
     done
 }
 
-# try_firewall: installs the files under the protection of a guard on each member, and waits for confirmation from a
-# new login. pve-firewall loads the rules: on a node where it does not run, the trial would prove nothing, and the next
-# boot could lock everybody out.
+# try_firewall: installs the files under the protection of a guard on each member. They stay if the nodes load them,
+# and, if they can lock somebody out, a new login confirms them.
 try_firewall() {
-    not_running=$(makes=yes list_failing_nodes 'systemctl is-active pve-firewall' 255)
-    if [ -n "$not_running" ]; then stop {{ m("firewall.off", nodes=v("${not_running% }")) }} {{ m("firewall.off_do") }}; fi
+    if needs_firewall_trial; then prepare_firewall_login_test; fi
     stage_firewall_files || return 1
-    nftables=$(grep -l -s -i -e '^nftables: *1' /etc/pve/nodes/*/host.fw | cut -d / -f 5 | tr '\n' ' ')
-    if [ -n "$nftables" ]; then
-        note "also: "{{ m("firewall.nftables", nodes=v("${nftables% }")) }}' '{{ m("firewall.nftables_do") }}
-    fi
-    if ! start_firewall_guards; then
+    if ! start_firewall_guards || ! wait_for_previous_rules; then
         rm -rf "$firewall_trial"
         return 1
     fi
     if install_firewall_files && wait_for_new_rules; then
-        # The prompt comes only now: "confirm" accepts no login that is older than the rules.
-        if is_run_from_workstation; then
-            announce {{ m("firewall.trying_remote") }}
-            # pvegen/remote/firewall.py reads this line.
-            echo "pvegen-firewall-trial $guarded_nodes"
-            run_output={{ m("firewall.not_kept_remote") }}
-        else
-            announce {{ m("firewall.trying", script=v("$again")) }}
-            run_output={{ m("firewall.not_kept", script=v("$again")) }}
+        if needs_firewall_trial; then
+            wait_for_firewall_confirmation
+        elif end_firewall_trial; then
+            return 0
         fi
-        within 60 is_firewall_trial_over
     fi
     mv "$firewall_trial/pending" "$firewall_trial/reverting" 2>/dev/null
     if ! wait_for {{ m("firewall.reverted") }} 120 is_firewall_trial_over; then
@@ -81,10 +69,46 @@ try_firewall() {
     return 1
 }
 
+# prepare_firewall_login_test: stops unless pve-firewall runs on each member. Otherwise a login would prove nothing,
+# and the next boot could lock everybody out.
+prepare_firewall_login_test() {
+    not_running=$(makes=yes list_failing_nodes 'systemctl is-active pve-firewall' 255)
+    if [ -n "$not_running" ]; then stop {{ m("firewall.off", nodes=v("${not_running% }")) }} {{ m("firewall.off_do") }}; fi
+    nftables=$(grep -l -s -i -e '^nftables: *1' /etc/pve/nodes/*/host.fw | cut -d / -f 5 | tr '\n' ' ')
+    if [ -n "$nftables" ]; then
+        note "also: "{{ m("firewall.nftables", nodes=v("${nftables% }")) }}' '{{ m("firewall.nftables_do") }}
+    fi
+}
+
+# wait_for_firewall_confirmation: asks for a new login, and waits for it. "confirm" accepts no earlier login.
+wait_for_firewall_confirmation() {
+    date +%s >"$firewall_trial/ready" || return 1
+    if is_run_from_workstation; then
+        announce {{ m("firewall.trying_remote") }}
+        # pvegen/remote/firewall.py reads this line.
+        echo "pvegen-firewall-trial $guarded_nodes"
+        run_output={{ m("firewall.not_kept_remote") }}
+    else
+        announce {{ m("firewall.trying", script=v("$again")) }}
+        run_output={{ m("firewall.not_kept", script=v("$again")) }}
+    fi
+    within 60 is_firewall_trial_over
+}
+
+# end_firewall_trial: keeps the new files. Fails if a guard has begun to revert them.
+end_firewall_trial() {
+    mv "$firewall_trial/pending" "$firewall_trial/kept" 2>/dev/null || return 1
+    rm -rf "$firewall_trial"
+    return 0
+}
+
 # start_firewall_guards: begins the trial, and sets $guarded_nodes. It skips members that are down.
 start_firewall_guards() {
     print_firewall_guard >"$firewall_trial/guard.sh" || return 1
     print_firewall_guard_unit >"$firewall_trial/guard.service" || return 1
+    print_firewall_probe >"$firewall_trial/probe.sh" || return 1
+    # A firewall that is being enabled has no previous rules to compare with.
+    if [ "$enabled" = 1 ]; then touch "$firewall_trial/was-enabled" || return 1; fi
     touch "$firewall_trial/pending" || return 1
     start_guard="systemctl stop pvegen-firewall 2>/dev/null
         cp $firewall_trial/guard.sh /etc/pvegen-firewall.sh &&
@@ -109,24 +133,28 @@ start_firewall_guards() {
     run_output={{ m("firewall.not_written") }}
 }
 
-# wait_for_new_rules: waits until each guarded node has loaded the rules, and records the time. Fails if one has not.
+# wait_for_previous_rules: waits until each guard has recorded whether its node has loaded the present files.
+wait_for_previous_rules() {
+    within 60 have_guards_reported before && [ -e "$firewall_trial/pending" ] && return 0
+    run_output={{ m("firewall.no_report") }}
+    return 1
+}
+
+# wait_for_new_rules: waits until each guard has accepted the new rules. Fails with the errors if one has not.
 wait_for_new_rules() {
     touch "$firewall_trial/written" || return 1
-    wait_for {{ m("firewall.loaded") }} 90 is_loading_over
-    run_output={{ m("firewall.not_loaded") }}
-    [ -e "$firewall_trial/pending" ] && is_loading_over && date +%s >"$firewall_trial/ready"
+    wait_for {{ m("firewall.loaded") }} 90 have_guards_reported loaded
+    load_errors=$(cd "$firewall_trial" 2>/dev/null && grep -s -e . /dev/null error.* | sed 's/^error[.]//; s/:/: /')
+    run_output={{ m("firewall.not_loaded") }}${load_errors:+$line_break$load_errors}
+    [ -e "$firewall_trial/pending" ] && have_guards_reported loaded || return 1
+    if [ -n "$load_errors" ]; then note "also: "{{ m("firewall.still_broken", errors=v("$load_errors")) }}; fi
 }
 
-# is_loading_over: returns whether each guard has seen the new rules on its node, or one has ended the trial.
-is_loading_over() {
+# have_guards_reported before|loaded: returns whether each guard has written that file, or one has ended the trial.
+have_guards_reported() {
     for guarded_node in $guarded_nodes; do
-        if [ -e "$firewall_trial/pending" ] && [ ! -e "$firewall_trial/loaded.$guarded_node" ]; then return 1; fi
+        if [ -e "$firewall_trial/pending" ] && [ ! -e "$firewall_trial/$1.$guarded_node" ]; then return 1; fi
     done
-}
-
-# has_loaded_rules: returns whether this node filters as its files say.
-has_loaded_rules() {
-    pve-firewall compile 2>/dev/null | awk "$awk_has_loaded_rules"
 }
 
 # has_merged_firewall_files: returns whether each changed file has its new text.
@@ -154,8 +182,7 @@ keep_firewall() {
         ssh_to "$other" 'find /etc/pve/local -prune -perm -200 | grep -q .' >/dev/null 2>&1 ||
             end_call 1 {{ m("firewall.cut_off", node=v("${other%%=*}")) }}
     done
-    mv "$firewall_trial/pending" "$firewall_trial/kept" 2>/dev/null || end_call 1 {{ m("firewall.not_confirmed") }}
-    rm -rf "$firewall_trial"
+    end_firewall_trial || end_call 1 {{ m("firewall.not_confirmed") }}
     say {{ m("firewall.confirmed") }}
     exit 0
 }

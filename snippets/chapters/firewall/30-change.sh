@@ -1,14 +1,5 @@
 # --- The guard of a firewall trial. It runs on each member, independently of this script, and also after a reboot
 
-# This program reads "pve-firewall compile", and succeeds if the kernel has all chains and IP sets (get_ruleset_status
-# in PVE::Firewall). It ignores ebtables, which filters only guests, and stays pending if the kernel lacks it.
-# shellcheck disable=SC2016 # awk text
-awk_has_loaded_rules='
-    / cmdlist:$/ { is_for_guests = $1 == "ebtables" }
-    !is_for_guests && /^(create|update|delete) / { exit }
-    /^(no|detected) changes$/ { is_loaded = 1 }
-    END { exit !is_loaded }'
-
 # print_firewall_guard_unit: prints the guard's systemd unit.
 print_firewall_guard_unit() {
     printf '%s\n' '[Unit]' 'Description=pvegen firewall change on trial' 'After=pve-cluster.service' \
@@ -17,19 +8,22 @@ print_firewall_guard_unit() {
 
 # print_firewall_guard: prints the program that reverts an unconfirmed change.
 print_firewall_guard() {
-    printf "has_loaded_rules='%s'\n" "$awk_has_loaded_rules"
     cat <<'END'
 # Reverts a firewall change that is not confirmed in time, or that costs this node its quorum. The trial's files:
 #   old.cluster, old.node.NAME  the previous cluster.fw and host.fw
 #   pending      the change is undecided. It is renamed to "kept" or "reverting", which only one node can do.
+#   probe.sh     tests whether a node has loaded its rules; a higher exit status is worse
+#   was-enabled  the firewall was enabled before the change
+#   before.NAME  that node's exit status of probe.sh for the previous files
 #   written      the new files are in place
-#   loaded.NAME  that node has loaded them
-#   ready        all nodes have; it contains the time
+#   error.NAME   why that node has not loaded them
+#   loaded.NAME  it has, or it is no worse off than before
+#   ready        a login can confirm the change; it contains the time
 trial=/etc/pve/pvegen-firewall
 node=$(uname -n)
 node=${node%%.*}
 read -r now _ </proc/uptime
-deadline=$((${now%%.*} + 180)) is_ready='' is_opened=''
+deadline=$((${now%%.*} + 180)) is_ready='' is_opened='' settled=$((${now%%.*} + 25)) is_written=''
 while sleep 1; do
     read -r now _ </proc/uptime
     now=${now%%.*}
@@ -55,16 +49,19 @@ while sleep 1; do
             mv "$trial/pending" "$trial/reverting"
         elif [ -z "$is_ready" ] && [ -e "$trial/ready" ]; then
             is_ready=yes deadline=$((now + 65))
+        elif [ ! -e "$trial/before.$node" ]; then
+            # pve-firewall updates the rules every 10 seconds, so a failure counts only once the time has "settled".
+            status=0
+            if [ -e "$trial/was-enabled" ]; then sh "$trial/probe.sh" >/dev/null 2>&1 || status=$?; fi
+            if [ "$status" = 0 ] || [ "$now" -ge "$settled" ]; then echo "$status" >"$trial/before.$node"; fi
         elif [ -e "$trial/written" ] && [ ! -e "$trial/loaded.$node" ]; then
-            # With nftables there is no status. pve-firewall hands over within 10 seconds, and proxmox-firewall reads
-            # the files every 5.
-            if grep -q -s -i -e '^nftables: *1' "/etc/pve/nodes/$node/host.fw"; then
-                sleep 20
-            elif ! pve-firewall compile 2>/dev/null | awk "$has_loaded_rules"; then
-                sleep 2
-                continue
-            fi
-            touch "$trial/loaded.$node"
+            if [ -z "$is_written" ]; then is_written=yes settled=$((now + 25)) deadline=$((now + 110)); fi
+            errors=$(sh "$trial/probe.sh" 2>&1)
+            status=$?
+            printf '%s\n' "$errors" >"$trial/draft.$node" && mv -f "$trial/draft.$node" "$trial/error.$node"
+            tolerated=0
+            if [ "$now" -ge "$settled" ]; then read -r tolerated <"$trial/before.$node"; fi
+            if [ "$status" -le "$tolerated" ]; then touch "$trial/loaded.$node"; else sleep 2; fi
         fi
     elif [ -e "$trial/reverting" ]; then
         rm -f "$trial"/new.*

@@ -1,0 +1,70 @@
+# --- Reports on undescribed firewall objects and options
+
+# report_firewall_findings: reports the undescribed objects that are still there.
+report_firewall_findings() {
+    if [ -z "$is_removing" ]; then for_each_line report_firewall_removal "$(list_firewall_records undescribed)"; fi
+    for_each_line report_used_firewall_object "$(list_firewall_records used)"
+    for_each_line report_overriding_rule "$(list_firewall_records overrides)"
+    if [ "$call" != verify ]; then return 0; fi
+    for_each_line report_preceding_rule "$(list_firewall_records precedes)"
+    others=$(list_firewall_records extra | tr '\n' ' ')
+    if [ -n "$others" ]; then note "also: "{{ m("firewall.others", networks=v("${others% }")) }}; fi
+}
+
+# report_firewall_removal NAME: reports an object that only a plan of the first node removes.
+report_firewall_removal() {
+    if defer_for_upgrade "$1"; then return 0; fi
+    set -- "$1" {{ m("exclusive.by_plan", maker=v("$maker")) }}
+    if [ "$call" = verify ]; then
+        failed {{ fault("exclusive.undescribed", thing=v("$1")) }} help {{ m("exclusive.undescribed_do", removal=v("$2")) }}
+    elif [ "$node" != "$maker" ]; then
+        point ok "$1" {{ m("exclusive.of_other", maker=v("$maker")) }}
+        others_changes=$((others_changes + 1))
+    elif [ "$call" = check ]; then
+        request_firewall_removal "$1"
+    else
+        point 'not ok' "$1" "TODO by plan: "{{ m("exclusive.remove") }}
+    fi
+}
+
+# report_used_firewall_object NAME: reports an undescribed object that cannot be removed.
+report_used_firewall_object() {
+    if [ "$call" = verify ]; then
+        failed {{ fault("exclusive.undescribed", thing=v("$1")) }} help {{ m("firewall.used") }}
+    elif [ "$node" = "$maker" ]; then
+        point 'not ok' "$1" "TODO by hand: "{{ m("firewall.used") }}
+    fi
+}
+
+# report_overriding_rule NAME: reports an undescribed rule that may defeat a described one.
+report_overriding_rule() {
+    if [ "$call" = verify ]; then
+        failed {{ fault("firewall.overrides", rule=v("$1")) }} help {{ m("firewall.overrides_do") }}
+    else
+        report_preceding_rule "$1"
+    fi
+}
+
+# report_preceding_rule NAME: names an undescribed rule that takes effect before a described one.
+report_preceding_rule() {
+    note "also: "{{ m("firewall.precedes", rule=v("$1")) }}
+}
+
+# verify_firewall_is_effective: fails if an option that the description omits leaves this node unfiltered.
+verify_firewall_is_effective() {
+    if [ "$enabled$new_enable" = 0 ]; then
+        failed {{ fault("firewall.disabled") }} help {{ m("firewall.option_do", wanted="enable = true", found="enable = false", table="[firewall]") }}
+    fi
+    if is_undescribed_option cluster policy_in ACCEPT; then
+        failed {{ fault("firewall.accepts") }} help {{ m("firewall.option_do", wanted='policy_in = "DROP"', found='policy_in = "ACCEPT"', table="[firewall]") }}
+    fi
+    if is_undescribed_option "node/$node" enable 0; then
+        failed {{ fault("firewall.host_off", node=v("$node")) }} help {{ m("firewall.option_do", wanted="enable = true", found="enable = false", table="[node.firewall]") }}
+    fi
+}
+
+# is_undescribed_option FILE OPTION VALUE: returns whether the option has that value, and the description omits it.
+is_undescribed_option() {
+    [ "$(get_firewall_option "$1" "$2")" = "$3" ] && printf '%s' "$firewall_lines" |
+        awk -v file="$1" -v option="$2:" '$1 == "@file" { at = $2 } at == file && $1 == option { exit 1 }'
+}
