@@ -142,3 +142,21 @@ def test_an_open_port_is_exclusive_even_if_the_own_group_has_no_described_rule()
     found = merge("@exclusive", OWN, removing="1")
     assert found["undescribed"] == ["firewall/group/pvegen/IN_ACCEPT_-p_tcp_-dport_9100"]
     assert found["cluster"] == ["[group pvegen]"]
+
+
+def test_a_difference_shows_the_position_of_a_rule() -> None:
+    found = merge(f"{OWN};[RULES];{TELNET};{WEB}", f"[RULES];GROUP pvegen;# note;{WEB};{OTHER};{TELNET};{OWN}")
+    assert found["change"] == [f"cluster -[rules] {TELNET} (position 3)", f"cluster +[rules] {TELNET} (position 1)"]
+
+
+def test_exclusive_keeps_the_alias_and_the_ip_set_that_proxmox_ve_uses_by_itself() -> None:
+    present = "[ALIASES];Local_Network 10.0.0.11;pest 192.0.2.9;[IPSET blacklist];pest"
+    found = merge("@exclusive", present, removing="1")
+    assert "change" not in found
+    assert found["used"] == ["firewall/ipset/blacklist", "firewall/alias/local_network", "firewall/alias/pest"]
+
+
+def test_host_bits_are_no_change_and_do_not_repeat_the_local_network() -> None:
+    objects = "[ALIASES];local_network {0};[IPSET probes];{0};[RULES];IN DROP -source {0}"
+    found = merge(objects.format("10.0.0.0/24") + ";[IPSET management];10.0.0.0/24", objects.format("10.0.0.11/24"))
+    assert all("[ipset management]" in line for line in found["change"]) and "10.0.0.0/24" not in found["cluster"]

@@ -65,3 +65,23 @@ def test_the_ports_of_an_undescribed_ceph_are_imported_without_their_outgoing_ru
     data, text = import_firewall(f"{MANAGED};[RULES];GROUP pvegen;[group pvegen];{rules}")
     assert data["firewall"]["allow"] == ["6789/tcp from 10.0.7.0/24"]
     assert "Left unchanged" not in text and import_message("firewall_additions") not in text
+
+
+def test_the_alias_local_network_takes_the_place_of_the_subnet() -> None:
+    data, _ = import_firewall("[OPTIONS];enable: 1;[ALIASES];Local_Network 10.0.0.11")
+    assert data["firewall"]["management"] == ["10.0.0.11"]
+
+
+def test_an_alias_with_host_bits_is_imported_with_its_rules() -> None:
+    data, text = import_firewall(f"{MANAGED};[ALIASES];lan 192.168.7.1/24;[RULES];IN SSH(ACCEPT) -source dc/lan;IN DROP")
+    assert data["firewall"]["alias"] == [{"name": "lan", "cidr": "192.168.7.0/24"}]
+    assert [rule["action"] for rule in data["firewall"]["rule"]] == ["ACCEPT", "DROP"] and "Left unchanged" not in text
+
+
+def test_a_rule_is_left_out_if_an_earlier_one_that_is_left_out_may_override_it() -> None:
+    rules = "IN DROP -p udp;IN ACCEPT -p tcp -dport auth;IN SSH(ACCEPT);OUT DROP;IN DROP"
+    data, text = import_firewall(f"{MANAGED};[RULES];{rules}")
+    assert [list(rule.values()) for rule in data["firewall"]["rule"]] == [
+        ["in", "DROP", "udp"], ["in", "ACCEPT", "SSH"], ["out", "DROP"],
+    ]  # fmt: skip
+    assert text.count("Left unchanged: firewall rule") == 2
