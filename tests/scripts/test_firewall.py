@@ -113,6 +113,32 @@ def test_the_guard_reverts_a_change_whose_script_was_killed(make: Make) -> None:
     assert list_fault_ids(support.apply(box, *STEP).expect(78)) == ["firewall.on_trial"]
 
 
+NTP_OVER_TCP = '[[firewall.rule]]\ntype = "in"\naction = "ACCEPT"\nproto = "tcp"\ndport = "domain,ntp"\n'
+
+
+def test_rules_that_do_not_load_are_restored_unless_the_firewall_was_already_broken(make: Make) -> None:
+    box = make_node(make, FIREWALL + NTP_OVER_TCP, is_enabled=True)
+    before = box.read(CLUSTER_FW)
+    support.edit(box, (" 90 have_guards_reported", " 4 have_guards_reported"), to="/root/impatient.sh")
+    stopped = support.run(box, "apply", *STEP, path="/root/impatient.sh").expect(1)
+    assert "pve1: pending: update PVEFW-HOST-IN" in stopped.stdout and box.read(CLUSTER_FW) == before
+
+    box.put(CLUSTER_FW, f"{before}[RULES]\nIN ACCEPT -p tcp -dport domain,ntp\n")
+    support.edit(box, ("now + 25", "now"), ("${now%%.*} + 25", "0"), ("within 25 has_loaded", "within 0 has_loaded"))
+    assert "already broken" in support.apply(box, *STEP).expect(0).stdout and "-dport 9100" in box.read(CLUSTER_FW)
+    assert list_fault_ids(support.run(box, "verify", *STEP).expect(1)) == ["firewall.in_effect"]
+
+
+@pytest.mark.parametrize("is_enabled", [True, False])
+def test_an_edit_between_reading_and_replacing_the_files_is_not_lost(make: Make, *, is_enabled: bool) -> None:
+    box = make_node(make, is_enabled=is_enabled)
+    theirs = "pvesh create /cluster/firewall/rules --type in --action DROP --proto tcp --dport 23 --enable 1"
+    support.edit(box, ("install_firewall_files() {\n", f"install_firewall_files() {{\n{theirs}\n"))
+    assert "Somebody else has just edited the firewall" in support.apply(box, *STEP).expect(1).stdout
+    rules = box.read(CLUSTER_FW)
+    assert "-dport 23" in rules and "-dport 9100" not in rules and not box.exists(TRIAL)
+
+
 def test_only_a_plan_removes_an_exclusive_object(make: Make) -> None:
     box = make_node(make, FIREWALL + 'enable = false\n[exclusive]\ntables = ["firewall"]\n')
     box.run("mkdir -p /etc/pve/firewall").check()
@@ -131,18 +157,22 @@ def test_the_firewall_is_not_enabled_if_it_would_block_ceph_or_could_not_be_test
     box = make_node(make)
     box.put("/etc/pve/ceph.conf", "[global]\n")
     assert list_fault_ids(support.apply(box, *STEP).expect(78)) == ["firewall.ceph"]
-    box.run("rm /etc/pve/ceph.conf && systemctl stop pve-firewall").check()
+    box.run("mkdir -p /etc/pve/sdn && rm /etc/pve/ceph.conf").check()
+    box.put("/etc/pve/sdn/zones.cfg", "vxlan: wide\n\tpeers 10.0.0.12\n")
+    assert list_fault_ids(support.apply(box, *STEP).expect(78)) == ["firewall.overlay"]
+    box.run("rm /etc/pve/sdn/zones.cfg && systemctl stop pve-firewall").check()
     assert "pve-firewall is not running on: pve1" in support.apply(box, *STEP).expect(1).stdout
     assert not box.exists(CLUSTER_FW)
 
 
 def test_an_enabled_firewall_gets_only_changes_that_cannot_block_an_undescribed_ceph(make: Make) -> None:
     box = make_node(make, is_enabled=True)
-    box.put("/etc/pve/ceph.conf", "[global]\n")
+    box.put("/etc/pve/ceph.conf", "[global]\npublic_network = 10.0.6.0/24\n")
     support.apply(box, *STEP).expect(0)
-    box.put(support.PLACE, support.build(FIREWALL + 'policy_out = "DROP"\n')["pve1"])
-    assert list_fault_ids(support.run(box, "check", *STEP).expect(78)) == ["firewall.ceph"]
     box.put(support.PLACE, support.build(FIREWALL.replace("9100", "6789") + 'policy_out = "DROP"\n')["pve1"])
+    assert list_fault_ids(support.run(box, "check", *STEP).expect(78)) == ["firewall.ceph"]
+    ports = '3300/tcp from 10.0.6.0/24", "6789/tcp from 10.0.6.0/24", "6800:7300'
+    box.put(support.PLACE, support.build(FIREWALL.replace("9100", ports) + 'policy_out = "DROP"\n')["pve1"])
     assert "OUT ACCEPT -dest 10.0.6.0/24 -p tcp -dport 6789" in support.run(box, "check", *STEP).expect(2).stdout
 
 

@@ -14,7 +14,15 @@ from pvegen.plan.firewall import plan_firewall_step
 PROGRAM = ("common/words", "common/addresses", "pve_firewall/model", "pve_firewall/merge", "pve_firewall/effects")
 OBJECTS = ["[OPTIONS]", "enable: 1", "[ALIASES]", "lan 192.168.7.1/24", "[IPSET management]", "10.0.0.0/24"]
 # The model refuses the last three.
-MATCHES = ["", " -source lan", " -source 10.1.0.1/24", " -p tcp -dport 22", " -p tcp -dport auth", " -p rsvp", " -dest x1"]
+MATCHES = [
+    "",
+    " -source lan",
+    " -source 10.1.0.1/24",
+    " -p tcp -dport 22",
+    " -p tcp -dport auth",
+    " -p rsvp",
+    " -dest x1",
+]
 
 
 def make_rules(chance: random.Random, *more: str) -> list[str]:

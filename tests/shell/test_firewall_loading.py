@@ -83,5 +83,7 @@ ERROR = "error updating firewall rules: invalid rule: IN DROP"
         ("nft() { false; }", {"etc/pve/local/host.fw": "[OPTIONS]\nnftables: 1\nenable: 0\n"}, ""),
     ],
 )
-def test_nftables_is_judged_by_its_own_daemon(tmp_path: Path, functions: str, files: dict[str, str], output: str) -> None:
+def test_nftables_is_judged_by_its_own_daemon(
+    tmp_path: Path, functions: str, files: dict[str, str], output: str
+) -> None:
     assert probe(tmp_path, functions, NFTABLES | files) == (2 if output else 0, output)

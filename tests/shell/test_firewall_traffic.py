@@ -52,7 +52,9 @@ def run_chapter(pve: Path, files: dict[str, str], wanted: str, commands: str, aw
     return run_runtime(script.replace("/proc/net/raw", f"{pve}/raw"), awk=awk).splitlines()
 
 
-def list_missing_rules(pve: Path, files: dict[str, str], wanted: str, before: str = "", awk: str = AWKS[0]) -> list[str]:
+def list_missing_rules(
+    pve: Path, files: dict[str, str], wanted: str, before: str = "", awk: str = AWKS[0]
+) -> list[str]:
     """Returns the rules for whose lack the firewall is refused."""
     commands = before + 'keeps_no_ceph && keeps_overlays_open zones/ours || echo "$actual"'
     return run_chapter(pve, files, wanted, commands, awk)
@@ -118,7 +120,10 @@ def test_an_undescribed_overlay_is_refused_until_a_rule_lets_it_pass(
 
 
 def test_the_running_sdn_counts_but_not_the_present_peers_of_a_described_zone(tmp_path: Path) -> None:
-    zones = {"ours": {"type": "vxlan", "peers": "10.0.0.99"}, "l3": {"type": "evpn", "controller": "c", "vxlan-port": 4790}}
+    zones = {
+        "ours": {"type": "vxlan", "peers": "10.0.0.99"},
+        "l3": {"type": "evpn", "controller": "c", "vxlan-port": 4790},
+    }
     wireguard = {"type": "wireguard_node", "interfaces": ["name=wg0,listen_port=51820,public_key=AA=="]}
     running = {
         "zones": {"ids": zones},
@@ -139,7 +144,9 @@ def test_vxlan_bgp_and_ospf_outside_sdn_are_found_in_the_kernel(tmp_path: Path) 
         for name, peer in (("vx5", "10.0.0.21"), ("vxlan_web", "10.0.0.99"))
     )
     kernel = mock_output("tunnels", links) + mock_output("bridge", "00:00:00:00:00:00 dev vx5 dst 10.0.0.22 self\n")
-    kernel += mock_output("ss", "Recv-Q Send-Q Local Address:Port Peer Address:Port\n0 0 [fd00::b]:179 [fd00::1]:4021\n")
+    kernel += mock_output(
+        "ss", "Recv-Q Send-Q Local Address:Port Peer Address:Port\n0 0 [fd00::b]:179 [fd00::1]:4021\n"
+    )
     assert list_missing_rules(tmp_path, {"raw": "  89: 00000000:0059 00000000:0000 07\n"}, "", kernel) == [
         "IN ACCEPT -p ospf",
         "IN ACCEPT -source 10.0.0.21 -p udp -dport 8472",
@@ -153,7 +160,9 @@ def test_a_change_without_a_trial_is_refused_only_if_it_closes_what_was_open(tmp
     files = BGP | VXLAN | {"firewall/cluster.fw": present}
     wanted = "[group pvegen];IN ACCEPT -p tcp -dport 9100"
     assert list_missing_rules(tmp_path, files, wanted) == []
-    assert list_missing_rules(tmp_path, files, f"{wanted};@complete") == ["IN ACCEPT -source 10.0.0.1 -p tcp -dport 179"]
+    assert list_missing_rules(tmp_path, files, f"{wanted};@complete") == [
+        "IN ACCEPT -source 10.0.0.1 -p tcp -dport 179"
+    ]
 
 
 def test_the_verdict_on_a_network_agrees_with_that_on_each_of_its_addresses() -> None:

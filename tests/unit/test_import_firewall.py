@@ -73,7 +73,9 @@ def test_the_alias_local_network_takes_the_place_of_the_subnet() -> None:
 
 
 def test_an_alias_with_host_bits_is_imported_with_its_rules() -> None:
-    data, text = import_firewall(f"{MANAGED};[ALIASES];lan 192.168.7.1/24;[RULES];IN SSH(ACCEPT) -source dc/lan;IN DROP")
+    data, text = import_firewall(
+        f"{MANAGED};[ALIASES];lan 192.168.7.1/24;[RULES];IN SSH(ACCEPT) -source dc/lan;IN DROP"
+    )
     assert data["firewall"]["alias"] == [{"name": "lan", "cidr": "192.168.7.0/24"}]
     assert [rule["action"] for rule in data["firewall"]["rule"]] == ["ACCEPT", "DROP"] and "Left unchanged" not in text
 

@@ -70,7 +70,7 @@ class FirewallRule(Table):
 
 
 class FirewallAlias(Table):
-    """A name for a network or an address."""
+    """A name for a network or an address. The alias `local_network` always has management access."""
 
     name: str = declare_toml_key(kinds_firewall.NAME, "The name.", _FILE + "`[ALIASES]`", '"office"')
     cidr: Any = declare_toml_key(own.NETWORK_OR_HOST, "The network or address.", _FILE + "`[ALIASES]`", '"10.0.5.0/24"')
@@ -103,7 +103,8 @@ class Firewall(Table):
 
     management: tuple[Any, ...] = declare_toml_key(
         ListOf(own.NETWORK_OR_HOST),
-        "The networks that can use SSH, the web interface and consoles.",
+        "The networks that can use SSH, the web interface and consoles. Proxmox VE adds the alias `local_network`, "
+        "or without it the node's subnet.",
         _FILE + "`[IPSET management]`",
         '["10.0.0.0/24"]',
         default=(),
