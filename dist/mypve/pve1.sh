@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c39c9239cad585b8831d895c8895a42dd6b3d8c88c686e59c60a91fe13fa2ba7'
+digest='98d16467001af374b80f6fa02747baa1c46673854d3dec3d0b16a7fb741a44a2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1331,7 +1331,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 1c76b5d3a54de17e818f3bc0d6b05955e8ca07e59d775da3e5818c7b81589407
+# RUNTIME 0.6.0 etcnet 7e8bd2ea317abc36c3540053ea6beaf2eb966b6b0c28835b35ad9838127d428c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1339,7 +1339,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS bdcff4fba53bd282045e943b3142e5429e543efe620c9cd137d6399c3ea8f34b
+# HANDS e5925c713c54feb729de001d8cc3507fa1d185394392e5677cb48f91173d16af
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1684,7 +1684,7 @@ write_record() {
 }
 
 # take_over_path PATH FUNCTION: records a file that already has the content that "FUNCTION PATH" prints. The file is its
-# own original, and no service has to load it.
+# own original, unless only pvegen writes such a file. No service has to load it.
 take_over_path() {
     set -- "$1" "$2" "$on_change"
     on_change ''
@@ -1692,6 +1692,7 @@ take_over_path() {
     on_change "$3"
     { "$2" "$1" >"$state_dir/save.new" && replace "$state_dir/save.new" "$state_dir/written$1"; } || cannot_write
     record_checksum "$1" "$(sum_of "$state_dir/written$1")"
+    if is_generated_file "$1"; then rm -f "$state_dir/first$1"; fi
 }
 
 # forget_entry KEY: removes the step's record of KEY, if the run is making changes.
@@ -1932,6 +1933,7 @@ restore_sysctl() {
 # --- Changing and restoring the units of [[service]]
 
 # change_unit UNIT VERB...: runs systemctl with each VERB. Unmasking may reveal that the unit is not installed.
+# If it fails, $last_verb is the verb that failed.
 change_unit() {
     changed_unit=$1
     shift
@@ -1943,6 +1945,7 @@ change_unit() {
             start-*-failed) systemctl reset-failed "$changed_unit" >/dev/null 2>&1 ;;
         esac
         keep_unit "$changed_unit" "$verb" # for the rollback of a script that knows no entries
+        last_verb=$verb
         run "$changed_unit" systemctl "$verb" "$changed_unit" || return 1
     done
 }
@@ -4693,7 +4696,7 @@ undo_paths() {
 undo_path() {
     set -- "${1#* }" "${1%% *}"
     if [ "$call" = rollback ] && is_blocked "$1"; then return 0; fi
-    if is_written_by_other_step "$1" "$step"; then
+    if is_written_by_other_step "$1" "$step" || is_login_banner "$1"; then
         release_path "$1"
     elif is_restored "$1" || { [ -d "$1" ] && [ ! -L "$1" ] && is_created_directory "$1"; }; then
         if is_changing; then finish_restoring "$1" "$2"; fi
@@ -4703,6 +4706,7 @@ undo_path() {
         report_edited_path "$1" "$2"
     elif [ "$phase" = need ]; then
         need_replaceable "$1"
+        if ! is_there "$state_dir/first$1"; then need_unused_unit_file "$1"; fi
     else
         touched="$touched $2" undo_how='remove: no longer described'
         if is_there "$state_dir/first$1"; then undo_how='restore the original: no longer described'; else undo_units_of_file "$1"; fi
@@ -4752,12 +4756,14 @@ describe_restore_path() {
     if [ -n "$change_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$change_difference"; fi
 }
 
-# list_changed_services: prints the names, as given to on_change, that the step has yet to settle.
+# list_changed_services: prints the names, as given to on_change, that the step has yet to settle. The command "secret"
+# settles only that of its file.
 list_changed_services() {
     {
         printf '%s\n' "$touched" | tr ' ' '\n'
         for pending_file in "$state_dir/pending/"*; do
             if [ ! -e "$pending_file" ]; then continue; fi
+            if [ -n "${secret:-}" ] && [ "${pending_file##*/}" != "$on_change" ]; then continue; fi
             if grep -q -x -e "$step" "$pending_file" ||
                 grep -q -F -e "$step ${pending_file##*/} " "$state_dir/paths"; then
                 printf '%s\n' "${pending_file##*/}"
@@ -4774,10 +4780,23 @@ reload_changed_services() {
         case $unit_load:$unit_active in
             # systemctl fails for these. In check, the unit may come with an earlier change.
             not-found:* | masked:*) conditionally settle_service && forget_pending "$changed_service" ;;
-            *:active) settle_service && expect_still_running "$changed_service" ;;
+            *:active)
+                if postpone_reload "$changed_service"; then continue; fi
+                settle_service && expect_still_running "$changed_service"
+                ;;
             *) settle_service ;;
         esac
     done
+}
+
+# postpone_reload UNIT: returns whether the unit is running, and a secret file that names it does not exist yet, and
+# reports that. The unit might not survive the reload, which stays pending.
+postpone_reload() {
+    if [ -z "$1" ] || ! is_word "$1" "${units_without_secret:-}"; then return 1; fi
+    look_at_unit "$1"
+    if [ "$unit_active" != active ]; then return 1; fi
+    actual=''
+    leave_to_people --fault "files.reload_postponed|unit=$1" "$1 has not loaded its changed files, because its secret file does not exist yet" "$1" 'supply the secret file, then apply again' '' false
 }
 
 # settle_service: reloads $changed_service.
@@ -5172,6 +5191,14 @@ undo_directory() {
     fi
 }
 
+# is_login_banner PATH: returns whether PATH is /etc/issue, and has a text of pvebanner. That program rewrites the file
+# at each boot, and leaves it empty if the node's name does not resolve (bin/pvebanner in pve-manager).
+is_login_banner() {
+    if [ "$1" != /etc/issue ] || [ ! -f "$1" ] || [ -L "$1" ] || cmp -s "$1" "$state_dir/written$1"; then return 1; fi
+    ! grep -q -v -x -E -e '-*|  https://[^ ]*:8006/|configure this server - connect to:' \
+        -e 'Welcome to the Proxmox Virtual Environment[.] Please use your web browser to ?' "$1"
+}
+
 # report_edited_file PATH: reports that a rollback leaves an edited file. It may be binary or secret, so nothing is
 # merged, and no diff is shown.
 report_edited_file() {
@@ -5196,6 +5223,7 @@ reload_after_files() {
     fi
     for changed_name in $(list_changed_services | grep -e '^daemon-reload'); do
         set -- "${changed_name#daemon-reload}"
+        if postpone_reload "${1#+}"; then continue; fi
         set -- "${1#+}" "systemctl daemon-reload${1:+; systemctl try-restart ${1#+}}"
         differs --fault "unit.outdated|unit=systemd|command=$2" "systemd has not loaded its changed configuration; to fix: $2" \
             systemd "run $2" '' load_unit_files "$changed_name" "$1"
@@ -5675,7 +5703,25 @@ undo_sysctl() {
 undo_sysctl_value() {
     # The key disappears with its module or interface.
     sysctl_found=$(read_sysctl "$1") || return 0
-    if [ "$sysctl_found" = "$2" ] || is_set_by_network "$1" "$sysctl_found"; then return 0; fi
+    if is_set_by_network "$1" "$sysctl_found"; then
+        return 0
+    elif [ "$sysctl_found" != "$2" ]; then
+        has_changed_sysctls=yes
+        report_sysctl_undo "$1" "$2"
+    elif may_be_reset "$1"; then
+        conditionally report_sysctl_undo "$1" "$2"
+    fi
+}
+
+# may_be_reset KEY: returns whether the kernel may have overwritten the key when this run changed another one. A key
+# such as net.ipv6.conf.all.disable_ipv6 also sets those of all interfaces, and vm.dirty_bytes clears vm.dirty_ratio.
+may_be_reset() {
+    case $1 in net.*.conf.* | net.ipv4.ip_forward | vm.dirty_* | vm.overcommit_*) ;; *) return 1 ;; esac
+    [ -n "${has_changed_sysctls:-}" ]
+}
+
+# report_sysctl_undo KEY VALUE: handles a key that is no longer described, and lacks its earlier value.
+report_sysctl_undo() {
     differs --fault "sysctl.undescribed|key=$1" "$1 is no longer described, but does not have its earlier value" "$1" 'restore the earlier value' \
         "$(format_sysctl_change "$sysctl_found" "$2")" restore_sysctl "$1"
 }
@@ -5742,18 +5788,45 @@ undo_unit() {
 }
 
 # undo_units_of_file PATH: undoes the units that a unit file defines, before it is removed. Without the file, systemd
-# can neither disable them nor run their stop commands.
+# can neither disable them nor run their stop commands. A unit that is described as running has another file.
 undo_units_of_file() {
-    case $1 in */systemd/system/*) set -- "${1##*/}" ;; *) return 0 ;; esac
+    case $1 in */systemd/system/*) ;; *) return 0 ;; esac
     # A package's file of that name remains.
-    if [ -e "/lib/systemd/system/$1" ] && [ -e "/etc/systemd/system/$1" ]; then return 0; fi
-    for defined_unit in $(step=units && list_gone_entries | tr ' ' /); do
-        case $1 in
-            "${defined_unit%%/*}" | "${defined_unit%%/*}.service" | "${defined_unit%%@*}@."*)
-                undo_unit "${defined_unit%%/*}" "$(printf '%s' "${defined_unit#*/}" | tr / ' ')"
-                ;;
-        esac
+    if [ -e "/lib/systemd/system/${1##*/}" ] && [ -e "/etc/systemd/system/${1##*/}" ]; then return 0; fi
+    unit_entries=$(step=units && list_gone_entries) || stop_for_records
+    for defined_unit in $(printf '%s\n' "$unit_entries" | tr ' ' /); do
+        if ! is_file_of_unit "$1" "${defined_unit%%/*}"; then continue; fi
+        if [ "$call" != rollback ] && is_word "${defined_unit%%/*}" "${running_services:-}"; then continue; fi
+        undo_unit "${defined_unit%%/*}" "$(printf '%s' "${defined_unit#*/}" | tr / ' ')"
     done
+}
+
+# is_file_of_unit PATH UNIT: returns whether PATH has the name of the unit's file, or of its template.
+is_file_of_unit() {
+    case $1 in */systemd/system/"$2" | */systemd/system/"$2.service") return 0 ;; esac
+    case $2 in *@*.*) set -- "$1" "${2%%@*}" "${2##*.}" ;; *@*) set -- "$1" "${2%%@*}" service ;; *) return 1 ;; esac
+    case $1 in */systemd/system/"$2@.$3" | */systemd/system/"$2@.service") ;; *) return 1 ;; esac
+}
+
+# need_unused_unit_file PATH: requires that removing PATH leaves a unit file for each service that is described as
+# running.
+need_unused_unit_file() {
+    for running_unit in ${services_without_file:-}; do
+        if ! is_file_of_unit "$1" "$running_unit" || has_other_unit_file "$1" "$running_unit"; then continue; fi
+        need_failed --fault "service.file_deleted|path=$1|unit=$running_unit" "$1 is no longer described, but is the unit file of $running_unit, which is described as running" 'Delete the [[service]] entry too, or describe the file again. If a package is to supply the unit, install that first.'
+    done
+}
+
+# has_other_unit_file PATH UNIT: returns whether a file other than PATH defines the unit (systemd.unit(5)).
+has_other_unit_file() {
+    if [ -f "/etc/init.d/$2" ]; then return 0; fi
+    for other_file in $(find /etc/systemd/system/ /run/systemd/system/ /usr/local/lib/systemd/system/ \
+        /usr/lib/systemd/system/ /lib/systemd/system/ -maxdepth 1 -type f -name "${2%%[@\\]*}*" 2>/dev/null); do
+        if is_file_of_unit "$other_file" "$2" && [ "$(readlink -f "$other_file")" != "$(readlink -f "$1")" ]; then
+            return 0
+        fi
+    done
+    return 1
 }
 
 # find_needed_unit UNIT...: prints a unit that the node needs, among these and the ones that would stop with them, or

@@ -11,6 +11,7 @@ from pvegen.describe.model.files import File
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.plan.file_content import encode_content
 from pvegen.plan.script import Step
+from pvegen.plan.units import list_node_services
 from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_validating_program, is_apt_path
 from pvegen.targets import Target
 
@@ -25,7 +26,10 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
     files = [file for file in _list_files(view, node) if not is_apt_path(file.path)]
     owners = {name for file in files for name in (file.owner, file.group)}
     accounts = [account.name for account in select_node_entries(view.description.account, node.name, "name")]
-    return _plan_step("files", files, target, [name for name in accounts if name in owners])
+    has_banner_conflict = any(file.path == "/etc/issue" for file in files) and not any(
+        service.name == "pvebanner" and service.state != "running" for service in list_node_services(view, node)
+    )
+    return _plan_step("files", files, target, [name for name in accounts if name in owners], has_banner_conflict)
 
 
 def list_file_secrets(view: View, node: NodeView) -> list[str]:
@@ -38,7 +42,9 @@ def _list_files(view: View, node: NodeView) -> list[File]:
     return sorted(select_node_entries(view.description.file, node.name, "path"), key=lambda file: file.path)
 
 
-def _plan_step(name: str, files: list[File], target: Target, accounts: list[str]) -> list[Step]:
+def _plan_step(
+    name: str, files: list[File], target: Target, accounts: list[str], has_banner_conflict: bool = False
+) -> list[Step]:
     if not files:
         return []
     snippet = name.replace("-", "_")
@@ -50,7 +56,7 @@ def _plan_step(name: str, files: list[File], target: Target, accounts: list[str]
         for program in ("sshd", "sudo")
     }
     values = {"function": snippet, "files": planned, "validated": validated, "accounts": " ".join(accounts)}
-    return [Step(name, snippet, values)]
+    return [Step(name, snippet, values | {"has_banner_conflict": has_banner_conflict})]
 
 
 def _plan_file(file: File, target: Target, functions: set[str]) -> dict[str, Any]:

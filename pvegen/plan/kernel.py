@@ -6,10 +6,12 @@ from collections.abc import Iterable, Sequence
 
 from pvegen.describe.checks.kernel import FIREWALL_SYSCTLS
 from pvegen.describe.derivation.kernel import (
+    FORWARDING_SYSCTLS,
     derive_kernel_settings,
     derive_sysctl_settings,
     get_parameter_selector,
     get_sysctl_interface,
+    resets_sysctl,
 )
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.kernel import ALT_GRUB_DEFAULTS, GRUB_DROP_IN, MODPROBE_FILE, MODULES_FILE, SYSCTL_FILE
@@ -70,16 +72,19 @@ def plan_sysctl_step(view: View, target: Target, node: NodeView) -> list[Step]:
     if not settings:
         return []
     interfaces = {interface.name for interface in node.managed_interfaces}
+    # Changing from one name of IP forwarding to the other must not turn it off in between.
+    synonyms = FORWARDING_SYSCTLS if any(key in settings for key in FORWARDING_SYSCTLS) else ()
     values = {
         "path": SYSCTL_FILE,
         "text": _format_file(f"{key} = {setting.value}" for key, setting in settings.items()),
-        "keys": list(settings),
+        "keys": list(dict.fromkeys([*settings, *synonyms])),
         "settings": [
             {
                 "key": key,
                 "value": setting.value,
                 "is_of_described_interface": get_sysctl_interface(key) in interfaces,
                 "is_set_by_firewall": FIREWALL_SYSCTLS.get(key, setting.value) != setting.value,
+                "resets": [other for other in settings if resets_sysctl(key, other)],
             }
             for key, setting in settings.items()
         ],

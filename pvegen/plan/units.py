@@ -5,9 +5,11 @@ from __future__ import annotations
 import re
 
 from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.files import File
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.describe.model.service import Service
 from pvegen.plan.script import Step
+from pvegen.pve.host_paths import is_apt_path
 from pvegen.targets import Target
 
 # The directories of the system's unit files (systemd.unit(5)).
@@ -21,11 +23,29 @@ def list_node_services(view: View, node: NodeView) -> list[Service]:
 
 def plan_units(view: View, _: Target, node: NodeView) -> list[Step]:
     """Return the step that sets the state of the node's described units, if it has any."""
-    paths = {entry.path for entry in select_node_entries(view.description.file, node.name, "path")}
+    files = select_node_entries(view.description.file, node.name, "path")
+    paths = {file.path for file in files}
     # Units are stopped first, so that one can take over the port of another.
     services = sorted(list_node_services(view, node), key=lambda service: service.state == "running")
-    entries = [{"name": one.name, "state": one.state, "file": _find_unit_file(one, paths)} for one in services]
+    entries = [
+        {
+            "name": service.name,
+            "state": service.state,
+            "file": _find_unit_file(service, paths),
+            "secret_files": _list_secret_files(service, files),
+        }
+        for service in services
+    ]
     return [Step("units", "units", {"services": entries})] if entries else []
+
+
+def _list_secret_files(service: Service, files: list[File]) -> list[str]:
+    """Return the secret files that a service may need to start: those that name it, and those that name no unit."""
+    if service.state != "running":
+        return []
+    units = (None, service.name, service.file_name)
+    secrets = (file for file in files if file.secret and not is_apt_path(file.path))
+    return [file.path for file in secrets if (file.restart or file.reload) in units]
 
 
 def _find_unit_file(service: Service, paths: set[str]) -> str:

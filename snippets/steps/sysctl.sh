@@ -1,13 +1,18 @@
 step_sysctl() {
     begin_sysctl_step {{ "etcnet" if has_etcnet else "" }}
-{% for setting in settings %}
-    want_sysctl {{ setting.key }} {{ setting.value }}{% if setting.is_of_described_interface %} interface{% elif setting.is_set_by_firewall %} firewall{% endif %}
-
-{% endfor %}
-    want_file {{ path }} 644 {{ text | heredoc }}
     undo_entries undo_sysctl_value \
 {% for key in keys[:-1] %}
         {{ key }} \
 {% endfor %}
         {{ keys[-1] }}
+{% for setting in settings %}
+{% if setting.resets %}
+    prepare_sysctl_reset {{ setting.key }} {{ setting.value }}{% for key in setting.resets %} \
+        {{ key }}{% endfor %}
+
+{% endif %}
+    want_sysctl {{ setting.key }} {{ setting.value }}{% if setting.is_of_described_interface %} interface{% elif setting.is_set_by_firewall %} firewall{% endif %}
+
+{% endfor %}
+    want_file {{ path }} 644 {{ text | heredoc }}
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c39c9239cad585b8831d895c8895a42dd6b3d8c88c686e59c60a91fe13fa2ba7'
+digest='98d16467001af374b80f6fa02747baa1c46673854d3dec3d0b16a7fb741a44a2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4d54a8cbcad73ed71778f52540d42d9b1ba55bcd999302fc00ac1b3f8692ff9b'
+digest='b59d31e843c59f815e75ac134713718628a1d48be4accd46cf123135f4847052'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

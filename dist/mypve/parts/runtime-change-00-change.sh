@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS bdcff4fba53bd282045e943b3142e5429e543efe620c9cd137d6399c3ea8f34b
+# HANDS e5925c713c54feb729de001d8cc3507fa1d185394392e5677cb48f91173d16af
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

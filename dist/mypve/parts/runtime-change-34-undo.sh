@@ -15,7 +15,7 @@ write_record() {
 }
 
 # take_over_path PATH FUNCTION: records a file that already has the content that "FUNCTION PATH" prints. The file is its
-# own original, and no service has to load it.
+# own original, unless only pvegen writes such a file. No service has to load it.
 take_over_path() {
     set -- "$1" "$2" "$on_change"
     on_change ''
@@ -23,6 +23,7 @@ take_over_path() {
     on_change "$3"
     { "$2" "$1" >"$state_dir/save.new" && replace "$state_dir/save.new" "$state_dir/written$1"; } || cannot_write
     record_checksum "$1" "$(sum_of "$state_dir/written$1")"
+    if is_generated_file "$1"; then rm -f "$state_dir/first$1"; fi
 }
 
 # forget_entry KEY: removes the step's record of KEY, if the run is making changes.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e57e648bcc6438d3f3cd69722528b32dfeb74a44d06253ae2bbb69dbebabc08d'
+digest='290cc328d01ace1ed69330ec40a98a6f04792c4e790de77a4b42c09b02614b5c'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

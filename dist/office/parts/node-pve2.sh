@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7780440b1be3208528edc1277f0f9dfd37d70e6e6064defc41422e5d5070fa78'
+digest='73b5fd38764636dd7a4e59f740a49c24e69aa9e76b2cfbcbfa92aeed46563f26'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cf34420ceeea5d7b63956fe47fc5ca76b3219a89ef2e273604708743a969ce4d'
+digest='e960eaf1f33c88fcc4fa323d8cb17720c351c7a89b56542b5631ac16acb5259a'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -151,7 +151,7 @@ undo_paths() {
 undo_path() {
     set -- "${1#* }" "${1%% *}"
     if [ "$call" = rollback ] && is_blocked "$1"; then return 0; fi
-    if is_written_by_other_step "$1" "$step"; then
+    if is_written_by_other_step "$1" "$step" || is_login_banner "$1"; then
         release_path "$1"
     elif is_restored "$1" || { [ -d "$1" ] && [ ! -L "$1" ] && is_created_directory "$1"; }; then
         if is_changing; then finish_restoring "$1" "$2"; fi
@@ -161,6 +161,7 @@ undo_path() {
         report_edited_path "$1" "$2"
     elif [ "$phase" = need ]; then
         need_replaceable "$1"
+        if ! is_there "$state_dir/first$1"; then need_unused_unit_file "$1"; fi
     else
         touched="$touched $2" undo_how='remove: no longer described'
         if is_there "$state_dir/first$1"; then undo_how='restore the original: no longer described'; else undo_units_of_file "$1"; fi
@@ -210,12 +211,14 @@ describe_restore_path() {
     if [ -n "$change_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$change_difference"; fi
 }
 
-# list_changed_services: prints the names, as given to on_change, that the step has yet to settle.
+# list_changed_services: prints the names, as given to on_change, that the step has yet to settle. The command "secret"
+# settles only that of its file.
 list_changed_services() {
     {
         printf '%s\n' "$touched" | tr ' ' '\n'
         for pending_file in "$state_dir/pending/"*; do
             if [ ! -e "$pending_file" ]; then continue; fi
+            if [ -n "${secret:-}" ] && [ "${pending_file##*/}" != "$on_change" ]; then continue; fi
             if grep -q -x -e "$step" "$pending_file" ||
                 grep -q -F -e "$step ${pending_file##*/} " "$state_dir/paths"; then
                 printf '%s\n' "${pending_file##*/}"
@@ -232,10 +235,23 @@ reload_changed_services() {
         case $unit_load:$unit_active in
             # systemctl fails for these. In check, the unit may come with an earlier change.
             not-found:* | masked:*) conditionally settle_service && forget_pending "$changed_service" ;;
-            *:active) settle_service && expect_still_running "$changed_service" ;;
+            *:active)
+                if postpone_reload "$changed_service"; then continue; fi
+                settle_service && expect_still_running "$changed_service"
+                ;;
             *) settle_service ;;
         esac
     done
+}
+
+# postpone_reload UNIT: returns whether the unit is running, and a secret file that names it does not exist yet, and
+# reports that. The unit might not survive the reload, which stays pending.
+postpone_reload() {
+    if [ -z "$1" ] || ! is_word "$1" "${units_without_secret:-}"; then return 1; fi
+    look_at_unit "$1"
+    if [ "$unit_active" != active ]; then return 1; fi
+    actual=''
+    leave_to_people --fault "files.reload_postponed|unit=$1" "$1 has not loaded its changed files, because its secret file does not exist yet" "$1" 'supply the secret file, then apply again' '' false
 }
 
 # settle_service: reloads $changed_service.

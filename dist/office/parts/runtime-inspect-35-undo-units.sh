@@ -35,18 +35,45 @@ undo_unit() {
 }
 
 # undo_units_of_file PATH: undoes the units that a unit file defines, before it is removed. Without the file, systemd
-# can neither disable them nor run their stop commands.
+# can neither disable them nor run their stop commands. A unit that is described as running has another file.
 undo_units_of_file() {
-    case $1 in */systemd/system/*) set -- "${1##*/}" ;; *) return 0 ;; esac
+    case $1 in */systemd/system/*) ;; *) return 0 ;; esac
     # A package's file of that name remains.
-    if [ -e "/lib/systemd/system/$1" ] && [ -e "/etc/systemd/system/$1" ]; then return 0; fi
-    for defined_unit in $(step=units && list_gone_entries | tr ' ' /); do
-        case $1 in
-            "${defined_unit%%/*}" | "${defined_unit%%/*}.service" | "${defined_unit%%@*}@."*)
-                undo_unit "${defined_unit%%/*}" "$(printf '%s' "${defined_unit#*/}" | tr / ' ')"
-                ;;
-        esac
+    if [ -e "/lib/systemd/system/${1##*/}" ] && [ -e "/etc/systemd/system/${1##*/}" ]; then return 0; fi
+    unit_entries=$(step=units && list_gone_entries) || stop_for_records
+    for defined_unit in $(printf '%s\n' "$unit_entries" | tr ' ' /); do
+        if ! is_file_of_unit "$1" "${defined_unit%%/*}"; then continue; fi
+        if [ "$call" != rollback ] && is_word "${defined_unit%%/*}" "${running_services:-}"; then continue; fi
+        undo_unit "${defined_unit%%/*}" "$(printf '%s' "${defined_unit#*/}" | tr / ' ')"
     done
+}
+
+# is_file_of_unit PATH UNIT: returns whether PATH has the name of the unit's file, or of its template.
+is_file_of_unit() {
+    case $1 in */systemd/system/"$2" | */systemd/system/"$2.service") return 0 ;; esac
+    case $2 in *@*.*) set -- "$1" "${2%%@*}" "${2##*.}" ;; *@*) set -- "$1" "${2%%@*}" service ;; *) return 1 ;; esac
+    case $1 in */systemd/system/"$2@.$3" | */systemd/system/"$2@.service") ;; *) return 1 ;; esac
+}
+
+# need_unused_unit_file PATH: requires that removing PATH leaves a unit file for each service that is described as
+# running.
+need_unused_unit_file() {
+    for running_unit in ${services_without_file:-}; do
+        if ! is_file_of_unit "$1" "$running_unit" || has_other_unit_file "$1" "$running_unit"; then continue; fi
+        need_failed --fault "service.file_deleted|path=$1|unit=$running_unit" "$1 is no longer described, but is the unit file of $running_unit, which is described as running" 'Delete the [[service]] entry too, or describe the file again. If a package is to supply the unit, install that first.'
+    done
+}
+
+# has_other_unit_file PATH UNIT: returns whether a file other than PATH defines the unit (systemd.unit(5)).
+has_other_unit_file() {
+    if [ -f "/etc/init.d/$2" ]; then return 0; fi
+    for other_file in $(find /etc/systemd/system/ /run/systemd/system/ /usr/local/lib/systemd/system/ \
+        /usr/lib/systemd/system/ /lib/systemd/system/ -maxdepth 1 -type f -name "${2%%[@\\]*}*" 2>/dev/null); do
+        if is_file_of_unit "$other_file" "$2" && [ "$(readlink -f "$other_file")" != "$(readlink -f "$1")" ]; then
+            return 0
+        fi
+    done
+    return 1
 }
 
 # find_needed_unit UNIT...: prints a unit that the node needs, among these and the ones that would stop with them, or

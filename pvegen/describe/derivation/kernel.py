@@ -14,6 +14,8 @@ from pvegen.describe.model.kernel import Kernel
 _CUMULATIVE = frozenset(
     {"acpi_osi", "console", "initcall_blacklist", "memmap", "modprobe.blacklist", "pci", "video"},
 )
+# Both keys name one setting (devinet_sysctl_forward in devinet.c).
+FORWARDING_SYSCTLS = ("net.ipv4.ip_forward", "net.ipv4.conf.all.forwarding")
 
 
 class KernelSettings(NamedTuple):
@@ -65,11 +67,38 @@ def derive_kernel_settings(description: Description, node: NodeView) -> KernelSe
 
 
 def derive_sysctl_settings(description: Description, node: NodeView) -> dict[str, SysctlSetting]:
-    """Returns the sysctl settings of a node, sorted by key."""
+    """Returns the sysctl settings of a node, sorted by key, except that each follows the keys that reset it."""
     found: dict[str, SysctlSetting] = {}
     for path, table in ((("sysctl",), description.sysctl), ((*node.path, "sysctl"), node.node.sysctl)):
         found |= {key: SysctlSetting(str(value), (*path, key)) for key, value in (table or {}).items()}
-    return dict(sorted(found.items()))
+    keys = sorted(found)
+    ordered: dict[str, SysctlSetting] = {}
+
+    def add(key: str) -> None:
+        for earlier in keys:
+            if earlier not in ordered and resets_sysctl(earlier, key):
+                add(earlier)
+        ordered[key] = found[key]
+
+    for key in keys:
+        add(key)
+    return ordered
+
+
+def resets_sysctl(key: str, other: str) -> bool:
+    """Returns whether the kernel may overwrite the other setting when this one changes.
+
+    See inet_forward_change and devinet_copy_dflt_conf in devinet.c, and addrconf_forward_change and its like in
+    addrconf.c.
+    """
+    if key in FORWARDING_SYSCTLS:
+        is_forwarding = other.startswith("net.ipv4.conf.") and other.endswith(".forwarding")
+        return other == "net.ipv4.conf.all.accept_redirects" or (is_forwarding and other not in FORWARDING_SYSCTLS)
+    source, receiver = get_sysctl_interface(key), get_sysctl_interface(other)
+    if source not in ("all", "default") or receiver in (None, "all", source):
+        return False
+    parts, other_parts = key.split("."), other.split(".")
+    return (parts[:3], parts[4]) == (other_parts[:3], other_parts[4])
 
 
 def get_sysctl_interface(key: str) -> str | None:

@@ -14,6 +14,7 @@ want_secret_file() {
         want_secret_content "$1" cat "$(sum_of "$1")" "$2" "$3"
     elif [ "$phase" = want ]; then
         actual=''
+        if ! is_there "$1"; then units_without_secret="${units_without_secret:-} ${on_change#*+}"; fi
         if [ -f "$1" ] && is_recorded_secret "$1"; then actual={{ m("files.secret_edited") }}; fi
         leave_to_people {{ fault("secret.missing", thing=v("file$1")) }} \
             "file$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
@@ -27,10 +28,24 @@ want_secret_content() {
         record_follow_up "$1"
         return 0
     fi
+    if [ -z "$secret" ] && report_user_file "$1" "$3"; then return 0; fi
     require_twice need_host_file "$1" "$5"
     if [ "$phase" = want ]; then
         path_differs "$1" {{ m("file.change") }} "$(print_attribute_diff "$1" "$4" "$5")" write_host_file "$@" secret
     fi
+}
+
+# with_secret_files PATHS COMMAND...: runs the command, for which $missing_secret_files lists those of the files that
+# have not got their content.
+with_secret_files() {
+    missing_secret_files=''
+    for secret_path in $1; do
+        if has_given_secret "$secret_path"; then continue; fi
+        missing_secret_files=${missing_secret_files:+$missing_secret_files }$secret_path
+    done
+    shift
+    "$@"
+    missing_secret_files=''
 }
 
 # has_given_secret PATH: returns whether the file has a content that has come from "secret".

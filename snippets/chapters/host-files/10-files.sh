@@ -13,6 +13,7 @@ want_host_file() {
         record_follow_up "$1"
         return 0
     fi
+    if report_user_file "$1" "$3"; then return 0; fi
     require_twice need_host_file "$1" "$5"
     if [ "$phase" = need ]; then
         if [ -z "$overwrite" ] && ! has_checksum "$1" "$3"; then need_unedited "$1"; fi
@@ -36,6 +37,7 @@ want_host_directory() {
         fi
         return 0
     fi
+    if report_user_directory "$1"; then return 0; fi
     require_twice need_host_directory "$1" "$3"
     if [ "$phase" = need ]; then
         return 0
@@ -128,8 +130,21 @@ is_known_owner() {
 
 # need_unedited PATH: requires that nobody has edited the file since we wrote it.
 need_unedited() {
-    if is_ours "$1"; then return 0; fi
-    manual_edits=''
-    if may_show_content "$1"; then manual_edits=$(print_manual_edits "$1" '' | shorten_diff); fi
-    need_failed {{ fault("file.by_hand", path=v("$1")) }} {{ m("file.by_hand_do", again=v("$again")) }} "$manual_edits"
+    if is_ours "$1" || is_login_banner "$1"; then return 0; fi
+    need_failed {{ fault("file.by_hand", path=v("$1")) }} {{ m("file.by_hand_do", again=v("$again")) }} \
+        "$(print_host_file_edits "$1")"
+}
+
+# print_host_file_edits PATH: prints the manual edits of the file, unless they may be secret.
+print_host_file_edits() {
+    if may_show_content "$1"; then print_manual_edits "$1" '' | shorten_diff; fi
+}
+
+# expect_banner_to_stay: reports that the next boot replaces the described /etc/issue, if it does.
+expect_banner_to_stay() {
+    if [ "$phase" != want ]; then return 0; fi
+    look_at_unit pvebanner
+    if [ "$unit_load $unit_file" != 'loaded enabled' ]; then return 0; fi
+    actual=''
+    leave_to_people {{ fault("files.banner") }} /etc/issue {{ m("files.banner_todo") }} {{ m("files.banner_do") }} false
 }

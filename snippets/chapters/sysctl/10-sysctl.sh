@@ -62,8 +62,7 @@ want_sysctl() {
         report_sysctl_change "$1" "$2"
     else
         want_entry "$1 = $2" "$1" "$2"
-        # A key such as net.ipv6.conf.all.disable_ipv6 also sets those of all interfaces.
-        case ${has_changed_sysctls:-}:$1 in yes:net.*.conf.*) conditionally report_sysctl_change "$1" "$2" ;; esac
+        if may_be_reset "$1"; then conditionally report_sysctl_change "$1" "$2"; fi
     fi
     sysctl_files=$(list_conflicting_files later "$1" "$2")
     if [ "${3:-}" = firewall ] && is_iptables_firewall_enabled; then sysctl_files=/etc/pve/firewall/cluster.fw; fi
@@ -72,6 +71,16 @@ want_sysctl() {
         leave_to_people {{ fault("sysctl.overridden", key=v("$1"), path=v("$sysctl_files")) }} "$1" \
             {{ m("sysctl.overridden_todo") }} {{ m("sysctl.overridden_do") }} false
     fi
+}
+
+# prepare_sysctl_reset KEY VALUE OTHER-KEY...: records the other keys if KEY is about to change, because the kernel then
+# overwrites them.
+prepare_sysctl_reset() {
+    if ! is_changing || [ "$(read_sysctl "$1")" = "$2" ]; then return 0; fi
+    shift 2
+    for reset_key in "$@"; do
+        if reset_value=$(read_sysctl "$reset_key"); then record_entry "$reset_key" "$reset_value"; fi
+    done
 }
 
 # report_sysctl_change KEY VALUE: handles a running value that differs. That value is not given as a "-" line, which a

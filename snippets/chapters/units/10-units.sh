@@ -16,7 +16,7 @@ want_service() {
     if [ -n "$service_verbs" ]; then
         report_service "$1" "$2" "$service_verbs"
         if [ "$call" = apply ]; then expect_service "$1" "$2"; fi
-    elif [ "$unit_load" != not-found ]; then
+    elif [ "$unit_load" != not-found ] || is_unit_coming "${3:-}"; then
         want_entry {{ m("service.has_state", unit=v("$1"), state=v("$2")) }} "$1" "$(print_unit_record)"
     elif [ "$2" = stopped ]; then
         point ok "$1" {{ m("unit.skip_missing") }}
@@ -141,11 +141,17 @@ report_service() {
         "$1" "$(printf '%s' "$3" | sed 's/ /, /g; s/\(.*\), /\1 and /')" '' set_service "$1" $3
 }
 
-# expect_service UNIT STATE: stops the run unless the unit has got its state.
+# expect_service UNIT STATE: stops the run unless the unit has got its state, or may be waiting for a secret file.
 expect_service() {
     wait_for "$1" "$limit_unit" is_unit_settled "$1"
     find_service_verbs "$1" "$2"
     if [ -z "$service_verbs" ] && [ "$2 $unit_load" != 'running not-found' ]; then return 0; fi
+    if [ -n "${missing_secret_files:-}" ]; then
+        actual=''
+        leave_to_people {{ fault("service.needs_secret", unit=v("$1"), path=v("$missing_secret_files")) }} "$1" \
+            {{ m("files.supply_secret") }} {{ m("service.needs_secret_do", unit=v("$1")) }} false
+        return 0
+    fi
     refuse_service {{ fault("service.differs", unit=v("$1"), state=v("$2"), found=v("$unit_file, $unit_active"), not_in_id="found") }} \
         {{ m("unit.run_failed_do", unit=v("$1")) }}
 }

@@ -1,6 +1,7 @@
 # --- Changing and restoring the units of [[service]]
 
 # change_unit UNIT VERB...: runs systemctl with each VERB. Unmasking may reveal that the unit is not installed.
+# If it fails, $last_verb is the verb that failed.
 change_unit() {
     changed_unit=$1
     shift
@@ -12,6 +13,7 @@ change_unit() {
             start-*-failed) systemctl reset-failed "$changed_unit" >/dev/null 2>&1 ;;
         esac
         keep_unit "$changed_unit" "$verb" # for the rollback of a script that knows no entries
+        last_verb=$verb
         run "$changed_unit" systemctl "$verb" "$changed_unit" || return 1
     done
 }

@@ -30,6 +30,14 @@ undo_directory() {
     fi
 }
 
+# is_login_banner PATH: returns whether PATH is /etc/issue, and has a text of pvebanner. That program rewrites the file
+# at each boot, and leaves it empty if the node's name does not resolve (bin/pvebanner in pve-manager).
+is_login_banner() {
+    if [ "$1" != /etc/issue ] || [ ! -f "$1" ] || [ -L "$1" ] || cmp -s "$1" "$state_dir/written$1"; then return 1; fi
+    ! grep -q -v -x -E -e '-*|  https://[^ ]*:8006/|configure this server - connect to:' \
+        -e 'Welcome to the Proxmox Virtual Environment[.] Please use your web browser to ?' "$1"
+}
+
 # report_edited_file PATH: reports that a rollback leaves an edited file. It may be binary or secret, so nothing is
 # merged, and no diff is shown.
 report_edited_file() {
@@ -54,6 +62,7 @@ reload_after_files() {
     fi
     for changed_name in $(list_changed_services | grep -e '^daemon-reload'); do
         set -- "${changed_name#daemon-reload}"
+        if postpone_reload "${1#+}"; then continue; fi
         set -- "${1#+}" "systemctl daemon-reload${1:+; systemctl try-restart ${1#+}}"
         differs {{ fault("unit.outdated", unit="systemd", command=v("$2")) }} \
             systemd {{ m("unit.to_run", command=v("$2")) }} '' load_unit_files "$changed_name" "$1"

@@ -10,7 +10,25 @@ undo_sysctl() {
 undo_sysctl_value() {
     # The key disappears with its module or interface.
     sysctl_found=$(read_sysctl "$1") || return 0
-    if [ "$sysctl_found" = "$2" ] || is_set_by_network "$1" "$sysctl_found"; then return 0; fi
+    if is_set_by_network "$1" "$sysctl_found"; then
+        return 0
+    elif [ "$sysctl_found" != "$2" ]; then
+        has_changed_sysctls=yes
+        report_sysctl_undo "$1" "$2"
+    elif may_be_reset "$1"; then
+        conditionally report_sysctl_undo "$1" "$2"
+    fi
+}
+
+# may_be_reset KEY: returns whether the kernel may have overwritten the key when this run changed another one. A key
+# such as net.ipv6.conf.all.disable_ipv6 also sets those of all interfaces, and vm.dirty_bytes clears vm.dirty_ratio.
+may_be_reset() {
+    case $1 in net.*.conf.* | net.ipv4.ip_forward | vm.dirty_* | vm.overcommit_*) ;; *) return 1 ;; esac
+    [ -n "${has_changed_sysctls:-}" ]
+}
+
+# report_sysctl_undo KEY VALUE: handles a key that is no longer described, and lacks its earlier value.
+report_sysctl_undo() {
     differs {{ fault("sysctl.undescribed", key=v("$1")) }} "$1" {{ m("sysctl.restore") }} \
         "$(format_sysctl_change "$sysctl_found" "$2")" restore_sysctl "$1"
 }

@@ -2,6 +2,14 @@ step_{{ function | sh }}() {
 {% if accounts %}
     described_accounts={{ accounts | string }} # these may own files before they exist
 {% endif %}
+{% for file in files if file.kind == "secret" %}
+    if [ "$secret" = {{ ("file" ~ file.path) | string }} ]; then
+        on_change {{ file.on_change }}
+        want_secret_file {{ [file.path] + file.attributes }}
+        reload_after_files
+        return 0
+    fi
+{% endfor %}
 {% if validated.sshd %}
     need_valid_sshd_files{% for file in validated.sshd %} \
         {{ file.path }} {{ file.function | sh }}{% endfor %}
@@ -34,6 +42,9 @@ step_{{ function | sh }}() {
 {% endif %}
 {% endif %}
 {% endfor %}
+{% if has_banner_conflict %}
+    expect_banner_to_stay
+{% endif %}
     reload_after_files
 }
 {% for file in files if file.function %}
