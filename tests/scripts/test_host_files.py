@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 from sandbox import Sandbox
+from sandbox.iso import install_sudo
 
 from . import support
 
@@ -51,7 +52,8 @@ def read_attributes(box: Sandbox, *paths: str) -> list[str]:
 
 @pytest.fixture(scope="module")
 def node() -> Iterator[Sandbox]:
-    with Sandbox("pve-9", "pve1") as box:
+    with Sandbox("pve-9:iso-lvm", "pve1") as box:
+        install_sudo(box)
         yield box
 
 

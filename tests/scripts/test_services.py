@@ -42,7 +42,7 @@ def read_states(box: Sandbox) -> str:
 @pytest.fixture(scope="module")
 def node() -> Iterator[Sandbox]:
     files = {f"/usr/lib/systemd/system/{name}.service": UNIT for name in STATES}
-    with Sandbox("pve-9", "pve1", files=files) as box:
+    with Sandbox("pve-9:iso-lvm", "pve1", files=files) as box:
         box.run("systemctl enable --now dnsmasq noisy").check()
         yield box
 

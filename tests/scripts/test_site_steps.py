@@ -29,7 +29,7 @@ want_state 'the fan is calibrated' site_is_calibrated touch /root/calibrated
 
 @pytest.fixture(scope="module")
 def box() -> Iterator[Sandbox]:
-    with Sandbox("pve-9", hostname="pve1") as node:
+    with Sandbox("pve-9:iso-lvm", hostname="pve1") as node:
         yield node
 
 

@@ -29,7 +29,9 @@ if [ "$left" = 0 ]; then kill -KILL "$PPID"; fi
 
 @pytest.fixture(scope="module")
 def box() -> Iterator[Sandbox]:
-    with Sandbox("pve-9", "pve1", files={"/usr/lib/systemd/system/daemon.service": DAEMON, CONFIG: "old\n"}) as node:
+    with Sandbox(
+        "pve-9:iso-lvm", "pve1", files={"/usr/lib/systemd/system/daemon.service": DAEMON, CONFIG: "old\n"}
+    ) as node:
         node.run("systemctl start daemon").check()
         node.put(EMPTY, support.build(BASE)["pve1"])
         yield node
