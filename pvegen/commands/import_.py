@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+import tomllib
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
@@ -10,15 +11,14 @@ from typing import Any
 import click
 
 from pvegen.bundle import file
+from pvegen.catalogue import escape_unprintable
 from pvegen.commands import options
 from pvegen.commands.probe import host_option
-from pvegen.describe.writing import commented_toml
 from pvegen.errors import UserError, print_error
 from pvegen.probe import import_message
-from pvegen.probe.cluster import import_cluster
-from pvegen.probe.exclusive import add_exclusive_table
+from pvegen.probe.description import format_description
 from pvegen.probe.facts import MAX_SIZE, BrokenFacts, Facts, parse_facts
-from pvegen.probe.host import require_host_facts
+from pvegen.probe.host import list_collected_tables, require_host_facts
 from pvegen.probe.script import build_probe_script
 from pvegen.remote.nodes import default_to_root_user, is_valid_ssh_destination
 from pvegen.remote.ssh import Ssh
@@ -70,25 +70,24 @@ def import_description(
     - `exclusive`: add the table [exclusive].
     - `host_tables`: the host settings to collect over ssh, which the files must have too.
 
-    A written file is then checked, and the exit status is 1 if it has errors: a running cluster may have settings that
-    no description allows.
+    Raises UserError, and writes nothing, if the cluster has a required setting that no description allows.
     """
     if output and output.exists():
         raise UserError(import_message("exists", path=output))
     known = Targets(targets)
     found = _parse_probe_outputs([*_read_probe_output_files(paths), *_run_probe_over_ssh(hosts, host_tables)])
     require_host_facts(found, host_tables)
-    data, notes = import_cluster(found, known, with_network=not no_network, with_all_users=exclusive)
-    if exclusive:
-        add_exclusive_table(found, data, notes, known)
-    else:
-        notes[("exclusive",)] = [import_message("exclusive_offer")]
-    text = commented_toml.dump_commented_toml(data, notes)
+    text, warnings = format_description(found, known, with_network=not no_network, exclusive=exclusive)
+    if warnings:
+        print_error("\n".join(map(escape_unprintable, warnings)))
     if output is None:
         sys.stdout.write(text)
         return 0
     file.write_atomically(output, text.encode())
+    data = tomllib.loads(text)
     print(import_message("written", path=output, count=len(data["node"]), cluster=data["cluster"]["name"]))
+    if list_collected_tables(found):
+        print(import_message("apply_once"))
     from pvegen.commands.check import check_descriptions
 
     return check_descriptions([str(output)], targets=targets, strict=False, form="text")

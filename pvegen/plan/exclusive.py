@@ -20,11 +20,9 @@ from pvegen.pve.collections import (
     list_object_kinds_with_prefix,
     load_cluster_object_kinds,
 )
-from pvegen.pve.removal import RemovalKind, load_removal_kinds
+from pvegen.pve.removal import MEMBERSHIP, RemovalKind, load_removal_kinds
 from pvegen.pve.text import escape_non_ascii, format_option_value
 
-# Proxmox VE can only set all groups of a user (update_user in PVE::API2::User). The node fills in the remaining ones.
-_MEMBERSHIP = RemovalKind("member", "group", "member/", "user.cfg", "pveum usermod {user} --groups <GROUPS>")
 # (kind, option, kind that the option names), in addition to `refers` in collections.toml.
 _REFERENCES = (
     ("backup", "storage", "storage"),
@@ -77,7 +75,7 @@ def has_exclusive_sdn(description: Description) -> bool:
 def _list_needed_kinds(tables: tuple[str, ...]) -> list[RemovalKind]:
     """Return the kinds of these tables, those that share their prefix, and a user's tokens, in the order of removal."""
     acl, *others = load_removal_kinds().values()
-    kinds = [acl, _MEMBERSHIP, *others]
+    kinds = [acl, MEMBERSHIP, *others]
     prefixes = {kind.prefix for kind in kinds if kind.table in tables} | ({"token/"} if "user" in tables else set())
     return [kind for kind in kinds if kind.prefix in prefixes]
 

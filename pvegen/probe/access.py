@@ -13,6 +13,7 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.access import Realm
 from pvegen.probe import import_message
 from pvegen.probe.options import import_declared_option
+from pvegen.probe.realm_sources import RealmSource, is_filled_by_realm
 from pvegen.probe.sections import ImportedTable, import_option, parse_config_sections
 from pvegen.pve import access as known
 
@@ -67,21 +68,12 @@ def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]
     return taken
 
 
-def find_directory_realms(realms: Sequence[str], jobs: Sequence[str]) -> dict[str, bool]:
-    """Map each LDAP or Active Directory realm to whether it is synced, by the rule of removal/undescribed.awk."""
-    sections = parse_config_sections("jobs.cfg", jobs)
-    synced = {dict(job.options).get("realm") for job in sections if job.type == "realm-sync"}
-    return {
-        realm.id: realm.id in synced or "sync-defaults-options" in dict(realm.options)
-        for realm in parse_config_sections("domains.cfg", realms)
-        if realm.type in ("ad", "ldap")
-    }
-
-
-def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) -> tuple[Tables, Notes]:
+def import_user_config(
+    lines: Sequence[str], realms: Mapping[str, RealmSource], *, with_all_users: bool
+) -> tuple[Tables, Notes]:
     """Convert user.cfg to description tables, and return them with their comments. Default values are omitted.
 
-    `directories` maps each LDAP or Active Directory realm to whether it is synced.
+    `with_all_users` keeps the users of unsynced LDAP and Active Directory realms that nothing refers to.
     """
     made: Tables = {name: [] for name in ("role", "group", "user", "token", "pool", "acl")}
     groups: dict[str, list[str]] = {}
@@ -113,7 +105,8 @@ def import_user_config(lines: Sequence[str], directories: Mapping[str, bool]) ->
         if table["name"] in groups and table["name"] != "root@pam":
             table["groups"] = groups[table["name"]]
     made["user"] = [table for table in made["user"] if table != {"name": "root@pam"}]
-    notes = _drop_unreferenced_ldap_accounts(made, directories)
+    notes = _drop_unreferenced_ldap_accounts(made, realms, with_all_users=with_all_users)
+    notes |= _drop_settings_of_realms(made["user"], realms, groups)
     return {name: tables for name, tables in made.items() if tables}, notes
 
 
@@ -125,31 +118,24 @@ def mark_users_without_password(tables: Tables, names: Sequence[str]) -> None:
             user["needs_password"] = False
 
 
-def _drop_unreferenced_ldap_accounts(made: Tables, directories: Mapping[str, bool]) -> Notes:
+def _drop_unreferenced_ldap_accounts(made: Tables, realms: Mapping[str, RealmSource], *, with_all_users: bool) -> Notes:
     """Remove imported LDAP and Active Directory users and groups that no ACL, token or local group refers to.
 
-    A comment says how many were removed. A realm sync names its groups NAME-REALM, and sets the names and email
-    addresses of its users (PVE::API2::Domains).
+    A comment says how many were removed.
     """
-    synced = tuple(f"-{realm}" for realm, is_synced in directories.items() if is_synced)
+    synced = tuple(f"-{name}" for name, realm in realms.items() if realm.is_synced)
+    directories = {name for name, realm in realms.items() if realm.is_synced or (realm.is_ldap and not with_all_users)}
     named = {name for acl in made["acl"] for key in ("users", "groups") for name in acl.get(key, ())}
     named |= {token["user"] for token in made["token"]}
     notes: Notes = {}
     users, others = [], Counter[str]()
     for user in made["user"]:
-        realm, groups = user["name"].rpartition("@")[2], user.get("groups", [])
-        own = [group for group in groups if not group.endswith(synced)]
+        realm = user["name"].rpartition("@")[2]
+        own = [group for group in user.get("groups", ()) if not group.endswith(synced)]
         if realm not in directories or user["name"] in named or own:
             users.append(user)
         else:
             others[realm] += 1
-            continue
-        if directories.get(realm):
-            for key in ("firstname", "lastname", "email", "comment"):
-                user.pop(key, None)
-        if own != groups:
-            del user["groups"]
-            notes["user", len(users) - 1] = [import_message("in_groups", groups=", ".join(groups))]
     made["user"] = users
     groups = [group for group in made["group"] if group["name"] in named or not group["name"].endswith(synced)]
     if left := len(made["group"]) - len(groups):
@@ -157,6 +143,26 @@ def _drop_unreferenced_ldap_accounts(made: Tables, directories: Mapping[str, boo
     made["group"] = groups
     if others:
         notes["user",] = [import_message("users_of_realm", realm=realm, count=count) for realm, count in others.items()]
+    return notes
+
+
+def _drop_settings_of_realms(
+    users: Sequence[dict[str, Any]], realms: Mapping[str, RealmSource], groups: Mapping[str, list[str]]
+) -> Notes:
+    """Remove the keys that a user's realm sets, because a script would revert the realm's changes.
+
+    `groups` has the groups of each user. The key lists all of them, so it would also end a later membership in a group
+    that the realm fills.
+    """
+    filled = {group for names in groups.values() for group in names if is_filled_by_realm(group, realms)}
+    notes: Notes = {}
+    for number, user in enumerate(users):
+        name = user["name"].rpartition("@")[2]
+        realm, own = realms.get(name, RealmSource()), user.get("groups", [])
+        for key in realm.user_keys:
+            user.pop(key, None)
+        if own and (realm.has_claim or filled.intersection(own) or any(one.endswith(f"-{name}") for one in filled)):
+            notes["user", number] = [import_message("in_groups", groups=", ".join(user.pop("groups")))]
     return notes
 
 

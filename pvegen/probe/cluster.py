@@ -11,7 +11,6 @@ from typing import Any
 from pvegen.errors import UserError
 from pvegen.probe import corosync, import_message
 from pvegen.probe.access import (
-    find_directory_realms,
     import_realm_sync_jobs,
     import_realms,
     import_user_config,
@@ -28,6 +27,8 @@ from pvegen.probe.invalid_settings import drop_invalid_settings
 from pvegen.probe.jobs import import_backup_jobs, import_datacenter_options
 from pvegen.probe.node import ImportedNode, import_node
 from pvegen.probe.persistence import filter_persistent_network_state
+from pvegen.probe.realm_sources import read_realm_sources
+from pvegen.probe.records import import_recorded_tables
 from pvegen.probe.sections import ImportedTable
 from pvegen.probe.storage import import_storages
 from pvegen.probe.tables import Notes, import_tables
@@ -105,6 +106,7 @@ def _import_cluster(
     _import_cluster_objects(ordered[0], data, notes, targets, with_all_users=with_all_users)
     notes |= import_tables(ordered, data)
     notes |= import_host_tables(ordered, data)
+    import_recorded_tables(ordered, data)
     for facts, table in zip(ordered, data["node"], strict=True):
         if facts.node in without_nic:
             add_cluster_addresses(facts, table, data)
@@ -155,8 +157,10 @@ def _import_cluster_table(
     ordered: Sequence[Facts], configuration: CorosyncConfig, hosts: dict[str, str], targets: Targets, notes: Notes
 ) -> dict[str, Any]:
     first = ordered[0]
-    table: dict[str, Any] = {"name": configuration.name or first.one.get("described-as") or first.node[:15]}
-    notes[("cluster",)] = [] if configuration.name else [import_message("alone")]
+    # A standalone node's records are stored under the name of its cluster.
+    earlier = next(iter(first.lines["store"]), first.one.get("described-as"))
+    table: dict[str, Any] = {"name": configuration.name or earlier or first.node[:15]}
+    notes[("cluster",)] = [] if configuration.name else [import_message("alone_managed" if earlier else "alone")]
     found = {facts.node: _detect_os_and_pve_version(facts, targets) for facts in ordered}
     table["target"] = found[first.node]
     if len(set(found.values())) > 1:
@@ -300,10 +304,8 @@ def _import_cluster_objects(
     found, others = import_realms(facts.lines["realm"])
     synced = import_realm_sync_jobs(facts.lines["job"], found)
     _add_imported_tables("realm", (found, others), data, notes)
-    directories = find_directory_realms(facts.lines["realm"], facts.lines["job"])
-    if with_all_users:
-        directories = {realm: is_synced for realm, is_synced in directories.items() if is_synced}
-    tables, told = import_user_config(facts.lines["account"], directories)
+    realms = read_realm_sources(facts.lines["realm"], facts.lines["job"])
+    tables, told = import_user_config(facts.lines["account"], realms, with_all_users=with_all_users)
     mark_users_without_password(tables, facts.lines["no-password"])
     data |= tables
     notes |= told

@@ -2,72 +2,121 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from pvegen.describe.derivation.cluster_objects import list_cluster_objects
+from pvegen.describe.derivation.logins import list_node_accounts
+from pvegen.describe.derivation.views import View
 from pvegen.describe.document.source import Path
+from pvegen.describe.model.accounts import compute_fingerprint
 from pvegen.probe import import_message
-from pvegen.probe.access import find_directory_realms, split_list
+from pvegen.probe.access import split_list
 from pvegen.probe.facts import Facts
+from pvegen.probe.host import list_collected_tables
+from pvegen.probe.host.accounts import list_open_accounts
+from pvegen.probe.host.root_keys import list_root_keys
+from pvegen.probe.realm_sources import RealmSource, is_filled_by_realm, read_realm_sources
 from pvegen.probe.sections import parse_config_sections
 from pvegen.probe.validation import validate_imported_data
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
-from pvegen.pve.removal import ClusterObject, load_removal_kinds
+from pvegen.pve.removal import MEMBERSHIP, ClusterObject, load_removal_kinds
+from pvegen.pve.removal_patterns import make_host_pattern, make_object_pattern
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Targets
 
 _TABLES = ("user", "group", "token", "role", "acl", "backup")
+_HOST_TABLES = {"accounts": "account", "root-keys": "ssh.root_keys"}
 
 
 def add_exclusive_table(
     all_facts: Sequence[Facts], data: dict[str, Any], notes: dict[Path, list[str]], targets: Targets
 ) -> None:
-    """Make the access tables and the backup jobs exclusive, in such a way that a plan removes nothing."""
+    """Make the access tables, the backup jobs and the imported logins exclusive, so that a plan removes nothing."""
     facts = next(one for one in all_facts if one.node == data["node"][0]["name"])
-    synced = [
-        realm
-        for realm, is_synced in find_directory_realms(facts.lines["realm"], facts.lines["job"]).items()
-        if is_synced
-    ]
-    # The node leaves the users and groups of a synced realm alone.
-    suffixes = {"user": tuple(f"@{realm}" for realm in synced), "group": tuple(f"-{realm}" for realm in synced)}
-    described = {one.name for one in list_cluster_objects(validate_imported_data(data, targets).view)}
-    missing = [
-        one
-        for one in _list_existing_objects(facts)
-        if one.name not in described and not one.is_built_in and not one.id.endswith(suffixes.get(one.kind.name, ()))
-    ]
+    realms = read_realm_sources(facts.lines["realm"], facts.lines["job"])
+    _describe_local_groups(facts, data, realms)
+    view = validate_imported_data(data, targets).view
     has_named_jobs = not target_lacks_feature(targets.load(data["cluster"]["target"]), NAMED_JOBS_SINCE)
     skipped = () if has_named_jobs else ("backup",)
-    # A pattern cannot contain spaces or control characters.
-    exceptions = [re.sub("[^!-~]+", "*", one.name) for one in missing if one.kind.name not in skipped]
     tables = [table for table in _TABLES if table not in skipped]
-    _describe_local_groups(facts, data, suffixes["group"])
-    data["exclusive"] = {"tables": tables, "except": exceptions}
-    # A permission or a job may still refer to an object that no longer exists.
-    mistakes = validate_imported_data(data, targets).mistakes
-    exceptions += [str(mistake.facts["name"]) for mistake in mistakes if mistake.code == "PVE682"]
-    data["exclusive"] = {"tables": tables} | ({"except": sorted(set(exceptions))} if exceptions else {})
+    missing = [one for one in _list_undescribed_objects(facts, view, realms) if one.kind.name not in skipped]
+    exceptions = [make_object_pattern(one.name) for one in missing]
     notes[("exclusive",)] = [import_message("exclusive_tables")]
+    host_tables = [table for name, table in _HOST_TABLES.items() if name in list_collected_tables(all_facts)]
+    if all(one.has_records for one in all_facts):
+        tables += host_tables
+        exceptions += map(make_host_pattern, _list_undescribed_logins(all_facts, data, view, host_tables))
+    elif host_tables:
+        notes[("exclusive",)].append(import_message("exclusive_old_facts", tables=", ".join(host_tables)))
+    data["exclusive"] = {"tables": tables, "except": sorted(set(exceptions))}
+    for mistake in validate_imported_data(data, targets).mistakes:
+        if mistake.code == "PVE682":  # a permission or a job refers to an object that no longer exists
+            exceptions.append(str(mistake.facts["name"]))
+        elif mistake.code == "PVE558":  # with exclusive keys, nobody could log in
+            tables.remove("ssh.root_keys")
+    data["exclusive"] = {"tables": tables} | ({"except": sorted(set(exceptions))} if exceptions else {})
     if exceptions:
         notes[("exclusive",)].append(import_message("exclusive_exceptions"))
-    notes[("exclusive",)] += [
-        import_message("exclusive_pattern", pattern=one) for one in sorted(set(exceptions)) if "*" in one
-    ]
+    inexact = {one for one in exceptions if "*" in one and not one.endswith(":*@*")}
+    notes[("exclusive",)] += [import_message("exclusive_pattern", pattern=one) for one in sorted(inexact)]
 
 
-def _describe_local_groups(facts: Facts, data: dict[str, Any], synced: tuple[str, ...]) -> None:
-    """Give `groups` to the users who lack it because they are also in synced groups.
+def _list_undescribed_objects(facts: Facts, view: View, realms: Mapping[str, RealmSource]) -> Iterator[ClusterObject]:
+    """Yield the objects and memberships that a plan would remove."""
+    # The node leaves the users and groups of a synced realm alone, and the members of the groups of an OpenID realm.
+    synced = [name for name, realm in realms.items() if realm.is_synced]
+    suffixes = {"user": tuple(f"@{name}" for name in synced), "group": tuple(f"-{name}" for name in synced)}
+    described = {one.name for one in list_cluster_objects(view)}
+    for one in _list_existing_objects(facts):
+        if one.name not in described and not one.is_built_in and not one.id.endswith(suffixes.get(one.kind.name, ())):
+            yield one
+    groups = {user.name: user.groups or () for user in view.description.user}
+    kept = {name: realm for name, realm in realms.items() if realm.is_synced or realm.has_claim}
+    for group, members in _list_groups(facts):
+        if is_filled_by_realm(group, kept):
+            continue
+        if is_filled_by_realm(group, realms):
+            # A manual sync fills it.
+            yield ClusterObject(MEMBERSHIP, f"{group}:*@*")
+            continue
+        for user in members:
+            # An excepted user keeps its groups.
+            is_excepted = user not in groups and not user.endswith(suffixes["user"])
+            if user != "root@pam" and not is_excepted and group not in groups.get(user, ()):
+                yield ClusterObject(MEMBERSHIP, f"{group}:{user}")
 
-    With exclusive groups, the key leaves the synced groups alone, and a user without it would leave the others.
+
+def _list_undescribed_logins(
+    all_facts: Sequence[Facts], data: dict[str, Any], view: View, tables: Sequence[str]
+) -> Iterator[str]:
+    """Yield the names of the accounts and root keys that a plan would remove on any node."""
+    for facts in all_facts if "account" in tables else ():
+        described = {account.name for account in list_node_accounts(view.description, facts.node)}
+        yield from (f"account/{name}" for name in list_open_accounts(facts) if name not in described)
+    if "ssh.root_keys" in tables:
+        described = {compute_fingerprint(key) for key in view.description.ssh.root_keys}
+        yield from (f"root-key/{fingerprint}" for fingerprint in list_root_keys(all_facts, data) - described)
+
+
+def _describe_local_groups(facts: Facts, data: dict[str, Any], realms: Mapping[str, RealmSource]) -> None:
+    """Give `groups` to the users who lack it because a realm adds them to other groups.
+
+    With exclusive groups, the key leaves the realm's groups alone, and a user without it would leave the others. It is
+    not given to a user whose logins replace all groups.
     """
-    groups = [(fields[1], split_list(fields[2])) for fields in _list_account_fields(facts) if fields[0] == "group"]
+    described = {group["name"] for group in data.get("group", ())}
+    groups = [one for one in _list_groups(facts) if one[0] in described and not is_filled_by_realm(one[0], realms)]
     for user in data.get("user", ()):
-        local = [group for group, members in groups if user["name"] in members and not group.endswith(synced)]
-        if local and "groups" not in user and user["name"] != "root@pam":
+        local = list(dict.fromkeys(group for group, members in groups if user["name"] in members))
+        is_overwritten = realms.get(user["name"].rpartition("@")[2], RealmSource()).overwrites_groups
+        if local and "groups" not in user and user["name"] != "root@pam" and not is_overwritten:
             user["groups"] = local
+
+
+def _list_groups(facts: Facts) -> list[tuple[str, list[str]]]:
+    """Return each group with its members."""
+    return [(fields[1], split_list(fields[2])) for fields in _list_account_fields(facts) if fields[0] == "group"]
 
 
 def _list_existing_objects(facts: Facts) -> Iterator[ClusterObject]:

@@ -93,6 +93,20 @@ class Facts:
         """Return the IPv4 or IPv6 addresses of an interface."""
         return [address for address in self.addresses if address.link == link and address.value.version == version]
 
+    @property
+    def has_records(self) -> bool:
+        """Whether the probe has looked for the records of node scripts. Those up to version 0.5.0 did not."""
+        return "records" in self.lines["reads"]
+
+    def get_records(self, kind: str) -> dict[str, str]:
+        """Return the recorded settings of one kind (see records.sh). The value is "" if the probe has not given one."""
+        found: dict[str, str] = {}
+        for line in self.lines["record"]:
+            first, key, value = [*line.split(" ", 2), "", ""][:3]
+            if first == kind:
+                found[key] = found.get(key) or value
+        return found
+
 
 def parse_facts(source: str, data: bytes) -> Facts:
     """Parse the output of probe.sh, which collects a node's configuration. Unusable input raises only BrokenFacts."""

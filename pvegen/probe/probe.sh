@@ -330,6 +330,7 @@ main() {
         print_resolver
         print_names
         print_managed_blocks
+        print_records
         print_corosync_conf
         print_cluster_objects
         print_other_files

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from pvegen.pve.removal import RemovalKind, load_removal_kinds
+from pvegen.pve.removal import MEMBERSHIP, RemovalKind, load_removal_kinds
 from pvegen.pve.text import escape_non_ascii
 
 # The characters that the placeholders of a kind's form cannot contain. All other placeholders exclude ":" and "/".
@@ -19,12 +19,22 @@ def matches_any_pattern(name: str, patterns: Iterable[str]) -> bool:
 
 def list_kinds_for_pattern(pattern: str) -> list[RemovalKind]:
     """Return the kinds of objects whose names the pattern can match."""
-    return [kind for kind in load_removal_kinds().values() if _can_match(pattern, kind)]
+    return [kind for kind in (*load_removal_kinds().values(), MEMBERSHIP) if _can_match(pattern, kind)]
 
 
 def can_match_host_kind(pattern: str, kind: RemovalKind) -> bool:
     """Return whether the pattern can match an account or a key, and is safe as a pattern of the shell."""
-    return bool(re.fullmatch(r"[\w.@+:,/*-]+", pattern, re.ASCII)) and _can_match(pattern, kind)
+    return pattern == make_host_pattern(pattern) and _can_match(pattern, kind)
+
+
+def make_host_pattern(name: str) -> str:
+    """Return a pattern that matches this account or key. `*` replaces what is not safe in a pattern of the shell."""
+    return re.sub(r"[^\w.@+:,/*-]+", "*", name, flags=re.ASCII)
+
+
+def make_object_pattern(name: str) -> str:
+    """Return a pattern that matches this object. `*` replaces the characters that a description cannot contain."""
+    return re.sub(r"[^\w.@+:,/*!%=-]+", "*", name, flags=re.ASCII)
 
 
 def _can_match(pattern: str, kind: RemovalKind) -> bool:

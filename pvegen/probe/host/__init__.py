@@ -1,4 +1,4 @@
-"""The host settings that leave a node only if `--host NAME` asks for them.
+"""The host settings that leave a node only if `--host NAME` asks for them, or if a node script has recorded them.
 
 Each has two files in this package, like those of `pvegen.probe.tables`: NAME.sh defines `print_NAME`, and NAME.py
 defines `import_table(nodes, data)`. A "_" in NAME is a "-" on the command line.
@@ -32,7 +32,7 @@ def list_host_probe_files(names: Collection[str]) -> list[Path]:
 
 def require_host_facts(nodes: Sequence[Facts], requested: Collection[str]) -> None:
     """Raises UserError unless every node's facts have the requested settings, and those of any other node."""
-    names = {*requested, *_list_collected(nodes)}
+    names = {*requested, *list_collected_tables(nodes)}
     problems = [
         import_message("host_missing", path=facts.source, names=", ".join(missing), all=",".join(sorted(names)))
         for facts in nodes
@@ -45,11 +45,13 @@ def require_host_facts(nodes: Sequence[Facts], requested: Collection[str]) -> No
 def import_host_tables(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
     """Adds the settings that the probe has collected to `data`, and returns their comments."""
     notes: Notes = {}
-    for file in list_host_probe_files(_list_collected(nodes)):
+    for file in list_host_probe_files(list_host_tables()):
         for path, lines in import_module(f"{__name__}.{file.stem}").import_table(nodes, data).items():
-            notes.setdefault(path, []).extend(lines)
+            if lines:
+                notes.setdefault(path, []).extend(lines)
     return notes
 
 
-def _list_collected(nodes: Sequence[Facts]) -> list[str]:
+def list_collected_tables(nodes: Sequence[Facts]) -> list[str]:
+    """Returns the names of the settings that the probe was asked to collect."""
     return [name for name in list_host_tables() if any(name in facts.lines[FACT] for facts in nodes)]

@@ -5,46 +5,60 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from pvegen.describe.derivation.kernel import get_parameter_selector
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
+from pvegen.probe.node_tables import add_shared_table
 from pvegen.probe.tables import Notes
+
+# The facts that name what the probe has skipped, and the message for each.
+_SKIPPED = {"hidden": "host_hidden", "inactive": "host_inactive", "unsupported": "host_unsupported"}
 
 
 def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
     """Adds [kernel] for the keys on which all nodes agree, and [node.kernel] for the others."""
     add_shared_table("kernel", [_read_kernel_table(facts) for facts in nodes], data)
-    return {("kernel",): list_hidden_settings(nodes, "kernel-hidden")}
+    notes = list_skipped_settings(nodes, "kernel")
+    notes += [
+        import_message("kernel_unnamed", node=facts.node, count=count)
+        for facts in nodes
+        for count in facts.lines["kernel-unnamed"]
+    ]
+    return {("kernel",): notes}
 
 
-def add_shared_table(name: str, tables: Sequence[dict[str, Any]], data: dict[str, Any]) -> None:
-    """Adds the entries that all nodes' tables have to the cluster's table of this name, and the rest to each node's."""
-    shared = {key: value for key, value in tables[0].items() if all(table.get(key) == value for table in tables)}
-    if shared:
-        data[name] = shared
-    for node, table in zip(data["node"], tables, strict=True):
-        if own := {key: value for key, value in table.items() if key not in shared}:
-            node[name] = own
-
-
-def list_hidden_settings(nodes: Sequence[Facts], fact: str) -> list[str]:
-    """Returns a comment on the settings whose values the probe has withheld, if there are any."""
-    names = sorted({name for facts in nodes for name in facts.lines[fact]})
-    return [import_message("host_hidden", names=", ".join(names))] if names else []
+def list_skipped_settings(nodes: Sequence[Facts], table: str) -> list[str]:
+    """Returns a comment for each reason why the probe has skipped settings of this table."""
+    return [
+        import_message(message, names=", ".join(names))
+        for reason, message in _SKIPPED.items()
+        if (names := sorted({name for facts in nodes for name in facts.lines[f"{table}-{reason}"]}))
+    ]
 
 
 def _read_kernel_table(facts: Facts) -> dict[str, Any]:
+    """Returns a node's settings. The recorded ones replace the others, as they do on the node."""
     options: dict[str, dict[str, str]] = {}
-    for line in facts.lines["kernel-option"]:
-        module, _, option = line.partition(" ")
+    found = [line.partition(" ") for line in facts.lines["kernel-option"]]
+    for module, _, option in [*found, *(one.partition(".") for one in _list_recorded(facts, "module-option"))]:
         # The node's key zfs_arc_max describes this one.
         if not option.startswith("zfs_arc_max="):
             options.setdefault(module, {})[option.partition("=")[0]] = option
-    blacklist = sorted(set(facts.lines["kernel-blacklist"]))
-    modules = dict.fromkeys(name.replace("-", "_") for name in facts.lines["kernel-module"])
+    recorded = _list_recorded(facts, "parameter")
+    replaced = set(map(get_parameter_selector, recorded))
+    parameters = [one for one in facts.lines["kernel-parameter"] if get_parameter_selector(one) not in replaced]
+    loaded = _list_recorded(facts, "module")
+    blacklist = sorted({*facts.lines["kernel-blacklist"], *_list_recorded(facts, "blacklist")} - {*loaded})
+    modules = dict.fromkeys(name.replace("-", "_") for name in (*loaded, *facts.lines["kernel-module"]))
     table = {
-        "parameters": list(dict.fromkeys(facts.lines["kernel-parameter"])),
+        "parameters": list(dict.fromkeys([*parameters, *recorded])),
         "modules": [name for name in modules if name not in blacklist],
         "blacklist": blacklist,
         "options": {module: " ".join(found.values()) for module, found in sorted(options.items())},
     }
     return {key: value for key, value in table.items() if value}
+
+
+def _list_recorded(facts: Facts, kind: str) -> list[str]:
+    """Returns the recorded settings of this kind, except those whose value the probe has withheld."""
+    return [setting for setting, mark in facts.get_records(kind).items() if mark]

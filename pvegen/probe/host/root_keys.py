@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from pvegen.describe.checks.trust import is_valid_public_key
-from pvegen.describe.model.accounts import LOGIN_KEY
+from pvegen.describe.model.accounts import LOGIN_KEY, compute_fingerprint
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
@@ -14,22 +14,35 @@ from pvegen.probe.tables import Notes
 
 
 def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
-    """Sets `ssh.root_keys` to the keys that all nodes accept. Returns comments on the others."""
+    """Sets `ssh.root_keys` to the recorded keys, and those that all nodes share. Returns comments on the others."""
+    recorded = [f"{key} {rest}" for facts in nodes for key, rest in facts.get_records("root-keys").items() if rest]
+    fingerprints = list_root_keys(nodes, data)
+    shared = [
+        record
+        for record in nodes[0].lines["root-key"]
+        if record.split()[0] in fingerprints and all(record in facts.lines["root-key"] for facts in nodes)
+    ]
+    keys = convert_keys([*shared, *recorded])[0]
+    if keys:
+        data.setdefault("ssh", {})["root_keys"] = keys
+    skipped = {
+        "keys_skipped": fingerprints - set(map(compute_fingerprint, keys)),
+        "keys_unseen": {source for facts in nodes for source in facts.lines["root-key-unseen"]},
+    }
+    notes = [import_message(key, owner="root", names=", ".join(sorted(names))) for key, names in skipped.items() if names]
+    return {("ssh",): notes}
+
+
+def list_root_keys(nodes: Sequence[Facts], data: dict[str, Any]) -> set[str]:
+    """Returns the fingerprints of the keys that can log in as root on any node, except those of the nodes.
+
+    The fact "node-root-key" is a key in another file than the cluster's. Describing it would spread it to all nodes.
+    """
     own = {fingerprint for facts in nodes for fingerprint in facts.lines["own-root-key"]}
     # A node that is not imported has not reported its key, which Proxmox VE names after it.
     others = {f"root@{node['name']}" for node in data["node"]} - {f"root@{facts.node}" for facts in nodes}
-    records = [
-        record
-        for facts in nodes
-        for record in facts.lines["root-key"]
-        if record.split()[0] not in own and record.split()[-1] not in others
-    ]
-    shared = [record for record in records if all(record in facts.lines["root-key"] for facts in nodes)]
-    keys, skipped = convert_keys(shared)
-    skipped += sorted({record.split()[0] for record in records if record not in shared})
-    if keys:
-        data.setdefault("ssh", {})["root_keys"] = keys
-    return {("ssh",): [import_message("keys_skipped", owner="root", names=", ".join(skipped))]} if skipped else {}
+    records = [line.split() for facts in nodes for kind in ("root-key", "node-root-key") for line in facts.lines[kind]]
+    return {words[0] for words in records if words[-1] not in others} - own
 
 
 def convert_keys(records: Iterable[str]) -> tuple[list[str], list[str]]:

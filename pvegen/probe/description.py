@@ -1,0 +1,57 @@
+"""Turns the nodes' facts into the text of a description that builds."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pvegen.catalogue import escape_unprintable
+from pvegen.describe.derivation.views import View
+from pvegen.describe.load import load_description_text
+from pvegen.describe.writing.commented_toml import dump_commented_toml
+from pvegen.errors import UserError
+from pvegen.probe import import_message
+from pvegen.probe.cluster import import_cluster
+from pvegen.probe.exclusive import add_exclusive_table
+from pvegen.probe.facts import Facts
+from pvegen.probe.host import list_collected_tables
+from pvegen.probe.records import list_undo_warnings
+from pvegen.probe.validation import format_error_reason
+from pvegen.targets import Targets
+
+
+class ImportedDescription(NamedTuple):
+    """The text of a description, and the lines of the warning at its top."""
+
+    text: str
+    warnings: list[str]
+
+
+def format_description(
+    nodes: Sequence[Facts], targets: Targets, *, with_network: bool = True, exclusive: bool = False
+) -> ImportedDescription:
+    """Returns the description of these nodes. Raises UserError with the cause if no description of them can be built."""
+    data, notes = import_cluster(nodes, targets, with_network=with_network, with_all_users=exclusive)
+    if exclusive:
+        add_exclusive_table(nodes, data, notes, targets)
+    else:
+        notes[("exclusive",)] = [import_message("exclusive_offer")]
+    view = _load_or_refuse(dump_commented_toml(data, notes), targets)
+    warnings = list_undo_warnings(nodes, view)
+    notes[()][:0] = warnings
+    if list_collected_tables(nodes):
+        notes[()].append(import_message("apply_once"))
+    return ImportedDescription(dump_commented_toml(data, notes), warnings)
+
+
+def _load_or_refuse(text: str, targets: Targets) -> View:
+    """Loads the text as `pvegen build` does, and raises UserError if it has errors."""
+    view, mistakes, _ = load_description_text("", text, targets)
+    if view is not None:
+        return view
+    causes = [
+        f"  {'.'.join(part for part in one.path if isinstance(part, str))}: {format_error_reason(one)} ({one.code})"
+        for one in mistakes
+        if not one.is_warning
+    ]
+    raise UserError("\n".join([import_message("unbuildable"), *map(escape_unprintable, dict.fromkeys(causes))]))
