@@ -30,7 +30,7 @@ class ImportedDescription(NamedTuple):
 def format_description(
     nodes: Sequence[Facts], targets: Targets, *, with_network: bool = True, exclusive: bool = False
 ) -> ImportedDescription:
-    """Returns the description of these nodes. Raises UserError with the cause if no description of them can be built."""
+    """Returns the description of these nodes. Raises UserError with the cause if it would not build."""
     data, notes = import_cluster(nodes, targets, with_network=with_network, with_all_users=exclusive)
     if exclusive:
         add_exclusive_table(nodes, data, notes, targets)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from fnmatch import fnmatchcase
 from typing import Any
 
 from pvegen.describe.derivation.cluster_objects import list_cluster_objects
@@ -58,7 +59,7 @@ def add_exclusive_table(
     data["exclusive"] = {"tables": tables} | ({"except": sorted(set(exceptions))} if exceptions else {})
     if exceptions:
         notes[("exclusive",)].append(import_message("exclusive_exceptions"))
-    inexact = {one for one in exceptions if "*" in one and not one.endswith(":*@*")}
+    inexact = {one for one in exceptions if "*" in one and not fnmatchcase(one, "member/*:[*]")}
     notes[("exclusive",)] += [import_message("exclusive_pattern", pattern=one) for one in sorted(inexact)]
 
 
@@ -74,11 +75,11 @@ def _list_undescribed_objects(facts: Facts, view: View, realms: Mapping[str, Rea
     groups = {user.name: user.groups or () for user in view.description.user}
     kept = {name: realm for name, realm in realms.items() if realm.is_synced or realm.has_claim}
     for group, members in _list_groups(facts):
-        if is_filled_by_realm(group, kept):
+        if is_filled_by_realm(group, kept) or f"group/{group}" not in described:
             continue
         if is_filled_by_realm(group, realms):
             # A manual sync fills it.
-            yield ClusterObject(MEMBERSHIP, f"{group}:*@*")
+            yield ClusterObject(MEMBERSHIP, f"{group}:*")
             continue
         for user in members:
             # An excepted user keeps its groups.

@@ -33,7 +33,9 @@ HOST_KINDS = {
 }
 """The host tables that can be exclusive. They are no objects of Proxmox VE, and their own steps remove them."""
 
-MEMBERSHIP = RemovalKind("member", "group", "member/", "user.cfg", "pveum usermod {user} --groups <GROUPS>", "GROUP:USER@REALM")
+MEMBERSHIP = RemovalKind(
+    "member", "group", "member/", "user.cfg", "pveum usermod {user} --groups <GROUPS>", "GROUP:USER@REALM"
+)
 """A user's membership in a group. Proxmox VE can only set all groups of a user (update_user in PVE::API2::User), so the
 node fills in the remaining ones."""
 

@@ -102,11 +102,14 @@ def test_the_probe_prints_only_harmless_kernel_settings(tmp_path: Path) -> None:
     assert run_shell(f"{probe}print_kernel; print_sysctl").splitlines() == [
         "kernel-parameter iommu=pt",
         "kernel-hidden iscsi_password",
+        "kernel-inactive panic",
+        "kernel-unnamed 1",
         "kernel-option vfio_pci ids=10de:1b81",
         "kernel-hidden vfio_pci",
         "kernel-blacklist nouveau",
         "sysctl vm.a 1 2",
         "sysctl-hidden vm.b",
+        "sysctl-inactive vm.c",
     ]
 
 

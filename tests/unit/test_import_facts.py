@@ -363,10 +363,12 @@ def test_synced_users_and_groups_are_imported_only_if_referenced() -> None:
     facts = extend_facts(*lines)
     made = import_as_dict(facts)
     assert made["user"] == [
-        {"name": "u2@corp"}, {"name": "u4@corp", "groups": ["admins"]}, {"name": "u5@corp"}, {"name": "eva@pve", "firstname": "Eva"}
+        {"name": "u2@corp"}, {"name": "u4@corp"}, {"name": "u5@corp"}, {"name": "eva@pve", "firstname": "Eva"}
     ]  # fmt: skip
     assert [group["name"] for group in made["group"]] == ["ops-corp", "admins"]
     text = import_as_toml(facts)
+    # The key would also take u4 out of each group to which a later sync adds it.
+    assert 'Member of the groups admins.\nname = "u4@corp"' in text
     assert "\n# Users of corp that no ACL, token or local group refers to, and that are not imported: 497.\n" in text
     assert (
         "\n# Synced groups that no ACL refers to, and that are not imported: 1.\n" in text

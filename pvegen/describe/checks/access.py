@@ -158,6 +158,26 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
         context.report("PVE957", (*here, "name"), value=user.name, realm=realm, since=known.CASE_SINCE)
     groups = {group.name for group in context.description.group}
     warn_about_undescribed_names(context, (*here, "groups"), user.groups or (), groups, "group")
+    _check_keys_that_realms_set(context, here, user)
+
+
+def _check_keys_that_realms_set(context: CheckContext, here: Path, user: User) -> None:
+    """Warn about a `groups` or `expire` that a realm changes, because each apply would revert that change.
+
+    See login in PVE::API2::OpenId, and update_users and update_groups in PVE::API2::Domains.
+    """
+    if not context.is_valid(("realm",), (*here, "groups"), (*here, "expire")):
+        return
+    for realm in context.description.realm:
+        is_own = user.name.endswith(f"@{realm.name}")
+        # A realm without a sync job can still be synced manually.
+        fills_groups = realm.type in ("ad", "ldap") or bool(realm.groups_claim)
+        is_filled = fills_groups and any(group.endswith(f"-{realm.name}") for group in user.groups or ())
+        if is_filled or (is_own and user.groups is not None and realm.overwrites_groups):
+            context.report("PVE975", (*here, "groups"), "key", key="groups", value=user.name, realm=realm.name)
+        is_dropped = realm.removes_properties and user.expire != NEVER
+        if is_own and user.expire is not None and (is_dropped or "expire" in realm.synced_properties):
+            context.report("PVE975", (*here, "expire"), "key", key="expire", value=user.name, realm=realm.name)
 
 
 def _check_api_tokens(context: CheckContext) -> None:

@@ -131,10 +131,30 @@ class Realm(Table):
         "`groups-claim`",
     )
 
+    # These keys come from OPTIONS.
+    groups_overwrite: bool | None
+    sync_attributes: tuple[str, ...] | None
+    sync_defaults_remove_vanished: tuple[str, ...] | None
+
     @property
     def is_synced(self) -> bool:
         """Whether the realm has a sync job, or defaults for a manual sync."""
         return any(key == "sync_time" or key.startswith("sync_defaults_") for key in self.list_explicit_keys())
+
+    @property
+    def overwrites_groups(self) -> bool:
+        """Whether each login replaces all groups of the user."""
+        return bool(self.groups_claim and self.groups_overwrite)
+
+    @property
+    def removes_properties(self) -> bool:
+        """Whether a sync removes those properties of a user that the directory does not have."""
+        return "properties" in (*(self.sync_removes or ()), *(self.sync_defaults_remove_vanished or ()))
+
+    @property
+    def synced_properties(self) -> set[str]:
+        """The properties of a user that `sync_attributes` takes from the directory."""
+        return {pair.partition("=")[0] for pair in self.sync_attributes or ()}
 
 
 class Role(Table):

@@ -29,7 +29,9 @@ def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
         "keys_skipped": fingerprints - set(map(compute_fingerprint, keys)),
         "keys_unseen": {source for facts in nodes for source in facts.lines["root-key-unseen"]},
     }
-    notes = [import_message(key, owner="root", names=", ".join(sorted(names))) for key, names in skipped.items() if names]
+    notes = [
+        import_message(key, owner="root", names=", ".join(sorted(names))) for key, names in skipped.items() if names
+    ]
     return {("ssh",): notes}
 
 
