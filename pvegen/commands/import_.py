@@ -115,7 +115,8 @@ def _run_probe_over_ssh(hosts: Sequence[str], host_tables: Collection[str]) -> I
         if not is_valid_ssh_destination(host):
             yield host, import_message("no_destination", host=host)
             continue
-        done = Ssh(default_to_root_user(host)).run(build_probe_script(host_tables))
+        # The script is too long for a command line.
+        done = Ssh(default_to_root_user(host)).run("sh -s", stdin=build_probe_script(host_tables).encode())
         if done.status:
             yield (
                 host,

@@ -46,12 +46,12 @@ def format_description(
 
 def _load_or_refuse(text: str, targets: Targets) -> View:
     """Loads the text as `pvegen build` does, and raises UserError if it has errors."""
-    view, mistakes, _ = load_description_text("", text, targets)
-    if view is not None:
-        return view
+    loaded = load_description_text("", text, targets)
+    if loaded.view is not None:
+        return loaded.view
     causes = [
         f"  {'.'.join(part for part in one.path if isinstance(part, str))}: {format_error_reason(one)} ({one.code})"
-        for one in mistakes
+        for one in loaded.mistakes
         if not one.is_warning
     ]
     raise UserError("\n".join([import_message("unbuildable"), *map(escape_unprintable, dict.fromkeys(causes))]))

@@ -97,10 +97,10 @@ get_service_state() {
         END {
             is_active = unit["ActiveState"] ~ /^(active|activating|reloading)$/
             if (!("ActiveState" in unit)) exit
-            if (unit["UnitFileState"] == "masked") print is_active ? "" : "masked"
-            else if (unit["UnitFileState"] == "enabled") print is_active || unit["Type"] == "oneshot" ? "running" : ""
+            if (unit["UnitFileState"] == "masked") print (is_active ? "" : "masked")
+            else if (unit["UnitFileState"] == "enabled") print (is_active || unit["Type"] == "oneshot" ? "running" : "")
             else if (!is_active) print "stopped"
-            else if (unit["UnitFileState"] != "disabled") print "running"
+            else print (unit["UnitFileState"] == "disabled" ? "" : "running")
         }'
 }
 

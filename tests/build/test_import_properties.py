@@ -78,7 +78,9 @@ def test_any_objects_give_a_description_that_builds_and_keeps_them(lines: list[s
 
 @limit_examples(15)
 @given(st.integers(0, 32), st.sampled_from(["pve1", "1", "a_b", "x" * 64]), st.sampled_from(["UTC", "Mars/Base", ""]))
-def test_any_node_gives_a_description_that_builds_or_a_refusal_with_its_cause(prefix: int, name: str, zone: str) -> None:
+def test_any_node_gives_a_description_that_builds_or_a_refusal_with_its_cause(
+    prefix: int, name: str, zone: str
+) -> None:
     facts = extend_facts().replace("11/24", f"11/{prefix}").replace("pve1", name).replace("Europe/Moscow", zone)
     try:
         assert import_and_build(facts, exclusive=False).nodes[0].name == name

@@ -83,7 +83,12 @@ def test_a_record_of_one_node_is_described_for_that_node_only() -> None:
 
 
 def test_a_recorded_parameter_replaces_the_running_one() -> None:
-    lines = ("host-table kernel", "kernel-parameter iommu=off", "kernel-parameter nosmt", "record parameter iommu=pt known")
+    lines = (
+        "host-table kernel",
+        "kernel-parameter iommu=off",
+        "kernel-parameter nosmt",
+        "record parameter iommu=pt known",
+    )
     assert import_lines(*lines)["kernel"] == {"parameters": ["nosmt", "iommu=pt"]}
 
 
@@ -132,14 +137,21 @@ def test_host_settings_come_with_the_advice_to_apply_once(tmp_path: Path, capsys
 
 def test_imported_logins_are_exclusive_and_skipped_ones_are_excepted() -> None:
     own, limited = make_key("root@pve1"), make_key("backup")
-    both = [*LOGINS, *(f"root-key {format_key(key)}" for key in (ANNA, own)), f"root-key {format_key(limited, 'options')}"]
+    both = [
+        *LOGINS,
+        *(f"root-key {format_key(key)}" for key in (ANNA, own)),
+        f"root-key {format_key(limited, 'options')}",
+    ]
     both += ["linux-account Build$ uid 1001", "linux-account gone expired closed"]
     first = [f"own-root-key {compute_fingerprint(own)}", "linux-account anna uid 1000", "linux-account ben uid 1002"]
     second = [f"node-root-key {compute_fingerprint(PROVIDER)}", "linux-account ben expired with-access"]
     found = import_nodes(build_member_facts(1, *both, *first), build_member_facts(2, *both, *second), exclusive=True)
     data = tomllib.loads(found.text)
     assert data["ssh"] == {"root_keys": [ANNA]}
-    assert [(account["name"], account["nodes"]) for account in data["account"]] == [("anna", ["pve1"]), ("ben", ["pve1"])]
+    assert [(account["name"], account["nodes"]) for account in data["account"]] == [
+        ("anna", ["pve1"]),
+        ("ben", ["pve1"]),
+    ]
     assert data["exclusive"]["tables"][-2:] == ["account", "ssh.root_keys"]
     keys = sorted(f"root-key/{compute_fingerprint(key)}" for key in (limited, PROVIDER))
     assert data["exclusive"]["except"] == ["account/Build*", "account/ben", *keys]
@@ -188,7 +200,12 @@ def test_a_group_that_a_realm_fills_is_no_membership(realm: list[str], name: str
 
 @pytest.mark.parametrize("overwrites", [0, 1])
 def test_a_local_group_is_excepted_if_logins_replace_all_groups(overwrites: int) -> None:
-    lines = [*OPENID, f"realm groups-overwrite {overwrites}", "account user:ben@sso:1:0::::", "account group:ops:ben@sso::"]
+    lines = [
+        *OPENID,
+        f"realm groups-overwrite {overwrites}",
+        "account user:ben@sso:1:0::::",
+        "account group:ops:ben@sso::",
+    ]
     assert import_lines(*lines)["user"] == [{"name": "ben@sso"}]
     data = import_lines(*lines, exclusive=True)
     found = (data["user"][0].get("groups"), data["exclusive"].get("except"))

@@ -1,0 +1,102 @@
+"""The probe reads the records of node scripts, and names the host settings that it skips."""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Mapping
+from pathlib import Path
+
+from helpers.account_support import make_key
+
+from pvegen.describe.model.accounts import compute_fingerprint
+from pvegen.probe.script import build_probe_script
+
+STORE = "var/lib/pvegen/lab"
+ANNA, OTHER = make_key("anna"), make_key("other")
+PROBE = build_probe_script(["kernel", "sysctl", "root-keys"]).removesuffix("main\n")
+
+
+def run_probe(root: Path, files: Mapping[str, str], commands: str) -> list[str]:
+    """Runs functions of the probe on a folder that takes the place of the node's files."""
+    for name, text in files.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text, "utf-8")
+    probe = PROBE
+    for top in ("/etc/", "/proc/", "/var/lib/pvegen/", "/root/"):
+        probe = probe.replace(top, f"{root}{top}")
+    done = subprocess.run(["sh", "-s"], input=probe + commands, capture_output=True, text=True, check=True)
+    return [line.strip() for line in done.stdout.replace(str(root), "").splitlines()]
+
+
+def test_kernel_and_sysctl_records_come_from_the_copies_in_the_store(tmp_path: Path) -> None:
+    written = {
+        "kernel /etc/default/grub.d/zz-pvegen.cfg": "# Written\npvegen_parameters='iommu=pt a.password=SECRET'\nfi\n",
+        "kernel /etc/modprobe.d/zz-pvegen.conf": "blacklist nouveau\noptions vfio_pci ids=10de:1b81 token=SECRET\n",
+        "kernel /etc/modules-load.d/pvegen.conf": "# Written\nvfio_pci\n",
+        "sysctl /etc/sysctl.d/zz-pvegen.conf": "net.ipv4.tcp_fastopen_key = SECRET\nvm.a = 1 2\n",
+        "files /etc/my notes": "SECRET\n",
+        "names /etc/hosts": "",
+    }
+    files = {f"{STORE}/written{name.split(' ', 1)[1]}": text for name, text in written.items()}
+    paths = "# heading\n" + "".join(name.replace(" ", " - 0a ", 1) + "\n" for name in written)
+    files |= {f"{STORE}/paths": paths, f"{STORE}/index": "see paths\n", f"{STORE}/entries": "sysctl vm.a SECRET\n"}
+    assert run_probe(tmp_path, files, "print_records") == [
+        "reads records",
+        "store lab",
+        "record files /etc/my notes",
+        "record parameter iommu=pt known",
+        "record parameter a.password",
+        "record blacklist nouveau known",
+        "record module-option vfio_pci.ids=10de:1b81 known",
+        "record module-option vfio_pci.token",
+        "record module vfio_pci known",
+        "record sysctl net.ipv4.tcp_fastopen_key",
+        "record sysctl vm.a 1 2",
+    ]
+
+
+def test_a_unit_has_a_state_only_if_describing_it_changes_nothing(tmp_path: Path) -> None:
+    states = {
+        "enabled active simple": "running",
+        "enabled inactive oneshot": "running",
+        "static active simple": "running",
+        "disabled inactive simple": "stopped",
+        "masked inactive simple": "masked",
+        "enabled failed simple": "",
+        "disabled active simple": "",
+        "masked active simple": "",
+    }
+    commands = r"""systemctl() { printf 'UnitFileState=%s\nActiveState=%s\nType=%s\n' $5; }"""
+    commands += "".join(f"\nget_service_state '{unit}'" for unit in states) + "\necho end"
+    assert run_probe(tmp_path, {}, commands) == [*states.values(), "end"]
+
+
+def test_root_keys_of_every_file_that_sshd_reads_are_printed(tmp_path: Path) -> None:
+    files = {"etc/pve/priv/authorized_keys": f"{ANNA}\n", "root/.ssh/authorized_keys2": f'command="SECRET" {OTHER}\n'}
+    settings = f"authorizedkeysfile {tmp_path}/etc/pve/priv/authorized_keys {tmp_path}/root/.ssh/authorized_keys2"
+    commands = f"ask_sshd() {{ echo '{settings}'; echo 'authorizedkeyscommand /bin/keys SECRET'; }}\nprint_root_keys"
+    assert run_probe(tmp_path, files, commands) == [
+        f"root-key {compute_fingerprint(ANNA)} plain {ANNA}",
+        f"node-root-key {compute_fingerprint(OTHER)}",
+        "root-key-unseen authorizedkeyscommand",
+    ]
+
+
+def test_skipped_kernel_settings_are_named_without_their_values(tmp_path: Path) -> None:
+    files = {
+        "proc/cmdline": "root=/dev/a ro quiet\n",
+        "etc/default/grub": 'GRUB_TIMEOUT=5\nGRUB_CMDLINE_LINUX_DEFAULT="$GRUB_CMDLINE_LINUX quiet intel_iommu=on"\n',
+        "etc/modules": "gone\nloop max_loop=SECRET\n",
+        "etc/modprobe.d/vfio.conf": "softdep mpt3sas pre: vfio-pci\ninstall a /bin/b \\\n alias SECRET\n# alias b c\n",
+        "etc/sysctl.d/a.conf": "net.ipv4.conf.*.rp_filter = 2\nvm.gone = SECRET\n",
+    }
+    assert run_probe(tmp_path, files, 'modprobe() { [ "$4" = loop ]; }; print_kernel; print_sysctl') == [
+        "kernel-inactive intel_iommu",
+        "kernel-inactive gone",
+        "kernel-module loop",
+        "kernel-unsupported the arguments of loop in /etc/modules",
+        "kernel-unsupported softdep mpt3sas in /etc/modprobe.d/vfio.conf",
+        "kernel-unsupported install a in /etc/modprobe.d/vfio.conf",
+        "sysctl-unsupported net.ipv4.conf.*.rp_filter",
+        "sysctl-inactive vm.gone",
+    ]
