@@ -34,6 +34,14 @@ _REFERENCES = (
     ("pool", "storages", "storage"),
     ("sdn.zone", "bridge", "sdn.vnet"),
 )
+# (kind, option) for the options with a path that may lie on a storage.
+_PATHS = (
+    ("storage", "path"),
+    ("backup", "dumpdir"),
+    ("backup", "tmpdir"),
+    ("backup", "script"),
+    ("mapping.dir", "map"),
+)
 # The node reads these kinds in one pass. Proxmox VE edits them when it removes a storage, too.
 _USER_CFG_PREFIXES = ("user/", "token/", "group/", "member/", "role/", "pool/", "acl/")
 
@@ -49,7 +57,10 @@ def plan_exclusive_step(view: View) -> dict[str, Any]:
     exclusive = [kind for kind in kinds if kind.table in tables]
     prefixes = {kind.prefix for kind in exclusive}
     references = [one for one in _list_references() if one[2] in prefixes]
-    read = [*sorted(prefixes), *(one[0] for one in references)]
+    paths = [(load_removal_kinds()[kind].prefix, key) for kind, key in _PATHS if "storage" in tables]
+    read = [*sorted(prefixes), *(one[0] for one in (*references, *paths))]
+    if "replication" in tables:
+        read.append(load_removal_kinds()["ha.resource"].prefix)
     if any(kind.file in ("user.cfg", "domains.cfg", "storage.cfg") for kind in exclusive):
         read += [*_USER_CFG_PREFIXES, "realm/", "sync/"]
     described = [*_list_described_objects(view), *_list_wanted_values(description)]
@@ -61,6 +72,7 @@ def plan_exclusive_step(view: View) -> dict[str, Any]:
             *(line for kind in kinds for line in _define_kind(kind)),
             *(f"exclusive {kind.name}" for kind in exclusive),
             *(f"refers {' '.join(one)}" for one in references),
+            *(f"locates {' '.join(one)}" for one in paths),
         ],
         "exceptions": [f"except {escape_non_ascii(pattern)}" for pattern in description.exclusive.exceptions],
         "described": [line for line in dict.fromkeys(described) if line.split()[1].startswith(tuple(read))],
@@ -73,10 +85,11 @@ def has_exclusive_sdn(description: Description) -> bool:
 
 
 def _list_needed_kinds(tables: tuple[str, ...]) -> list[RemovalKind]:
-    """Return the kinds of these tables, those that share their prefix, and a user's tokens, in the order of removal."""
+    """Return the kinds of these tables, and those that share their prefix or go before them, in the order of removal."""
     acl, *others = load_removal_kinds().values()
     kinds = [acl, MEMBERSHIP, *others]
-    prefixes = {kind.prefix for kind in kinds if kind.table in tables} | ({"token/"} if "user" in tables else set())
+    prefixes = {kind.prefix for kind in kinds if kind.table in tables}
+    prefixes |= {prefix for table, prefix in (("user", "token/"), ("pool", "acl/")) if table in tables}
     return [kind for kind in kinds if kind.prefix in prefixes]
 
 
@@ -125,6 +138,7 @@ def _list_wanted_values(description: Description) -> Iterator[str]:
         # A list of guests replaces the pool (update_job in PVE::API2::Backup).
         if job.pool or job.guests:
             yield f"wanted job/{job.id} pool {job.pool or ''}".rstrip()
+    yield from _list_wanted_locations(description)
     for pool in description.pool:
         if pool.storages:
             yield f"wanted pool/{pool.name} storages {','.join(pool.storages)}"
@@ -147,3 +161,14 @@ def _list_wanted_values(description: Description) -> Iterator[str]:
             name = format_object_location(one, table, description)
             stated = (key for key in keys if getattr(table, key) is not None)
             yield from (f"wanted {name} {key} {format_option_value(table, key)}".rstrip() for key in stated)
+
+
+def _list_wanted_locations(description: Description) -> Iterator[str]:
+    """Yield the described options by which an object may lie on another storage."""
+    if "storage" not in description.exclusive.tables:
+        return
+    for kind, key in (*_PATHS, *(("storage", key) for key in ("type", "shared", "base"))):
+        for table in list_described_objects(description, kind):
+            name, value = load_removal_kinds()[kind].prefix + table.id, getattr(table, key, None)
+            if value is not None and (key != "type" or value == "lvm"):
+                yield f"wanted {name} {key} {format_option_value(table, key)}"

@@ -42,6 +42,10 @@ def import_section_config_objects(lines: Sequence[str], data: dict[str, Any]) ->
             if one.name == "sdn.zone" and (fabric := dict(section.options).get("fabric")):
                 notes.setdefault((), []).append(import_message("zone_on_fabric", zone=section.id, fabric=fabric))
                 continue
+            if one.is_indivisible and (unknown := _list_unknown_options(one, section)):
+                why = import_message("unknown_options", options=", ".join(unknown))
+                notes.setdefault((), []).append(import_message("no_table", table=one.name, name=section.id, why=why))
+                continue
             found = _convert_section_to_table(one, section)
             tables = _get_tables_of_object_kind(data, one.name)
             tables.append(found.table)
@@ -53,6 +57,15 @@ def import_section_config_objects(lines: Sequence[str], data: dict[str, Any]) ->
 
 def _is_section_of_object_kind(section: Section, one: Collection) -> bool:
     return one.type == "of id" or section.type in (one.type, *one.types)
+
+
+def _list_unknown_options(one: Collection, section: Section) -> list[str]:
+    """Return the options that have no key, or whose value is hidden. `order` only sorts HA rules in the web interface."""
+    return [
+        option
+        for option, text in dict(section.options).items()
+        if option not in (*one.secret, "order") and (option not in one.keys or text == HIDDEN)
+    ]
 
 
 def _get_tables_of_object_kind(data: dict[str, Any], name: str) -> list[dict[str, Any]]:

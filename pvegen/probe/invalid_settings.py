@@ -97,7 +97,9 @@ def _drop_setting(
     why = reasons.get(id(table)) or format_error_reason(mistake)
     if not isinstance(table, dict):
         return False
-    if key in table and not _is_required(path, key):
+    collection = load_cluster_object_kinds().get(".".join(map(str, path[:-1])))
+    is_essential = collection is not None and collection.is_indivisible and key not in ("comment", "alias")
+    if key in table and not _is_required(path, key) and not is_essential:
         value = table[key]
         if item is not None and ((path[:1] == ("acl",) and key in _APART) or path[-1:] == ("kernel",)):
             value = value.pop(item)
@@ -114,7 +116,6 @@ def _drop_setting(
         return True
     if len(path) < 2 or not isinstance(path[-1], int) or path[:-1] == ("node",):
         return False
-    collection = load_cluster_object_kinds().get(".".join(map(str, path[:-1])))
     name = next((str(table[name]) for name in ((collection.id,) if collection else _NAMES) if name in table), "")
     more = _remove_table(data, notes, path)
     notes.setdefault(path[:-1], [])[:0] = [import_message("no_table", table=path[-2], name=name, why=why), *more]

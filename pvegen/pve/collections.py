@@ -65,11 +65,18 @@ class Collection(NamedTuple):
 
     def get_min_version(self, table: Any) -> str:
         """Return the first Proxmox VE version that supports an object's type and all of its specified settings."""
-        versions = [self.since, self.types.get(get_section_type(self, table), {}).get("since", "")]
-        return max(
-            [*versions, *(self.keys[name].since for name in table.list_explicit_keys() if name in self.keys)],
-            key=parse_version,
-        )
+        kind = get_section_type(self, table)
+        keys = [self.get_key_min_version(kind, name) for name in table.list_explicit_keys() if name in self.keys]
+        return max([self.since, self.types.get(kind, {}).get("since", ""), *keys], key=parse_version)
+
+    def get_key_min_version(self, kind: str, key: str) -> str:
+        """Return the first Proxmox VE version in which objects of one type have this setting."""
+        return str(self.types.get(kind, {}).get("later", {}).get(key, self.keys[key].since))
+
+    @property
+    def is_indivisible(self) -> bool:
+        """Whether any option can change the meaning of the others, so that an object is imported whole or not at all."""
+        return self.name == "ha.rule" or self.group == "sdn"
 
 
 def _list_type_specific_keys(one: dict[str, Any]) -> list[str]:

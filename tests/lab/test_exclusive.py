@@ -210,3 +210,45 @@ def test_collections_that_leave_the_description_are_removed_and_the_guest_keeps_
         assert guest_support.running(nodes) == {"pve1": ["100"]}
         assert "remove_job full" not in node.read("/etc/pve/replication.cfg")
         nodes.call("pve1", "verify", "--only", "exclusive").expect(0)
+
+
+IN_USE_BY_HAND = r"""
+set -e
+mkdir -p /srv/outer/inner /srv/bound/media /etc/pve/nodes/pve1/lxc
+printf 'memory: 32\n' >/etc/pve/nodes/pve1/qemu-server/100.conf
+printf 'arch: amd64\nmp0: /srv/bound/media,mp=/media\n' >/etc/pve/nodes/pve1/lxc/101.conf
+printf 'dir: %s\n\tpath %s\n\tcontent iso\n\n' outer /srv/outer inner /srv/outer/inner bound /srv/bound >>/etc/pve/storage.cfg
+printf 'local: 100-0\n\ttarget pve2\n\tdisable\n' >/etc/pve/replication.cfg
+printf 'vm: 100\n\tstate ignored\n' >/etc/pve/ha/resources.cfg
+cat >>/etc/pve/user.cfg <<END
+user:anna@pam:1:0::::::
+group:ops:::
+pool:busy::100::
+pool:lab::::
+pool:lab/by-hand::::
+pool:lab/inner::999::
+acl:1:/pool/lab/by-hand:@ops:PVEAuditor:
+acl:1:/pool/lab/inner:@ops:PVEAuditor:
+END
+pvesh delete /pools --poolid lab/by-hand
+"""
+
+
+def test_objects_in_use_stay_without_blocking_the_other_removals() -> None:
+    tables = '[exclusive]\ntables = ["user", "pool", "storage", "replication"]\nexcept = ["storage/inner"]\n'
+    with Lab(description(real.get_target(), 1) + tables + '[[pool]]\nname = "lab"\n') as nodes:
+        node, only = nodes["pve1"], ("--only", "exclusive")
+        nodes.call("pve1", "apply").expect(0)
+        node.run(IN_USE_BY_HAND).check()
+        # Proxmox VE itself keeps the permissions of a nested pool.
+        assert "/pool/lab/by-hand" in node.read("/etc/pve/user.cfg")
+
+        nodes.call("pve1", "plan", PLAN, *only).expect(2)
+        assert nodes.call("pve1", "apply", "--plan", PLAN, *only).expect(0).stdout.count("# TODO by hand") == 4
+        users = node.read("/etc/pve/user.cfg")
+        assert "anna@pam" not in users and "lab/inner" not in users and "pool:busy:" in users
+        assert "remove_job" not in node.read("/etc/pve/replication.cfg")
+        failed = re.findall(
+            r"# id: exclusive.undescribed\|thing=(.*)", nodes.call("pve1", "verify", *only).expect(1).stdout
+        )
+        assert sorted(failed) == ["pool/busy", "replication.cfg/100-0", "storage/bound", "storage/outer"]

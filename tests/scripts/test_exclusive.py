@@ -91,11 +91,12 @@ def test_undescribed_objects_are_reported_and_only_a_plan_removes_them(make: Mak
     assert [name for name in changes if "mark grants-access" in changes[name].lines] == [
         "acl//vms/100:bob@pam:NoAccess"
     ]
+    assert "info The replica of guest 100 stays on pve2" in node.read(PLAN)
 
-    # A guest that has come since the plan refuses the whole run.
+    # A guest that has come since the plan keeps its storage, and refuses nothing.
     node.run(f"mkdir -p $(dirname {GUEST}) && echo 'scsi0: old:100/disk.raw' >{GUEST}").check()
-    refused = apply_plan(node).expect(78)
-    assert list_failure_ids(refused) == ["exclusive.in_use|thing=storage/old"] and "guest/100" in refused.failures[0]
+    checked = support.run(node, "check", "--plan", PLAN).expect(2)
+    assert "exclusive.in_use|thing=storage/old" in list_failure_ids(checked) and "guest/100" in checked.stdout
     assert read_objects(node) == before
     node.run(f"rm {GUEST}").check()
 

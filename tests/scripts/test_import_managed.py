@@ -36,7 +36,9 @@ content = "Managed"
 
 
 def import_node(box: Sandbox, *host_tables: str) -> ImportedDescription:
-    facts = parse_facts("pve1", box.run("sh -s", stdin=build_probe_script(host_tables), timeout=300).check().stdout.encode())
+    facts = parse_facts(
+        "pve1", box.run("sh -s", stdin=build_probe_script(host_tables), timeout=300).check().stdout.encode()
+    )
     found = format_description([facts], get_builtin_targets(), with_network=False, exclusive=bool(host_tables))
     box.put(support.PLACE, support.build(found.text)["pve1"])
     return found

@@ -20,7 +20,7 @@ HEIRS, MENTIONS = "running/heirs", "running/mentions"
 ETCNET_MODEL = ("etcnet/model", "etcnet/parse")
 ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "edit_comments", "print", "main")
 FIREWALL_CHAINS = ("common/words", "common/addresses", "pve_firewall/model", "pve_firewall/chains")
-REMOVAL = ("model", "undescribed", "verdicts", "grants", "print")
+REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
     "kernel-cmdline": ("kernel/cmdline",),

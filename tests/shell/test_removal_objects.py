@@ -47,9 +47,9 @@ def test_every_table_is_removed_in_the_order_of_its_dependencies_and_no_secret_i
     found = cluster.decide(ALL)
     assert found and [command for one in found.values() for command in one.get("run")] == [
         "pvesh delete /cluster/backup/nightly",
-        "pvesh delete /cluster/replication/100-0 --keep 1",
         "pvesh delete /cluster/ha/rules/near",
         "pvesh delete /cluster/ha/resources/vm:100",
+        "pvesh delete /cluster/replication/100-0 --keep 1",
         "pvesh delete /cluster/notifications/matchers/night",
         "pvesh delete /cluster/notifications/endpoints/webhook/chat",
         "pvesh delete /cluster/metrics/server/graphs",
@@ -74,7 +74,7 @@ def test_every_table_is_removed_in_the_order_of_its_dependencies_and_no_secret_i
     assert found["storage/old"].get("option") == ["type=dir", "path=/srv/old", "content=backup,iso"]
 
 
-def test_what_a_guest_uses_is_refused_even_in_a_snapshot(cluster: Cluster) -> None:
+def test_what_a_guest_uses_stays_even_in_a_snapshot(cluster: Cluster) -> None:
     vm = "hostpci0: mapping=gpu\nusb0: mapping=stick\nvirtiofs0: media,cache=always\n"
     vm += "[before]\nscsi0: old:100/disk.raw,size=1G\nnet0: virtio=02:00:00:00:00:01,bridge=web\n"
     cluster.write(
@@ -96,7 +96,7 @@ def test_a_default_storage_of_a_guest_or_of_backups_is_in_use(tmp_path: Path) ->
     assert list(list_held(Cluster(tmp_path / "pve").write(files))) == ["storage/a", "storage/b", "storage/c"]
 
 
-def test_what_a_remaining_object_uses_is_refused(cluster: Cluster) -> None:
+def test_what_a_remaining_object_uses_stays(cluster: Cluster) -> None:
     tables = ("pool", "ha.resource", "notifications.webhook", "sdn.vnet", "sdn.controller", "sdn.ipam", "sdn.dns")
     assert list_held(cluster, tables) == {
         "pool/a": "in-use job/nightly",

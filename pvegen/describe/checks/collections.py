@@ -69,8 +69,8 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
         elif known.until and context.target_lacks_feature(known.since, known.until):
             advice = advise_on_group_key(context, table)
             context.report("PVE673", path, "key", key=name, gone=known.until, instead="[[ha.rule]]", advice=advice)
-        elif context.target_lacks_feature(known.since):
-            context.report("PVE606", path, "key", key=name, since=known.since)
+        elif context.target_lacks_feature(since := collection.get_key_min_version(kind, name)):
+            context.report("PVE606", path, "key", key=name, since=since)
         else:
             _check_object_references(context, collection, path, known, getattr(table, name))
     needs = collection.types.get(kind, {}).get("needs", [])

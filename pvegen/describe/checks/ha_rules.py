@@ -23,7 +23,10 @@ def check_ha_rules(context: CheckContext) -> None:
     for number, table in enumerate(list_described_objects(context.description, "ha.rule")):
         kind = table.affinity if table.type == "resource-affinity" else "node" if table.nodes else None
         if kind and not table.disable and context.is_valid(*(("ha", "rule", number, key) for key in table.KEYS)):
-            rules.append(Rule(table.rule, kind, frozenset(table.resources), parse_node_priorities(table.nodes or ())))
+            nodes = parse_node_priorities(table.nodes or ())
+            if kind == "node" and table.affinity == "negative":
+                nodes = {node.name: 0 for node in context.view.nodes if node.name not in nodes}
+            rules.append(Rule(table.rule, kind, frozenset(table.resources), nodes))
             numbers[table.rule] = number
     count = len(context.view.nodes)
     for conflict in find_conflicts(rules, count) if count else ():

@@ -13,6 +13,7 @@ from pvegen.describe.model.kinds_cluster import make_formatted_string_type
 # PVE_TAG_RE in PVE::JSONSchema.
 _TAG = "[A-Za-z0-9_][A-Za-z0-9_+.-]*"
 _DIRECTORY = "[A-Za-z0-9_][A-Za-z0-9_-]*(?:[.][A-Za-z0-9_-]+)*"
+_ADDRESS = "[0-9A-Fa-f.:]+"
 _KINDS = {
     "boolean": kinds.BOOLEAN, "text": own.TEXT, "line": own.LINE, "word": own.WORD, "id": own.CONFIG_ID,
     "node": kinds.NODE_NAME, "server": kinds.SERVER, "mail": own.MAIL, "user": own.USER_NAME, "guest": own.GUEST,
@@ -38,6 +39,11 @@ _KINDS = {
     "content-dir": make_formatted_string_type(
         "content type and subdirectory, such as backup=dumps",
         f"(?:images|rootdir|vztmpl|iso|backup|snippets|import)=/?{_DIRECTORY}(?:/{_DIRECTORY})*",
+    ),
+    # pve-sdn-dhcp-range in PVE::Network::SDN::SubnetPlugin.
+    "address-range": make_formatted_string_type(
+        "address range, such as start-address=10.1.0.100,end-address=10.1.0.199",
+        f"start-address={_ADDRESS},end-address={_ADDRESS}|end-address={_ADDRESS},start-address={_ADDRESS}",
     ),
     "user-attribute": make_formatted_string_type(
         "user property and LDAP attribute, such as email=mail", "[a-z]+=[A-Za-z0-9._-]+"

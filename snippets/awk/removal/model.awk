@@ -5,12 +5,15 @@
 #   exclusive KIND                   objects of this kind must be described
 #   command|nested|also KIND TEXT    see pvegen/pve/removal.toml
 #   refers PREFIX KEY PREFIX         this option of the first objects names the second ones
+#   locates PREFIX KEY               this option of these objects has paths
 #   built-in PREFIX ID...            these objects are never removed
 #   described NAME, except PATTERN
 #   wanted NAME KEY VALUE            the described value of an option
 # The node adds:
 #   NAME KEY VALUE                   an option of an existing object, from cluster_values
 #   used NAME USER                   a guest or a node uses the object
+#   used-path USER PATH              a guest or a node uses this path
+#   guest VMID                       the guest exists
 #   irreplaceable NAME PATH          Proxmox VE would delete this file with the object
 #   planned NAME                     the plan of this run removes the object
 #   complete                         the last line: everything could be read
@@ -32,12 +35,15 @@ $1 == "kind" { Kinds[++KindCount] = $2; Prefix[$2] = $3; Definition[$2, "file"] 
 $1 == "exclusive" { IsExclusive[$2] = 1 }
 $1 ~ /^(command|nested|also)$/ { Definition[$2, $1] = substr($0, length($1 $2) + 3) }
 $1 == "refers" { RefersFrom[++RefersCount] = $2; RefersKey[RefersCount] = $3; RefersTo[RefersCount] = $4 }
+$1 == "locates" { LocatesFrom[++LocatesCount] = $2; LocatesKey[LocatesCount] = $3 }
 $1 == "built-in" { for (Field = 3; Field <= NF; Field++) IsBuiltIn[$2 $Field] = 1 }
 $1 == "except" && $2 ~ /[*]/ { Patterns[++PatternCount] = $2 }
 $1 == "except" && $2 !~ /[*]/ { IsNamedException[$2] = 1 }
 $1 == "described" { IsDescribed[$2] = 1; add_object($2) }
 $1 == "wanted" { Wanted[$2, $3] = $4 }
 $1 == "used" { ExternalUsers[$2] = add_word(ExternalUsers[$2], $3) }
+$1 == "used-path" { ExternalPaths[++ExternalPathCount] = substr($0, length($1 $2) + 3); PathUsers[ExternalPathCount] = $2 }
+$1 == "guest" { GuestExists[$2] = 1 }
 $1 == "irreplaceable" { Irreplaceable[$2] = add_word(Irreplaceable[$2], $3) }
 $1 == "planned" { IsPlanned[$2] = 1 }
 $1 ~ /^acl:/ { read_permission(substr($1, 5), $2, $3); next }

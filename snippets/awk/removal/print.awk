@@ -1,6 +1,7 @@
 # Prints the undescribed objects in the order of their removal. Each has these lines, of which only the last is certain:
 #   option KEY=VALUE            what it is; the value is hidden unless it is known to be harmless
 #   with TEXT                   what is deleted with it
+#   replica VMID NODE           the replica that its removal leaves behind
 #   gains, unblocks             see grants.awk
 #   run WORD...                 the commands that remove it
 #   object VERDICT NAME CAUSE   see verdicts.awk
@@ -44,6 +45,7 @@ function print_object(name) {
     print_parts(name)
     printf "%s", list_grants(name, 1)
     if (Verdict[name] == "remove") {
+        if (Object[name, "kind"] == "replication") print "replica", get_replicated_guest(name), Present[name, "target"]
         print_commands(name)
         assume_removed(name)
     }

@@ -3,6 +3,7 @@
 #   unplanned       it would be removed, but the plan of this run does not have it
 #   waits           other objects must be created or removed first
 #   in-use          objects that stay need it
+#   ha-replica      it is the replication job of this HA resource, and a failover would start its outdated replica
 #   leaving         Proxmox VE is already removing it
 #   irreplaceable   its removal would delete a key
 #   orphan          its user or group does not exist, so Proxmox VE's commands reject it
@@ -12,8 +13,11 @@
 
 function decide_removals(    i, name) {
     for (i = 1; i <= NameCount; i++)
-        if (Names[i] in Exists || Names[i] in IsDescribed) link_object(Names[i])
+        if (is_present(Names[i])) link_object(Names[i])
+    link_external_paths()
     for (name in IsUndescribed) find_obstacle(name)
+    # What a guest or a node uses stays in any case, and takes nothing along.
+    for (name in IsUndescribed) if (is_removable(name) && ExternalUsers[name] != "") judge(name)
     for (i = 1; i <= NameCount; i++) if (is_removable(Names[i])) take_parts_along(Names[i])
     for (i = 1; i <= NameCount; i++) if (is_missing(Names[i])) note_missing(Names[i])
     for (i = 1; i <= NameCount; i++) if (is_removable(Names[i])) judge(Names[i])
@@ -40,11 +44,29 @@ function link_object(name,    id) {
     if (name ~ /^group\// && (id = find_directory(name)) != "") add_user("realm/" id, name)
     if (name ~ /^pool\/.*\// && match(name, /\/[^\/]*$/)) add_user(substr(name, 1, RSTART - 1), name)
     if (name ~ /^pool\//) link_pool_members(name)
+    # HA's recovery does not look at replication (select_service_node in PVE::HA::Manager).
+    if (name ~ /^replication[.]cfg\// && is_present(id = "ha/resources.cfg/" get_replicated_guest(name))) add_user(name, id)
     link_references(name)
+    link_paths(name)
+    if (name ~ /^storage\//) link_possible_bases(name)
+}
+
+function is_present(name) {
+    return name in Exists || name in IsDescribed
+}
+
+function get_replicated_guest(job) {
+    sub(/^.*\//, "", job)
+    sub(/-.*/, "", job)
+    return job
 }
 
 function add_user(name, user) {
     if (name in IsUndescribed) Users[name] = add_word(Users[name], user)
+}
+
+function add_external_user(name, user) {
+    ExternalUsers[name] = add_word(ExternalUsers[name], user)
 }
 
 function add_part(name, part) {
@@ -59,9 +81,10 @@ function link_permission(name,    path) {
         add_part(substr(path, 2), name)
 }
 
+# delete_pool in PVE::API2::Pool ignores the IDs of destroyed guests.
 function link_pool_members(pool,    ids, count, i) {
     count = split(Present[pool, "vms"], ids, /[,; ]+/)
-    for (i = 1; i <= count; i++) ExternalUsers[pool] = add_word(ExternalUsers[pool], "guest/" ids[i])
+    for (i = 1; i <= count; i++) if (ids[i] in GuestExists) add_external_user(pool, "guest/" ids[i])
     count = split(Present[pool, "storage"], ids, /[,; ]+/)
     for (i = 1; i <= count; i++) Pools["storage/" ids[i]] = add_word(Pools["storage/" ids[i]], pool)
 }
@@ -99,16 +122,26 @@ function is_understood(name,    kind, id) {
 
 # --- Objects that can be removed
 
-# A token needs a command of its own, even if its table is not exclusive: its secret would outlast its user.
-function take_parts_along(name,    parts, count) {
+# A token needs a command of its own, even if its table is not exclusive: its secret would outlast its user. So does a
+# permission on a nested pool, which delete_pool_acl in PVE::AccessControl looks for under the wrong key.
+function take_parts_along(name,    parts, count, part) {
     for (count = split(Parts[name], parts, " "); count > 0; count--) {
-        if (parts[count] in IsDescribed || parts[count] in IsExcepted) continue
-        IsTakenAlong[parts[count]] = 1
-        if (parts[count] !~ /^token\// || parts[count] in IsUndescribed) continue
-        if (is_understood(parts[count])) IsUndescribed[parts[count]] = IsDependent[parts[count]] = 1
+        part = parts[count]
+        if (part in IsDescribed || part in IsExcepted) continue
+        TakenBy[part] = add_word(TakenBy[part], name)
+        if (name ~ /^pool\/.*\//) remove_permission_before(name, part)
+        if (part !~ /^token\// || part in IsUndescribed) continue
+        if (is_understood(part)) IsUndescribed[part] = IsDependent[part] = 1
         else set_verdict(name, "unknown")
-        take_parts_along(parts[count])
+        take_parts_along(part)
     }
+}
+
+function remove_permission_before(pool, permission) {
+    add_user(pool, permission)
+    if (permission in IsUndescribed) return
+    IsUndescribed[permission] = IsDependent[permission] = 1
+    find_obstacle(permission)
 }
 
 # Only the "secret" command creates a token. The earlier steps create all other objects, unless they are skipped.
@@ -129,7 +162,8 @@ function get_peers(name) {
 function judge(name,    users) {
     users = list_remaining_users(name)
     # A node stops using an ACME plugin when its own script runs, and that needs the new plugin from this one.
-    if (users != "") set_verdict(name, users ~ /^node\// ? "waits" : "in-use", users)
+    if (users ~ /^node\//) set_verdict(name, "waits", users)
+    else if (users != "") set_verdict(name, name ~ /^replication[.]cfg\// ? "ha-replica" : "in-use", users)
     else if (get_peers(name) in Missing) set_verdict(name, "waits", Missing[get_peers(name)])
     else set_verdict(name, IsApplying && !(name in IsPlanned) ? "unplanned" : "remove")
 }
@@ -147,28 +181,40 @@ function list_remaining_users(name,    found, names, count, i) {
 }
 
 function is_going(name) {
-    return name in IsUndescribed || name in IsTakenAlong
+    return name in IsUndescribed || name in TakenBy
 }
 
-# An object that stays for now keeps what it needs, and its parts. Returns whether a verdict has changed.
-function hold_linked_objects(    i, name, names, count, has_changed) {
+# An object that stays for now keeps what it needs, and its parts. A pool or storage never delays the removal of a
+# permission that is itself undescribed. Returns whether a verdict has changed.
+function hold_linked_objects(    i, name, names, count, is_waiting, has_changed) {
     for (i = 1; i <= NameCount; i++) {
         name = Names[i]
         for (count = split(Users[name], names, " "); count > 0; count--)
-            if (has_verdict(names[count], "") && !has_verdict(names[count], "remove"))
-                has_changed += hold(name, names[count])
+            if (is_going(names[count]) && !is_removed_now(names[count])) has_changed += hold(name, names[count])
+        is_waiting = has_verdict(name, "waits") && name !~ /^(pool|storage)\//
         for (count = split(Parts[name], names, " "); count > 0; count--) {
             if (has_verdict(names[count], "unplanned")) has_changed += hold(name, names[count])
-            if (has_verdict(name, "waits") || names[count] in IsDependent && !has_verdict(name, "remove"))
-                has_changed += hold(names[count], has_verdict(name, "waits") ? Cause[name] : name)
+            if (is_waiting || is_dependent_on(names[count], name) && !has_verdict(name, "remove"))
+                has_changed += hold(names[count], is_waiting ? Cause[name] : name)
         }
     }
     return has_changed
 }
 
-# An empty VERDICT stands for any.
+# Returns whether the object is removed, by its own command or together with another one.
+function is_removed_now(name,    owners, count) {
+    if (name in Verdict) return Verdict[name] == "remove"
+    for (count = split(TakenBy[name], owners, " "); count > 0; count--) if (has_verdict(owners[count], "remove")) return 1
+    return 0
+}
+
+# Returns whether the part is removed only because of this object.
+function is_dependent_on(part, name) {
+    return part in IsDependent && (part !~ /^acl\// || index(" " Users[name] " ", " " part " "))
+}
+
 function has_verdict(name, verdict) {
-    return name in Verdict && (verdict == "" || Verdict[name] == verdict)
+    return name in Verdict && Verdict[name] == verdict
 }
 
 function hold(name, cause) {

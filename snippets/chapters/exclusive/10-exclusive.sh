@@ -6,7 +6,7 @@
 # history of applied scripts keeps an older script from removing what a newer one has added.
 want_exclusive() {
     if [ "$phase" = need ]; then
-        need_removable_objects
+        need_readable_objects
         return 0
     fi
     in_its_cluster {{ m("exclusive.same") }} || return 0
@@ -33,17 +33,10 @@ defer_removal() {
     defer_for_upgrade "$removal_name"
 }
 
-# need_removable_objects: requires that the cluster's objects can be read, and that no undescribed one is in use.
-need_removable_objects() {
+# need_readable_objects: requires that the cluster's objects can be read.
+need_readable_objects() {
     if [ "$call" = verify ] || [ "$node" != "$maker" ] || ! pmxcfs_is_up || is_step_deferred; then return 0; fi
-    if find_removals; then for_each_removal refuse_object_in_use; fi
-}
-
-# refuse_object_in_use: fails a requirement if the current object is in use.
-refuse_object_in_use() {
-    if [ "$removal_verdict" != in-use ]; then return 0; fi
-    need_failed {{ fault("exclusive.in_use", thing=v("$removal_name"), users=v("$removal_cause"), not_in_id="users") }} \
-        {{ m("exclusive.in_use_do", thing=v("$removal_name")) }}
+    find_removals || return 0
 }
 
 # remove_planned_objects: removes the objects that the plan names, in batches. It decides again after each batch, so that
@@ -97,6 +90,7 @@ describe_remove_object() {
     case $line_break$removal_effects in *"${line_break}grants "*) printf 'mark grants-access\n' ;; esac
     for_each_line print_removal_command "$removal_commands"
     case $removal_commands in *' <GROUPS>'*) printf 'info %s\n' {{ m("exclusive.plan_groups") }} ;; esac
+    if [ -n "$removal_replica" ]; then printf 'info %s\n' "$removal_replica"; fi
     if [ -n "$removal_options" ]; then printf 'info %s\n' {{ m("exclusive.plan_options") }}; fi
     printf '%s' "$removal_options$removal_effects"
 }
@@ -130,6 +124,10 @@ report_removal() {
         others_changes=$((others_changes + 1))
     elif [ "$removal_verdict" = remove ]; then
         request_removal
+    elif [ "$removal_verdict" = in-use ]; then
+        report_task {{ fault("exclusive.in_use", thing=v("$removal_name"), users=v("$removal_cause"), not_in_id="users") }} \
+            "$removal_todo"
+        detail help {{ m("exclusive.in_use_do", thing=v("$removal_name")) }}
     else
         point 'not ok' "$removal_name" "$removal_todo"
         detail diff "$removal_options$removal_effects" help "$removal_help"
@@ -140,6 +138,7 @@ report_removal() {
 explain_removal() {
     case $removal_verdict in
         in-use) set -- hand {{ m("exclusive.used_by", users=v("$removal_cause")) }} ;;
+        ha-replica) set -- hand {{ m("exclusive.ha_replica", job=v("${removal_name#*/}")) }} ;;
         irreplaceable) set -- hand {{ m("exclusive.irreplaceable", paths=v("$removal_cause")) }} ;;
         orphan) set -- hand {{ m("exclusive.orphan", owner=v("$removal_cause")) }} ;;
         unknown) set -- hand {{ m("exclusive.unknown") }} ;;

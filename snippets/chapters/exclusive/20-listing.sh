@@ -1,7 +1,7 @@
 # --- The list of undescribed objects. The step sets $exclusive_rules, and $exclusive_sources for cluster_values
 
 # shellcheck disable=SC1003,SC2016 # awk text
-awk_removals={{ awk("common/harmless", "removal/model", "removal/undescribed", "removal/verdicts", "removal/grants", "removal/print") }}
+awk_removals={{ awk("common/harmless", "removal/model", "removal/undescribed", "removal/verdicts", "removal/storages", "removal/grants", "removal/print") }}
 
 # find_removals: sets $removals to the records of print.awk above. If anything cannot be read, it reports that and
 # fails.
@@ -30,8 +30,9 @@ list_removal_facts() {
 }
 
 # list_guest_references: prints "used OBJECT guest/VMID" for the storages, mappings and VNets of all guests. Their
-# snapshots and pending changes count too.
+# snapshots and pending changes count too. It also lists the guests, and the paths that they use.
 list_guest_references() {
+    printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf | sed -n 's|.*/\([0-9]*\)[.]conf$|guest \1|p'
     guest_texts=$(print_guest_lines /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf) || return 1
     printf '%s\n' "$guest_texts" | awk "$awk_properties$awk_guests"'
         Key ~ /^net[0-9]+$/ { print "used", "sdn/vnets.cfg/" get_property($0, "bridge"), "guest/" GuestId }
@@ -41,6 +42,7 @@ list_guest_references() {
     printf '%s\n' "$guest_texts" | parse_guest_disks | awk '
         function print_use(name) { print "used", name, "guest/" $3 }
         $6 ~ /^mapping=/ { print_use("mapping/" ($5 ~ /^usb/ ? "usb" : "pci") ".cfg/" substr($6, 9)) }
+        $6 ~ /^\// { print "used-path", "guest/" $3, substr($0, index($0, " /") + 1) }
         match($6, /^[^\/:]+:/) { print_use("storage/" substr($6, 1, RLENGTH - 1)) }'
 }
 
@@ -54,12 +56,13 @@ list_acme_references() {
     done
 }
 
-# list_backup_defaults: prints "used OBJECT FILE" for the storages that this node's backups use by default
-# (read_vzdump_defaults in PVE::VZDump).
+# list_backup_defaults: prints "used OBJECT FILE" for the storages that this node's backups use by default, and
+# their paths (read_vzdump_defaults in PVE::VZDump).
 list_backup_defaults() {
     if [ ! -e /etc/vzdump.conf ]; then return 0; fi
     awk -F '[: \t\r]+' "$awk_properties"'
         $1 == "storage" { print "used", "storage/" $2, FILENAME }
+        $1 ~ /^(dumpdir|tmpdir|script)$/ && index($0, "/") { print "used-path", FILENAME, substr($0, index($0, "/")) }
         $1 == "fleecing" { print "used", "storage/" get_property($2, "storage"), FILENAME }' /etc/vzdump.conf
 }
 
@@ -85,17 +88,20 @@ list_remaining_objects() {
 
 # for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
 for_each_removal() {
-    removal_options='' removal_effects='' removal_commands=''
+    removal_options='' removal_effects='' removal_commands='' removal_replica=''
     while read -r removal_field removal_text; do
         case $removal_field in
             option) removal_options=$removal_options-$removal_text$line_break ;;
             with) removal_effects="${removal_effects}with $removal_text$line_break" ;;
+            replica)
+                removal_replica={{ m("exclusive.replica_stays", guest=v("${removal_text% *}"), target=v("${removal_text#* }")) }}
+                ;;
             gains | unblocks) with_words "$removal_text" add_grant "$removal_field" ;;
             run) removal_commands=${removal_commands:+$removal_commands$line_break}$removal_text ;;
             object)
                 with_words "$removal_text" set_current_removal
                 "$1" </dev/null
-                removal_options='' removal_effects='' removal_commands=''
+                removal_options='' removal_effects='' removal_commands='' removal_replica=''
                 ;;
         esac
     done <<END

@@ -7,6 +7,7 @@ remove_object() {
     if [ -n "$removal_options$removal_effects" ]; then
         out "$(margin '    #   ' "$removal_options$removal_effects")" lines
     fi
+    if [ -n "$removal_replica" ]; then note "also: $removal_replica"; fi
     for_each_line run_removal_command "$removal_commands"
     differs_how='' differs_shown=''
 }

@@ -24,7 +24,8 @@ thing_is() {
         # Default values (schemas of PVE::VZDump::Common, HA::Resources, Auth::*, Status::*).
         my %usual = (state => "started", "username-claim" => "sub", mode => ($type || "") eq "vzdump" && "snapshot",
             map { $_ => 1 } qw(enabled failback max_restart max_relocate case-sensitive timeout),
-            qw(verify-certificate otel-verify-ssl));
+            qw(verify-certificate otel-verify-ssl auto-rebalance));
+        @usual{qw(affinity bgp-mode)} = qw(positive auto);
         # The web interface stores the migration network with the address of a node, as in 10.0.0.11/24.
         sub mask_network {
             my ($address, $prefix) = $_[0] =~ m{^network=(.+)/(\d+)$} or return $_[0];

@@ -73,7 +73,8 @@ def delete_pool(name: str, words: list[str]) -> None:
             die(f"delete pool failed: pool '{name}' does not exist\n")
         elif pool["vms"] or pool["storage"] or any(other.startswith(f"{name}/") for other in users.pools):
             die(f"delete pool failed: pool '{name}' is not empty\n")
-        _drop_permissions(users, f"/pool/{name}")
+        elif "/" not in name:  # delete_pool_acl in PVE::AccessControl does not find those of a nested pool
+            _drop_permissions(users, f"/pool/{name}")
 
 
 def remove_storage_access(name: str) -> None:
