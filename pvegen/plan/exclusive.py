@@ -85,7 +85,7 @@ def has_exclusive_sdn(description: Description) -> bool:
 
 
 def _list_needed_kinds(tables: tuple[str, ...]) -> list[RemovalKind]:
-    """Return the kinds of these tables, and those that share their prefix or go before them, in the order of removal."""
+    """Return the kinds of these tables, those that share their prefix, and their parts, in the order of removal."""
     acl, *others = load_removal_kinds().values()
     kinds = [acl, MEMBERSHIP, *others]
     prefixes = {kind.prefix for kind in kinds if kind.table in tables}

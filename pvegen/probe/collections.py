@@ -60,7 +60,7 @@ def _is_section_of_object_kind(section: Section, one: Collection) -> bool:
 
 
 def _list_unknown_options(one: Collection, section: Section) -> list[str]:
-    """Return the options that have no key, or whose value is hidden. `order` only sorts HA rules in the web interface."""
+    """Return the options that have no key, or whose value is hidden. `order` only sorts the list of HA rules."""
     return [
         option
         for option, text in dict(section.options).items()

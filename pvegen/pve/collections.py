@@ -75,7 +75,7 @@ class Collection(NamedTuple):
 
     @property
     def is_indivisible(self) -> bool:
-        """Whether any option can change the meaning of the others, so that an object is imported whole or not at all."""
+        """Whether any option can change the meaning of the others, so that `import` cannot leave one out."""
         return self.name == "ha.rule" or self.group == "sdn"
 
 

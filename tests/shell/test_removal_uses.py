@@ -78,7 +78,7 @@ def test_each_type_of_storage_has_its_own_paths(tmp_path: Path, awk: str, storag
     ("described", "user"),
     [
         ('[[storage]]\nid = "iso"\ntype = "dir"\npath = "/mnt/pve/nas/iso"\n', "storage/iso"),
-        ('[[mapping.dir]]\nid = "a"\nmap = ["node=pve1,path=/mnt/pve/nas/a"]\n', "mapping/directory.cfg/a"),
+        ('[[mapping.dir]]\nid = "media"\nmap = ["node=pve1,path=/mnt/pve/nas/a"]\n', "mapping/directory.cfg/media"),
     ],
 )
 def test_a_described_path_counts_before_it_exists(cluster: Cluster, described: str, user: str) -> None:
