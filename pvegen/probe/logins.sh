@@ -13,7 +13,7 @@ print_user_keys() {
 }
 
 # print_linux_account NAME: prints the settings of a regular account. A password is only reported to exist, and the
-# comment, which may be personal, is left out. Of an expired account it only says whether it still has keys or sudo.
+# comment, which may be personal, is left out. Of an expired account it only says whether any access remains.
 print_linux_account() {
     account_access=$(
         if [ -e "$(get_sudo_file "$1")" ]; then echo sudo rule; fi
@@ -28,7 +28,8 @@ print_linux_account() {
         awk -v name="$1" '$1 == name && FILENAME !~ /\/pvegen-/ && !seen[FILENAME]++ { print "sudoers", FILENAME }' \
             /etc/sudoers /etc/sudoers.d/* 2>/dev/null
         printf '%s\n' "$account_access"
-    elif printf '%s\n' "$account_access" | grep -q -E -e '^(sudo|key|shared) |^group (sudo|wheel)$'; then
+    elif [ -e "/var/lib/systemd/linger/$1" ] ||
+        printf '%s\n' "$account_access" | grep -q -E -e '^(sudo|key|shared) |^group (sudo|wheel)$'; then
         echo expired with-access
     else
         echo expired closed

@@ -1,5 +1,5 @@
-# print_records: prints "record STEP KEY [VALUE]" for each host setting that a node script has recorded, and that a script
-# without it would undo. Their values come from an earlier description. Of files, only the paths are printed.
+# print_records: prints "record STEP KEY [VALUE]" for each host setting that a node script has recorded, and that a
+# script without it would undo. Their values come from an earlier description. Of files, only the paths are printed.
 print_records() {
     # Older probes printed no records. This fact tells the importer that they are here.
     fact reads records
@@ -16,8 +16,8 @@ print_records() {
 # print_recorded_paths STORE: prints the records of the files that the host steps have written.
 print_recorded_paths() {
     recorded_paths=$(awk '
-        $1 ~ /^(files|apt-files|repositories|kernel|sysctl)$/ { print $1, substr($0, index($0, " /") + 1) }' "$1/paths") ||
-        return 1
+        $1 ~ /^(files|apt-files|repositories|kernel|sysctl)$/ { print $1, substr($0, index($0, " /") + 1) }
+    ' "$1/paths") || return 1
     printf '%s\n' "$recorded_paths" | sort -u | while read -r recorded_step recorded_path; do
         case $recorded_step:$recorded_path in
             : | kernel:/etc/kernel/cmdline) ;; # GRUB's settings have the same parameters
@@ -30,8 +30,8 @@ print_recorded_paths() {
     done
 }
 
-# print_written_settings PATH COPY: prints the records in the store's copy of a file of the step kernel or sysctl. A value
-# is withheld if its name suggests a credential.
+# print_written_settings PATH COPY: prints the records in the store's copy of a file of the step kernel or sysctl. A
+# value is withheld if its name suggests a credential.
 print_written_settings() {
     awk -v path="$1" '
         function print_setting(kind, setting) {
@@ -44,7 +44,9 @@ print_written_settings() {
         path ~ /modules-load/ { print_setting("module", $1) }
         path ~ /modprobe/ && $1 == "blacklist" { print_setting("blacklist", $2) }
         path ~ /modprobe/ && $1 == "options" { for (i = 3; i <= NF; i++) print_setting("module-option", $2 "." $i) }
-        sub(/^pvegen_parameters=\047/, "") && sub(/\047$/, "") { for (i = 1; i <= NF; i++) print_setting("parameter", $i) }
+        sub(/^pvegen_parameters=\047/, "") && sub(/\047$/, "") {
+            for (i = 1; i <= NF; i++) print_setting("parameter", $i)
+        }
     ' "$2"
 }
 
@@ -59,9 +61,8 @@ print_recorded_entries() {
             units:*) fact record units "$recorded_key" "$(get_service_state "$recorded_key")" ;;
             install:*) fact record install "$recorded_key" "$(get_package_state "$recorded_key")" ;;
             password-login:*)
-                if grep -q -s -e '^# BEGIN pvegen .*: password login$' /etc/ssh/sshd_config /etc/openssh/sshd_config; then
+                ! grep -q -s -e '^# BEGIN pvegen .*: password login$' /etc/ssh/sshd_config /etc/openssh/sshd_config ||
                     fact record password-login disabled
-                fi
                 ;;
             *) fact record "$recorded_step" "$recorded_key" ;;
         esac

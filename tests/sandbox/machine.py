@@ -70,7 +70,9 @@ class Machine:
         is closed and TerminalClosed is raised. user is a name in the node's /etc/passwd. After TIMEOUT seconds,
         kills the command's session and raises subprocess.TimeoutExpired.
         """
-        words = [*get_shell_command(shell), "-c", command] if isinstance(command, str) else list(command)
+        words = (
+            [*get_shell_command(shell), "-c", *_split_script(command)] if isinstance(command, str) else list(command)
+        )
         full = {"PATH": PATH, "HOME": "/root", "LANG": "C", "LOGNAME": "root", "USER": "root", **_ENVIRONMENT}
         full |= env or {}
         prefix = self._enter()
@@ -119,6 +121,14 @@ class Machine:
     def tree(self, *roots: str, skip: Sequence[str] = ()) -> Tree:
         """Returns a snapshot of everything below ROOTS on the running node."""
         return read_tree(self.root, roots, skip)
+
+
+def _split_script(text: str) -> list[str]:
+    """Returns the arguments of `sh -c` that run the script. Linux limits each argument to 128 KiB."""
+    if len(text.encode()) < 128 * 1024:
+        return [text]
+    parts = [text[start : start + 30000] for start in range(0, len(text), 30000)]
+    return ['eval "set --; ' + "".join(f"${{{number}}}" for number in range(1, len(parts) + 1)) + '"', "sh", *parts]
 
 
 def _run(words: list[str], env: dict[str, str], data: bytes | None, timeout: float) -> Result:

@@ -21,7 +21,10 @@ print_kernel() {
     # The other commands of modprobe.d(5). Their arguments are left out, because "install" takes a command line.
     for file in /etc/modprobe.d/*.conf; do
         if [ ! -f "$file" ] || ! is_local_file "$file"; then continue; fi
-        awk '!is_continued && $1 ~ /^(alias|install|remove|softdep|weakdep)$/ { print "kernel-unsupported", $1, $2, "in", FILENAME }
+        awk '
+            !is_continued && $1 ~ /^(alias|install|remove|softdep|weakdep)$/ {
+                print "kernel-unsupported", $1, $2, "in", FILENAME
+            }
             { is_continued = /\\$/ }' "$file"
     done
 }
@@ -75,7 +78,8 @@ print_kernel_parameters() {
         function list_parameters(text, words,    lines, count, n, found) {
             count = split(text, lines, "\n")
             for (n = 1; n <= count; n++)
-                if (sub(/^GRUB_CMDLINE_LINUX(_DEFAULT)?=/, "", lines[n]) || lines[n] ~ /^root=/) found = found " " lines[n]
+                if (sub(/^GRUB_CMDLINE_LINUX(_DEFAULT)?=/, "", lines[n]) || lines[n] ~ /^root=/)
+                    found = found " " lines[n]
             gsub(/["\047]/, " ", found)
             return split(found, words, " ")
         }' /proc/cmdline

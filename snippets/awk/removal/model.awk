@@ -42,7 +42,7 @@ $1 == "except" && $2 !~ /[*]/ { IsNamedException[$2] = 1 }
 $1 == "described" { IsDescribed[$2] = 1; add_object($2) }
 $1 == "wanted" { Wanted[$2, $3] = $4 }
 $1 == "used" { ExternalUsers[$2] = add_word(ExternalUsers[$2], $3) }
-$1 == "used-path" { ExternalPaths[++ExternalPathCount] = substr($0, length($1 $2) + 3); PathUsers[ExternalPathCount] = $2 }
+$1 == "used-path" { PathUsers[++PathCount] = $2; ExternalPaths[PathCount] = substr($0, length($1 $2) + 3) }
 $1 == "guest" { GuestExists[$2] = 1 }
 $1 == "irreplaceable" { Irreplaceable[$2] = add_word(Irreplaceable[$2], $3) }
 $1 == "planned" { IsPlanned[$2] = 1 }

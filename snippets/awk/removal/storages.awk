@@ -13,7 +13,7 @@ function link_paths(name,    i, items, count) {
 }
 
 function link_external_paths(    i) {
-    for (i = 1; i <= ExternalPathCount; i++) link_path(PathUsers[i], ExternalPaths[i])
+    for (i = 1; i <= PathCount; i++) link_path(PathUsers[i], ExternalPaths[i])
 }
 
 # A path uses the storage in which it lies. A directory that a guest gets also uses the storages below it.
@@ -39,10 +39,12 @@ function find_storage_roots(    name, type) {
         type = Object[name, "type"]
         add_storage_root(name, Present[name, "path"])
         # This is the default of check_config in these plugins.
-        if (type ~ /^(nfs|cifs|cephfs|glusterfs)$/ && Present[name, "path"] == "") add_storage_root(name, "/mnt/pve/" get_id(name))
+        if (type ~ /^(nfs|cifs|cephfs|glusterfs)$/ && Present[name, "path"] == "")
+            add_storage_root(name, "/mnt/pve/" get_id(name))
         if (type ~ /^lvm/) add_storage_root(name, "/dev/" Present[name, "vgname"])
         if (type != "zfspool") continue
-        add_storage_root(name, Present[name, "mountpoint"] != "" ? Present[name, "mountpoint"] : "/" Present[name, "pool"])
+        add_storage_root(name, Present[name, "mountpoint"])
+        add_storage_root(name, "/" Present[name, "pool"])
         add_storage_root(name, "/dev/zvol/" Present[name, "pool"])
     }
 }
@@ -54,7 +56,7 @@ function add_storage_root(name, path) {
     StorageRoots[name] = path
 }
 
-# Returns the path with one final slash. Non-ASCII text is escaped only in some sources, so all such text counts as equal.
+# Returns the path with one final slash. Non-ASCII text is escaped only in some sources, so it all counts as equal.
 function normalize_path(path) {
     path = path "/"
     gsub(/(%[89A-F][0-9A-F]|[^ -~])+/, "?", path)

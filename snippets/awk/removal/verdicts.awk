@@ -45,7 +45,8 @@ function link_object(name,    id) {
     if (name ~ /^pool\/.*\// && match(name, /\/[^\/]*$/)) add_user(substr(name, 1, RSTART - 1), name)
     if (name ~ /^pool\//) link_pool_members(name)
     # HA's recovery does not look at replication (select_service_node in PVE::HA::Manager).
-    if (name ~ /^replication[.]cfg\// && is_present(id = "ha/resources.cfg/" get_replicated_guest(name))) add_user(name, id)
+    if (name ~ /^replication[.]cfg\// && is_present(id = "ha/resources.cfg/" get_replicated_guest(name)))
+        add_user(name, id)
     link_references(name)
     link_paths(name)
     if (name ~ /^storage\//) link_possible_bases(name)
@@ -204,7 +205,8 @@ function hold_linked_objects(    i, name, names, count, is_waiting, has_changed)
 # Returns whether the object is removed, by its own command or together with another one.
 function is_removed_now(name,    owners, count) {
     if (name in Verdict) return Verdict[name] == "remove"
-    for (count = split(TakenBy[name], owners, " "); count > 0; count--) if (has_verdict(owners[count], "remove")) return 1
+    for (count = split(TakenBy[name], owners, " "); count > 0; count--)
+        if (has_verdict(owners[count], "remove")) return 1
     return 0
 }
 

@@ -32,7 +32,8 @@ list_removal_facts() {
 # list_guest_references: prints "used OBJECT guest/VMID" for the storages, mappings and VNets of all guests. Their
 # snapshots and pending changes count too. It also lists the guests, and the paths that they use.
 list_guest_references() {
-    printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf | sed -n 's|.*/\([0-9]*\)[.]conf$|guest \1|p'
+    printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf |
+        sed -n 's|.*/\([0-9]*\)[.]conf$|guest \1|p'
     guest_texts=$(print_guest_lines /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf) || return 1
     printf '%s\n' "$guest_texts" | awk "$awk_properties$awk_guests"'
         Key ~ /^net[0-9]+$/ { print "used", "sdn/vnets.cfg/" get_property($0, "bridge"), "guest/" GuestId }
