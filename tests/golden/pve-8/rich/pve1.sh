@@ -427,15 +427,15 @@ END
 step_sysctl() {
     # begin_sysctl_step [etcnet]: reads the settings of the node's other files into $other_sysctls
     begin_sysctl_step ''
+    # undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step
+    undo_entries undo_sysctl_value \
+        vm.swappiness
     # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value
     want_sysctl vm.swappiness 10
     want_file /etc/sysctl.d/zz-pvegen.conf 644 <<'END'
 # Written by pvegen. To change it, edit the cluster's description.
 vm.swappiness = 10
 END
-    # undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step
-    undo_entries undo_sysctl_value \
-        vm.swappiness
 }
 
 # Only the described addresses may use the web interface and the API. The nodes are always included, because they
