@@ -154,7 +154,7 @@ def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) 
 
 
 def test_each_node_revokes_its_own_key_files_and_ends_lingering(tmp_path: Path) -> None:
-    with Lab(describe()) as nodes:
+    with Lab(describe(), password_login=True) as nodes:
         states.formed_by_pvecm(nodes)
         node, workstation = nodes["pve2"], Workstation(nodes, tmp_path)
         anna = workstation.create_key("anna")
