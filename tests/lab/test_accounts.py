@@ -170,7 +170,7 @@ def test_each_node_revokes_its_own_key_files_and_ends_lingering(tmp_path: Path) 
 
         # The second node cannot finish before the first, and names the command that ends the session.
         nodes.rebuild(describe())
-        assert "# access: root-key/" in nodes.call("pve2", "apply", "--from", "quorum").expect(2).stdout
+        assert "# access: root-key/" in nodes.call("pve2", "apply", "--from", "root-keys").expect(2).stdout
         assert anna not in node.read("/root/.ssh/authorized_keys2") and workstation.can_log_in("root", "anna", "pve2")
         nodes.call("pve1", "apply", "--only", "root-keys").expect(0)
         assert not workstation.can_log_in("root", "anna", "pve2") and not workstation.can_log_in("anna", "anna", "pve2")
