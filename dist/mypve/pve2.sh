@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b59d31e843c59f815e75ac134713718628a1d48be4accd46cf123135f4847052'
+digest='f9b1ad1f9f8bc527203cb7b5865b6b1c1a5369f105974732f0da8c940714d4eb'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1656,7 +1656,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 7e8bd2ea317abc36c3540053ea6beaf2eb966b6b0c28835b35ad9838127d428c
+# RUNTIME 0.6.0 etcnet a125399bc51d8ed31665c6c9d76e92486263cf95fa301f3413a60dd1e37b4360
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11338,7 +11338,7 @@ classify_root_key_file() {
 }
 
 # print_key_file NAME PATH: prints the file if sshd can read it, which it does with the user's permissions. Fails if
-# that cannot be told: the file is not regular, has 1 MiB or more, or is unreadable in a way that the user can change.
+# that is unknown: the file is not regular, has 1 MiB or more, or is unreadable in a way that the user can change.
 print_key_file() {
     if [ "$1" = root ]; then
         [ ! -e "$2" ] || { [ -f "$2" ] && awk 1 "$2"; }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='290cc328d01ace1ed69330ec40a98a6f04792c4e790de77a4b42c09b02614b5c'
+digest='6eb2cf46a46c4064c5826461900f4b142e771597ac287df28f27e6f3ab352244'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1267,7 +1267,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 c59e0ab2a5e95647b9cee069fa468af63748e119e42ebe83a1f211c2eff51fa2
+# RUNTIME 0.6.0 ifupdown2 c30c39157f4fb55067ef73c5d0853ad24eba47515c3272833170c36ca8cae64d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -11757,7 +11757,7 @@ classify_root_key_file() {
 }
 
 # print_key_file NAME PATH: prints the file if sshd can read it, which it does with the user's permissions. Fails if
-# that cannot be told: the file is not regular, has 1 MiB or more, or is unreadable in a way that the user can change.
+# that is unknown: the file is not regular, has 1 MiB or more, or is unreadable in a way that the user can change.
 print_key_file() {
     if [ "$1" = root ]; then
         [ ! -e "$2" ] || { [ -f "$2" ] && awk 1 "$2"; }

@@ -136,7 +136,7 @@ classify_root_key_file() {
 }
 
 # print_key_file NAME PATH: prints the file if sshd can read it, which it does with the user's permissions. Fails if
-# that cannot be told: the file is not regular, has 1 MiB or more, or is unreadable in a way that the user can change.
+# that is unknown: the file is not regular, has 1 MiB or more, or is unreadable in a way that the user can change.
 print_key_file() {
     if [ "$1" = root ]; then
         [ ! -e "$2" ] || { [ -f "$2" ] && awk 1 "$2"; }

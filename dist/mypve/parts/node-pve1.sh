@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='98d16467001af374b80f6fa02747baa1c46673854d3dec3d0b16a7fb741a44a2'
+digest='664be8add6d6cfd8ad0e5e8e997c4afe004673b4bf6c1000256e1d928aabd4dc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b59d31e843c59f815e75ac134713718628a1d48be4accd46cf123135f4847052'
+digest='f9b1ad1f9f8bc527203cb7b5865b6b1c1a5369f105974732f0da8c940714d4eb'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='290cc328d01ace1ed69330ec40a98a6f04792c4e790de77a4b42c09b02614b5c'
+digest='6eb2cf46a46c4064c5826461900f4b142e771597ac287df28f27e6f3ab352244'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='73b5fd38764636dd7a4e59f740a49c24e69aa9e76b2cfbcbfa92aeed46563f26'
+digest='c4c553c2a0814fa6a87a91548b2c1ffda7a270414eb0162e08b15c96c6ff3a76'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

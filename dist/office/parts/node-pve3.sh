@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e960eaf1f33c88fcc4fa323d8cb17720c351c7a89b56542b5631ac16acb5259a'
+digest='a7c798a974378e8f9b702ba59deb9984577e2bd3f9aff72d2c82f6095dc86e18'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
