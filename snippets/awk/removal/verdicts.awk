@@ -16,7 +16,7 @@ function decide_removals(    i, name) {
         if (is_present(Names[i])) link_object(Names[i])
     link_external_paths()
     for (name in IsUndescribed) find_obstacle(name)
-    # What a guest or a node uses stays in any case, and takes nothing along.
+    # An object that a guest or a node uses stays in any case, and takes nothing along.
     for (name in IsUndescribed) if (is_removable(name) && ExternalUsers[name] != "") judge(name)
     for (i = 1; i <= NameCount; i++) if (is_removable(Names[i])) take_parts_along(Names[i])
     for (i = 1; i <= NameCount; i++) if (is_missing(Names[i])) note_missing(Names[i])
