@@ -41,11 +41,6 @@ run_as_account() {
         /bin/sh -c "$2" sh "$3" 2>/dev/null 3<&- 4<&- 5<&- 6<&- 7<&- 8>&- 9>&-
 }
 
-# print_account_key_file NAME: prints the account's ~/.ssh/authorized_keys, like print_key_file.
-print_account_key_file() {
-    print_key_file "$1" "$(get_account_field passwd "$1" 6)/.ssh/authorized_keys"
-}
-
 # read_authorized_keys <TEXT: prints "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]" for each key, as sshd
 # finds it (auth_check_authkey_line in OpenSSH). Options may hold secrets and are left out, like an unusual comment.
 read_authorized_keys() {
