@@ -63,7 +63,7 @@ def generate_key_lines(one: Collection, kind: str, target: Any) -> Iterator[str]
         if (
             example
             and name in one.list_settings_for_object_type(kind)
-            and not target_lacks_feature(target, key.since, key.until)
+            and not target_lacks_feature(target, one.get_key_min_version(kind, name), key.until)
             and name != "disable"
         ):
             yield f"{name} = {example}"
@@ -94,6 +94,9 @@ def member(request: pytest.FixtureRequest) -> Iterator[Nodes]:
             box.run(
                 "printf '%s\\n' 'libpve-network-perl 0.7.3' 'dnsmasq 2.85-1' 'frr-pythontools 8.2.2-1' >>/var/lib/standin/packages"
             ).check()
+        else:
+            # The newest options need a later version than that of the mocks.
+            box.run("sed -i 's/^pve-manager .*/pve-manager 9.2.11/' /var/lib/standin/packages").check()
         reconfigure(box, "nodelist {\n", f"nodelist {{\n{ABSENT}")
         yield nodes
 
