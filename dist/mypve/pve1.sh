@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='664be8add6d6cfd8ad0e5e8e997c4afe004673b4bf6c1000256e1d928aabd4dc'
+digest='a9923390a7423e9d16d71de32ad06902583ef92dec0253db6bd3c7f727db7135'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1331,7 +1331,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet a125399bc51d8ed31665c6c9d76e92486263cf95fa301f3413a60dd1e37b4360
+# RUNTIME 0.6.0 etcnet f3600705cd2e3381e7028b8be9e2c7001565bc69b897f9dca9801712ef1c5621
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3368,9 +3368,8 @@ need_newest() {
     if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
         failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
-    if [ "$bad" -gt 0 ] || [ "$call" = verify ]; then return 0; fi
-    if stays_older && [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
-    if [ -n "$take_back" ] || ! is_older_script; then return 0; fi
+    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! stays_older; then return 0; fi
+    if [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
     reverted_changes=$({
         # There is no copy if the newest script was read from a pipe.
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
@@ -3392,15 +3391,11 @@ need_newest() {
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
-# is_older_script: returns whether the node has applied this script, and another one since.
-is_older_script() {
-    grep -q -s -x -e "$digest" "$state_dir/builds" && [ "$(tail -n 1 "$state_dir/builds")" != "$digest" ]
-}
-
-# stays_older: returns whether this is an older script that does not become the newest by this run. Only a complete
-# apply with --take-back says that the whole of the newer description is withdrawn.
+# stays_older: returns whether the node has applied this script, and another one since. Only --take-back makes it the
+# newest again: a run that reverts nothing today does not show that the newer description is withdrawn.
 stays_older() {
-    { [ -z "$take_back" ] || [ -n "$only$from" ]; } && is_older_script
+    [ -z "$take_back" ] && grep -q -s -x -e "$digest" "$state_dir/builds" &&
+        [ "$(tail -n 1 "$state_dir/builds")" != "$digest" ]
 }
 
 # print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a7c798a974378e8f9b702ba59deb9984577e2bd3f9aff72d2c82f6095dc86e18'
+digest='01ad59a2a5f5fcc17a4734381440467d6a3a98ea35a48d3e8578792da285d9ac'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1591,7 +1591,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 c30c39157f4fb55067ef73c5d0853ad24eba47515c3272833170c36ca8cae64d
+# RUNTIME 0.6.0 ifupdown2 a697fbe2d7acbc3506a869f9bf9db9e2fa7103bd37c465ef553fcebd01a45ab4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3631,9 +3631,8 @@ need_newest() {
     if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
         failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
-    if [ "$bad" -gt 0 ] || [ "$call" = verify ]; then return 0; fi
-    if stays_older && [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
-    if [ -n "$take_back" ] || ! is_older_script; then return 0; fi
+    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! stays_older; then return 0; fi
+    if [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
     reverted_changes=$({
         # There is no copy if the newest script was read from a pipe.
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
@@ -3655,15 +3654,11 @@ need_newest() {
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
-# is_older_script: returns whether the node has applied this script, and another one since.
-is_older_script() {
-    grep -q -s -x -e "$digest" "$state_dir/builds" && [ "$(tail -n 1 "$state_dir/builds")" != "$digest" ]
-}
-
-# stays_older: returns whether this is an older script that does not become the newest by this run. Only a complete
-# apply with --take-back says that the whole of the newer description is withdrawn.
+# stays_older: returns whether the node has applied this script, and another one since. Only --take-back makes it the
+# newest again: a run that reverts nothing today does not show that the newer description is withdrawn.
 stays_older() {
-    { [ -z "$take_back" ] || [ -n "$only$from" ]; } && is_older_script
+    [ -z "$take_back" ] && grep -q -s -x -e "$digest" "$state_dir/builds" &&
+        [ "$(tail -n 1 "$state_dir/builds")" != "$digest" ]
 }
 
 # print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's

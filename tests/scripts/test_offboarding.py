@@ -166,13 +166,12 @@ def test_the_administrators_own_account_is_named_as_remaining_access(box: Sandbo
     assert can_log_in(box, "anna")
 
 
-def test_an_older_script_stays_older_after_runs_that_revert_nothing(box: Sandbox, key: str) -> None:
+def test_an_older_script_stays_older_after_a_run_that_reverts_nothing(box: Sandbox, key: str) -> None:
     describe(box, declare_account("anna", keys=[key]), OLD)
     describe(box)
     for path in (OLD, support.PLACE):
         support.apply(box, *ACCOUNTS, path=path).expect(0)
-    for options in ((), ("--take-back",)):
-        support.apply(box, "--only", "host", *options, path=OLD).expect(0)
+    support.apply(box, "--only", "host", path=OLD).expect(0)
     assert list_faults(support.apply(box, *ACCOUNTS, path=OLD).expect(78)) == ["need.newest"]
     assert not can_log_in(box, "anna")
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='664be8add6d6cfd8ad0e5e8e997c4afe004673b4bf6c1000256e1d928aabd4dc'
+digest='a9923390a7423e9d16d71de32ad06902583ef92dec0253db6bd3c7f727db7135'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f9b1ad1f9f8bc527203cb7b5865b6b1c1a5369f105974732f0da8c940714d4eb'
+digest='28f224d5d9f04b2fbf353573564630201408144bfb4cf6951ad815e0b29c18de'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

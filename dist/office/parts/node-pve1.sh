@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6eb2cf46a46c4064c5826461900f4b142e771597ac287df28f27e6f3ab352244'
+digest='0927636309c30396f7a0c51f673d936771c18d5c5435318b28ecda7e71031176'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

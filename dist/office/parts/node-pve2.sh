@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c4c553c2a0814fa6a87a91548b2c1ffda7a270414eb0162e08b15c96c6ff3a76'
+digest='a3461ace610a303e9e5cd6f668710e39567be93a9a724e03641bb26072782f07'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

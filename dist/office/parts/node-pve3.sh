@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a7c798a974378e8f9b702ba59deb9984577e2bd3f9aff72d2c82f6095dc86e18'
+digest='01ad59a2a5f5fcc17a4734381440467d6a3a98ea35a48d3e8578792da285d9ac'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -6,9 +6,8 @@ need_newest() {
     if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
         failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
-    if [ "$bad" -gt 0 ] || [ "$call" = verify ]; then return 0; fi
-    if stays_older && [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
-    if [ -n "$take_back" ] || ! is_older_script; then return 0; fi
+    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! stays_older; then return 0; fi
+    if [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
     reverted_changes=$({
         # There is no copy if the newest script was read from a pipe.
         /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
@@ -30,15 +29,11 @@ need_newest() {
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
-# is_older_script: returns whether the node has applied this script, and another one since.
-is_older_script() {
-    grep -q -s -x -e "$digest" "$state_dir/builds" && [ "$(tail -n 1 "$state_dir/builds")" != "$digest" ]
-}
-
-# stays_older: returns whether this is an older script that does not become the newest by this run. Only a complete
-# apply with --take-back says that the whole of the newer description is withdrawn.
+# stays_older: returns whether the node has applied this script, and another one since. Only --take-back makes it the
+# newest again: a run that reverts nothing today does not show that the newer description is withdrawn.
 stays_older() {
-    { [ -z "$take_back" ] || [ -n "$only$from" ]; } && is_older_script
+    [ -z "$take_back" ] && grep -q -s -x -e "$digest" "$state_dir/builds" &&
+        [ "$(tail -n 1 "$state_dir/builds")" != "$digest" ]
 }
 
 # print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's
