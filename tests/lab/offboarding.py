@@ -88,7 +88,7 @@ class Eve:
         if kind == "password":
             return self._try_api(address, "access/ticket", "-d", f"username=eve@pve&password={PASSWORD}")
         token = (self._folder / "eve.token").read_text().strip()
-        return self._try_api(address, "version", "-H", f"Authorization: PVEAPIToken=eve@pve!ci={token}")
+        return self._try_api(address, "version", "-H", f"Authorization: PVEAPIToken={token}")
 
     def _try_ssh(self, destination: str, command: str) -> bool:
         options = ["UserKnownHostsFile=/dev/null", "StrictHostKeyChecking=no", "IdentitiesOnly=yes", "BatchMode=yes"]
@@ -120,7 +120,7 @@ def install_sudo(lab: Lab, name: str) -> None:
 
 
 @states.recipe(base=states.formed_by_pvecm)
-def onboarded(lab: Lab) -> None:
+def onboard_eve(lab: Lab) -> None:
     """Gives Eve her access on all nodes, with pvegen."""
     lab.until_whole(limit=300)
     for name in lab.node:

@@ -11,7 +11,7 @@ import pytest
 
 from .conftest import MakeLab
 from .descriptions import PVE, description
-from .offboarding import KINDS, Administrator, Eve, describe, get_address, install_sudo, onboarded
+from .offboarding import KINDS, Administrator, Eve, describe, get_address, install_sudo, onboard_eve
 
 pytestmark = [pytest.mark.lab, pytest.mark.real]
 
@@ -32,7 +32,7 @@ def get_advised_apply(result: subprocess.CompletedProcess[str]) -> list[str]:
 
 
 def test_offboarding_with_a_node_that_is_off_and_a_node_that_joins(lab: MakeLab, tmp_path: Path) -> None:
-    nodes = lab(description(PVE, 3), onboarded)
+    nodes = lab(description(PVE, 3), onboard_eve)
     nodes.until_whole(limit=300)
     administrator, eve = Administrator(nodes, tmp_path), Eve(nodes, tmp_path)
     assert eve.list_logins(1, 2, 3) == dict.fromkeys(("pve1", "pve2", "pve3"), KINDS)
@@ -79,7 +79,7 @@ def test_offboarding_with_a_node_that_is_off_and_a_node_that_joins(lab: MakeLab,
 
 
 def test_another_node_takes_over_while_the_first_is_off(lab: MakeLab, tmp_path: Path) -> None:
-    nodes = lab(description(PVE, 3), onboarded)
+    nodes = lab(description(PVE, 3), onboard_eve)
     nodes.until_whole(limit=300)
     administrator, eve = Administrator(nodes, tmp_path), Eve(nodes, tmp_path)
     nodes.stop("pve1")
