@@ -1,0 +1,122 @@
+"""Applies three generated descriptions in turn, and tests the laws that hold for every script.
+
+1. Read-only: check, plan and verify change nothing.
+2. Completion: a plan can be applied, also after a kill or a reboot.
+3. Honest check: check exits with 0 exactly if apply changes nothing.
+4. Honest plan: the plan lists exactly the changes that apply makes.
+5. Idempotence: verify passes after apply, and a second apply changes nothing.
+6. Revocation: a key or group that has left the description is gone, even if it was there before.
+7. No history: the sequence leaves the same settings as its last description alone.
+8. Rollback: rollback restores the first settings, and leaves no access that the node did not have.
+"""
+
+from __future__ import annotations
+
+import pytest
+from sandbox import Sandbox
+from sandbox.harness import Saved
+
+from . import support
+from .plan_support import PLAN, apply_exactly, apply_plan, make_plan, parse_changes
+from .sequences_support import (
+    FIRST_ACCESS,
+    FIRST_FILES,
+    finish_boot,
+    generate_sequence,
+    read_access,
+    read_settings,
+)
+from .test_host_files import install
+from .test_undo import SYNC
+
+pytestmark = pytest.mark.sandbox
+
+INTERRUPTIONS = ("none", "kill", "reboot")
+SEEDS = [pytest.param(seed, id=f"seed-{seed:02}") for seed in range(1, 21)]
+
+
+@pytest.fixture(scope="module")
+def first_state() -> Saved:
+    """A running node without any records."""
+    with Sandbox("pve-9", "pve1", files=FIRST_FILES) as box:
+        install(box)
+        support.apply(box).expect(0)
+        box.run(
+            f"set -e; rm -r {support.STATE}; systemctl enable daemon; systemctl mask blocked; {FIRST_ACCESS}"
+        ).check()
+        return box.save()
+
+
+def read_state(box: Sandbox) -> tuple[dict[str, str], set[str], str]:
+    """Returns the settings, the access and the records."""
+    records = box.run(f"cat {support.STATE}/*/paths {support.STATE}/*/entries").stdout
+    return read_settings(box), read_access(box), records
+
+
+def kill_apply(box: Sandbox, writes: int) -> None:
+    box.put("/run/syncs-left", f"{writes}\n")
+    box.put("/usr/sbin/sync", SYNC, 0o755)
+    apply_plan(box, tap=False)
+    box.remove("/usr/sbin/sync")
+    support.wait_for_lock_release(box)
+
+
+def plan_and_apply(box: Sandbox, interruption: str, writes: int) -> None:
+    """Applies the installed script by a plan, and asserts the laws 1 to 4."""
+    before = read_state(box)
+    plan = make_plan(box)
+    assert read_state(box) == before, "plan has changed the node"
+    if interruption == "none":
+        apply_exactly(box)
+    else:
+        if interruption == "kill":
+            kill_apply(box, writes)
+        else:
+            box.reboot()
+            finish_boot(box)
+        apply_plan(box).expect(0)
+    after = read_state(box)
+    is_pending = any(not change.is_conditional for change in parse_changes(plan))
+    assert is_pending == (after != before), box.read(PLAN)
+    files = {
+        path for path in before[0].keys() & after[0].keys() if path[0] == "/" and before[0][path] != after[0][path]
+    }
+    assert [path for path in files if path not in plan] == [], plan
+
+
+def assert_converged(box: Sandbox) -> None:
+    """Asserts the laws 1, 3 and 5 on a node that has just been applied."""
+    before = read_state(box)
+    support.check(box).expect(0)
+    support.verify(box).expect(0)
+    assert support.apply(box).expect(0).changes == 0
+    assert read_state(box) == before
+
+
+@pytest.mark.ci("seed-01")
+@pytest.mark.ci("seed-02")
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_sequence_of_descriptions_obeys_the_laws(first_state: Saved, seed: int) -> None:
+    sequence = generate_sequence(seed)
+    with Sandbox("pve-9", "pve1", saved=first_state) as box:
+        finish_boot(box)
+        first_settings, first_access = read_settings(box), read_access(box)
+        ever_granted: set[str] = set()
+        for number, description in enumerate(sequence):
+            print(description.text)
+            script = support.build(description.text)["pve1"]
+            box.put(support.PLACE, script)
+            plan_and_apply(box, INTERRUPTIONS[(seed + number) % 3], writes=3 + seed * 7 % 40)
+            ever_granted |= description.access
+            assert read_access(box) & ever_granted == description.access
+        assert_converged(box)
+        last_settings, last_access = read_settings(box), read_access(box)
+        support.run(box, "rollback").expect(0)
+        assert read_settings(box) == first_settings
+        assert read_access(box) <= first_access
+    with Sandbox("pve-9", "pve1", saved=first_state) as box:
+        finish_boot(box)
+        box.put(support.PLACE, script)
+        support.apply(box).expect(0)
+        assert read_settings(box) == last_settings
+        assert read_access(box) >= last_access
