@@ -73,7 +73,10 @@ def test_deleting_the_unit_file_of_a_running_service_is_refused(box: Sandbox) ->
     run(box, "apply", step="units").expect(0)
     install(box, fan)
     assert list_faults(run(box, "apply").expect(78)) == ["service.file_deleted"]
-    box.put("/usr/local/lib/systemd/system/fan.service", content)
+    install(box)
+    assert make_plan(box, "--from", "units").count("run systemctl stop fan") == 1
+    install(box, fan)
+    box.put("/usr/lib/systemd/system/fan.service", content)
     run(box, "apply").expect(0)
     assert box.run("systemctl is-active fan").stdout == "active\n"
 
