@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a9923390a7423e9d16d71de32ad06902583ef92dec0253db6bd3c7f727db7135'
+digest='0ded278bd9b0de314b6cfc3d614427d5fe5a89efe9aeea3d46e14f95348b4610'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1331,7 +1331,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet f3600705cd2e3381e7028b8be9e2c7001565bc69b897f9dca9801712ef1c5621
+# RUNTIME 0.6.0 etcnet 8eeb8e4e604145cfacb41c39b1274a229c2c5b0cc3644aa18c65a20d4ab85568
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4978,6 +4978,7 @@ undo_account_entry() {
         # Closing the account takes the keys in its own files. If that has to wait, so do its other entries.
         if is_login_account "$1"; then return 1; fi
         case $2 in
+            /-?) set_account_field "$1" "${2#/}" "$3" ;;
             /group/*) revoke_group "$1" "${2#/group/}" ;;
             /key/*) require_unshared_key "$1" "${2#/key/}" ;;
         esac
@@ -5755,6 +5756,11 @@ undo_units() {
 
 # undo_unit UNIT 'FILE ACTIVE': returns the unit to this state, unless the node has come to need it.
 undo_unit() {
+    # The removal of its file undoes a unit too, and check must list that once.
+    if [ "$call" = check ]; then
+        if is_word "$1" "${undone_units:-}"; then return 0; fi
+        undone_units="${undone_units:-} $1"
+    fi
     look_at_unit "$1"
     case ${2% *}/$unit_file in
         masked/masked) undo_verbs='' ;;

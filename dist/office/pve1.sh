@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0927636309c30396f7a0c51f673d936771c18d5c5435318b28ecda7e71031176'
+digest='53a71928d06001e27253ee32588a8c9656b7685e9cfdd59f402d8ffcee0fd473'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1267,7 +1267,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 a697fbe2d7acbc3506a869f9bf9db9e2fa7103bd37c465ef553fcebd01a45ab4
+# RUNTIME 0.6.0 ifupdown2 f1e2dd68d89a5729ed63082ceb08af765f27eeb17a17e8b8756404bf5009b068
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4917,6 +4917,7 @@ undo_account_entry() {
         # Closing the account takes the keys in its own files. If that has to wait, so do its other entries.
         if is_login_account "$1"; then return 1; fi
         case $2 in
+            /-?) set_account_field "$1" "${2#/}" "$3" ;;
             /group/*) revoke_group "$1" "${2#/group/}" ;;
             /key/*) require_unshared_key "$1" "${2#/key/}" ;;
         esac
@@ -5694,6 +5695,11 @@ undo_units() {
 
 # undo_unit UNIT 'FILE ACTIVE': returns the unit to this state, unless the node has come to need it.
 undo_unit() {
+    # The removal of its file undoes a unit too, and check must list that once.
+    if [ "$call" = check ]; then
+        if is_word "$1" "${undone_units:-}"; then return 0; fi
+        undone_units="${undone_units:-} $1"
+    fi
     look_at_unit "$1"
     case ${2% *}/$unit_file in
         masked/masked) undo_verbs='' ;;

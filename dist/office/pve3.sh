@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='01ad59a2a5f5fcc17a4734381440467d6a3a98ea35a48d3e8578792da285d9ac'
+digest='0d9b3a959b0530ed288ef3b52b40d16c4cb48bd22289ccdbd09ab909c9af2e46'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1591,7 +1591,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 a697fbe2d7acbc3506a869f9bf9db9e2fa7103bd37c465ef553fcebd01a45ab4
+# RUNTIME 0.6.0 ifupdown2 f1e2dd68d89a5729ed63082ceb08af765f27eeb17a17e8b8756404bf5009b068
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5241,6 +5241,7 @@ undo_account_entry() {
         # Closing the account takes the keys in its own files. If that has to wait, so do its other entries.
         if is_login_account "$1"; then return 1; fi
         case $2 in
+            /-?) set_account_field "$1" "${2#/}" "$3" ;;
             /group/*) revoke_group "$1" "${2#/group/}" ;;
             /key/*) require_unshared_key "$1" "${2#/key/}" ;;
         esac
@@ -6018,6 +6019,11 @@ undo_units() {
 
 # undo_unit UNIT 'FILE ACTIVE': returns the unit to this state, unless the node has come to need it.
 undo_unit() {
+    # The removal of its file undoes a unit too, and check must list that once.
+    if [ "$call" = check ]; then
+        if is_word "$1" "${undone_units:-}"; then return 0; fi
+        undone_units="${undone_units:-} $1"
+    fi
     look_at_unit "$1"
     case ${2% *}/$unit_file in
         masked/masked) undo_verbs='' ;;

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a9923390a7423e9d16d71de32ad06902583ef92dec0253db6bd3c7f727db7135'
+digest='0ded278bd9b0de314b6cfc3d614427d5fe5a89efe9aeea3d46e14f95348b4610'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

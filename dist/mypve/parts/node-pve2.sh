@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='28f224d5d9f04b2fbf353573564630201408144bfb4cf6951ad815e0b29c18de'
+digest='b5bdcd11e532e66a102bda84a9896a4b7e2bc4ab7e58e1f138669fa265a6e37a'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -24,6 +24,7 @@ undo_account_entry() {
         # Closing the account takes the keys in its own files. If that has to wait, so do its other entries.
         if is_login_account "$1"; then return 1; fi
         case $2 in
+            /-?) set_account_field "$1" "${2#/}" "$3" ;;
             /group/*) revoke_group "$1" "${2#/group/}" ;;
             /key/*) require_unshared_key "$1" "${2#/key/}" ;;
         esac

@@ -7,6 +7,11 @@ undo_units() {
 
 # undo_unit UNIT 'FILE ACTIVE': returns the unit to this state, unless the node has come to need it.
 undo_unit() {
+    # The removal of its file undoes a unit too, and check must list that once.
+    if [ "$call" = check ]; then
+        if is_word "$1" "${undone_units:-}"; then return 0; fi
+        undone_units="${undone_units:-} $1"
+    fi
     look_at_unit "$1"
     case ${2% *}/$unit_file in
         masked/masked) undo_verbs='' ;;

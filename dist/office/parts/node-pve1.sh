@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0927636309c30396f7a0c51f673d936771c18d5c5435318b28ecda7e71031176'
+digest='53a71928d06001e27253ee32588a8c9656b7685e9cfdd59f402d8ffcee0fd473'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a3461ace610a303e9e5cd6f668710e39567be93a9a724e03641bb26072782f07'
+digest='b164342feb7907a72c27ba9cef4998d378d8faad81f592ad21e4ca64a3ae65c0'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

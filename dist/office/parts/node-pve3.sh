@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='01ad59a2a5f5fcc17a4734381440467d6a3a98ea35a48d3e8578792da285d9ac'
+digest='0d9b3a959b0530ed288ef3b52b40d16c4cb48bd22289ccdbd09ab909c9af2e46'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
