@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b5bdcd11e532e66a102bda84a9896a4b7e2bc4ab7e58e1f138669fa265a6e37a'
+digest='45e0ffac414e233e4bac391f42effb22555ee2b77dd83afab55e4e094c156c56'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1656,7 +1656,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 8eeb8e4e604145cfacb41c39b1274a229c2c5b0cc3644aa18c65a20d4ab85568
+# RUNTIME 0.6.0 etcnet de11526048123f81980ae498e0b7ee0440f9282c1968f83135fe56049f2a6a56
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5795,10 +5795,15 @@ read_dpkg_file() {
     read -r file_package packaged_checksum is_packaged_configuration <<END
 $(find_dpkg_checksum "$1")
 END
-    [ -n "$packaged_checksum" ] && read_package "${file_package%:*}" || return 1
+    if [ -z "$packaged_checksum" ]; then return 1; fi
+    packaged_version=$(awk -v name="${file_package%:*}" '
+        $1 == "Package:" { is_named = $2 == name }
+        $1 == "Status:" { is_installed = $4 !~ /^(not-installed|config-files)$/ }
+        $1 == "Version:" && is_named && is_installed { print $2; exit }' "$(existing /var/lib/dpkg/status)")
+    if [ -z "$packaged_version" ]; then return 1; fi
     packaged_time=$(stat -c %Y "/var/lib/dpkg/info/$file_package.list" 2>/dev/null)
     # Without the version, APT would also upgrade the package.
-    packaged_command="apt-get install --reinstall $file_package=$package_version"
+    packaged_command="apt-get install --reinstall $file_package=$packaged_version"
     packaged_command=$packaged_command${is_packaged_configuration:+ -o Dpkg::Options::=--force-confask}
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b164342feb7907a72c27ba9cef4998d378d8faad81f592ad21e4ca64a3ae65c0'
+digest='ec66ac61e71ea80be31130f471a060608aa3a88fb24a6b7a06cc0c7e8e32805e'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1591,7 +1591,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 f1e2dd68d89a5729ed63082ceb08af765f27eeb17a17e8b8756404bf5009b068
+# RUNTIME 0.6.0 ifupdown2 047eb2572f4f84e73376ff378e7c402fceed4601e572977c062c8c7df10841ad
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5733,10 +5733,15 @@ read_dpkg_file() {
     read -r file_package packaged_checksum is_packaged_configuration <<END
 $(find_dpkg_checksum "$1")
 END
-    [ -n "$packaged_checksum" ] && read_package "${file_package%:*}" || return 1
+    if [ -z "$packaged_checksum" ]; then return 1; fi
+    packaged_version=$(awk -v name="${file_package%:*}" '
+        $1 == "Package:" { is_named = $2 == name }
+        $1 == "Status:" { is_installed = $4 !~ /^(not-installed|config-files)$/ }
+        $1 == "Version:" && is_named && is_installed { print $2; exit }' "$(existing /var/lib/dpkg/status)")
+    if [ -z "$packaged_version" ]; then return 1; fi
     packaged_time=$(stat -c %Y "/var/lib/dpkg/info/$file_package.list" 2>/dev/null)
     # Without the version, APT would also upgrade the package.
-    packaged_command="apt-get install --reinstall $file_package=$package_version"
+    packaged_command="apt-get install --reinstall $file_package=$packaged_version"
     packaged_command=$packaged_command${is_packaged_configuration:+ -o Dpkg::Options::=--force-confask}
 }
 

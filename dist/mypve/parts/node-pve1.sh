@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0ded278bd9b0de314b6cfc3d614427d5fe5a89efe9aeea3d46e14f95348b4610'
+digest='c9cbcacb18514761ef0d9fc2f764fee6e30a01302281fdb1eb96922df8bb71ba'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b5bdcd11e532e66a102bda84a9896a4b7e2bc4ab7e58e1f138669fa265a6e37a'
+digest='45e0ffac414e233e4bac391f42effb22555ee2b77dd83afab55e4e094c156c56'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='53a71928d06001e27253ee32588a8c9656b7685e9cfdd59f402d8ffcee0fd473'
+digest='6672e12a5d71d8db91124c4232b7455b98e707f5fd7898dea421212beb9afc7d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

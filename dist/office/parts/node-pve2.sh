@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b164342feb7907a72c27ba9cef4998d378d8faad81f592ad21e4ca64a3ae65c0'
+digest='ec66ac61e71ea80be31130f471a060608aa3a88fb24a6b7a06cc0c7e8e32805e'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

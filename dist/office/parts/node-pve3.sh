@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0d9b3a959b0530ed288ef3b52b40d16c4cb48bd22289ccdbd09ab909c9af2e46'
+digest='c6a0f7ec5a8dc704b573337f876c7697b451ffbb782c894802b4f259591c6dac'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

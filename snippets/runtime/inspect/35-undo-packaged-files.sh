@@ -48,10 +48,15 @@ read_dpkg_file() {
     read -r file_package packaged_checksum is_packaged_configuration <<END
 $(find_dpkg_checksum "$1")
 END
-    [ -n "$packaged_checksum" ] && read_package "${file_package%:*}" || return 1
+    if [ -z "$packaged_checksum" ]; then return 1; fi
+    packaged_version=$(awk -v name="${file_package%:*}" '
+        $1 == "Package:" { is_named = $2 == name }
+        $1 == "Status:" { is_installed = $4 !~ /^(not-installed|config-files)$/ }
+        $1 == "Version:" && is_named && is_installed { print $2; exit }' "$(existing /var/lib/dpkg/status)")
+    if [ -z "$packaged_version" ]; then return 1; fi
     packaged_time=$(stat -c %Y "/var/lib/dpkg/info/$file_package.list" 2>/dev/null)
     # Without the version, APT would also upgrade the package.
-    packaged_command="apt-get install --reinstall $file_package=$package_version"
+    packaged_command="apt-get install --reinstall $file_package=$packaged_version"
     packaged_command=$packaged_command${is_packaged_configuration:+ -o Dpkg::Options::=--force-confask}
 }
 
