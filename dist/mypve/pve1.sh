@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c9cbcacb18514761ef0d9fc2f764fee6e30a01302281fdb1eb96922df8bb71ba'
+digest='1d0af046bae19f7a895f1e65b755a977a68f71e54086e17968dc80b48c923ab9'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1331,7 +1331,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet de11526048123f81980ae498e0b7ee0440f9282c1968f83135fe56049f2a6a56
+# RUNTIME 0.6.0 etcnet 0169dcc3b61b08b25f022293513f697867f9c763bb27f9dd270440af3705ea0b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1339,7 +1339,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e5925c713c54feb729de001d8cc3507fa1d185394392e5677cb48f91173d16af
+# HANDS 9d71eb82761799604db13a855cbbed2e89528df78cf7da85d90bbb2caf7999ab
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1385,6 +1385,7 @@ private_directories() {
 
 # begin_changes: opens the log and the store. From here on the node may be changed, and all output is logged.
 begin_changes() {
+    stop_exporting_tmpdir
     private_directories /var/log/pvegen
     log_file=/var/log/pvegen/$cluster.log
     { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse 'cannot write the log under /var/log/pvegen'

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='45e0ffac414e233e4bac391f42effb22555ee2b77dd83afab55e4e094c156c56'
+digest='ab113dcc23829123c70902bf65dd97a70ddc281b3650b830a55604a493cfd714'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1656,7 +1656,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet de11526048123f81980ae498e0b7ee0440f9282c1968f83135fe56049f2a6a56
+# RUNTIME 0.6.0 etcnet 0169dcc3b61b08b25f022293513f697867f9c763bb27f9dd270440af3705ea0b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1664,7 +1664,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e5925c713c54feb729de001d8cc3507fa1d185394392e5677cb48f91173d16af
+# HANDS 9d71eb82761799604db13a855cbbed2e89528df78cf7da85d90bbb2caf7999ab
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1710,6 +1710,7 @@ private_directories() {
 
 # begin_changes: opens the log and the store. From here on the node may be changed, and all output is logged.
 begin_changes() {
+    stop_exporting_tmpdir
     private_directories /var/log/pvegen
     log_file=/var/log/pvegen/$cluster.log
     { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse 'cannot write the log under /var/log/pvegen'

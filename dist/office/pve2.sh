@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ec66ac61e71ea80be31130f471a060608aa3a88fb24a6b7a06cc0c7e8e32805e'
+digest='3bbe75bd22a7b284224712304aaaaf74aff3ca178d5f94ee867fd8207ef51e4a'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1591,7 +1591,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 047eb2572f4f84e73376ff378e7c402fceed4601e572977c062c8c7df10841ad
+# RUNTIME 0.6.0 ifupdown2 ca2738361f32a85ed8a595118b26389a35772ecaa41a0a3cc83278817d914342
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1599,7 +1599,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 1ecbd36fa109244c6c0e7e0093e00cffeb3ff14445d2ab5b10d2f949e97451e2
+# HANDS 969a0d75b0a14388530e28be5ed633100d0b2f931f8739dfccdfb3518fec5a36
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1645,6 +1645,7 @@ private_directories() {
 
 # begin_changes: opens the log and the store. From here on the node may be changed, and all output is logged.
 begin_changes() {
+    stop_exporting_tmpdir
     private_directories /var/log/pvegen
     log_file=/var/log/pvegen/$cluster.log
     { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse 'cannot write the log under /var/log/pvegen'

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c9cbcacb18514761ef0d9fc2f764fee6e30a01302281fdb1eb96922df8bb71ba'
+digest='1d0af046bae19f7a895f1e65b755a977a68f71e54086e17968dc80b48c923ab9'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='45e0ffac414e233e4bac391f42effb22555ee2b77dd83afab55e4e094c156c56'
+digest='ab113dcc23829123c70902bf65dd97a70ddc281b3650b830a55604a493cfd714'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

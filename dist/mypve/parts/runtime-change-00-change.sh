@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e5925c713c54feb729de001d8cc3507fa1d185394392e5677cb48f91173d16af
+# HANDS 9d71eb82761799604db13a855cbbed2e89528df78cf7da85d90bbb2caf7999ab
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

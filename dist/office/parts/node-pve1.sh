@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6672e12a5d71d8db91124c4232b7455b98e707f5fd7898dea421212beb9afc7d'
+digest='b228ec76a3cf39a155aee0e341de458dc4d9c809cb4235a5ee16d6b876ff1a67'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

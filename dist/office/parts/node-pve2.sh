@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ec66ac61e71ea80be31130f471a060608aa3a88fb24a6b7a06cc0c7e8e32805e'
+digest='3bbe75bd22a7b284224712304aaaaf74aff3ca178d5f94ee867fd8207ef51e4a'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

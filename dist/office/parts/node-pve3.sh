@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c6a0f7ec5a8dc704b573337f876c7697b451ffbb782c894802b4f259591c6dac'
+digest='887fcb2e0b8af4875460d7dd63df1bf18dff2f7a0e99cb72ed235955feb9664e'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 1ecbd36fa109244c6c0e7e0093e00cffeb3ff14445d2ab5b10d2f949e97451e2
+# HANDS 969a0d75b0a14388530e28be5ed633100d0b2f931f8739dfccdfb3518fec5a36
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -25,6 +25,7 @@ private_directories() {
 
 # begin_changes: opens the log and the store. From here on the node may be changed, and all output is logged.
 begin_changes() {
+    stop_exporting_tmpdir
     private_directories /var/log/pvegen
     log_file=/var/log/pvegen/$cluster.log
     { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse {{ m("log.failed") }}
