@@ -44,16 +44,18 @@ list_repository_faults() {
     if [ ! -e "$upgrade_started" ] && [ "$(get_offered_major "$2")" != "$1" ]; then
         say "gap no enabled APT repository offers Proxmox VE $1 (enable the branch $suite, or a mirror of it)"
     fi
+    wanted_branch=$(get_suite_of "$1")
     # shellcheck disable=SC2016 # awk text
-    list_source_entries | classify_apt_sources "$(get_suite_of "$1")" |
-        awk -F '\t' -v suite="$(get_suite_of "$1")" -v has_updates="$(say "$2" | grep -c '^Inst ')" '
+    list_source_entries | classify_apt_sources "$wanted_branch" |
+        awk -F '\t' -v suite="$wanted_branch" -v has_updates="$(say "$2" | grep -c '^Inst ')" '
         $4 ~ /-src$/ { next }
         { count++; path = $5 "/" $6 "/"; branch = $9; age = $10 }
         age == "" { has_other = 1; next }
         branch == suite && path !~ /-i586\// { has_part[path ~ /\/noarch\// ? "noarch" : "native"] = 1 }
         branch == suite { next }
         !seen[$1, branch]++ {
-            print (has_updates && age == "newer" ? "error " : "notice ") $1 " has a repository of " branch ", not " suite
+            is_mixing = has_updates && age == "newer"
+            print (is_mixing ? "error " : "notice ") $1 " has a repository of " branch ", not " suite
         }
         END {
             if (!count)
