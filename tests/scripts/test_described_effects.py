@@ -38,7 +38,7 @@ def supply_secret(box: Sandbox, path: str) -> support.Run:
 
 @pytest.fixture(scope="module")
 def node() -> Iterator[Sandbox]:
-    with Sandbox("pve-9", "pve1") as box:
+    with Sandbox("pve-9:iso-lvm", "pve1") as box:
         yield box
 
 

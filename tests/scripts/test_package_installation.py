@@ -69,7 +69,7 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
         "/etc/apt/apt.conf.d/50stamp": 'APT::Update::Post-Invoke-Success { "touch /var/lib/apt/stamp"; };\n',
         "/etc/hosts": "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n",
     }
-    with Sandbox("pve-9", "pve1", files=files) as box:
+    with Sandbox("pve-9:iso-lvm", "pve1", files=files) as box:
         unpack = "rm -f /etc/apt/sources.list.d/*; mkdir -p /media/repo && tar -xf - -C /media/repo"
         box.run(unpack, stdin=build_repository(tmp_path_factory.mktemp("packages"))).check()
         box.run("dpkg -i /media/repo/pool/old/*.deb").check()

@@ -26,7 +26,7 @@ Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
 @pytest.fixture
 def node() -> Iterator[Sandbox]:
     """Yields a freshly installed node, without the services that these tests do not need."""
-    with Sandbox("pve-9", "pve1", files={ENTERPRISE: STANZA}, held=["pve-cluster", "pveproxy"]) as box:
+    with Sandbox("pve-9:iso-lvm", "pve1", held=["pve-cluster", "pveproxy"]) as box:
         box.put(support.PLACE, support.build(TEXT)["pve1"])
         yield box
 
