@@ -75,7 +75,7 @@ def test_deleted_entries_are_undone_also_when_the_step_is_gone(box: Sandbox) -> 
 def test_an_older_script_does_not_undo_the_entries_of_a_newer_one(box: Sandbox) -> None:
     describe(box, {}, "/root/old.sh")
     support.apply(box, *ONLY, path="/root/old.sh").expect(0)
-    support.apply(box, "--take-back").expect(0)
+    support.apply(box, *ONLY, "--take-back").expect(0)
     # A single step that changes nothing does not make the older script the newest.
     support.apply(box, "--only", "host", path="/root/old.sh").expect(0)
     (failure,) = support.apply(box, *ONLY, path="/root/old.sh").expect(78).failure_ids
