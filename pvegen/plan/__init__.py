@@ -45,7 +45,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         steps.append(membership.plan_ssh_config_step(target))
     # Before pve-cluster 5.0-16, which includes every release with corosync 2, merely starting pve-cluster sets
     # PermitRootLogin (PVE/CLI/pvecm.pm, updatecerts). In later releases, creating or joining a cluster does.
-    if view.is_cluster or target.pve["corosync"] == 2:
+    if view.is_cluster or target.pve["corosync"] == 2 or description.ssh.root_login != "keep":
         steps.append(Step("root-login", "root_login", membership.plan_ssh_root_login_step(view, target)))
     if target.rrdcached["sysconfig"]:
         steps.append(Step("rrdcached", "rrdcached", dict(target.rrdcached)))

@@ -39,6 +39,7 @@ SOURCES = {
             HANDLES: "awk/probe/options.awk chapters/sdn/10-sdn.sh dead_cluster.sh update/inspect/health.sh",
             "names GRUB's files": """chapters/kernel/10-kernel.sh runtime/inspect/19-secrets.sh
                 runtime/inspect/35-undo-kernel.sh pvegen/probe/host/kernel.sh""",
+            "tests whether migration is insecure": "runtime/inspect/47-condition-logins.sh",
             "tests whether HA's command queue is empty": "update/inspect/ha.sh",
             "searches all files for an address": "runtime/inspect/network/61-network-users.sh",
             "reads other formats: cloud.cfg and shadow.cfg": "runtime/inspect/70-names.sh chapters/secrets/10-secrets.sh",

@@ -23,6 +23,7 @@ LOCAL = workstation.ROOT / "examples/local.toml"
 # The chapter with functions that only a site's own steps use.
 FOR_SITES = "custom-steps"
 DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
+CONDITION_FUNCTIONS = ("list_{}_inputs", "judge_{}", "print_{}_repair", "reload_condition_{}")
 
 
 def test_the_runtime_is_identical_in_all_scripts_of_a_network_manager() -> None:
@@ -181,6 +182,9 @@ def test_every_runtime_function_is_called_somewhere() -> None:
     words.update(["want_state"])  # for the script of a [[step]]
     # undo_whole_step calls undo_STEP.
     words.update(f"undo_{path.stem}" for path in (workstation.ROOT / "snippets/steps").glob("*.sh"))
+    # The guard calls the functions of each condition by its name.
+    for condition in re.findall(r"(?m)^condition_names='(.*)'", code)[0].split():
+        words.update(form.format(condition) for form in CONDITION_FUNCTIONS)
     assert [name for name, count in defined.items() if words[name] <= count] == []
 
 

@@ -17,6 +17,7 @@ want_host_file() {
     require_twice need_host_file "$1" "$5"
     if [ "$phase" = need ]; then
         if [ -z "$overwrite" ] && ! has_checksum "$1" "$3"; then need_unedited "$1"; fi
+        remember_candidate "$1" "$2"
         return 0
     fi
     if is_there "$1"; then host_how={{ m("file.change") }}; else host_how={{ m("file.create") }}; fi

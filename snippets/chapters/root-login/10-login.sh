@@ -13,6 +13,16 @@ has_root_login() {
     [ "$actual" = "$root_policy" ]
 }
 
+# keeps_own_root_login POLICY: returns whether this run's login still works with the policy, and otherwise reports a
+# manual task. If the login's method is unknown, a cluster is not held up.
+keeps_own_root_login() {
+    if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi
+    set -- "$1" "$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')"
+    case $2:$other_nodes in :* | publickey:* | relayed:* | unknown:?*) return 0 ;; esac
+    if [ "$phase" != want ]; then return 1; fi
+    leave_access {{ fault("ssh.root_password_needed", policy=v("$1")) }} {{ m("login.password_do") }}
+}
+
 # want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
 # it to yes: our block is written first, and records that value.
 want_root_login() {

@@ -58,7 +58,6 @@ list_new_blockers() {
 # list_config_blockers pubkey|password FILE: prints "SETTING (from ADDRESS)" for each setting that blocks such logins of
 # root from another node or from the administrator, whose address is unknown on the console.
 list_config_blockers() {
-    own_address=$(getent hosts "$node" | awk '{ print $1; exit }')
     own_login=$(print_login_connection | grep . || echo 0.0.0.0)
     for login_source in $other_nodes "${own_login%% *}"; do
         {
@@ -66,37 +65,4 @@ list_config_blockers() {
             if [ "$1" = pubkey ]; then print_sshd_settings root "${login_source#*=}" -f "$2" | list_session_blockers; fi
         } | awk -v from="${login_source#*=}" 'NF { print $0, "(from " from ")" }'
     done
-}
-
-# list_session_blockers <SETTINGS: prints the other settings that break root's key logins. Between nodes, Proxmox VE
-# uses port 22, root's RSA key and the RSA host key (PVE/SSHInfo.pm; PVE/Cluster/Setup.pm: ssh_create_node_known_hosts).
-list_session_blockers() {
-    reached=$(print_login_connection | awk '{ print $3 }')
-    awk -v own="$own_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
-        part == "keys" && /^[^#]/ && (is_cluster || $NF != "root@" node) {
-            for (i = 2; i <= NF; i++) if ($i ~ /^AAAA/) key_types[$(i - 1)]
-        }
-        part == "keys" { next }
-        /^(forcecommand|chrootdirectory) / && $2 != "none" { print $1 }
-        /^(maxsessions 0|maxauthtries 0|refuseconnection yes)$/ { print }
-        /^revokedkeys / && $2 != "none" && (getline line <$2) < 0 { print $0 ": the file is missing" }
-        /^pubkeyaccepted/ { accepted = "," $2 ","; gsub(/,rsa-sha2-[0-9]+/, ",ssh-rsa", accepted) }
-        is_cluster && /^hostkeyalgorithms / && "," $2 "," !~ /,(ssh-rsa|rsa-sha2-[0-9]+),/ { print $1 " lacks RSA" }
-        /^hostkey .*_rsa_key$/ { has_rsa_host_key = 1 }
-        /^listenaddress / && (!is_cluster || /:22$/) {
-            sub(/:[0-9]+$/, "", $2)
-            gsub(/[][]/, "", $2)
-            listens[$2]
-        }
-        END {
-            for (type in key_types)
-                if (accepted != "" && !index(accepted, "," type ",")) print "pubkeyacceptedalgorithms lacks " type
-            if (is_cluster && !has_rsa_host_key) print "hostkey lacks the RSA key"
-            if (is_cluster || reached == "") require_address(own)
-            require_address(reached)
-        }
-        function require_address(address) {
-            if (address == "" || address in listens || (address ~ /:/ ? "::" : "0.0.0.0") in listens) return
-            print "listenaddress and port lack " address (is_cluster ? ":22" : "")
-        }' part=keys "$(existing /root/.ssh/authorized_keys)" part=settings -
 }

@@ -1,0 +1,101 @@
+"""The comparison of verdicts, and the judges of NIC names and logins, on text and with the real udev."""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+
+import pytest
+from helpers import workstation
+from helpers.runtime_support import mock_output, run_runtime
+
+MAC = "02:00:00:00:00:01"
+LINK = "/etc/systemd/network/10-site.link"
+RULE = "/etc/udev/rules.d/70-site.rules"
+# A NIC that udev has renamed, in namespaces of the test. The machine's own rules are hidden.
+NAMESPACE = f"""set -e
+mount -t sysfs none /sys
+for directory in /etc/systemd/network /etc/udev/rules.d /run; do mount -t tmpfs -o mode=755 none $directory; done
+ip link add eth0 address {MAC} type veth peer name peer0
+ip link set eth0 name lan0
+ip link set lan0 up
+set +e
+"""
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "lost"),
+    [
+        ("a|works|x|", "a|broken|x|why|not", "a|x: why|not"),
+        ("a|works|x|", "a|unsure|x|why", "a|x: why"),
+        ("a|unsure|x|", "a|broken|x|why", "a|x: why"),
+        ("a|broken|x|old\na|works|y|", "a|broken|x|new\na|works|y|", ""),
+        ("a|broken|x|old\na|works|y|", "a|works|x|\na|broken|y|why", "a|y: why"),
+        ("a|works|x|", "a|works|x|\na|broken|new|why\na|unsure|other|why", "a|new: why"),
+        ("a|broken|x|old", "a|broken|new|why", ""),
+        ("b|works|x|", "a|broken|x|why", ""),
+        ("a|works|x|", "", ""),
+    ],
+)
+def test_each_subject_is_judged_separately(before: str, after: str, lost: str) -> None:
+    assert run_runtime(f"list_lost_subjects {shlex.quote(before)} {shlex.quote(after)}").strip() == lost
+
+
+def format_link_file(name: str) -> str:
+    return f"[Match]\nMACAddress={MAC}\n[Link]\nName={name}\nMTUBytes=1400\n"
+
+
+@pytest.mark.needs("root", "udevadm")
+@pytest.mark.parametrize(
+    ("files", "verdict", "cause"),
+    [
+        ({LINK: format_link_file("wan0")}, "broken", f"{LINK} renames it to wan0"),
+        ({LINK: format_link_file("lan0")}, "works", ""),
+        ({LINK: format_link_file("lan0"), RULE: 'SUBSYSTEM=="net", NAME="wan1"\n'}, "broken", f"{RULE}:1 renames"),
+        ({}, "unsure", "no udev rule"),
+    ],
+    ids=["renamed", "pinned", "rule", "pin-deleted"],
+)
+def test_udev_names_the_nic_without_changing_it(files: dict[str, str], verdict: str, cause: str) -> None:
+    writes = "".join(f"printf %s {shlex.quote(text)} >{path}\n" for path, text in files.items())
+    runtime = workstation.get_renderer().get_runtime("none").text
+    script = f"{NAMESPACE}{writes}{runtime}\nlist_used_nics() {{ echo lan0; }}\njudge_nic_names\nip -o link show lan0"
+    done = subprocess.run(["unshare", "-n", "-m", "sh"], input=script, capture_output=True, text=True, check=True)
+    answer, link = done.stdout.splitlines()
+    assert answer.startswith(f"{verdict}|the name of NIC lan0 after a reboot|{cause}")
+    assert " mtu 1500 " in link
+
+
+@pytest.mark.parametrize(
+    ("policy", "is_renamed", "verdict"),
+    [
+        ("Policy *keep*: keeping existing userspace name", True, "works"),
+        ("Policies didn't yield a name and Name= is not given, not renaming.", True, "unsure"),
+        ("Policies didn't yield a name and Name= is not given, not renaming.", False, "works"),
+    ],
+)
+def test_a_predictable_name_depends_on_the_naming_policy(policy: str, is_renamed: bool, verdict: str) -> None:
+    trace = f"eno1: {policy}\neno1: /usr/lib/udev/rules.d/80-net-setup-link.rules:11 NAME 'eno1'\n"
+    trace += "SUBSYSTEM=net\nID_NET_NAME_ONBOARD=eno1\nID_NET_NAME_PATH=enp0s25\n"
+    mocks = mock_output("print_trace", trace) + f"is_renamed_nic() {{ {str(is_renamed).lower()}; }}\n"
+    assert run_runtime(f"{mocks}print_trace | read_next_nic_name | print_nic_verdict eno1").startswith(f"{verdict}|")
+
+
+def test_a_nic_has_no_verdict_if_udev_gives_no_answer() -> None:
+    assert run_runtime("echo 'setpriv: not found' | read_next_nic_name | print_nic_verdict eno1") == ""
+
+
+@pytest.mark.parametrize(
+    ("setting", "is_blocked"),
+    [
+        ("allowtcpforwarding no", True),
+        ("allowtcpforwarding local", False),
+        ("allowstreamlocalforwarding remote", True),
+        ("disableforwarding yes", True),
+        ("permitopen 127.0.0.1:80", True),
+        ("permitopen any", False),
+    ],
+)
+def test_settings_that_block_the_migration_tunnel_are_named(setting: str, is_blocked: bool) -> None:
+    faults = run_runtime(mock_output("print_sshd_settings", f"{setting}\n") + "list_tunnel_faults 10.0.0.2")
+    assert faults == (f"broken {setting}\n" if is_blocked else "")
