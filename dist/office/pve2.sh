@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3bbe75bd22a7b284224712304aaaaf74aff3ca178d5f94ee867fd8207ef51e4a'
+digest='7728e78db2ecd2fff8ba129d0fecbe379c3f045181772f0367ac219b55c40ceb'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1136,7 +1136,7 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login e916c59b0625e53ec200a30660ce8b680013c38e2b67b22cde4fbeae0552c10d
+# CHAPTER root-login 15bb48c31b2d81907c988b8c6a31348465f38fa412490250e9905e2c57608064
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -1147,6 +1147,16 @@ root_login() {
 has_root_login() {
     actual=$(root_login)
     [ "$actual" = "$root_policy" ]
+}
+
+# keeps_own_root_login POLICY: returns whether this run's login still works with the policy, and otherwise reports a
+# manual task. If the login's method is unknown, a cluster is not held up.
+keeps_own_root_login() {
+    if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi
+    set -- "$1" "$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')"
+    case $2:$other_nodes in :* | publickey:* | relayed:* | unknown:?*) return 0 ;; esac
+    if [ "$phase" != want ]; then return 1; fi
+    leave_access --fault "ssh.root_password_needed|policy=$1" "PermitRootLogin is not set to $1, because this login may depend on root's password" 'repeat this on the console, or log in with a described key, outside tmux and screen'
 }
 
 # want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets
@@ -1194,70 +1204,6 @@ list_root_login_blockers() {
     for other in $other_nodes; do
         list_login_blockers root "${other#*=}" "$@"
     done | sort -u | paste -s -d ';' -
-}
-
-# ---------------------------------------------------------------------------
-# The effective settings of sshd.
-# CHAPTER sshd-settings 04c37d868caecd6cc8b62f3074ca48d3bab21874fa80560248567113f33ef862
-
-# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
-# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
-# OpenSSH 7.9).
-print_sshd_settings() {
-    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
-    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
-}
-
-# list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
-# sshd ran with the option. The address 0.0.0.0 stands for an unknown one.
-list_login_blockers() {
-    print_sshd_settings "$1" "$2" ${4:+"$4" "$5"} | awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
-        $0 == by "authentication no" { print }
-        /^permitrootlogin / && user == "root" && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
-        /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
-        /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
-        /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-        /^(allow|deny)(users|groups) / && means_user($2) { if (/^deny/) print; else allows_user[$1] }
-        /^listenaddress .*:22$/ { allows_user[$1] }
-        END { for (list in names) if (!(list in allows_user)) print list names[list] }
-
-        # means_user(USER[@HOST,...]): returns whether the entry matches the user. A host name or an IPv6 network is
-        # assumed to allow the login (OpenSSH, match_user in match.c).
-        function means_user(entry,    part, host, i, is_meant) {
-            split(entry, part, "@")
-            if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : user !~ "^" pattern(part[1]) "$") return 0
-            for (i = split(part[2], host, ","); i > 0; i--) {
-                is_excepted = sub(/^!/, "", host[i])
-                is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
-                if (!is_it && (host[i] ~ /[a-zA-Z:]/ || from == "0.0.0.0"))
-                    is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
-                if (is_it && is_excepted) return 0
-                if (is_it) is_meant = 1
-            }
-            return part[2] == "" || is_meant
-        }
-        function is_within(address, network,    one, other, i, size) {
-            if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
-            for (i = 1; i <= 4; i++) {
-                for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
-                if (int(one[i] / size) != int(other[i] / size)) return 0
-            }
-            return 1
-        }
-        function pattern(text) {
-            gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
-            gsub(/[?]/, "[^ ]", text)
-            gsub(/[*]/, "[^ ]*", text)
-            return text
-        }'
-}
-
-# note_login_blockers USER: warns if sshd seems to reject the user's keys. It is no failure, because a Match block may
-# allow them from some addresses.
-note_login_blockers() {
-    if [ "$phase" != want ] || ! id "$1" >/dev/null 2>&1; then return 0; fi
-    set -- "$1" "$(list_login_blockers "$1" 0.0.0.0 pubkey | paste -s -d ';' -)"
-    if [ -n "$2" ]; then note "also: ""sshd may reject the keys of $1, because of: $2"; fi
 }
 
 # ---------------------------------------------------------------------------
@@ -1591,7 +1537,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 ca2738361f32a85ed8a595118b26389a35772ecaa41a0a3cc83278817d914342
+# RUNTIME 0.6.0 ifupdown2 3ce47ffb8834be6f51031f7a4e6151f07d87f5d4cde61e73bcc8d797fa48f589
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1599,7 +1545,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 969a0d75b0a14388530e28be5ed633100d0b2f931f8739dfccdfb3518fec5a36
+# HANDS f58957078b762df34c7c7a21e55cc9cc6b26865dc297bf666dd1b802930783be
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1614,6 +1560,7 @@ awk_users='
 #   first_output  what the standard output was when the run began
 #   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
 #   allows_commands  set while a planned change or a backup is being made
+#   preview_root  the directory of the preview, while one exists
 #   unit_...  the state that look_at_unit read last
 # Functions that are not defined here are read-only and follow below; "refuse" and "stop" also end the run. The two
 # exceptions are end_admission and keep_firewall, which are in the chapters above. line_break is a newline.
@@ -1656,6 +1603,7 @@ begin_changes() {
     begin_network_run
     open_store
     forget_receipts
+    guard_killed_step
     if [ "$call" = apply ]; then record_build; fi
 }
 
@@ -1678,6 +1626,7 @@ restore_output() {
 # run WHAT COMMAND...: runs the command and returns its exit status. The output is logged, and its last lines are in
 # $run_output.
 run() {
+    guard_before_command
     run_what=$1
     shift
     # A command outside "differs" is invisible to check, and therefore in no plan.
@@ -1751,6 +1700,7 @@ save_plan() {
 #   entries          one line for each change that only its step can undo: STEP KEY DATA
 #   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
 #   links            the interfaces that were down before the first network change, and all MTUs
+#   journal/         the state before the host step that is running, or that was killed
 #   STEP/end         a script that a rollback runs to stop what the step has started
 #   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
 
@@ -1792,6 +1742,7 @@ keep() {
 
 # keep_original PATH: backs up the file unless the store lists it, and marks the service of on_change as pending.
 keep_original() {
+    guard_path "$1"
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
     if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
         # An unlisted backup was left by a run that was killed before it changed the file.
@@ -2067,6 +2018,7 @@ set_attributes() {
 
 # set_directory_attributes PATH MODE OWNER: works like set_attributes, but fails if a user has put a link into PATH.
 set_directory_attributes() {
+    guard_path "$1"
     (cd -P "$1" && { [ "$PWD" = "$1" ] || [ "$PWD" = "/usr$1" ]; } && set_attributes . "$2" "$3")
 }
 
@@ -2130,11 +2082,19 @@ record_replaced_words() {
 # update_boot_files initramfs|boot-entries COMMAND...: runs the command. Until it has succeeded, each apply repeats it.
 update_boot_files() {
     mark_pending "$1"
+    note_default_entry
     run "$@" || return 1
     # These programs leave their files in the page cache.
     sync -f /boot/. 2>/dev/null || flush /boot/.
-    if [ "$1" = boot-entries ]; then add_kernel_note updated; fi
+    note_default_entry
+    if [ "$1" = boot-entries ]; then add_kernel_note updated; else add_kernel_note initramfs; fi
     forget_pending "$1"
+}
+
+# note_default_entry: notes a checksum of the default boot entry's parameters, in which their order does not count.
+note_default_entry() {
+    set -- "$(list_present_entries | print_default_parameters | tr ' ' '\n' | sort -u | cksum)"
+    add_kernel_note "entry ${1%% *}"
 }
 
 # make_all_initrds: rebuilds the initramfs of each kernel on ALT Linux, where make-initrd takes one at a time.
@@ -2229,6 +2189,7 @@ restore_unit() {
 
 # roll_back: reports the paths that cannot be restored, undoes the steps in reverse order, and exits.
 roll_back() {
+    need_readable_records
     begin_changes
     if command -v end_admission >/dev/null; then end_admission; fi # defined only in scripts with "admit"
     roll_steps=${only:-$(list_rollback_steps)}
@@ -2279,6 +2240,7 @@ put_back() {
         point ok "$1" 'SKIP kept: other steps also changed it; run rollback without --only'
         return 0
     fi
+    guard_path "$1"
     if is_ours "$1"; then restore_result='restored'; else restore_result='pvegen'\''s lines removed, other changes kept'; fi
     if [ -d "$1" ] && [ ! -L "$1" ]; then
         if ! is_created_directory "$1"; then
@@ -2302,12 +2264,14 @@ put_back() {
 
 # forget_path PATH: removes PATH from the store. Directories are kept, because backups below them may still be needed.
 forget_path() {
+    guard_path "$1"
     { sed -i "\\|$(print_path_pattern "$1")|d" "$state_dir/paths" && flush "$state_dir/paths"; } || cannot_write
     rm -f "$state_dir/first$1" "$state_dir/written$1" 2>/dev/null
 }
 
 # restore_original PATH: puts the original file back, or removes PATH if there was none. Returns whether that succeeded.
 restore_original() {
+    guard_path "$1"
     original=$state_dir/first$1
     new_file=$(beside "$1")
     if [ -f "$original" ] || [ -L "$original" ]; then
@@ -2360,6 +2324,212 @@ put_back_unit() {
     fi
     rm -f "$state_dir/pending/$1"
     changed "$1" "$2"
+}
+
+# --- The journal, $state_dir/journal: the state before the current host step, which the guard can return to
+#   step, verdicts   the step's name, and the verdicts of the conditions before it
+#   files            the paths that the step has changed
+#   trees            for a site step: directories and files in which it may have changed anything
+#   saved/PATH       the earlier file, for each of these and for their records in the store; absent if there was none
+#   directories      MODE OWNER PATH for each directory whose attributes the step has changed
+
+# open_journal VERDICTS: starts the journal of the current step.
+open_journal() {
+    close_journal
+    mkdir -p "$state_dir/journal/saved" || cannot_write
+    touch "$state_dir/journal/files" "$state_dir/journal/trees" "$state_dir/journal/directories" || cannot_write
+    copy_to_journal "$state_dir/paths" "$state_dir/entries"
+    save "$state_dir/journal/step" "$step$line_break"
+    save "$state_dir/journal/verdicts" "$1$line_break"
+}
+
+# close_journal: removes the journal. Without its verdicts, a partly removed journal does not count.
+close_journal() {
+    if [ ! -d "$state_dir/journal" ]; then return 0; fi
+    rm -f "$state_dir/journal/verdicts"
+    rm -rf "$state_dir/journal"
+    flush "$state_dir/"
+}
+
+# copy_to_journal PATH...: saves those of the files that exist and are not saved yet.
+copy_to_journal() {
+    for journal_file in "$@"; do
+        shift
+        if is_there "$state_dir/journal/saved$journal_file"; then continue; fi
+        if [ -f "$journal_file" ] || [ -L "$journal_file" ]; then set -- "$@" "$journal_file"; fi
+    done
+    if [ "$#" = 0 ]; then return 0; fi
+    { cp -a --parents -t "$state_dir/journal/saved" "$@" && sync -f "$state_dir/journal"; } || cannot_write
+}
+
+# add_to_journal PATH: saves a file with its records, or the attributes of a directory, before its first change.
+add_to_journal() {
+    if [ -d "$1" ] && [ ! -L "$1" ]; then
+        add_line journal/directories "$(stat -c '%a %u:%g' "$1") $1"
+    elif ! grep -q -x -F -e "$1" "$state_dir/journal/files"; then
+        copy_to_journal "$1" "$state_dir/first$1" "$state_dir/written$1"
+        add_line journal/files "$1"
+    fi
+}
+
+# add_trees_to_journal PATHS: saves all files at and below these paths, one on each line.
+add_trees_to_journal() {
+    printf '%s\n' "$1" | list_files_below | tr '\n' '\0' |
+        xargs -0 -r cp -a --parents -t "$state_dir/journal/saved" || cannot_write
+    sync -f "$state_dir/journal"
+    save "$state_dir/journal/trees" "$1$line_break"
+}
+
+# revert_journal CONDITIONS: puts back everything in the journal, and lets these conditions load the files again.
+revert_journal() {
+    reverted_files=$(list_journal_files)
+    for_each_line revert_file "$reverted_files"
+    for_each_line revert_directory "$(tac "$state_dir/journal/directories")"
+    copy_from_journal "$state_dir/paths" || cannot_write
+    # The step's new entries stay, because they record changes other than files. An undo can be repeated.
+    for_each_line restore_entry "$(cat "$(existing "$state_dir/journal/saved$state_dir/entries")")"
+    for reloaded_condition in $1; do
+        if command -v "reload_condition_$reloaded_condition" >/dev/null; then "reload_condition_$reloaded_condition"; fi
+    done
+}
+
+# revert_file PATH: puts back the file and its records.
+revert_file() {
+    if grep -q -x -F -e "$1" "$state_dir/journal/files"; then
+        { copy_from_journal "$state_dir/first$1" && copy_from_journal "$state_dir/written$1"; } || cannot_write
+    fi
+    if is_as_in_journal "$1"; then return 0; fi
+    if copy_from_journal "$1"; then
+        point ok "$1: put back"
+    else
+        failed --fault "file.failed|path=$1" "cannot write $1" help 'Is the disk full or read-only? Does the file system support all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
+    fi
+}
+
+# revert_directory 'MODE OWNER PATH': puts back the attributes of the directory.
+revert_directory() {
+    set -- "${1#* * }" "${1%% *}" "${1#* }"
+    if [ "$(stat -c '%a %u:%g' "$1" 2>/dev/null)" = "$2 ${3%% *}" ]; then return 0; fi
+    if set_directory_attributes "$1" "$2" "${3%% *}" 2>/dev/null; then
+        point ok "$1: put back"
+    fi
+}
+
+# restore_entry LINE: adds a line to the store's entries again.
+restore_entry() {
+    add_line entries "$1"
+}
+
+# copy_from_journal PATH: replaces the file by the saved one, or removes it if none was saved.
+copy_from_journal() {
+    set -- "$1" "$state_dir/journal/saved$1" "$(beside "$1")"
+    if [ -d "$1" ] && [ ! -L "$1" ]; then
+        remove_empty_directory "$1"
+    elif [ -f "$2" ] || [ -L "$2" ]; then
+        mkdir -p "${1%/*}/" && copy_whole "$2" "$3" && replace "$3" "$1"
+    elif is_there "$1"; then
+        rm -f "$1" && flush "${1%/*}/"
+    fi
+}
+
+# --- The preview is a temporary directory in /run that only root can read. It holds copies of the directories of the
+# candidate files, which replace the originals only in the private mount namespace of "consult"
+
+# with_preview CANDIDATES FUNCTION: runs the function with these files in the preview, unless none can be made.
+with_preview() {
+    (
+        preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit 0
+        trap 'rm -rf "$preview_root"' EXIT
+        trap 'exit 1' HUP INT TERM
+        printf '%s' "$1" | copy_to_preview "$preview_root" || exit 0
+        printf '%s' "$1" | write_to_preview "$preview_root" || exit 0
+        if consult true; then "$2"; fi
+    ) 2>/dev/null
+}
+
+# copy_to_preview ROOT <CANDIDATES: copies the nearest existing directory of each file, and lists it in ROOT/mounts.
+# Fails if it is a top-level directory, a link, or larger than 16 MiB.
+copy_to_preview() {
+    while read -r copied; do
+        copied=${copied%'|'*}
+        copied=${copied%/*}
+        until [ -d "$copied/" ]; do copied=${copied%/*}; done
+        case $copied in /*/*) printf '%s\n' "$copied" ;; *) printf '/\n' ;; esac
+    done | sort -u >"$1/mounts" || return 1
+    while read -r copied; do
+        if [ -d "$1$copied" ]; then continue; fi
+        if [ -L "$copied" ] || [ "$(du -s -k -x "$copied" | cut -f 1)" -gt 16384 ]; then return 1; fi
+        cp -a -x --parents -t "$1" "$copied" || return 1
+    done <"$1/mounts"
+    ! grep -q -x -e / "$1/mounts"
+}
+
+# write_to_preview ROOT <CANDIDATES: writes and removes the files in the copies. Fails at a link, which leads outside.
+write_to_preview() {
+    while read -r candidate; do
+        candidate_path=$1${candidate%'|'*} candidate_content=${candidate##*'|'}
+        [ "$(readlink -m "${candidate_path%/*}")" = "${candidate_path%/*}" ] || return 1
+        { rm -f "$candidate_path" && mkdir -p "${candidate_path%/*}"; } || return 1
+        if [ "$candidate_content" = - ]; then continue; fi
+        printf '%s' "$candidate_content" | base64 -d >"$candidate_path" || return 1
+    done
+}
+
+# consult COMMAND...: runs a program that answers a condition. In the preview it sees the candidate files.
+consult() {
+    if [ -z "${preview_root:-}" ]; then
+        "$@"
+        return
+    fi
+    # shellcheck disable=SC2016 # for that shell
+    unshare -m --propagation private /bin/sh -c 'while read -r directory; do
+            mount -n --bind "$0$directory" "$directory" && mount -n -o remount,bind,exec "$directory" || exit 1
+        done <"$0/mounts" && exec "$@"' "$preview_root" "$@"
+}
+
+# --- The condition "boot": the trial of update-grub, and the boot files after a step's files were put back
+
+# try_update_grub: prints the grub.cfg that update-grub would write. If update-grub fails, it prints its output and
+# returns 1; any other status means that there is no answer. The trial has a private mount namespace, in which the
+# system is read-only and /boot/grub is in memory. os-prober is hidden, because it would mount the guests' disks.
+# Without PVE_EFIBOOT_UNSHARED, 000_proxmox_boot_header would refresh the ESPs.
+try_update_grub() {
+    # shellcheck disable=SC2016 # for that shell
+    consult unshare -m --propagation private /bin/sh -c '
+        for directory in / /boot /etc /var; do
+            if mountpoint -q "$directory"; then mount -n -o remount,bind,ro "$directory" || exit 2; fi
+        done
+        mount -n -t tmpfs -o mode=700 pvegen /boot/grub || exit 2
+        if [ -e /etc/grub.d/30_os-prober ]; then mount -n --bind /dev/null /etc/grub.d/30_os-prober || exit 2; fi
+        TMPDIR=/boot/grub PVE_EFIBOOT_UNSHARED=1 timeout 300 update-grub >/boot/grub/output 2>&1
+        case $? in
+            0) cat /boot/grub/grub.cfg || exit 2 ;;
+            124) exit 2 ;;
+            *) cat /boot/grub/output && exit 3 ;;
+        esac' </dev/null 2>/dev/null
+    case $? in 0) ;; 3) return 1 ;; *) return 2 ;; esac
+}
+
+# reload_condition_boot: builds the boot files again, if the step has built them from the files that were put back.
+reload_condition_boot() {
+    if [ -n "$(find /boot/ -maxdepth 1 -name 'initr*' -newer "$state_dir/journal/step" 2>/dev/null)" ]; then
+        # shellcheck disable=SC2046 # split into words
+        run initramfs $(get_initramfs_command)
+    fi
+    if is_worse_default "$(list_present_entries)" "$(list_next_entries)"; then
+        # shellcheck disable=SC2046 # split into words
+        run boot-entries $(get_entries_command)
+    fi
+    sync -f /boot/. 2>/dev/null || flush /boot/.
+}
+
+# reload_condition_logins: makes a running sshd load the files that were put back. Its unit is sshd on ALT.
+reload_condition_logins() {
+    for login_unit in ssh sshd; do
+        if ! systemctl is-active -q "$login_unit" 2>/dev/null; then continue; fi
+        if run "$login_unit" systemctl reload "$login_unit"; then rm -f "$state_dir/pending/$login_unit"; fi
+        return 0
+    done
 }
 
 # --- Services and the node's certificate
@@ -2928,6 +3098,7 @@ END
     need_database_log
     need_own_store
     need_newest
+    need_conditions
     if [ -n "$plan_from" ]; then need_plan; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
@@ -2955,9 +3126,11 @@ step() {
     if [ "$phase $call" = 'want apply' ]; then
         forget_answers
         need_pve_answers
+        if [ -n "${build_to_record:-}" ]; then record_cluster_build "$build_to_record"; fi
     fi
     step=$1 touched='' on_change=''
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
+    case $1 in site-*) guard_site_step ;; esac
 }
 
 # comes_to STEP: returns whether --only or --from select this step.
@@ -3176,6 +3349,7 @@ interrupted() {
 # abort_run STATUS WHY: undoes the operation that must not stay half done, if any, and exits. Completed changes remain.
 abort_run() {
     if [ -n "$undo" ]; then "$undo"; fi
+    end_guard
     out "Bail out! $2"
     if [ -n "$log" ] && [ "$changes" -gt 0 ] && [ "$call" = apply ]; then
         remark "Changes already made: $changes. Full log: $log; to undo them: sh $again rollback"
@@ -3236,6 +3410,7 @@ subtest() {
 # subtest_end: ends the current section of the output.
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
+    end_guard
     top=$((top + 1))
     case $points_bad-$points_todo in
         0-0) sum="ok $top - $subtest_title" ;;
@@ -3321,6 +3496,7 @@ differs() {
         verify) point 'not ok' "$1: $2" ;;
         *)
             require_planned "$@"
+            begin_guard
             shift 3
             if ! with_commands_allowed "$@"; then
                 set -- "$differs_what: $differs_how failed"
@@ -4590,7 +4766,14 @@ has_content() {
 path_differs() {
     if [ -z "$stage" ]; then touched="$touched $on_change"; fi
     case $phase$stage in
-        need) need_safe "$5" ;;
+        need)
+            need_safe "$5"
+            case $4:${7:-} in
+                write_file:link) ;;
+                write_file:*) remember_candidate "$5" printf %s "$6" ;;
+                remove_file:*) remember_candidate "$5" ;;
+            esac
+            ;;
         want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
         *)
             require_planned "$@"
@@ -4966,6 +5149,7 @@ undo_path() {
     elif [ "$phase" = need ]; then
         need_replaceable "$1"
         if ! is_there "$state_dir/first$1"; then need_unused_unit_file "$1"; fi
+        remember_restored_candidate "$1"
     else
         touched="$touched $2" undo_how='remove: no longer described'
         if is_there "$state_dir/first$1"; then undo_how='restore the original: no longer described'; else undo_units_of_file "$1"; fi
@@ -5477,10 +5661,7 @@ shorten_diff() {
 # name "initramfs" or "boot-entries".
 reload_after_files() {
     if [ "$phase" != want ]; then return 0; fi
-    if list_changed_services | grep -q -x -e initramfs -e boot-entries; then
-        want_current_boot_files ''
-        note "also: "'the changed module or boot loader settings take effect at the next boot'
-    fi
+    finish_boot_files
     for changed_name in $(list_changed_services | grep -e '^daemon-reload'); do
         set -- "${changed_name#daemon-reload}"
         if postpone_reload "${1#+}"; then continue; fi
@@ -5610,6 +5791,7 @@ want_kernel_cmdline() {
     if [ -z "$1$gone_selectors" ]; then return 0; fi
     cmdline_change=$(merge_kernel_cmdline changes "$@")
     if [ -n "$cmdline_change" ]; then
+        remember_candidate /etc/kernel/cmdline merge_kernel_cmdline text "$@"
         path_differs /etc/kernel/cmdline 'change' "$cmdline_change" edit_kernel_cmdline /etc/kernel/cmdline "$@" ||
             return 0
     elif [ "$phase" = want ]; then
@@ -5627,17 +5809,90 @@ merge_kernel_cmdline() {
 # want_current_boot_files PARAMETERS: updates the boot files if their sources have changed, in this run or in one that
 # was killed.
 want_current_boot_files() {
-    if is_outdated initramfs; then
+    outdated_files=''
+    if is_outdated initramfs; then outdated_files=initramfs; fi
+    if is_outdated boot-entries || ! has_boot_entries "$1"; then outdated_files="$outdated_files boot-entries"; fi
+    if [ -z "$outdated_files" ] || ! may_update_boot_files "$outdated_files"; then return 0; fi
+    if is_word initramfs "$outdated_files"; then
         # shellcheck disable=SC2046 # split into words
         differs --fault 'kernel.old_initramfs' 'the initramfs lacks the described module settings' initramfs 'rebuild; a loaded module keeps its settings until a reboot' '' update_boot_files initramfs $(get_initramfs_command)
     fi
-    boot_command=$(get_boot_tool)
-    boot_command=${boot_command:+$boot_command refresh}
-    if is_outdated boot-entries || ! has_grub_entry "$1"; then
-        # shellcheck disable=SC2086 # split into words
-        differs --fault 'kernel.old_entries' 'the boot entries do not have the described kernel parameters' 'boot entries' 'update; the parameters take effect after a reboot' '' \
-            update_boot_files boot-entries ${boot_command:-update-grub}
+    if is_word boot-entries "$outdated_files"; then want_new_boot_entries "$1"; fi
+}
+
+# may_update_boot_files 'initramfs|boot-entries...': returns whether the update leaves the default entry as good as it
+# is, and reports it if not. The cause is then older than this step. Sets $present_entries and $next_entries.
+may_update_boot_files() {
+    present_entries='' next_entries=''
+    # proxmox-boot-tool writes the entries after each new initramfs too.
+    if [ "$call" = verify ] || [ "$1$(get_boot_tool)" = initramfs ]; then return 0; fi
+    guard_conditions
+    present_entries=$(list_present_entries)
+    if [ -z "$present_entries" ]; then return 0; fi
+    if is_changing; then
+        next_entries=$(list_next_entries)
+    else
+        next_entries=$(with_preview "${candidates:-}" list_next_entries)
     fi
+    if ! is_worse_default "$next_entries" "$present_entries"; then return 0; fi
+    set -- "$(printf '%s\n' "$next_entries" | head -n 1 | judge_entries | print_entry_verdicts | cut -d '|' -f 3-)"
+    if [ "$call" != rollback ]; then stop "updating the boot files would break the default boot entry: $1" 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'; fi
+    failed --fault "boot.update_harmful|cause=$1" "updating the boot files would break the default boot entry: $1" help 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'
+    return 1
+}
+
+# want_new_boot_entries PARAMETERS: updates the entries, and shows the default one's command line before and after.
+want_new_boot_entries() {
+    line_before=$(printf '%s\n' "$present_entries" | print_default_parameters)
+    line_after=$(printf '%s\n' "$next_entries" | print_default_parameters)
+    entries_how='update; the parameters take effect after a reboot'
+    if [ -n "$line_before" ] && [ "$line_before" = "$line_after" ]; then entries_how='update; the kernel command line stays the same'; fi
+    line_before=$(hide_parameters "$line_before" "$1") line_after=$(hide_parameters "$line_after" "$1")
+    entries_change=''
+    if [ -n "$line_before" ]; then entries_change="command line before: $line_before"; fi
+    if [ -n "$line_after" ]; then entries_change=$entries_change$line_break"command line after:  $line_after"; fi
+    # shellcheck disable=SC2046 # split into words
+    differs --fault 'kernel.old_entries' 'the boot entries do not have the described kernel parameters' 'boot entries' "$entries_how" "${entries_change#"$line_break"}" \
+        update_boot_files boot-entries $(get_entries_command)
+}
+
+# hide_parameters COMMAND-LINE PARAMETERS: prints the command line. It shows only the words that are known to be
+# harmless, or that have the name of one of the described PARAMETERS.
+hide_parameters() {
+    printf '%s\n' "$1" | described=" $2 " awk "$awk_kernel_parameters"'
+        BEGIN { described = ENVIRON["described"]; gsub(/=[^ ]*/, "", described); gsub(/-/, "_", described) }
+        {
+            gsub(/"[^"]*("|$)|\047[^\047]*(\047|$)/, "(hidden)")
+            for (i = 1; i <= NF; i++) {
+                name = $i
+                sub(/=.*/, "", name)
+                gsub(/-/, "_", name)
+                if (is_harmless_parameter(name) || index(described, " " name " ")) continue
+                if ($i ~ /^(root=(\/dev\/|ZFS=|(PART)?(UUID|LABEL)=).*|boot=[a-z]+|r[ow]|quiet|splash)$/) continue
+                $i = $i ~ /^[a-z][a-z_.-]*=[^=]/ ? name "=(hidden)" : "(hidden)"
+            }
+            print
+        }'
+}
+
+# finish_boot_files: updates the boot files whose sources are described by [[file]], and reports a pending reboot.
+finish_boot_files() {
+    set -- "$(list_changed_services | grep -x -e initramfs -e boot-entries)"
+    if [ -n "$1" ]; then want_current_boot_files ''; fi
+    if [ -n "$1" ] && [ "$1 $(get_boot_loader)" != 'boot-entries systemd-boot' ]; then
+        note "also: "'the changed module or boot loader settings take effect at the next boot'
+    fi
+    # The step "kernel" comes later, and knows more reasons.
+    if [ "$step" = files ] && { [ "$call" = rollback ] || ! is_word kernel "$step_names" || ! comes_to kernel ||
+        is_word files "$absent_steps"; }; then report_pending_reboot; fi
+}
+
+# expect_grub_in_use PATH: tests that the node's boot loader reads this file of /etc/default/grub.d.
+expect_grub_in_use() {
+    if [ "$phase" != want ] || [ "$(get_boot_loader)" != systemd-boot ]; then return 0; fi
+    actual=''
+    leave_to_people --fault "boot.grub_in_use|path=$1" "$1 has no effect, because the node boots with systemd-boot" \
+        "the boot loader reads $1" 'remove it from this node'\''s description' 'Put kernel parameters into parameters of [kernel], which works with each boot loader. Limit the [[file]] to the nodes that boot with GRUB.' false
 }
 
 # finish_kernel_step PARAMETERS: updates the boot files, and reports a pending reboot.
@@ -5656,10 +5911,24 @@ is_outdated() {
     [ -e "$state_dir/pending/$1" ] || { ! is_changing && is_word "$1" "$touched"; }
 }
 
+# has_boot_entries PARAMETERS: returns false if a default boot entry lacks one of the parameters.
+has_boot_entries() {
+    if [ -z "$1" ]; then return 0; fi
+    has_grub_entry "$1" && [ -z "$(list_present_entries | while read -r _ entry_name entry_state _ entry_parameters; do
+        if [ "$entry_name $entry_state" = 'default linux' ]; then list_missing_words "$1" "$entry_parameters"; fi
+    done)" ]
+}
+
 # has_grub_entry PARAMETERS: returns false if the node boots by /boot/grub/grub.cfg, and no entry there has them all.
 has_grub_entry() {
     if [ -z "$1" ] || [ -n "$(get_boot_tool)" ]; then return 0; fi
     grep -s -E -e '^[[:space:]]*linux(16|efi)?[[:space:]]' /boot/grub/grub.cfg | sed 's/$/ /' | grep -q -F -e " $1 "
+}
+
+# get_entries_command: prints the command that writes the boot entries.
+get_entries_command() {
+    set -- "$(get_boot_tool)"
+    if [ -n "$1" ]; then printf '%s refresh\n' "$1"; else echo update-grub; fi
 }
 
 # get_initramfs_command: prints the command that rebuilds the initramfs of each kernel. With proxmox-boot-tool, its hook
@@ -5676,7 +5945,8 @@ describe_update_boot_files() {
 # report_pending_reboot: reports the changes that are not in effect yet, and sets $reboot_reasons.
 report_pending_reboot() {
     reboot_reasons=$(list_reboot_reasons | paste -s -d ' ' -)
-    if [ -z "$reboot_reasons" ]; then return 0; fi
+    if [ -z "$reboot_reasons" ] || [ "$reboot_reasons" = "${reported_reasons:-}" ]; then return 0; fi
+    reported_reasons=$reboot_reasons
     case $call in
         verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
         rollback) point ok "a reboot is pending for $reboot_reasons" ;;
@@ -6718,6 +6988,433 @@ forget_answers() {
     current_answers=''
 }
 
+# --- The conditions that no host step may break: the node boots, keeps its NIC names, accepts logins, and has sources
+# that APT accepts. The program that consumes the configuration gives each answer. A condition NAME has these functions:
+#   list_NAME_inputs   prints the files and directories that the answer depends on
+#   judge_NAME         prints "VERDICT|SUBJECT|CAUSE" for each boot entry, NIC or login that it has an answer for. The
+#                      verdict is "works", "broken", or "unsure" if an unusual setup could make the subject work
+#   print_NAME_repair  prints the advice for a broken subject
+#   reload_condition_NAME  optional: loads the files again after they were put back
+
+condition_names='boot nic_names logins apt'
+
+# is_host_step STEP: returns whether the step comes from a host table.
+is_host_step() {
+    case $1 in packages | site-*) return 0 ;; esac
+    is_word "$1" "$undo_steps"
+}
+
+# judge_conditions: updates $verdicts, whose lines are "NAME|VERDICT|SUBJECT|CAUSE". It asks only the conditions whose
+# inputs have changed since the last call.
+judge_conditions() {
+    present_inputs=''
+    for condition in $condition_names; do
+        set -- "$condition=$(print_inputs_checksum "$condition")"
+        present_inputs="$present_inputs $1"
+        if is_word "$1" "${judged_inputs:-}"; then continue; fi
+        verdicts=$(printf '%s\n' "${verdicts:-}" | grep -v -e "^$condition|" -e '^$'
+            print_verdicts "$condition")
+    done
+    judged_inputs=$present_inputs
+}
+
+# print_verdicts NAME: asks one condition.
+print_verdicts() {
+    "judge_$1" </dev/null 2>/dev/null 8>&- 9>&- | sed "s/^/$1|/"
+}
+
+# print_inputs_checksum NAME: prints a checksum that changes with any input, or with the permissions of its directory.
+print_inputs_checksum() {
+    "list_$1_inputs" | sed 'p; s|/[^/]*$|/.|' | {
+        while read -r input; do set -- "$@" "$input"; done
+        shift
+        find -L "$@" -maxdepth 2 -name . -prune -printf '%p %m %U\n' -o -printf '%p %i %s %T@ %C@\n'
+    } | cksum | tr ' ' -
+} 2>/dev/null
+
+# list_lost_subjects BEFORE AFTER: prints "NAME|SUBJECT: CAUSE" for each subject whose verdict has become worse. A new
+# broken subject counts if all others of its condition worked.
+list_lost_subjects() {
+    printf '%s\n' "$1" = "$2" | awk -F '|' '
+        BEGIN { rank["works"] = 2; rank["unsure"] = 1; rank["broken"] = 0 }
+        $0 == "=" { is_after = 1 }
+        NF < 3 { next }
+        !is_after { before[$1, $3] = rank[$2]; subjects[$1]++; working[$1] += $2 == "works"; next }
+        !(($1, $3) in before) && working[$1] && working[$1] == subjects[$1] { before[$1, $3] = rank["unsure"] }
+        rank[$2] < before[$1, $3] + 0 { print $1 "|" $3 ": " substr($0, length($1 $2 $3) + 4) }'
+}
+
+# print_repairs SUBJECTS: prints the advice for each condition among these lines, which start with "NAME|".
+print_repairs() {
+    for repaired in $(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq); do "print_${repaired}_repair"; done
+}
+
+# print_without_names SUBJECTS: prints these lines without their leading "NAME|".
+print_without_names() {
+    printf '%s\n' "$1" | cut -d '|' -f 2-
+}
+
+# need_conditions: in verify, requires that the conditions hold. Otherwise it requires that the files of this run break
+# none of them.
+need_conditions() {
+    if [ "$call" != verify ]; then
+        if [ "$bad" = 0 ]; then need_harmless_candidates; fi
+        return 0
+    fi
+    for host_step in $step_names; do
+        if ! is_host_step "$host_step" || ! comes_to "$host_step"; then continue; fi
+        judge_conditions
+        for_each_line report_verdict "$verdicts"
+        return 0
+    done
+}
+
+# report_verdict 'NAME|VERDICT|SUBJECT|CAUSE': reports one subject in verify.
+report_verdict() {
+    IFS='|' read -r verdict_of verdict subject cause <<END
+$1
+END
+    case $verdict in
+        works) point ok "$step: ""$subject works" ;;
+        unsure) note "$subject could not be confirmed: $cause" ;;
+        broken)
+            need_failed --fault "condition.broken|subject=$subject" "$subject does not work" \
+                "$(print_repairs "$verdict_of")" '' "$cause"
+            ;;
+    esac
+}
+
+# --- The guard of the conditions: it judges them before a host step's first change, before a command can load the
+# step's files, and at the end of the step. $guarded_step is the step whose journal is open
+
+# begin_guard: records what works, before the current step changes anything.
+begin_guard() {
+    if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
+    judge_conditions
+    open_journal "$verdicts"
+    guarded_step=$step
+}
+
+# guard_path PATH: lets the guard put back a file, or the attributes of a directory, that the step is about to change.
+guard_path() {
+    begin_guard
+    if [ -z "${guarded_step:-}" ]; then return 0; fi
+    add_to_journal "$1"
+    has_unjudged_files=yes
+}
+
+# guard_site_step: starts the guard for a step in plain shell, which can write files without the runtime's knowledge.
+guard_site_step() {
+    begin_guard
+    if [ -n "${guarded_step:-}" ]; then add_trees_to_journal "$(list_restorable_inputs)"; fi
+}
+
+# list_restorable_inputs: prints the inputs of all conditions that are root's configuration files.
+list_restorable_inputs() {
+    list_condition_inputs | grep -e '^/etc/' -e '^/usr/local/' -e '^/root/' | grep -v -e '^/etc/pve/'
+}
+
+# list_condition_inputs: prints the inputs of all conditions.
+list_condition_inputs() {
+    for condition in $condition_names; do "list_${condition}_inputs"; done 2>/dev/null | sort -u
+}
+
+# guard_before_command: tests the files that the step has written so far, because the next command may load them.
+guard_before_command() {
+    case ${has_unjudged_files:-}:${guarded_step:-} in yes:?* | *:site-*) guard_conditions ;; esac
+}
+
+# end_guard: tests the conditions at the end of a step, however it ends.
+end_guard() {
+    if [ -z "${guarded_step:-}" ]; then return 0; fi
+    guard_conditions
+    guarded_step=''
+    close_journal
+}
+
+# guard_killed_step: tests the conditions for a step that an earlier run did not finish.
+guard_killed_step() {
+    if [ ! -f "$state_dir/journal/verdicts" ]; then return 0; fi
+    read -r guarded_step <"$state_dir/journal/step"
+    verdicts=$(cat "$state_dir/journal/verdicts") judged_inputs=''
+    end_guard
+}
+
+# guard_conditions: ends the run, and puts the step's files back, if a subject has stopped working.
+guard_conditions() {
+    if [ -z "${guarded_step:-}" ]; then return 0; fi
+    has_unjudged_files='' earlier_verdicts=$verdicts
+    judge_conditions
+    if [ "$verdicts" = "$earlier_verdicts" ]; then return 0; fi
+    set -- "$(list_lost_subjects "$earlier_verdicts" "$verdicts")" "$earlier_verdicts"
+    if [ -n "$1" ]; then revert_guarded_step "$@"; fi
+}
+
+# revert_guarded_step LOST-SUBJECTS EARLIER-VERDICTS: puts the step's files back, reports the result, and exits.
+revert_guarded_step() {
+    trap '' HUP INT TERM
+    step=$guarded_step guarded_step='' is_reverting=yes phase=want on_change=''
+    if [ -z "$subtest" ]; then subtest "$step"; fi
+    with_commands_allowed revert_journal "$(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq)"
+    judge_conditions
+    lost_subjects=$(list_lost_subjects "$2" "$verdicts")
+    if [ -z "$lost_subjects" ]; then
+        failed --fault 'condition.reverted' 'this step broke something that worked, so its files were put back' found "$(print_without_names "$1")" help 'The node works as before. Correct the description, or the node'\''s configuration that this change depends on, and run the script again.'
+    else
+        failed --fault 'condition.lost' 'this step broke something that worked, and putting its files back has not repaired it' found "$(print_without_names "$lost_subjects")" \
+            help "$(print_repairs "$lost_subjects")"
+    fi
+    close_journal
+    subtest_end
+    lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
+    abort_run 1 "STOPPED in step $step: $lost_subjects"
+}
+
+# list_journal_files: prints each file that the step may have changed, created or removed, before its directory.
+list_journal_files() {
+    {
+        cat "$state_dir/journal/files"
+        list_files_below <"$state_dir/journal/trees"
+        sed "s|^|$state_dir/journal/saved|" "$state_dir/journal/trees" | list_files_below |
+            sed "s|^$state_dir/journal/saved||"
+    } | sort -r -u
+}
+
+# list_files_below <PATHS: prints the files and links at and below these paths.
+list_files_below() {
+    while read -r tree; do find "$tree" -xdev '(' -type f -o -type l ')' ! -name "*$line_break*" 2>/dev/null; done
+}
+
+# is_as_in_journal PATH: returns whether the file has its saved content and attributes, or is absent as it was.
+is_as_in_journal() {
+    set -- "$1" "$state_dir/journal/saved$1"
+    [ "$(sum_of "$1" && stat -c '%f %u %g' "$1")" = "$(sum_of "$2" && stat -c '%f %u %g' "$2")" ]
+} 2>/dev/null
+
+# --- The preview: before anything is changed, the conditions are judged with the files that the host steps would write
+
+# remember_candidate PATH [COMMAND...]: notes that the step would give PATH the content that the command prints, or
+# would remove PATH. $candidates has a line "PATH|BASE64" or "PATH|-" for each input of a condition.
+remember_candidate() {
+    if [ "$phase" != need ] || [ "$call" = verify ] || ! is_host_step "$step"; then return 0; fi
+    condition_inputs=${condition_inputs:-$(list_condition_inputs)}
+    for input in $condition_inputs; do
+        case $1 in "$input" | "$input"/*) ;; *) continue ;; esac
+        candidates=${candidates:-}$1'|'$(shift && print_candidate "$@")$line_break
+        return 0
+    done
+}
+
+# print_candidate [COMMAND...]: prints the command's output in Base64, or "-" without a command.
+print_candidate() {
+    if [ "$#" -gt 0 ]; then "$@" | base64 -w 0; else printf '%s' -; fi
+}
+
+# remember_restored_candidate PATH: notes that the undo would restore the original of PATH.
+remember_restored_candidate() {
+    if [ -f "$state_dir/first$1" ]; then
+        remember_candidate "$1" cat "$state_dir/first$1"
+    elif ! is_there "$state_dir/first$1"; then
+        remember_candidate "$1"
+    fi
+}
+
+# need_harmless_candidates: requires that these files break no subject. If no preview can be made, the guard remains.
+need_harmless_candidates() {
+    if [ -z "${candidates:-}" ]; then return 0; fi
+    judge_conditions
+    preview_losses=$(with_preview "$candidates" list_preview_losses)
+    if [ -z "$preview_losses" ]; then return 0; fi
+    candidate_paths=$(printf '%s' "$candidates" | sed 's/|[^|]*$//' | sort -u | paste -s -d ' ' -)
+    need_failed --fault 'condition.foreseen' 'the changes of this run would break something that works now' "The cause is among the changes to these files: $candidate_paths. Correct the description, and build again. If a change only needs another step first, apply that step with --only." \
+        '' "$(print_without_names "$preview_losses")"
+}
+
+# list_preview_losses: prints the subjects that are worse in the preview, as list_lost_subjects does.
+list_preview_losses() {
+    list_lost_subjects "$verdicts" "$(for condition in $condition_names; do print_verdicts "$condition"; done)"
+}
+
+# --- Reading the boot entries: those that the boot loader has now, and those that its next update would write. Each is
+# a line "PLACE NAME STATE FILES PARAMETERS...". PLACE is /boot, the UUID of an EFI system partition (ESP), or "next".
+# grub_entries.awk explains the other fields; STATE can also be "fails", with the error in place of the parameters
+
+# shellcheck disable=SC2016 # awk text
+awk_grub_entries='
+# --- awk/kernel/grub_entries.awk
+# Reads a grub.cfg, and prints "NAME STATE FILES PARAMETERS..." for the entry that GRUB starts by itself, whose NAME is
+# "default", and for the ordinary entry of each installed kernel, whose NAME is that of the image.
+#
+# FILES are the kernel and its initramfs, separated by commas, or "-". STATE is "linux", "waits" if the menu has no time
+# limit, "none" if the entry starts nothing, or "other" if it starts something else. The environment has "saved", the
+# saved_entry of grubenv.
+
+BEGIN { Depth = 0; Choice = 0; Path[0] = "" }
+$1 == "###" && $2 == "BEGIN" { Section = $3 }
+!Depth && $1 == "set" && $2 ~ /^default=/ && !/next_entry/ { Choice = get_value($0) }
+!Depth && $1 == "set" && $2 ~ /^timeout=/ { Timeout = get_value($0) }
+!Depth && ($1 == "blscfg" || $1 == "configfile") { HasOtherEntries = 1 }
+$1 == "menuentry" || $1 == "submenu" { open_item($0) }
+Depth && $1 ~ /^linux(16|efi)?$/ { read_kernel($0) }
+Depth && $1 ~ /^initrd(16|efi)?$/ { Files[Path[Depth]] = Files[Path[Depth]] "," $NF }
+Depth && $1 ~ /^(chainloader|configfile|multiboot2?)$/ { State[Path[Depth]] = "other" }
+Depth && $1 == "}" { Depth-- }
+# A kernel outside of any entry, as in a configuration without a menu.
+!Depth && $1 ~ /^linux(16|efi)?$/ { open_item(""); read_kernel($0); Depth-- }
+END { print_entries() }
+
+function get_value(line) {
+    sub(/^[^=]*=/, "", line)
+    gsub(/["\047]/, "", line)
+    return line ~ /^[$][{]?saved_entry/ ? ENVIRON["saved"] : line
+}
+
+# Starts an entry or a submenu, whose path has its number on each level. GRUB finds it by number, title or ID.
+function open_item(line,    parent, path, part, count) {
+    parent = Path[Depth]
+    path = Path[++Depth] = parent ">" (Count[parent]++)
+    Child[parent, Count[parent] - 1] = path
+    count = split(line, part, /["\047]/)
+    if (count > 2) Child[parent, part[2]] = Child[parent, part[count - 1]] = path
+    if (line !~ /gnulinux-.*-(recovery|init-[a-z]+)-/ && Section ~ /(^|\/10_linux)$/) Ordinary[++OrdinaryCount] = path
+}
+
+function read_kernel(line,    path, word) {
+    path = Path[Depth]
+    split(line, word, " ")
+    sub(/^[ \t]*[^ \t]+[ \t]+[^ \t]+[ \t]*/, "", line)
+    State[path] = "linux"
+    Files[path] = word[2]
+    Parameters[path] = line
+}
+
+# Returns the path of the default entry. GRUB takes the first item of a menu that lacks the chosen one (get_entry_number
+# and run_menu in menu.c).
+function find_default(    part, path, i) {
+    split(Choice, part, ">")
+    for (path = ""; Count[path]; path = Child[path, ((path, part[i]) in Child) ? part[i] : 0]) i++
+    return path
+}
+
+function print_entries(    path, state, name, i) {
+    path = find_default()
+    state = (path in State) ? State[path] : HasOtherEntries ? "other" : "none"
+    print "default", (Timeout + 0 < 0 ? "waits" : state), ((path in Files) ? Files[path] : "-"), Parameters[path]
+    for (i = 1; i <= OrdinaryCount; i++) {
+        name = Files[Ordinary[i]]
+        sub(/,.*/, "", name)
+        sub(/.*\//, "", name)
+        if (name != "" && !Seen[name]++) print name, "linux", Files[Ordinary[i]], Parameters[Ordinary[i]]
+    }
+}
+'
+
+# get_boot_loader: prints "grub" or "systemd-boot"; nothing if another loader has started the node. Only GRUB passes
+# the kernel's own path to it.
+get_boot_loader() {
+    case $(get_boot_tool):$(cat /proc/cmdline) in
+        ?*-tool:*BOOT_IMAGE=*) echo grub ;;
+        :*BOOT_IMAGE=* | :*/vmlinuz*) if command -v update-grub >/dev/null; then echo grub; fi ;;
+        :*) ;;
+        *) echo systemd-boot ;;
+    esac
+}
+
+# list_boot_partitions: prints the UUID of each ESP of proxmox-boot-tool that exists. The tool skips the missing ones,
+# and still succeeds (update_esp_func in zz-proxmox-boot).
+list_boot_partitions() {
+    cat /etc/kernel/proxmox-boot-uuids /etc/kernel/pve-efiboot-uuids 2>/dev/null | while read -r partition_id; do
+        if [ -n "$partition_id" ] && [ -e "/dev/disk/by-uuid/$partition_id" ]; then printf '%s\n' "$partition_id"; fi
+    done
+}
+
+# read_boot_place PLACE cat|ls PATH: prints a file or a directory of /boot or an ESP. An ESP is not mounted for this,
+# because that would write to it or, if read-only, make proxmox-boot-tool skip it meanwhile.
+read_boot_place() {
+    place_directory=/boot
+    case $1 in /boot | next) ;; *) place_directory=$(findmnt -n -f -o TARGET -S "/dev/disk/by-uuid/$1") ;; esac
+    if [ -n "$place_directory" ]; then
+        "$2" "$place_directory$3"
+    elif [ "$2" = ls ]; then
+        grub-fstest "/dev/disk/by-uuid/$1" ls "$3" | tr -s '/ ' '[\n*]'
+    else
+        grub-fstest "/dev/disk/by-uuid/$1" cat "$3"
+    fi
+} 2>/dev/null
+
+# list_present_entries: prints the entries that the boot loader would use now.
+list_present_entries() {
+    boot_loader=$(get_boot_loader) boot_places=/boot
+    if [ -z "$boot_loader" ]; then return 0; fi
+    if [ -n "$(get_boot_tool)" ]; then boot_places=$(list_boot_partitions); fi
+    for boot_place in $boot_places; do
+        if ! read_boot_place "$boot_place" ls / | grep -q .; then continue; fi
+        if [ "$boot_loader" = systemd-boot ]; then
+            list_systemd_boot_entries "$boot_place"
+        elif grub_config=$(read_boot_place "$boot_place" cat /grub/grub.cfg); then
+            printf '%s\n' "$grub_config" | read_grub_entries "$boot_place"
+        else
+            echo 'default other -'
+        fi | sed "s|^|$boot_place |"
+    done
+}
+
+# read_grub_entries PLACE <GRUB.CFG: prints the entries without their place.
+read_grub_entries() {
+    saved=$(read_boot_place "$1" cat /grub/grubenv </dev/null | sed -n 's/^saved_entry=//p') awk "$awk_grub_entries"
+}
+
+# list_systemd_boot_entries UUID: prints the entries without their place. The default is the newest one that matches
+# the pattern of an EFI variable or of loader.conf (config_default_entry_select in systemd's boot.c).
+list_systemd_boot_entries() {
+    entry_pattern=$(tail -q -c +5 /sys/firmware/efi/efivars/LoaderEntryDefault-* 2>/dev/null | tr -d '\0')
+    entry_pattern=${entry_pattern:-$(read_boot_place "$1" cat /loader/loader.conf | awk '$1 == "default" { print $2 }')}
+    newest_entry='other -' chosen_entry=''
+    for entry_file in $(read_boot_place "$1" ls /loader/entries | grep -e '[.]conf$' | sort -V); do
+        loader_entry=$(read_boot_place "$1" cat "/loader/entries/$entry_file" | awk '
+            $1 == "linux" { kernel = $2 }
+            $1 == "initrd" { initrd = "," $2 }
+            sub(/^[ \t]*options[ \t]+/, "") { options = options " " $0 }
+            END { print kernel == "" ? "other -" : "linux " kernel initrd options }')
+        case $entry_file in proxmox-*) newest_entry=$loader_entry && printf '%s\n' "$entry_file $loader_entry" ;; esac
+        # shellcheck disable=SC2254 # it is a pattern
+        case $entry_file in $entry_pattern | $entry_pattern.conf) chosen_entry=$loader_entry ;; esac
+    done
+    printf 'default %s\n' "${chosen_entry:-$newest_entry}"
+}
+
+# list_next_entries: prints the entries that the next update-grub or kernel update would write.
+list_next_entries() {
+    case $(get_boot_loader) in
+        systemd-boot)
+            # update_esps in zz-proxmox-boot
+            next_parameters=$(consult head -n 1 /etc/kernel/cmdline 2>/dev/null) || next_parameters=$(cat /proc/cmdline)
+            printf 'default linux - %s\n' "$next_parameters"
+            ;;
+        grub)
+            grub_config=$(try_update_grub)
+            case $?:$grub_config in
+                0:*) printf '%s\n' "$grub_config" | read_grub_entries /boot ;;
+                # The trial itself can be the cause, so this is no answer.
+                1:*'Read-only file system'*) ;;
+                1:*)
+                    printf 'default fails - %s\n' "$(printf '%s\n' "$grub_config" | grep -i -m 1 -E 'error|invalid')"
+                    ;;
+            esac
+            ;;
+    esac | sed 's/^/next /'
+}
+
+# print_default_parameters <ENTRIES: prints the kernel command line of the first default entry.
+print_default_parameters() {
+    awk '$2 == "default" && $3 ~ /^(linux|waits)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
+}
+
+# print_next_command_line: prints the kernel command line that the present files give the default entry, if it is known.
+print_next_command_line() {
+    list_next_entries | print_default_parameters
+}
+
 # --- The condition "apt": APT accepts its sources and its pins. One invalid entry stops every installation and update
 
 # list_apt_inputs: prints the paths that APT's answer depends on.
@@ -6747,6 +7444,526 @@ judge_apt_answer() {
 # print_apt_repair: prints the advice for a failure that remains, such as a source file that a package has added.
 print_apt_repair() {
     printf '%s\n' 'Fix or remove the entry that APT names. To find the entries of a repository: grep -r ADDRESS /etc/apt/sources.list*. If a package has added a described repository again, remove the package'\''s entry.'
+}
+
+# --- The condition "boot": each boot entry starts the installed system, and each driver in use can be loaded
+
+# shellcheck disable=SC2016 # awk text
+awk_entry_faults='
+# --- awk/kernel/entry_faults.awk
+# Prints "VERDICT FAULT DETAIL" for the kernel command line on its input, or "works". The running command line is known
+# to work, so only a difference from it counts. DETAIL is never a value, which may be a secret, except that of root=.
+# The environment has:
+#   running  the running kernel'\''s command line
+#   roots    the other values of root= that name the mounted root file system
+#   drivers  the modules in use, and "needed" those that they depend on
+
+BEGIN {
+    # These stop the boot before the services start (init in initramfs-tools, parse_proc_cmdline_item in systemd).
+    Stopping = "^(single|emergency|rescue|-b|[1sS]|break(=.*)?|noinitrd|nomodule|(rd)?init=.*sh" \
+        "|systemd[.]unit=(rescue|emergency|halt|poweroff|reboot).*)$"
+    # These say how to reach the root file system, so none may be added, changed or dropped.
+    Mounting = "^(boot|rootflags|rootfstype|nfsroot|cryptopts|cryptdevice|rd[.].*)$"
+    # These decide what is started, so none may be added.
+    Starting = "^((rd)?init|fstab|systemd[.](unit|mask|run|volatile))$"
+    read_words(ENVIRON["running"], RunningWords, RunningValues)
+}
+{ Line = Line " " $0 }
+END { print find_fault() }
+
+# Fills WORDS with each word'\''s name, and VALUES with the last value of each name, which is the one that counts.
+function read_words(line, words, values,    word, count, name, i) {
+    gsub(/["\047]/, "", line)
+    count = split(line, word, " ")
+    for (i = 1; i <= count; i++) {
+        name = word[i]
+        sub(/=.*/, "", name)
+        values[name] = substr(word[i], length(name) + 2)
+        words[word[i]] = name
+    }
+}
+
+function find_fault(    words, values, root, word, name, module) {
+    read_words(Line, words, values)
+    root = values["root"]
+    if (root != RunningValues["root"] && (root == "" || !is_among(root, ENVIRON["roots"]))) {
+        return (root ~ /AUTO$|[$]/ ? "unsure" : "broken") " root root=" (root ~ /@/ ? "(hidden)" : root)
+    }
+    for (word in words) {
+        if (word in RunningWords) continue
+        if (word ~ Stopping) return "broken stops " words[word]
+        if ((module = find_blocked_module(word)) != "") return "broken blocks " module
+    }
+    for (word in words) {
+        name = words[word]
+        if (!(word in RunningWords) && (name ~ Mounting || name ~ Starting)) return "unsure untested " name
+    }
+    for (name in RunningValues) if (name ~ Mounting && !(name in values)) return "unsure dropped " name
+    return "works"
+}
+
+# Returns a module in use that the word keeps from loading. modprobe loads a dependency in spite of its own blacklist.
+function find_blocked_module(word,    modules, module, i) {
+    gsub(/-/, "_", word)
+    if (word ~ /^module_blacklist=/) modules = ENVIRON["drivers"] " " ENVIRON["needed"]
+    if (word ~ /^modprobe[.]blacklist=/) modules = ENVIRON["drivers"]
+    for (i = split(word, module, /[=,]/); i > 1; i--) if (is_among(module[i], modules)) return module[i]
+    return ""
+}
+
+function is_among(word, list) {
+    gsub(/\n/, " ", list)
+    return word != "" && index(" " list " ", " " word " ")
+}
+'
+modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d /usr/lib/modprobe.d /lib/modprobe.d'
+
+# list_boot_inputs: prints the sources of the boot files, and the boot files.
+list_boot_inputs() {
+    # shellcheck disable=SC2086 # split into words
+    printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline /boot \
+        $modprobe_directories
+    # The ESPs have no timestamps to compare. proxmox-boot-tool creates a mount point in this directory for each visit.
+    echo /var/tmp/espmounts
+}
+
+# print_boot_repair: prints the advice for a node that would not boot.
+print_boot_repair() {
+    printf '%s\n' 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
+}
+
+# judge_boot: prints the verdict on each boot entry and each driver in use.
+judge_boot() {
+    { list_present_entries && list_next_entries; } | judge_entries | print_entry_verdicts
+    judge_drivers
+}
+
+# judge_entries <ENTRIES: prints "PLACE NAME VERDICT [FAULT DETAIL]" for each.
+judge_entries() {
+    used_drivers=$(list_used_drivers) root_names=$(list_root_names)
+    # shellcheck disable=SC2086 # split into words
+    needed_modules=$(list_needed_modules $used_drivers)
+    while read -r entry_place entry_name entry_state entry_files entry_parameters; do
+        case $entry_state in
+            linux)
+                entry_verdict=$(printf '%s\n' "$entry_parameters" | running=$(cat /proc/cmdline) roots=$root_names \
+                    drivers=$used_drivers needed=$needed_modules awk "$awk_entry_faults")
+                if [ "${entry_verdict%% *}" != broken ]; then
+                    entry_verdict=$(judge_entry_files "$entry_verdict" </dev/null)
+                fi
+                ;;
+            other) entry_verdict='unsure other' ;;
+            *) entry_verdict="broken $entry_state $entry_parameters" ;;
+        esac
+        printf '%s\n' "$entry_place $entry_name $entry_verdict"
+    done
+}
+
+# judge_entry_files VERDICT: prints the verdict, or a lower one if the entry's kernel or initramfs is missing. Only
+# packaged kernels count, because others can be on any partition. The node boots without an entry that is not the
+# default.
+judge_entry_files() {
+    case $entry_files in
+        */vmlinuz-*,*) set -- "$1" "${entry_files%%,*}" "${entry_files##*,}" ;;
+        */vmlinuz-*) set -- 'unsure missing initramfs' "$entry_files" ;;
+    esac
+    files_verdict=$1
+    shift
+    for entry_file in "$@"; do
+        case $entry_place in /boot | next) entry_file=/${entry_file##*/} ;; esac
+        if ! read_boot_place "$entry_place" ls "${entry_file%/*}/" | grep -q -x -i -F -e "${entry_file##*/}"; then
+            files_verdict="unsure missing ${entry_file##*/}"
+            if [ "$entry_name" = default ]; then files_verdict="broken ${files_verdict#* }"; fi
+        fi
+    done
+    printf '%s\n' "$files_verdict"
+}
+
+# print_entry_verdicts <JUDGED-ENTRIES: prints the output of judge_entries as verdicts with human-readable texts.
+print_entry_verdicts() {
+    while read -r entry_place entry_name entry_verdict entry_fault entry_detail; do
+        case $entry_place in
+            next) entry_place='after the next update of the boot loader' ;;
+            /boot) entry_place='in /boot/grub/grub.cfg' ;;
+            *) entry_place="on the EFI system partition $entry_place" ;;
+        esac
+        case $entry_name in
+            default) entry_name="the default boot entry $entry_place" ;;
+            *) entry_name="the boot entry $entry_name $entry_place" ;;
+        esac
+        case $entry_fault in
+            root) entry_fault="its last $entry_detail does not name the root file system" ;;
+            stops) entry_fault="the parameter $entry_detail stops the boot before the services start" ;;
+            blocks) entry_fault="a parameter blacklists the module $entry_detail, which is in use" ;;
+            untested) entry_fault="the node has not booted with this value of the parameter $entry_detail" ;;
+            dropped) entry_fault="it lacks the parameter $entry_detail, with which the node has booted" ;;
+            missing) entry_fault="its $entry_detail is missing" ;;
+            fails) entry_fault='update-grub fails'${entry_detail:+: $entry_detail} ;;
+            waits) entry_fault='the boot menu waits for a key, without a time limit' ;;
+            none | other) entry_fault='it starts no kernel of this node' ;;
+        esac
+        printf '%s\n' "$entry_verdict|$entry_name${entry_fault:+|$entry_fault}"
+    done
+}
+
+# list_root_names: prints the values of root= that name the mounted root file system.
+list_root_names() {
+    findmnt -n -v -o FSTYPE,SOURCE / | while read -r root_type root_source; do
+        if [ "$root_type" = zfs ]; then
+            printf '%s\n' "ZFS=$root_source" "zfs:$root_source"
+        elif [ -b "$root_source" ]; then
+            find -L /dev -maxdepth 3 -path /dev/fd -prune -o -samefile "$root_source" -print |
+                sed -E 'p; s,^/dev/disk/by-((part)?(uuid|label))/,\U\1=,'
+        fi
+    done
+} 2>/dev/null
+
+# list_used_drivers: prints the loadable modules of the NICs that are up, of the root file system, and of its disks.
+list_used_drivers() {
+    {
+        findmnt -n -o FSTYPE /
+        list_essential_devices | while read -r essential_device; do
+            list_device_modules "$essential_device"
+            sed -n 's/^DEVTYPE=vlan$/8021q/p; s/^DEVTYPE=bond$/bonding/p; s/^DEVTYPE=bridge$/bridge/p' \
+                "$essential_device/uevent"
+        done
+    } 2>/dev/null | sort -u | while read -r used_driver; do
+        if [ -e "/sys/module/$used_driver/initstate" ]; then printf '%s\n' "$used_driver"; fi
+    done
+}
+
+# list_needed_modules MODULE...: prints the loaded modules that these depend on.
+list_needed_modules() {
+    for holder in "$@"; do
+        for held in /sys/module/*/holders/"$holder"; do
+            if [ -L "$held" ]; then printf '%s\n' "$held"; fi
+        done
+    done | cut -d / -f 4 | sort -u
+}
+
+# list_essential_devices: prints the sysfs directory of each NIC that is up, and of each disk of the root file system.
+list_essential_devices() {
+    grep -s -l -x up /sys/class/net/*/operstate | sed 's|/operstate$||'
+    # /proc/self/mounts may call the device /dev/root.
+    findmnt -n -v -o SOURCE,FSTYPE / | while read -r root_source root_type; do
+        if [ "$root_type" = zfs ]; then
+            zpool list -H -v -L -P "${root_source%%/*}" | awk '$1 ~ /^\// { print $1 }'
+        else
+            printf '%s\n' "$root_source"
+        fi
+    done | while read -r root_device; do
+        lsblk -n -r -s -o KNAME "$root_device" 2>/dev/null | sed 's|^|/sys/class/block/|'
+    done
+}
+
+# list_device_modules DIRECTORY: prints the modules that drive a device, and the controllers that it is attached to.
+list_device_modules() {
+    device_path=$(readlink -f "$1")
+    while [ -n "$device_path" ]; do
+        readlink "$device_path/driver/module"
+        device_path=${device_path%/*}
+    done | sed 's|.*/||'
+}
+
+# judge_drivers: prints the verdict on each driver in use.
+judge_drivers() {
+    used_drivers=$(list_used_drivers)
+    if [ -z "$used_drivers" ]; then return 0; fi
+    modprobe_rules=$(read_modprobe_rules) || return 0
+    for used_driver in $used_drivers; do
+        driver_subject="the driver $used_driver after a reboot"
+        blocking_rule=$(printf '%s\n' "$modprobe_rules" | find_blocking_rule "$used_driver")
+        if [ -z "$blocking_rule" ]; then
+            printf '%s\n' "works|$driver_subject"
+        else
+            set -- "${blocking_rule%% *}" "${blocking_rule#* }" "$(list_rule_files "${blocking_rule#* }")"
+            printf '%s\n' "$1|$driver_subject|""$2 in $3 keeps it from loading"
+        fi
+    done
+}
+
+# read_modprobe_rules: prints modprobe's configuration, without the aliases that the modules bring. Fails without an
+# answer.
+read_modprobe_rules() {
+    modprobe_rules=$(consult modprobe -n -c 2>/dev/null) || return 1
+    printf '%s\n' "$modprobe_rules" | sed '/^# End of configuration/,$d'
+}
+
+# find_blocking_rule MODULE <RULES: prints "broken|unsure KIND MODULE" for a rule that keeps the module from loading at
+# boot. An install rule replaces the loading, also of a dependency (kmod_module_probe_insert_module in libkmod). A
+# blacklist does not apply to a module that is loaded by its name, as the initramfs does with those that it lists.
+find_blocking_rule() {
+    needed=" $(list_needed_modules "$1" | tr '\n' ' ')" by_name=$(list_modules_loaded_by_name) awk -v module="$1" '
+        $1 == "install" && ($2 == module || index(ENVIRON["needed"], " " $2 " ")) && !/--ignore-install| -i |insmod/ {
+            verdict = $NF ~ /(^|\/)(true|false|:|[0-9]+)$/ ? "broken" : "unsure"
+        }
+        $1 == "alias" && $2 == module && $3 != module { verdict = "unsure" }
+        $1 == "blacklist" && $2 == module { verdict = index(ENVIRON["by_name"], "," module ",") ? "unsure" : "broken" }
+        verdict && (found == "" || verdict == "broken") { found = verdict " " $1 " " $2 }
+        { verdict = "" }
+        END { if (found != "") print found }'
+}
+
+# list_modules_loaded_by_name: prints, between commas, the modules that the initramfs lists, and those that the running
+# kernel's command line blacklists. If one of the latter is in use, something has loaded it by name.
+list_modules_loaded_by_name() {
+    printf ',%s,' "$({
+        awk '{ print $1 }' "$(existing /etc/initramfs-tools/modules)"
+        tr ' ' '\n' </proc/cmdline | sed -n 's/^modprobe[.]blacklist=//p'
+    } | tr '\n-' ',_')"
+}
+
+# list_rule_files 'KIND MODULE': prints, in one line, the files that have this rule. modprobe also takes rules from the
+# running kernel's command line.
+list_rule_files() {
+    rule_pattern=$(printf '%s' "$1" | sed 's/_/[-_]/g; s/ /[[:space:]]+/')
+    # shellcheck disable=SC2086 # split into words
+    consult grep -R -s -l -E --include='*.conf' -e "^[[:space:]]*$rule_pattern([[:space:]]|\$)" $modprobe_directories |
+        awk -F / '!seen[$NF]++ { files = files " " $0 } END { print files == "" ? "/proc/cmdline" : substr(files, 2) }'
+}
+
+# is_worse_default ENTRIES OTHER-ENTRIES: returns whether a default entry among the first has a worse verdict than each
+# one among the others.
+is_worse_default() {
+    [ "$(rank_default_entries "$1")" -lt "$(rank_default_entries "$2")" ]
+}
+
+# rank_default_entries ENTRIES: prints 2 if all default entries work, 1 if one is unsure, and 0 if one is broken.
+rank_default_entries() {
+    printf '%s\n' "$1" | grep -e '^[^ ]* default ' | judge_entries | awk '
+        $3 == "broken" { is_broken = 1 }
+        $3 == "unsure" { is_unsure = 1 }
+        END { print is_broken ? 0 : 2 - is_unsure }'
+}
+
+# --- The condition "logins": whoever runs the script can log in again, and so can the other nodes, with the tunnel that
+# migration needs. sshd and the account database answer. PAM's rules and sudo are not asked
+
+# list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
+list_logins_inputs() {
+    printf '%s\n' "$ssh_dir" /usr/sbin/sshd /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/tcb /etc/nologin \
+        /root/.ssh
+    awk 'tolower($1) == "include" { for (i = 2; i <= NF; i++) print $i }' "$sshd_config" |
+        sed 's|/[^/]*[*?].*||' | grep -e '^/.*/'
+    for login_uid in $(list_login_traces | sed -n 's/^\(SUDO_UID\|User\)=\([1-9][0-9]*\)$/\2/p' | sort -u); do
+        get_account_field passwd "$login_uid" 6 | sed 's|$|/.ssh|'
+    done
+}
+
+# judge_logins: judges the login of this run, and root's login and tunnel from each other node. On the console, root's
+# key login stands in for the first.
+judge_logins() {
+    sshd_error=$(consult /usr/sbin/sshd -t 2>&1) && sshd_error=''
+    own_logins=$(print_login | grep -e '^ssh ' || printf 'ssh root assumed\n')
+    client_address=$(print_login_address | grep . || printf 0.0.0.0)
+    printf '%s\n' "$own_logins" | while read -r _ user method key _; do
+        subject="the SSH login of $user from $client_address"
+        if [ "$client_address" = 0.0.0.0 ]; then subject="the SSH login of $user"; fi
+        judge_own_login "$user" "$client_address" "$method" "$key" | print_login_verdict "$subject"
+    done
+    for other_node in $other_nodes; do
+        other_name=${other_node%%=*}
+        list_login_faults root "${other_node#*=}" pubkey |
+            print_login_verdict "the SSH login of root from $other_name"
+        list_tunnel_faults "${other_node#*=}" | print_login_verdict "the migration tunnel from $other_name"
+    done
+}
+
+# print_logins_repair: prints the advice for a broken login.
+print_logins_repair() {
+    printf '%s\n' 'Keep this session open until a new login works. See: sshd -t; sshd -T -C user=NAME,addr=ADDRESS; chage -l NAME'
+}
+
+# judge_own_login USER ADDRESS METHOD [FINGERPRINT]: prints the faults of the administrator's login. If its method is
+# not known, either method will do, and no fault is certain.
+judge_own_login() {
+    case $3 in
+        publickey | relayed) list_login_faults "$1" "$2" pubkey "${4:-}" ;;
+        password) list_login_faults "$1" "$2" password ;;
+        keyboard-interactive*) list_login_faults "$1" "$2" kbdinteractive ;;
+        *)
+            if [ "$3" != assumed ] && [ -z "$(list_login_faults "$1" "$2" password)" ]; then return 0; fi
+            list_login_faults "$1" "$2" pubkey | sed 's/^broken /unsure /'
+            ;;
+    esac
+}
+
+# print_login_verdict SUBJECT <FAULTS: prints the verdict for lines "broken CAUSE" and "unsure CAUSE".
+print_login_verdict() {
+    subject=$1 awk '
+        NF > 1 { causes[$1] = causes[$1] "; " substr($0, length($1) + 2) }
+        END {
+            verdict = ("broken" in causes) ? "broken" : ("unsure" in causes) ? "unsure" : "works"
+            print verdict "|" ENVIRON["subject"] "|" substr(causes[verdict], 3)
+        }'
+}
+
+# list_login_faults USER ADDRESS pubkey|password|kbdinteractive [FINGERPRINT]: prints "broken CAUSE" for whatever blocks
+# this login, and "unsure CAUSE" for whatever may block it.
+list_login_faults() {
+    if [ -n "$sshd_error" ]; then
+        # Only a running sshd has its directory in /run.
+        case $sshd_error in *'privilege separation directory'*) printf 'unsure ' ;; *) printf 'broken ' ;; esac
+        printf '%s\n' "$sshd_error" | tr -d '\r' | head -n 1
+        return 0
+    fi
+    login_settings=$(print_sshd_settings "$1" "$2")
+    {
+        # The key files are judged by their contents. ListenAddress is judged below, and any port will do.
+        list_login_blockers "$1" "$2" "$3" | grep -v -e '^authorizedkeysfile ' -e '^listenaddress '
+        list_account_faults "$1" "$3" "$login_settings"
+    } | sed 's/^/broken /; s/^broken \(authenticationmethods .*,\)/unsure \1/' # a second factor may be at hand
+    if [ "$3" = pubkey ]; then list_key_faults "$1" "${4:-}" "$login_settings"; fi
+    printf '%s\n' "$login_settings" | list_session_blockers | sed 's/^/unsure /'
+}
+
+# list_account_faults USER METHOD SSHD-SETTINGS: prints why the account cannot log in (allowed_user in OpenSSH's auth.c,
+# and check_shadow_expiry in pam_unix, whose demand for a new password also ends key logins).
+list_account_faults() {
+    if ! getent passwd "$1" >/dev/null; then say 'the account does not exist' && return 0; fi
+    if is_account_expired "$1"; then say 'the account has expired'; fi
+    login_shell=$(get_account_field passwd "$1" 7)
+    case ${login_shell:=/bin/sh} in */nologin | */false) login_shell=/ ;; esac
+    if [ ! -f "$login_shell" ] || [ ! -x "$login_shell" ]; then say 'the account has no login shell'; fi
+    if [ "$1" != root ] && [ -e /etc/nologin ]; then say '/etc/nologin exists'; fi
+    if getent shadow "$1" | awk -F : -v today="$(($(date +%s) / 86400))" '
+        $3 != "" && ($3 == 0 || $5 != "" && $5 >= 0 && today - $3 > $5) { is_aged = 1 }
+        END { exit !is_aged }'; then say 'the account must change its password'; fi
+    case $2:$3 in
+        pubkey:*'usepam no'*) if get_account_field shadow "$1" 2 | grep -q -e '^!'; then say 'the account'\''s password is locked'; fi ;;
+        pubkey:*) ;;
+        # An account that is not in the shadow file has its password elsewhere.
+        *) if getent shadow "$1" >/dev/null && ! has_account_password "$1"; then say 'the account'\''s password is locked'; fi ;;
+    esac
+}
+
+# list_key_faults USER FINGERPRINT SSHD-SETTINGS: prints a fault if no file that sshd trusts has the key, or any key if
+# FINGERPRINT is empty. Keys may also come from a command or a CA, and the nodes exchange theirs when they join.
+list_key_faults() {
+    if printf '%s\n' "$3" | grep -q -E -e '^(authorizedkeyscommand|trustedusercakeys) /'; then return 0; fi
+    key_home=$(get_account_field passwd "$1" 6)
+    key_patterns=$(printf '%s\n' "$3" | sed -n 's/^authorizedkeysfile //p')
+    key_fault="${2:+broken }""the key is in none of $key_patterns"
+    for trusted_file in $(printf '%s\n' "$key_patterns" | tr ' ' '\n' |
+        sed "s|%u|$1|g; s|%U|$(id -u "$1")|g; s|%h|$key_home|g; s|%%|%|g; s|^[^/]|$key_home/&|"); do
+        [ -f "$trusted_file" ] || continue
+        timeout 10 head -c 1048576 "$trusted_file" | read_authorized_keys | grep -q -e "^${2:-SHA256}" || continue
+        case $3 in *'strictmodes no'*) return 0 ;; esac
+        unsafe_path=$(find_unsafe_key_path "$1" "$trusted_file" "$key_home")
+        if [ -z "$unsafe_path" ]; then return 0; fi
+        key_fault='broken '"sshd ignores the keys, because other users can change $unsafe_path"
+    done
+    case $key_fault in 'broken '*) printf '%s\n' "$key_fault" ;; *) printf 'unsure %s\n' "$key_fault" ;; esac
+}
+
+# find_unsafe_key_path USER FILE HOME: prints the first of the file and its parents, up to HOME, that others may change
+# (safe_path in OpenSSH's misc.c). Debian's sshd accepts write access for a group of only that user.
+find_unsafe_key_path() {
+    set -- "$1" "$(readlink -f "$2")" "$(readlink -f "$3")"
+    while [ -n "$2" ]; do
+        find "$2" -prune '(' ! -user 0 ! -user "$1" -o -perm -002 -o -perm -020 ! -gid "$(id -g "$1")" ')' |
+            grep . && return 0
+        if [ "$2" = "$3" ]; then return 0; fi
+        set -- "$1" "${2%/*}" "$3"
+    done
+}
+
+# list_tunnel_faults ADDRESS: prints the settings that keep root from forwarding a Unix socket, as secure migration does
+# (fork_ssh_tunnel in PVE/Tunnel.pm). The TCP settings apply to sockets too (channel_connect_to_path in OpenSSH).
+list_tunnel_faults() {
+    tunnel_verdict=broken
+    if grep -q -s -E -e '^migration:.*insecure' /etc/pve/datacenter.cfg; then tunnel_verdict=unsure; fi
+    print_sshd_settings root "$1" | awk -v verdict="$tunnel_verdict" '
+        /^allow(tcp|streamlocal)forwarding (no|remote)$/ || $0 == "disableforwarding yes" { print verdict, $0 }
+        $1 == "permitopen" && $2 != "any" { print verdict, $0 }'
+}
+
+# --- The condition "nic_names": at the next boot, udev gives each NIC that is in use the name that it has now
+
+# list_nic_names_inputs: prints the directories of udev's rules and link files, and the sources of the command line.
+list_nic_names_inputs() {
+    for udev_prefix in /etc /run /usr/local/lib /usr/lib; do
+        printf '%s\n' "$udev_prefix/systemd/network" "$udev_prefix/udev/rules.d"
+    done
+    printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline
+}
+
+# judge_nic_names: asks udev about each NIC that is in use.
+judge_nic_names() {
+    command -v udevadm >/dev/null || return 0
+    next_command_line=$(print_next_command_line | grep . || cat /proc/cmdline)
+    for nic in $(list_used_nics); do
+        print_udev_trace "$nic" "$next_command_line" | read_next_nic_name | print_nic_verdict "$nic"
+    done
+}
+
+# print_nic_names_repair: prints the advice for a NIC that would be renamed.
+print_nic_names_repair() {
+    printf '%s\n' 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all'
+}
+
+# list_used_nics: prints the names of the hardware NICs that are up.
+list_used_nics() {
+    for nic_path in /sys/class/net/*; do
+        if [ -e "$nic_path/device" ] && read -r nic_flags <"$nic_path/flags" && [ $((nic_flags & 1)) = 1 ]; then
+            printf '%s\n' "${nic_path##*/}"
+        fi
+    done
+}
+
+# print_udev_trace NIC COMMAND-LINE: prints what udev would do if the NIC appeared in a kernel with this command line.
+# Before systemd 256, "udevadm test" applies link settings and renames the NIC (link_apply_config, rename_netif), so it
+# runs as a user who can only read.
+print_udev_trace() {
+    consult timeout 30 env SYSTEMD_PROC_CMDLINE="$2" SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_LEVEL=debug \
+        setpriv --reuid=65534 --regid=65534 --clear-groups --inh-caps=+dac_read_search --ambient-caps=+dac_read_search \
+        udevadm test --action=add "/sys/class/net/$1" 2>&1
+}
+
+# read_next_nic_name <TRACE: prints "HOW NAME FILE", or nothing if udev gave no answer. HOW is "assigned" if FILE gives
+# that name, and "kernel" if nothing renames the NIC. It is "default" for the policy "keep": that holds only once a NIC
+# is renamed, so at boot the next policy of 99-default.link decides (link_generate_new_name in systemd's link-config.c).
+read_next_nic_name() {
+    awk '
+        /^ *SUBSYSTEM=net$/ { has_answer = 1 }
+        /Config file .* is applied/ { link_file = $(NF - 2) }
+        /Policy \*keep\*/ { is_kept = 1 }
+        /Policy \*[a-z]*\* yields|using specified Name=/ { is_named = 1 }
+        sub(/^ *ID_NET_NAME_/, "") { split($0, property, "="); offered[property[1]] = property[2] }
+        /[.]rules:[0-9]+ NAME \047.*\047$/ { has_answer = 1; rule = $(NF - 2); name = substr($NF, 2, length($NF) - 2) }
+        END {
+            if (!has_answer) exit
+            if (rule != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
+            else if (rule != "" && is_named) print "assigned", name, link_file
+            else if (rule != "" && is_kept) print "default", find_default_name(), link_file
+            else print "kernel"
+        }
+        function find_default_name(    policies, i) {
+            for (i = split("PATH SLOT ONBOARD FROM_DATABASE", policies, " "); i > 0; i--)
+                if (policies[i] in offered) return offered[policies[i]]
+            return "-"
+        }'
+}
+
+# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict. udev sees the present name and MAC address, so a rule for
+# the kernel's name, or for the address that a bond has replaced, matches only at boot. Then no other name is certain.
+print_nic_verdict() {
+    read -r named_how next_name naming_file || return 0
+    nic_verdict=unsure nic_cause='no udev rule or .link file is known to give it this name'
+    case $named_how:$next_name in
+        *:"$1") nic_verdict=works nic_cause='' ;;
+        kernel:*) if ! is_renamed_nic "$1"; then nic_verdict=works nic_cause=''; fi ;;
+        assigned:*)
+            nic_cause="$naming_file renames it to $next_name"
+            if ! ip -o link show dev "$1" | grep -q -e ' permaddr '; then nic_verdict=broken; fi
+            ;;
+    esac
+    printf '%s|%s|%s\n' "$nic_verdict" "the name of NIC $1 after a reboot" "$nic_cause"
+}
+
+# is_renamed_nic NIC: returns whether the NIC no longer has the kernel's name (NET_NAME_RENAMED in linux/netdevice.h).
+is_renamed_nic() {
+    [ "$(cat "/sys/class/net/$1/name_assign_type")" = 4 ]
 }
 
 # --- systemd units
@@ -7184,6 +8401,104 @@ name_to_ssh() {
     if [ -r "$known_file" ] && ! package_older pve-cluster 8.0.6; then
         ssh_options="$ssh_options -o UserKnownHostsFile=$known_file -o GlobalKnownHostsFile=none"
     fi
+}
+
+# --- The effective settings of sshd
+
+# print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
+# connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
+# OpenSSH 7.9).
+print_sshd_settings() {
+    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
+    consult /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
+        ${3:+"$3" "$4"} 2>/dev/null
+}
+
+# list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
+# sshd ran with the option. The address 0.0.0.0 stands for an unknown one.
+list_login_blockers() {
+    print_sshd_settings "$1" "$2" ${4:+"$4" "$5"} | awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
+        $0 == by "authentication no" { print }
+        /^permitrootlogin / && user == "root" && $2 != "yes" && (by != "pubkey" || $2 !~ /-password$/) { print }
+        BEGIN { method = by == "pubkey" ? "publickey" : by == "password" ? by : "keyboard-interactive[^ ,]*" }
+        /^authenticationmethods / && $0 !~ (" (any|" method ")( |$)") { print }
+        /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
+        /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
+        /^(allow|deny)(users|groups) / && means_user($2) { if (/^deny/) print; else allows_user[$1] }
+        /^listenaddress .*:22$/ { allows_user[$1] }
+        END { for (list in names) if (!(list in allows_user)) print list names[list] }
+
+        # means_user(USER[@HOST,...]): returns whether the entry matches the user. A host name or an IPv6 network is
+        # assumed to allow the login (OpenSSH, match_user in match.c).
+        function means_user(entry,    part, host, i, is_meant) {
+            split(entry, part, "@")
+            if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : user !~ "^" pattern(part[1]) "$") return 0
+            for (i = split(part[2], host, ","); i > 0; i--) {
+                is_excepted = sub(/^!/, "", host[i])
+                is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
+                if (!is_it && (host[i] ~ /[a-zA-Z:]/ || from == "0.0.0.0"))
+                    is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
+                if (is_it && is_excepted) return 0
+                if (is_it) is_meant = 1
+            }
+            return part[2] == "" || is_meant
+        }
+        function is_within(address, network,    one, other, i, size) {
+            if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
+            for (i = 1; i <= 4; i++) {
+                for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
+                if (int(one[i] / size) != int(other[i] / size)) return 0
+            }
+            return 1
+        }
+        function pattern(text) {
+            gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
+            gsub(/[?]/, "[^ ]", text)
+            gsub(/[*]/, "[^ ]*", text)
+            return text
+        }'
+}
+
+# list_session_blockers <SETTINGS: prints the other settings that break root's key logins. Between nodes, Proxmox VE
+# uses port 22, root's RSA key and the RSA host key (PVE/SSHInfo.pm; PVE/Cluster/Setup.pm: ssh_create_node_known_hosts).
+list_session_blockers() {
+    own_address=$(getent hosts "$node" | awk '{ print $1; exit }')
+    reached=$(print_login_connection | awk '{ print $3 }')
+    awk -v own="$own_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
+        part == "keys" && /^[^#]/ && (is_cluster || $NF != "root@" node) {
+            for (i = 2; i <= NF; i++) if ($i ~ /^AAAA/) key_types[$(i - 1)]
+        }
+        part == "keys" { next }
+        /^(forcecommand|chrootdirectory) / && $2 != "none" { print $1 }
+        /^(maxsessions 0|maxauthtries 0|refuseconnection yes)$/ { print }
+        /^revokedkeys / && $2 != "none" && (getline line <$2) < 0 { print $0 ": the file is missing" }
+        /^pubkeyaccepted/ { accepted = "," $2 ","; gsub(/,rsa-sha2-[0-9]+/, ",ssh-rsa", accepted) }
+        is_cluster && /^hostkeyalgorithms / && "," $2 "," !~ /,(ssh-rsa|rsa-sha2-[0-9]+),/ { print $1 " lacks RSA" }
+        /^hostkey .*_rsa_key$/ { has_rsa_host_key = 1 }
+        /^listenaddress / && (!is_cluster || /:22$/) {
+            sub(/:[0-9]+$/, "", $2)
+            gsub(/[][]/, "", $2)
+            listens[$2]
+        }
+        END {
+            for (type in key_types)
+                if (accepted != "" && !index(accepted, "," type ",")) print "pubkeyacceptedalgorithms lacks " type
+            if (is_cluster && !has_rsa_host_key) print "hostkey lacks the RSA key"
+            if (is_cluster || reached == "") require_address(own)
+            require_address(reached)
+        }
+        function require_address(address) {
+            if (address == "" || address in listens || (address ~ /:/ ? "::" : "0.0.0.0") in listens) return
+            print "listenaddress and port lack " address (is_cluster ? ":22" : "")
+        }' part=keys "$(existing /root/.ssh/authorized_keys)" part=settings -
+}
+
+# note_login_blockers USER: warns if sshd seems to reject the user's keys. It is no failure, because a Match block may
+# allow them from some addresses.
+note_login_blockers() {
+    if [ "$phase" != want ] || ! id "$1" >/dev/null 2>&1; then return 0; fi
+    set -- "$1" "$(list_login_blockers "$1" 0.0.0.0 pubkey | paste -s -d ';' -)"
+    if [ -n "$2" ]; then note "also: ""sshd may reject the keys of $1, because of: $2"; fi
 }
 
 # --- Cluster membership, the node's certificate and the web interface
@@ -11821,6 +13136,11 @@ is_account_expired() {
     [ "$1" -le $(($(date +%s) / 86400)) ]
 }
 
+# has_account_password NAME: returns whether the account has a password that is not locked.
+has_account_password() {
+    getent shadow "$1" | grep -q -e '^[^:]*:[^:!*]'
+}
+
 # get_sudo_file NAME: prints the path of pvegen's sudo rule for the account. sudo skips file names with a dot.
 get_sudo_file() {
     printf '/etc/sudoers.d/pvegen-%s\n' "$1" | sed 's/[.]/+/2g'
@@ -11896,6 +13216,19 @@ load_corosync_conf() {
     : "$corosync_cluster" "$corosync_qdevice"
 }
 
+# is_harmless_parameter(NAME) returns whether a kernel parameter of this name is known to hold no secret.
+# shellcheck disable=SC2016 # awk text
+awk_kernel_parameters='
+function is_harmless_parameter(name) {
+    return name ~ ("^((intel_|amd_)?iommu|iommu[.][a-z]+|pcie_(acs_override|aspm|port_pm)|pci|video|nomodeset|nofb" \
+        "|initcall_blacklist|modprobe[.]blacklist|module_blacklist|vfio_pci[.][a-z0-9_]+|console|consoleblank" \
+        "|vfio_iommu_type1[.][a-z_]+|(kvm|kvm_intel|kvm_amd|i915|nvme_core|usbcore|zswap|cpufreq)[.][a-z_]+" \
+        "|(default_)?hugepages(z)?|transparent_hugepage|isolcpus|nohz_full|rcu_nocbs|(intel|amd)_pstate|nosmt" \
+        "|(processor|intel_idle)[.]max_cstate|mitigations|split_lock_detect|nmi_watchdog|panic|rootdelay" \
+        "|ipv6[.]disable|libata[.]force|clocksource|tsc|numa_balancing|systemd[.]unified_cgroup_hierarchy)$")
+}
+'
+
 # get_described_parameters: prints the kernel parameters that a node script has configured.
 get_described_parameters() {
     sed -n "s/^pvegen_parameters='\(.*\)'\$/\1/p" /etc/default/grub.d/zz-pvegen.cfg /etc/sysconfig/grub2 2>/dev/null
@@ -11932,7 +13265,8 @@ get_module_settings() {
     read_modprobe_settings | awk -v module="$1" '$2 == module { print $3 }' | sort -u | paste -s -d ' ' -
 }
 
-# list_reboot_reasons: prints the name of each parameter and module whose change is waiting for a reboot.
+# list_reboot_reasons: prints the name of each parameter and module whose change is waiting for a reboot. If
+# there is none, it prints /boot if the initramfs or the default boot entry has changed in another way.
 list_reboot_reasons() {
     [ -r /run/pvegen/kernel ] || return 0
     while read -r boot_note boot_subject boot_settings; do
@@ -11944,12 +13278,17 @@ list_reboot_reasons() {
                 ;;
             updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;
             interrupted) echo /boot ;;
+            entry | initramfs) printf '%s\n' "=$boot_note=$boot_subject" ;;
             *)
                 if grep -q -e "^$boot_subject " /proc/modules &&
                     [ "$(get_module_settings "$boot_subject")" != "$boot_settings" ]; then echo "$boot_subject"; fi
                 ;;
         esac
-    done </run/pvegen/kernel | awk -F = '!seen[$1]++ { print $1 }'
+    done </run/pvegen/kernel | awk -F = '
+        $1 != "" && !seen[$1]++ { print $1; is_named = 1 }
+        $1 == "" && $2 == "initramfs" { is_rebuilt = 1 }
+        $1 == "" && $2 == "entry" { last = $3; if (first == "") first = $3 }
+        END { if (!is_named && (is_rebuilt || first != last)) print "/boot" }'
 }
 
 # ask_sshd OPTION...: runs sshd's test mode, which prints its effective settings.

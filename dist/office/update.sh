@@ -2801,7 +2801,8 @@ get_module_settings() {
     read_modprobe_settings | awk -v module="$1" '$2 == module { print $3 }' | sort -u | paste -s -d ' ' -
 }
 
-# list_reboot_reasons: prints the name of each parameter and module whose change is waiting for a reboot.
+# list_reboot_reasons: prints the name of each parameter and module whose change is waiting for a reboot. If
+# there is none, it prints /boot if the initramfs or the default boot entry has changed in another way.
 list_reboot_reasons() {
     [ -r /run/pvegen/kernel ] || return 0
     while read -r boot_note boot_subject boot_settings; do
@@ -2813,12 +2814,17 @@ list_reboot_reasons() {
                 ;;
             updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;
             interrupted) echo /boot ;;
+            entry | initramfs) printf '%s\n' "=$boot_note=$boot_subject" ;;
             *)
                 if grep -q -e "^$boot_subject " /proc/modules &&
                     [ "$(get_module_settings "$boot_subject")" != "$boot_settings" ]; then echo "$boot_subject"; fi
                 ;;
         esac
-    done </run/pvegen/kernel | awk -F = '!seen[$1]++ { print $1 }'
+    done </run/pvegen/kernel | awk -F = '
+        $1 != "" && !seen[$1]++ { print $1; is_named = 1 }
+        $1 == "" && $2 == "initramfs" { is_rebuilt = 1 }
+        $1 == "" && $2 == "entry" { last = $3; if (first == "") first = $3 }
+        END { if (!is_named && (is_rebuilt || first != last)) print "/boot" }'
 }
 
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.

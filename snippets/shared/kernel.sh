@@ -5,6 +5,21 @@
 #   module NAME SETTINGS  a loaded module, with the output of get_module_settings
 #   updated               the boot entries have been written since
 #   interrupted           the node has booted while the boot files were outdated
+#   entry CHECKSUM        the parameters of the default boot entry, before and after each update
+#   initramfs             the initramfs has been rebuilt since
+
+# is_harmless_parameter(NAME) returns whether a kernel parameter of this name is known to hold no secret.
+# shellcheck disable=SC2016 # awk text
+awk_kernel_parameters='
+function is_harmless_parameter(name) {
+    return name ~ ("^((intel_|amd_)?iommu|iommu[.][a-z]+|pcie_(acs_override|aspm|port_pm)|pci|video|nomodeset|nofb" \
+        "|initcall_blacklist|modprobe[.]blacklist|module_blacklist|vfio_pci[.][a-z0-9_]+|console|consoleblank" \
+        "|vfio_iommu_type1[.][a-z_]+|(kvm|kvm_intel|kvm_amd|i915|nvme_core|usbcore|zswap|cpufreq)[.][a-z_]+" \
+        "|(default_)?hugepages(z)?|transparent_hugepage|isolcpus|nohz_full|rcu_nocbs|(intel|amd)_pstate|nosmt" \
+        "|(processor|intel_idle)[.]max_cstate|mitigations|split_lock_detect|nmi_watchdog|panic|rootdelay" \
+        "|ipv6[.]disable|libata[.]force|clocksource|tsc|numa_balancing|systemd[.]unified_cgroup_hierarchy)$")
+}
+'
 
 # get_described_parameters: prints the kernel parameters that a node script has configured.
 get_described_parameters() {
@@ -42,7 +57,8 @@ get_module_settings() {
     read_modprobe_settings | awk -v module="$1" '$2 == module { print $3 }' | sort -u | paste -s -d ' ' -
 }
 
-# list_reboot_reasons: prints the name of each parameter and module whose change is waiting for a reboot.
+# list_reboot_reasons: prints the name of each parameter and module whose change is waiting for a reboot. If
+# there is none, it prints /boot if the initramfs or the default boot entry has changed in another way.
 list_reboot_reasons() {
     [ -r /run/pvegen/kernel ] || return 0
     while read -r boot_note boot_subject boot_settings; do
@@ -54,10 +70,15 @@ list_reboot_reasons() {
                 ;;
             updated) list_missing_words "$(get_described_parameters)" "$(cat /proc/cmdline)" ;;
             interrupted) echo /boot ;;
+            entry | initramfs) printf '%s\n' "=$boot_note=$boot_subject" ;;
             *)
                 if grep -q -e "^$boot_subject " /proc/modules &&
                     [ "$(get_module_settings "$boot_subject")" != "$boot_settings" ]; then echo "$boot_subject"; fi
                 ;;
         esac
-    done </run/pvegen/kernel | awk -F = '!seen[$1]++ { print $1 }'
+    done </run/pvegen/kernel | awk -F = '
+        $1 != "" && !seen[$1]++ { print $1; is_named = 1 }
+        $1 == "" && $2 == "initramfs" { is_rebuilt = 1 }
+        $1 == "" && $2 == "entry" { last = $3; if (first == "") first = $3 }
+        END { if (!is_named && (is_rebuilt || first != last)) print "/boot" }'
 }

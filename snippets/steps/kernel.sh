@@ -30,7 +30,13 @@ step_kernel() {
 {% endfor %}
     finish_kernel_step {{ parameters | string }}
 {% if parameters %}
-    expect_kernel_parameters {{ parameters | string }}
+    expect_kernel_parameters {{ parameters | string }} {{ selectors | string }}
+{% endif %}
+{% if with_options %}
+    expect_module_options
+{% endif %}
+{% if modules %}
+    expect_modules_loadable {{ modules }}
 {% endif %}
 {% for module in blacklist %}
     expect_module_unloaded {{ module }}

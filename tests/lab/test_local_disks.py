@@ -17,7 +17,8 @@ from scripts.tap import parse
 
 from lab import real
 
-from .vm.pve_node import PowerCut, PveNode
+from .vm.pve_node import PveNode
+from .vm.qemu_node import PowerCut
 from .vm.requirements import require_vm
 
 pytestmark = [pytest.mark.vm, pytest.mark.real, pytest.mark.xdist_group("local-disks")]

@@ -148,3 +148,15 @@ def test_the_boot_loader_outlasts_its_meta_package(fresh: Node, tmp_path: Path) 
     assert (
         not fresh.is_installed("systemd-boot") and box.run(["apt-mark", "showmanual", *parts]).stdout.split() == parts
     )
+
+
+def test_a_package_that_breaks_the_sources_stops_apply_and_fails_verify(fresh: Node, tmp_path: Path) -> None:
+    box, entry = fresh.box, "deb [trusted=yes signed-by=/vendor.gpg] file:/media/more trixie main"
+    package = packages.build(tmp_path, "intruder", "1", {}, scripts={"postinst": f"echo '{entry}' >{OTHER}"})
+    box.run("mkdir /media/more && tar -xf - -C /media/more", stdin=packages.mirror({"trixie": [package]})).check()
+    box.put("/etc/apt/sources.list", "deb [trusted=yes signed-by=/own.gpg] file:/media/more trixie main\n")
+    stopped = fresh.run('install = ["intruder"]', "apply", "--only", "install").expect(1)
+    assert stopped.failure_ids == ["condition.lost"] and "Signed-By" in stopped.stdout
+    [failure] = support.run(box, "verify", "--only", "install").expect(1).failure_ids
+    assert failure.startswith("condition.broken|")
+    support.apply(box, "--only", "install").expect(0)

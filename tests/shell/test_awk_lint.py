@@ -24,6 +24,8 @@ REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
     "kernel-cmdline": ("kernel/cmdline",),
+    "grub-entries": ("kernel/grub_entries",),
+    "entry-faults": ("kernel/entry_faults",),
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/filter"),
     "removals": ("common/harmless", *(f"removal/{name}" for name in REMOVAL)),
     "unsafe-packages": ("packages/unsafe",),

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login e916c59b0625e53ec200a30660ce8b680013c38e2b67b22cde4fbeae0552c10d
+# CHAPTER root-login 15bb48c31b2d81907c988b8c6a31348465f38fa412490250e9905e2c57608064
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -11,6 +11,16 @@ root_login() {
 has_root_login() {
     actual=$(root_login)
     [ "$actual" = "$root_policy" ]
+}
+
+# keeps_own_root_login POLICY: returns whether this run's login still works with the policy, and otherwise reports a
+# manual task. If the login's method is unknown, a cluster is not held up.
+keeps_own_root_login() {
+    if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi
+    set -- "$1" "$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')"
+    case $2:$other_nodes in :* | publickey:* | relayed:* | unknown:?*) return 0 ;; esac
+    if [ "$phase" != want ]; then return 1; fi
+    leave_access --fault "ssh.root_password_needed|policy=$1" "PermitRootLogin is not set to $1, because this login may depend on root's password" 'repeat this on the console, or log in with a described key, outside tmux and screen'
 }
 
 # want_root_login POLICY: ensures that PermitRootLogin has this value. "keep" is the value from before pvecm, which sets

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1d0af046bae19f7a895f1e65b755a977a68f71e54086e17968dc80b48c923ab9'
+digest='d9dbca793b53fb220348e066937f2039e64954ce5207949452e9873e271e6ba0'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ab113dcc23829123c70902bf65dd97a70ddc281b3650b830a55604a493cfd714'
+digest='31a20463d14c5fb3750e2a6408f5192fe0024819dfdc0bcb0abfbd7cf5eddb33'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

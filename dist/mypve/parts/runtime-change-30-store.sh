@@ -7,6 +7,7 @@
 #   entries          one line for each change that only its step can undo: STEP KEY DATA
 #   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
 #   links            the interfaces that were down before the first network change, and all MTUs
+#   journal/         the state before the host step that is running, or that was killed
 #   STEP/end         a script that a rollback runs to stop what the step has started
 #   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
 
@@ -48,6 +49,7 @@ keep() {
 
 # keep_original PATH: backs up the file unless the store lists it, and marks the service of on_change as pending.
 keep_original() {
+    guard_path "$1"
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
     if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
         # An unlisted backup was left by a run that was killed before it changed the file.

@@ -42,7 +42,14 @@ has_content() {
 path_differs() {
     if [ -z "$stage" ]; then touched="$touched $on_change"; fi
     case $phase$stage in
-        need) need_safe "$5" ;;
+        need)
+            need_safe "$5"
+            case $4:${7:-} in
+                write_file:link) ;;
+                write_file:*) remember_candidate "$5" printf %s "$6" ;;
+                remove_file:*) remember_candidate "$5" ;;
+            esac
+            ;;
         want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
         *)
             require_planned "$@"

@@ -56,10 +56,7 @@ shorten_diff() {
 # name "initramfs" or "boot-entries".
 reload_after_files() {
     if [ "$phase" != want ]; then return 0; fi
-    if list_changed_services | grep -q -x -e initramfs -e boot-entries; then
-        want_current_boot_files ''
-        note "also: "'the changed module or boot loader settings take effect at the next boot'
-    fi
+    finish_boot_files
     for changed_name in $(list_changed_services | grep -e '^daemon-reload'); do
         set -- "${changed_name#daemon-reload}"
         if postpone_reload "${1#+}"; then continue; fi

@@ -112,6 +112,7 @@ want_kernel_cmdline() {
     if [ -z "$1$gone_selectors" ]; then return 0; fi
     cmdline_change=$(merge_kernel_cmdline changes "$@")
     if [ -n "$cmdline_change" ]; then
+        remember_candidate /etc/kernel/cmdline merge_kernel_cmdline text "$@"
         path_differs /etc/kernel/cmdline 'change' "$cmdline_change" edit_kernel_cmdline /etc/kernel/cmdline "$@" ||
             return 0
     elif [ "$phase" = want ]; then
@@ -129,17 +130,90 @@ merge_kernel_cmdline() {
 # want_current_boot_files PARAMETERS: updates the boot files if their sources have changed, in this run or in one that
 # was killed.
 want_current_boot_files() {
-    if is_outdated initramfs; then
+    outdated_files=''
+    if is_outdated initramfs; then outdated_files=initramfs; fi
+    if is_outdated boot-entries || ! has_boot_entries "$1"; then outdated_files="$outdated_files boot-entries"; fi
+    if [ -z "$outdated_files" ] || ! may_update_boot_files "$outdated_files"; then return 0; fi
+    if is_word initramfs "$outdated_files"; then
         # shellcheck disable=SC2046 # split into words
         differs --fault 'kernel.old_initramfs' 'the initramfs lacks the described module settings' initramfs 'rebuild; a loaded module keeps its settings until a reboot' '' update_boot_files initramfs $(get_initramfs_command)
     fi
-    boot_command=$(get_boot_tool)
-    boot_command=${boot_command:+$boot_command refresh}
-    if is_outdated boot-entries || ! has_grub_entry "$1"; then
-        # shellcheck disable=SC2086 # split into words
-        differs --fault 'kernel.old_entries' 'the boot entries do not have the described kernel parameters' 'boot entries' 'update; the parameters take effect after a reboot' '' \
-            update_boot_files boot-entries ${boot_command:-update-grub}
+    if is_word boot-entries "$outdated_files"; then want_new_boot_entries "$1"; fi
+}
+
+# may_update_boot_files 'initramfs|boot-entries...': returns whether the update leaves the default entry as good as it
+# is, and reports it if not. The cause is then older than this step. Sets $present_entries and $next_entries.
+may_update_boot_files() {
+    present_entries='' next_entries=''
+    # proxmox-boot-tool writes the entries after each new initramfs too.
+    if [ "$call" = verify ] || [ "$1$(get_boot_tool)" = initramfs ]; then return 0; fi
+    guard_conditions
+    present_entries=$(list_present_entries)
+    if [ -z "$present_entries" ]; then return 0; fi
+    if is_changing; then
+        next_entries=$(list_next_entries)
+    else
+        next_entries=$(with_preview "${candidates:-}" list_next_entries)
     fi
+    if ! is_worse_default "$next_entries" "$present_entries"; then return 0; fi
+    set -- "$(printf '%s\n' "$next_entries" | head -n 1 | judge_entries | print_entry_verdicts | cut -d '|' -f 3-)"
+    if [ "$call" != rollback ]; then stop "updating the boot files would break the default boot entry: $1" 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'; fi
+    failed --fault "boot.update_harmful|cause=$1" "updating the boot files would break the default boot entry: $1" help 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'
+    return 1
+}
+
+# want_new_boot_entries PARAMETERS: updates the entries, and shows the default one's command line before and after.
+want_new_boot_entries() {
+    line_before=$(printf '%s\n' "$present_entries" | print_default_parameters)
+    line_after=$(printf '%s\n' "$next_entries" | print_default_parameters)
+    entries_how='update; the parameters take effect after a reboot'
+    if [ -n "$line_before" ] && [ "$line_before" = "$line_after" ]; then entries_how='update; the kernel command line stays the same'; fi
+    line_before=$(hide_parameters "$line_before" "$1") line_after=$(hide_parameters "$line_after" "$1")
+    entries_change=''
+    if [ -n "$line_before" ]; then entries_change="command line before: $line_before"; fi
+    if [ -n "$line_after" ]; then entries_change=$entries_change$line_break"command line after:  $line_after"; fi
+    # shellcheck disable=SC2046 # split into words
+    differs --fault 'kernel.old_entries' 'the boot entries do not have the described kernel parameters' 'boot entries' "$entries_how" "${entries_change#"$line_break"}" \
+        update_boot_files boot-entries $(get_entries_command)
+}
+
+# hide_parameters COMMAND-LINE PARAMETERS: prints the command line. It shows only the words that are known to be
+# harmless, or that have the name of one of the described PARAMETERS.
+hide_parameters() {
+    printf '%s\n' "$1" | described=" $2 " awk "$awk_kernel_parameters"'
+        BEGIN { described = ENVIRON["described"]; gsub(/=[^ ]*/, "", described); gsub(/-/, "_", described) }
+        {
+            gsub(/"[^"]*("|$)|\047[^\047]*(\047|$)/, "(hidden)")
+            for (i = 1; i <= NF; i++) {
+                name = $i
+                sub(/=.*/, "", name)
+                gsub(/-/, "_", name)
+                if (is_harmless_parameter(name) || index(described, " " name " ")) continue
+                if ($i ~ /^(root=(\/dev\/|ZFS=|(PART)?(UUID|LABEL)=).*|boot=[a-z]+|r[ow]|quiet|splash)$/) continue
+                $i = $i ~ /^[a-z][a-z_.-]*=[^=]/ ? name "=(hidden)" : "(hidden)"
+            }
+            print
+        }'
+}
+
+# finish_boot_files: updates the boot files whose sources are described by [[file]], and reports a pending reboot.
+finish_boot_files() {
+    set -- "$(list_changed_services | grep -x -e initramfs -e boot-entries)"
+    if [ -n "$1" ]; then want_current_boot_files ''; fi
+    if [ -n "$1" ] && [ "$1 $(get_boot_loader)" != 'boot-entries systemd-boot' ]; then
+        note "also: "'the changed module or boot loader settings take effect at the next boot'
+    fi
+    # The step "kernel" comes later, and knows more reasons.
+    if [ "$step" = files ] && { [ "$call" = rollback ] || ! is_word kernel "$step_names" || ! comes_to kernel ||
+        is_word files "$absent_steps"; }; then report_pending_reboot; fi
+}
+
+# expect_grub_in_use PATH: tests that the node's boot loader reads this file of /etc/default/grub.d.
+expect_grub_in_use() {
+    if [ "$phase" != want ] || [ "$(get_boot_loader)" != systemd-boot ]; then return 0; fi
+    actual=''
+    leave_to_people --fault "boot.grub_in_use|path=$1" "$1 has no effect, because the node boots with systemd-boot" \
+        "the boot loader reads $1" 'remove it from this node'\''s description' 'Put kernel parameters into parameters of [kernel], which works with each boot loader. Limit the [[file]] to the nodes that boot with GRUB.' false
 }
 
 # finish_kernel_step PARAMETERS: updates the boot files, and reports a pending reboot.
@@ -158,10 +232,24 @@ is_outdated() {
     [ -e "$state_dir/pending/$1" ] || { ! is_changing && is_word "$1" "$touched"; }
 }
 
+# has_boot_entries PARAMETERS: returns false if a default boot entry lacks one of the parameters.
+has_boot_entries() {
+    if [ -z "$1" ]; then return 0; fi
+    has_grub_entry "$1" && [ -z "$(list_present_entries | while read -r _ entry_name entry_state _ entry_parameters; do
+        if [ "$entry_name $entry_state" = 'default linux' ]; then list_missing_words "$1" "$entry_parameters"; fi
+    done)" ]
+}
+
 # has_grub_entry PARAMETERS: returns false if the node boots by /boot/grub/grub.cfg, and no entry there has them all.
 has_grub_entry() {
     if [ -z "$1" ] || [ -n "$(get_boot_tool)" ]; then return 0; fi
     grep -s -E -e '^[[:space:]]*linux(16|efi)?[[:space:]]' /boot/grub/grub.cfg | sed 's/$/ /' | grep -q -F -e " $1 "
+}
+
+# get_entries_command: prints the command that writes the boot entries.
+get_entries_command() {
+    set -- "$(get_boot_tool)"
+    if [ -n "$1" ]; then printf '%s refresh\n' "$1"; else echo update-grub; fi
 }
 
 # get_initramfs_command: prints the command that rebuilds the initramfs of each kernel. With proxmox-boot-tool, its hook
@@ -178,7 +266,8 @@ describe_update_boot_files() {
 # report_pending_reboot: reports the changes that are not in effect yet, and sets $reboot_reasons.
 report_pending_reboot() {
     reboot_reasons=$(list_reboot_reasons | paste -s -d ' ' -)
-    if [ -z "$reboot_reasons" ]; then return 0; fi
+    if [ -z "$reboot_reasons" ] || [ "$reboot_reasons" = "${reported_reasons:-}" ]; then return 0; fi
+    reported_reasons=$reboot_reasons
     case $call in
         verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" help 'Reboot the node. pvegen run update reboots one node at a time, and migrates its guests.' ;;
         rollback) point ok "a reboot is pending for $reboot_reasons" ;;

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b228ec76a3cf39a155aee0e341de458dc4d9c809cb4235a5ee16d6b876ff1a67'
+digest='3942b19948d6ca3ce43a647dd792242cd43c01afbe19840acb0cdc7a95826567'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3bbe75bd22a7b284224712304aaaaf74aff3ca178d5f94ee867fd8207ef51e4a'
+digest='7728e78db2ecd2fff8ba129d0fecbe379c3f045181772f0367ac219b55c40ceb'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -36,6 +36,7 @@ begin_changes() {
     begin_network_run
     open_store
     forget_receipts
+    guard_killed_step
     if [ "$call" = apply ]; then record_build; fi
 }
 
@@ -58,6 +59,7 @@ restore_output() {
 # run WHAT COMMAND...: runs the command and returns its exit status. The output is logged, and its last lines are in
 # $run_output.
 run() {
+    guard_before_command
     run_what=$1
     shift
     # A command outside "differs" is invisible to check, and therefore in no plan.

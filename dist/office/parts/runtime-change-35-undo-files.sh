@@ -9,6 +9,7 @@ set_attributes() {
 
 # set_directory_attributes PATH MODE OWNER: works like set_attributes, but fails if a user has put a link into PATH.
 set_directory_attributes() {
+    guard_path "$1"
     (cd -P "$1" && { [ "$PWD" = "$1" ] || [ "$PWD" = "/usr$1" ]; } && set_attributes . "$2" "$3")
 }
 

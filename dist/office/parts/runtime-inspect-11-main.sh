@@ -60,6 +60,7 @@ END
     need_database_log
     need_own_store
     need_newest
+    need_conditions
     if [ -n "$plan_from" ]; then need_plan; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
@@ -87,9 +88,11 @@ step() {
     if [ "$phase $call" = 'want apply' ]; then
         forget_answers
         need_pve_answers
+        if [ -n "${build_to_record:-}" ]; then record_cluster_build "$build_to_record"; fi
     fi
     step=$1 touched='' on_change=''
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
+    case $1 in site-*) guard_site_step ;; esac
 }
 
 # comes_to STEP: returns whether --only or --from select this step.

@@ -162,6 +162,7 @@ undo_path() {
     elif [ "$phase" = need ]; then
         need_replaceable "$1"
         if ! is_there "$state_dir/first$1"; then need_unused_unit_file "$1"; fi
+        remember_restored_candidate "$1"
     else
         touched="$touched $2" undo_how='remove: no longer described'
         if is_there "$state_dir/first$1"; then undo_how='restore the original: no longer described'; else undo_units_of_file "$1"; fi

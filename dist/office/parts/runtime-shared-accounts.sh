@@ -20,6 +20,11 @@ is_account_expired() {
     [ "$1" -le $(($(date +%s) / 86400)) ]
 }
 
+# has_account_password NAME: returns whether the account has a password that is not locked.
+has_account_password() {
+    getent shadow "$1" | grep -q -e '^[^:]*:[^:!*]'
+}
+
 # get_sudo_file NAME: prints the path of pvegen's sudo rule for the account. sudo skips file names with a dot.
 get_sudo_file() {
     printf '/etc/sudoers.d/pvegen-%s\n' "$1" | sed 's/[.]/+/2g'

@@ -38,17 +38,12 @@ is_local_file() {
 # print_kernel_parameters: prints the running parameters that are also configured for the next boot, if they are known
 # to be harmless. Of the other configured ones it prints the names, or their number if they have no value.
 print_kernel_parameters() {
-    configured=$(sed 's/^[[:space:]]*#.*//' /etc/default/grub /etc/default/grub.d/*.cfg /etc/kernel/cmdline 2>/dev/null) awk '
+    configured=$(sed 's/^[[:space:]]*#.*//' /etc/default/grub /etc/default/grub.d/*.cfg /etc/kernel/cmdline 2>/dev/null) \
+        awk "$awk_kernel_parameters"'
         BEGIN {
             configured = " " ENVIRON["configured"] " "
             waiting_count = list_parameters(ENVIRON["configured"], waiting)
             gsub(/["\047\n\t]/, " ", configured)
-            harmless = "(intel_|amd_)?iommu|iommu[.][a-z]+|pcie_(acs_override|aspm|port_pm)|pci|video|nomodeset|nofb" \
-                "|initcall_blacklist|modprobe[.]blacklist|module_blacklist|vfio_pci[.][a-z0-9_]+|console|consoleblank" \
-                "|vfio_iommu_type1[.][a-z_]+|(kvm|kvm_intel|kvm_amd|i915|nvme_core|usbcore|zswap|cpufreq)[.][a-z_]+" \
-                "|(default_)?hugepages(z)?|transparent_hugepage|isolcpus|nohz_full|rcu_nocbs|(intel|amd)_pstate|nosmt" \
-                "|(processor|intel_idle)[.]max_cstate|mitigations|split_lock_detect|nmi_watchdog|panic|rootdelay" \
-                "|ipv6[.]disable|libata[.]force|clocksource|tsc|numa_balancing|systemd[.]unified_cgroup_hierarchy"
         }
         {
             gsub(/"[^"]*"/, "\"")
@@ -58,7 +53,7 @@ print_kernel_parameters() {
                 gsub(/-/, "_", name)
                 is_running[$i]
                 if (!index(configured, " " $i " ") || name ~ /^(root|boot|ro|quiet)$/) continue
-                if (name ~ ("^(" harmless ")$")) print "kernel-parameter", $i
+                if (is_harmless_parameter(name)) print "kernel-parameter", $i
                 else if ($i ~ /^[a-z][a-z_.-]*=[^=]/) print "kernel-hidden", name
                 else unnamed++
             }
@@ -69,7 +64,7 @@ print_kernel_parameters() {
                 sub(/=.*/, "", name)
                 gsub(/-/, "_", name)
                 if (waiting[i] in is_running || name ~ /^(root|boot|ro|quiet|[$].*|)$/) continue
-                if (name ~ ("^(" harmless ")$") || waiting[i] ~ /^[a-z][a-z_.-]*=[^=]/) print "kernel-inactive", name
+                if (is_harmless_parameter(name) || waiting[i] ~ /^[a-z][a-z_.-]*=[^=]/) print "kernel-inactive", name
                 else unnamed++
             }
             if (unnamed) print "kernel-unnamed", unnamed

@@ -21,12 +21,9 @@ has_grub() {
     command -v update-grub >/dev/null && [ -f /boot/grub/grub.cfg ]
 }
 
-# has_boot_partition: returns whether one of the tool's partitions exists. It skips the missing ones, and still succeeds
-# (update_esp_func in zz-proxmox-boot).
+# has_boot_partition: returns whether one of the tool's partitions exists.
 has_boot_partition() {
-    cat /etc/kernel/proxmox-boot-uuids /etc/kernel/pve-efiboot-uuids 2>/dev/null | while read -r partition_id; do
-        if [ -n "$partition_id" ] && [ -e "/dev/disk/by-uuid/$partition_id" ]; then echo found; fi
-    done | grep -q .
+    [ -n "$(list_boot_partitions)" ]
 }
 
 # has_root_in_cmdline: returns whether the tool accepts /etc/kernel/cmdline (update_esps in zz-proxmox-boot).
@@ -47,30 +44,6 @@ need_dispensable_module() {
     done | sort -u | paste -s -d ' ' -)
     need {{ check("kernel.dispensable", module=v("$1"), devices=v("$module_users")) }} {{ m("kernel.dispensable_do") }} \
         test -z "$module_users"
-}
-
-# list_essential_devices: prints the sysfs directory of each NIC that is up, and of each disk of the root file system.
-list_essential_devices() {
-    grep -s -l -x up /sys/class/net/*/operstate | sed 's|/operstate$||'
-    # /proc/self/mounts may call the device /dev/root.
-    findmnt -n -v -o SOURCE,FSTYPE / | while read -r root_source root_type; do
-        if [ "$root_type" = zfs ]; then
-            zpool list -H -v -L -P "${root_source%%/*}" | awk '$1 ~ /^\// { print $1 }'
-        else
-            printf '%s\n' "$root_source"
-        fi
-    done | while read -r root_device; do
-        lsblk -n -r -s -o KNAME "$root_device" 2>/dev/null | sed 's|^|/sys/class/block/|'
-    done
-}
-
-# list_device_modules DIRECTORY: prints the modules that drive a device, and the controllers that it is attached to.
-list_device_modules() {
-    device_path=$(readlink -f "$1")
-    while [ -n "$device_path" ]; do
-        readlink "$device_path/driver/module"
-        device_path=${device_path%/*}
-    done | sed 's|.*/||'
 }
 
 # need_loadable_module MODULE: requires that the module is not built into the kernel, which ignores /etc/modprobe.d.
@@ -109,24 +82,4 @@ need_not_blacklisted() {
     if [ -n "$blacklist_file" ]; then
         need_failed {{ fault("kernel.blacklisted", module=v("$1"), path=v("$blacklist_file")) }} {{ m("kernel.blacklisted_do") }}
     fi
-}
-
-# expect_kernel_parameters PARAMETERS: tests that the boot entries have them, and the running kernel too unless a reboot
-# is pending.
-expect_kernel_parameters() {
-    if [ "$phase" != want ] || is_outdated boot-entries; then return 0; fi
-    if ! has_grub_entry "$1"; then
-        if [ "$call" = apply ]; then stop {{ m("kernel.overridden") }} {{ m("kernel.overridden_do") }}; fi
-    elif [ -z "$reboot_reasons" ]; then
-        actual=$(list_missing_words "$1" "$(cat /proc/cmdline)")
-        leave_to_people {{ check("kernel.running") }} {{ m("kernel.running_todo") }} {{ m("kernel.running_do") }} test -z "$actual"
-    fi
-}
-
-# expect_module_unloaded MODULE: tests that a blacklisted module is not loaded, unless it is waiting for a reboot.
-expect_module_unloaded() {
-    if [ "$phase" != want ] || is_outdated initramfs || is_word "$1" "$reboot_reasons"; then return 0; fi
-    actual=$(grep -s -e "^$1 " /proc/modules | cut -d ' ' -f 1-4)
-    leave_to_people {{ check("kernel.unloaded", module=v("$1")) }} {{ m("kernel.unloaded_todo") }} \
-        {{ m("kernel.unloaded_do", module=v("$1")) }} test -z "$actual"
 }

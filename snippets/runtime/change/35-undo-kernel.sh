@@ -43,11 +43,19 @@ record_replaced_words() {
 # update_boot_files initramfs|boot-entries COMMAND...: runs the command. Until it has succeeded, each apply repeats it.
 update_boot_files() {
     mark_pending "$1"
+    note_default_entry
     run "$@" || return 1
     # These programs leave their files in the page cache.
     sync -f /boot/. 2>/dev/null || flush /boot/.
-    if [ "$1" = boot-entries ]; then add_kernel_note updated; fi
+    note_default_entry
+    if [ "$1" = boot-entries ]; then add_kernel_note updated; else add_kernel_note initramfs; fi
     forget_pending "$1"
+}
+
+# note_default_entry: notes a checksum of the default boot entry's parameters, in which their order does not count.
+note_default_entry() {
+    set -- "$(list_present_entries | print_default_parameters | tr ' ' '\n' | sort -u | cksum)"
+    add_kernel_note "entry ${1%% *}"
 }
 
 # make_all_initrds: rebuilds the initramfs of each kernel on ALT Linux, where make-initrd takes one at a time.

@@ -6,7 +6,7 @@
 #   print_NAME_repair  prints the advice for a broken subject
 #   reload_condition_NAME  optional: loads the files again after they were put back
 
-condition_names='nic_names logins'
+condition_names='boot nic_names logins apt'
 
 # is_host_step STEP: returns whether the step comes from a host table.
 is_host_step() {

@@ -5,12 +5,13 @@ list_nic_names_inputs() {
     for udev_prefix in /etc /run /usr/local/lib /usr/lib; do
         printf '%s\n' "$udev_prefix/systemd/network" "$udev_prefix/udev/rules.d"
     done
+    printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline
 }
 
 # judge_nic_names: asks udev about each NIC that is in use.
 judge_nic_names() {
     command -v udevadm >/dev/null || return 0
-    next_command_line=$(cat /proc/cmdline)
+    next_command_line=$(print_next_command_line | grep . || cat /proc/cmdline)
     for nic in $(list_used_nics); do
         print_udev_trace "$nic" "$next_command_line" | read_next_nic_name | print_nic_verdict "$nic"
     done

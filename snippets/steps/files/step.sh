@@ -41,6 +41,9 @@ step_{{ function | sh }}() {
     remember_apt_file {{ file.path }} {{ file.function | sh }}
 {% endif %}
 {% endif %}
+{% if file.on_change == "boot-entries" %}
+    expect_grub_in_use {{ file.path }}
+{% endif %}
 {% endfor %}
 {% if has_banner_conflict %}
     expect_banner_to_stay

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import Self
 
-from .machine import MachineEnded
 from .pve_node import PveNode
 
 _GRUB_DEFAULTS = """\
@@ -32,15 +30,6 @@ class GrubNode(PveNode):
         self.run("grub-install --target=i386-pc --force /dev/nvme0n1 && update-grub").check()
         self._has_grub = True
         return self
-
-    def reboot(self) -> None:
-        """Shuts the node down cleanly, and boots it again."""
-        assert self._process is not None
-        with suppress(MachineEnded):
-            self.run("systemctl reboot")
-            for _ in self._process.read_replies(600):
-                pass
-        self.boot()
 
     def _list_boot_options(self) -> list[str]:
         return [] if self._has_grub else super()._list_boot_options()

@@ -7,24 +7,18 @@ The network is configured, but down until a test starts it.
 
 from __future__ import annotations
 
-import shlex
-import subprocess
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Self
 
 import pytest
-from sandbox.machine import Result
-from sandbox.patience import LONGEST
 
 from lab import real
 
-from .machine import FASTER, MachineEnded, QemuProcess, build_qemu_command
+from .machine import FASTER, build_qemu_command
+from .qemu_node import PATIENT, QemuNode, create_system_disk
 
 DISK_SIZE = 4 << 30  # A thin pool needs 2 GiB for its metadata and their spare copy.
 _SLOW_UNITS = ("networking.service", "pvebanner.service", "getty.target")
-# On a busy machine, emulated services miss systemd's usual time limits.
-_PATIENT = "systemd.default_timeout_start_sec=900 systemd.default_device_timeout_sec=900 systemd.service_watchdogs=0"
 _AGENT_UNIT = """\
 [Unit]
 Wants=pve-cluster.service zfs.target dbus.service
@@ -52,15 +46,10 @@ _FILES = {
     "/etc/machine-id": "3c9a1f0e7b5d4826a1b2c3d4e5f60718\n",
     "/etc/network/interfaces": _INTERFACES,
     "/usr/lib/systemd/system/lab-agent.service": _AGENT_UNIT,
-    "/usr/lib/lab-agent.py": Path(__file__).with_name("agent.py").read_text(),
 }
 
 
-class PowerCut(Exception):
-    """The node lost power while it ran a command."""
-
-
-class PveNode:
+class PveNode(QemuNode):
     """The node pve1. Its disks keep their content from one `boot` to the next."""
 
     MODULE = "zfs"
@@ -74,55 +63,24 @@ class PveNode:
         root = real.find_root()
         assert root is not None
         self._kernel = _find_kernel(root.path, self.MODULE, self.PROGRAMS)
-        self._folder, self._serials = folder, serials
-        self._process: QemuProcess | None = None
-        self._parameters = f"console=ttyS0 loglevel=3 panic=-1 rw net.ifnames=0 {FASTER} {_PATIENT}"
+        super().__init__(folder)
+        self._serials = serials
+        self._parameters = f"console=ttyS0 loglevel=3 panic=-1 rw net.ifnames=0 {FASTER} {PATIENT}"
         self._parameters += "".join(f" systemd.mask={unit}" for unit in (() if with_services else _SLOW_UNITS))
         _create_system_disk(root.path, folder, with_services=with_services)
         for serial in serials:
             with (folder / f"{serial}.disk").open("xb") as disk:
                 disk.truncate(DISK_SIZE)
 
-    def __enter__(self) -> Self:
-        self.boot()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.cut_power()
-        for disk in self._folder.glob("*.disk"):
-            disk.unlink()
-
     def boot(self) -> None:
-        """Cuts the power if the node runs, starts it, and waits until it takes commands."""
-        self.cut_power()
-        self._process = QemuProcess(self._build_command())
-        self.run("systemctl is-system-running --wait; udevadm settle && test -L /etc/pve/local").check()
+        super().boot()
+        self.run("test -L /etc/pve/local").check()
         # pveproxy would create these when it starts.
         self.run("mkdir -p /etc/pve/nodes/pve1 /etc/pve/priv").check()
 
     def start_network(self) -> None:
         # networking.service would create the directory of ifupdown2's lock file.
         self.run("mkdir -p /run/network && ifup -a").check()
-
-    def cut_power(self) -> None:
-        if self._process:
-            self._process.close()
-            self._process = None
-
-    def run(self, command: str, stdin: str = "") -> Result:
-        """Runs a shell command as root. Raises PowerCut if the node resets itself meanwhile."""
-        assert self._process is not None
-        try:
-            self._process.send_request({"command": command, "stdin": stdin})
-            return Result(**next(self._process.read_replies(600 * LONGEST)))
-        except MachineEnded:
-            if "sysrq: Resetting" in self._process.log():
-                raise PowerCut from None
-            raise
-
-    def put(self, path: str, content: str, mode: int = 0o644) -> None:
-        quoted = shlex.quote(path)
-        self.run(f'mkdir -p "$(dirname {quoted})" && cat >{quoted} && chmod {mode:o} {quoted}', content).check()
 
     def _build_command(self) -> list[str]:
         # The network card is plugged into a hub without any other port.
@@ -158,16 +116,6 @@ def _find_kernel(root: Path, module: str, programs: Sequence[str]) -> Path:
 
 def _create_system_disk(root: Path, folder: Path, *, with_services: bool) -> None:
     """Copies ROOT into FOLDER/system.disk, names it pve1, and has multi-user.target start the agent."""
-    disk = str(folder / "system.disk")
-    subprocess.run(["mke2fs", "-q", "-t", "ext4", "-d", str(root), disk, "4G"], check=True, capture_output=True)
-    wants = "etc/systemd/system/multi-user.target.wants"
-    unwanted = (
-        [] if with_services else [*root.glob(f"{wants}/*"), *root.glob("etc/systemd/system/timers.target.wants/*")]
-    )
-    commands = [f"rm /{path.relative_to(root)}" for path in unwanted]
-    for number, (path, content) in enumerate(_FILES.items()):
-        (folder / f"file{number}").write_text(content)
-        commands += [f"rm {path}", f"write {folder}/file{number} {path}"]
-    commands.append(f"symlink /{wants}/lab-agent.service /usr/lib/systemd/system/lab-agent.service")
-    script = "\n".join(commands).encode()
-    subprocess.run(["debugfs", "-w", "-f", "-", disk], input=script, check=True, capture_output=True)
+    wanted = ("multi-user.target.wants", "timers.target.wants")
+    unwanted = [] if with_services else [path for name in wanted for path in root.glob(f"etc/systemd/system/{name}/*")]
+    create_system_disk(root, folder, _FILES, unwanted)

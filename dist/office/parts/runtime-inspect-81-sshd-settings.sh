@@ -1,13 +1,12 @@
-# ---------------------------------------------------------------------------
-# The effective settings of sshd.
-# CHAPTER sshd-settings 04c37d868caecd6cc8b62f3074ca48d3bab21874fa80560248567113f33ef862
+# --- The effective settings of sshd
 
 # print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
 # connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
 # OpenSSH 7.9).
 print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
-    /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" ${3:+"$3" "$4"} 2>/dev/null
+    consult /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
+        ${3:+"$3" "$4"} 2>/dev/null
 }
 
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
@@ -15,8 +14,9 @@ print_sshd_settings() {
 list_login_blockers() {
     print_sshd_settings "$1" "$2" ${4:+"$4" "$5"} | awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
         $0 == by "authentication no" { print }
-        /^permitrootlogin / && user == "root" && $2 != "yes" && (by == "password" || $2 !~ /-password$/) { print }
-        /^authenticationmethods / && $0 !~ (" (any|" (by == "password" ? by : "publickey") ")( |$)") { print }
+        /^permitrootlogin / && user == "root" && $2 != "yes" && (by != "pubkey" || $2 !~ /-password$/) { print }
+        BEGIN { method = by == "pubkey" ? "publickey" : by == "password" ? by : "keyboard-interactive[^ ,]*" }
+        /^authenticationmethods / && $0 !~ (" (any|" method ")( |$)") { print }
         /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
         /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
         /^(allow|deny)(users|groups) / && means_user($2) { if (/^deny/) print; else allows_user[$1] }
@@ -52,6 +52,40 @@ list_login_blockers() {
             gsub(/[*]/, "[^ ]*", text)
             return text
         }'
+}
+
+# list_session_blockers <SETTINGS: prints the other settings that break root's key logins. Between nodes, Proxmox VE
+# uses port 22, root's RSA key and the RSA host key (PVE/SSHInfo.pm; PVE/Cluster/Setup.pm: ssh_create_node_known_hosts).
+list_session_blockers() {
+    own_address=$(getent hosts "$node" | awk '{ print $1; exit }')
+    reached=$(print_login_connection | awk '{ print $3 }')
+    awk -v own="$own_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
+        part == "keys" && /^[^#]/ && (is_cluster || $NF != "root@" node) {
+            for (i = 2; i <= NF; i++) if ($i ~ /^AAAA/) key_types[$(i - 1)]
+        }
+        part == "keys" { next }
+        /^(forcecommand|chrootdirectory) / && $2 != "none" { print $1 }
+        /^(maxsessions 0|maxauthtries 0|refuseconnection yes)$/ { print }
+        /^revokedkeys / && $2 != "none" && (getline line <$2) < 0 { print $0 ": the file is missing" }
+        /^pubkeyaccepted/ { accepted = "," $2 ","; gsub(/,rsa-sha2-[0-9]+/, ",ssh-rsa", accepted) }
+        is_cluster && /^hostkeyalgorithms / && "," $2 "," !~ /,(ssh-rsa|rsa-sha2-[0-9]+),/ { print $1 " lacks RSA" }
+        /^hostkey .*_rsa_key$/ { has_rsa_host_key = 1 }
+        /^listenaddress / && (!is_cluster || /:22$/) {
+            sub(/:[0-9]+$/, "", $2)
+            gsub(/[][]/, "", $2)
+            listens[$2]
+        }
+        END {
+            for (type in key_types)
+                if (accepted != "" && !index(accepted, "," type ",")) print "pubkeyacceptedalgorithms lacks " type
+            if (is_cluster && !has_rsa_host_key) print "hostkey lacks the RSA key"
+            if (is_cluster || reached == "") require_address(own)
+            require_address(reached)
+        }
+        function require_address(address) {
+            if (address == "" || address in listens || (address ~ /:/ ? "::" : "0.0.0.0") in listens) return
+            print "listenaddress and port lack " address (is_cluster ? ":22" : "")
+        }' part=keys "$(existing /root/.ssh/authorized_keys)" part=settings -
 }
 
 # note_login_blockers USER: warns if sshd seems to reject the user's keys. It is no failure, because a Match block may

@@ -1,0 +1,55 @@
+# --- The preview is a temporary directory in /run that only root can read. It holds copies of the directories of the
+# candidate files, which replace the originals only in the private mount namespace of "consult"
+
+# with_preview CANDIDATES FUNCTION: runs the function with these files in the preview, unless none can be made.
+with_preview() {
+    (
+        preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit 0
+        trap 'rm -rf "$preview_root"' EXIT
+        trap 'exit 1' HUP INT TERM
+        printf '%s' "$1" | copy_to_preview "$preview_root" || exit 0
+        printf '%s' "$1" | write_to_preview "$preview_root" || exit 0
+        if consult true; then "$2"; fi
+    ) 2>/dev/null
+}
+
+# copy_to_preview ROOT <CANDIDATES: copies the nearest existing directory of each file, and lists it in ROOT/mounts.
+# Fails if it is a top-level directory, a link, or larger than 16 MiB.
+copy_to_preview() {
+    while read -r copied; do
+        copied=${copied%'|'*}
+        copied=${copied%/*}
+        until [ -d "$copied/" ]; do copied=${copied%/*}; done
+        case $copied in /*/*) printf '%s\n' "$copied" ;; *) printf '/\n' ;; esac
+    done | sort -u >"$1/mounts" || return 1
+    while read -r copied; do
+        if [ -d "$1$copied" ]; then continue; fi
+        if [ -L "$copied" ] || [ "$(du -s -k -x "$copied" | cut -f 1)" -gt 16384 ]; then return 1; fi
+        cp -a -x --parents -t "$1" "$copied" || return 1
+    done <"$1/mounts"
+    ! grep -q -x -e / "$1/mounts"
+}
+
+# write_to_preview ROOT <CANDIDATES: writes and removes the files in the copies. Fails at a link, which leads outside.
+write_to_preview() {
+    while read -r candidate; do
+        candidate_path=$1${candidate%'|'*} candidate_content=${candidate##*'|'}
+        [ "$(readlink -m "${candidate_path%/*}")" = "${candidate_path%/*}" ] || return 1
+        { rm -f "$candidate_path" && mkdir -p "${candidate_path%/*}"; } || return 1
+        if [ "$candidate_content" = - ]; then continue; fi
+        printf '%s' "$candidate_content" | base64 -d >"$candidate_path" || return 1
+    done
+}
+
+# consult COMMAND...: runs a program that answers a condition. In the preview it sees the candidate files.
+consult() {
+    if [ -z "${preview_root:-}" ]; then
+        "$@"
+        return
+    fi
+    # shellcheck disable=SC2016 # for that shell
+    unshare -m --propagation private /bin/sh -c 'while read -r directory; do
+            mount -n --bind "$0$directory" "$directory" && mount -n -o remount,bind,exec "$directory" || exit 1
+        done <"$0/mounts" && exec "$@"' "$preview_root" "$@"
+}
+

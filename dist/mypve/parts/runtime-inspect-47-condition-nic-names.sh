@@ -1,0 +1,88 @@
+# --- The condition "nic_names": at the next boot, udev gives each NIC that is in use the name that it has now
+
+# list_nic_names_inputs: prints the directories of udev's rules and link files, and the sources of the command line.
+list_nic_names_inputs() {
+    for udev_prefix in /etc /run /usr/local/lib /usr/lib; do
+        printf '%s\n' "$udev_prefix/systemd/network" "$udev_prefix/udev/rules.d"
+    done
+    printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline
+}
+
+# judge_nic_names: asks udev about each NIC that is in use.
+judge_nic_names() {
+    command -v udevadm >/dev/null || return 0
+    next_command_line=$(print_next_command_line | grep . || cat /proc/cmdline)
+    for nic in $(list_used_nics); do
+        print_udev_trace "$nic" "$next_command_line" | read_next_nic_name | print_nic_verdict "$nic"
+    done
+}
+
+# print_nic_names_repair: prints the advice for a NIC that would be renamed.
+print_nic_names_repair() {
+    printf '%s\n' 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all'
+}
+
+# list_used_nics: prints the names of the hardware NICs that are up.
+list_used_nics() {
+    for nic_path in /sys/class/net/*; do
+        if [ -e "$nic_path/device" ] && read -r nic_flags <"$nic_path/flags" && [ $((nic_flags & 1)) = 1 ]; then
+            printf '%s\n' "${nic_path##*/}"
+        fi
+    done
+}
+
+# print_udev_trace NIC COMMAND-LINE: prints what udev would do if the NIC appeared in a kernel with this command line.
+# Before systemd 256, "udevadm test" applies link settings and renames the NIC (link_apply_config, rename_netif), so it
+# runs as a user who can only read.
+print_udev_trace() {
+    consult timeout 30 env SYSTEMD_PROC_CMDLINE="$2" SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_LEVEL=debug \
+        setpriv --reuid=65534 --regid=65534 --clear-groups --inh-caps=+dac_read_search --ambient-caps=+dac_read_search \
+        udevadm test --action=add "/sys/class/net/$1" 2>&1
+}
+
+# read_next_nic_name <TRACE: prints "HOW NAME FILE", or nothing if udev gave no answer. HOW is "assigned" if FILE gives
+# that name, and "kernel" if nothing renames the NIC. It is "default" for the policy "keep": that holds only once a NIC
+# is renamed, so at boot the next policy of 99-default.link decides (link_generate_new_name in systemd's link-config.c).
+read_next_nic_name() {
+    awk '
+        /^ *SUBSYSTEM=net$/ { has_answer = 1 }
+        /Config file .* is applied/ { link_file = $(NF - 2) }
+        /Policy \*keep\*/ { is_kept = 1 }
+        /Policy \*[a-z]*\* yields|using specified Name=/ { is_named = 1 }
+        sub(/^ *ID_NET_NAME_/, "") { split($0, property, "="); offered[property[1]] = property[2] }
+        /[.]rules:[0-9]+ NAME \047.*\047$/ { has_answer = 1; rule = $(NF - 2); name = substr($NF, 2, length($NF) - 2) }
+        END {
+            if (!has_answer) exit
+            if (rule != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
+            else if (rule != "" && is_named) print "assigned", name, link_file
+            else if (rule != "" && is_kept) print "default", find_default_name(), link_file
+            else print "kernel"
+        }
+        function find_default_name(    policies, i) {
+            for (i = split("PATH SLOT ONBOARD FROM_DATABASE", policies, " "); i > 0; i--)
+                if (policies[i] in offered) return offered[policies[i]]
+            return "-"
+        }'
+}
+
+# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict. udev sees the present name and MAC address, so a rule for
+# the kernel's name, or for the address that a bond has replaced, matches only at boot. Then no other name is certain.
+print_nic_verdict() {
+    read -r named_how next_name naming_file || return 0
+    nic_verdict=unsure nic_cause='no udev rule or .link file is known to give it this name'
+    case $named_how:$next_name in
+        *:"$1") nic_verdict=works nic_cause='' ;;
+        kernel:*) if ! is_renamed_nic "$1"; then nic_verdict=works nic_cause=''; fi ;;
+        assigned:*)
+            nic_cause="$naming_file renames it to $next_name"
+            if ! ip -o link show dev "$1" | grep -q -e ' permaddr '; then nic_verdict=broken; fi
+            ;;
+    esac
+    printf '%s|%s|%s\n' "$nic_verdict" "the name of NIC $1 after a reboot" "$nic_cause"
+}
+
+# is_renamed_nic NIC: returns whether the NIC no longer has the kernel's name (NET_NAME_RENAMED in linux/netdevice.h).
+is_renamed_nic() {
+    [ "$(cat "/sys/class/net/$1/name_assign_type")" = 4 ]
+}
+

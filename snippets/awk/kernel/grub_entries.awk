@@ -1,0 +1,65 @@
+# Reads a grub.cfg, and prints "NAME STATE FILES PARAMETERS..." for the entry that GRUB starts by itself, whose NAME is
+# "default", and for the ordinary entry of each installed kernel, whose NAME is that of the image.
+#
+# FILES are the kernel and its initramfs, separated by commas, or "-". STATE is "linux", "waits" if the menu has no time
+# limit, "none" if the entry starts nothing, or "other" if it starts something else. The environment has "saved", the
+# saved_entry of grubenv.
+
+BEGIN { Depth = 0; Choice = 0; Path[0] = "" }
+$1 == "###" && $2 == "BEGIN" { Section = $3 }
+!Depth && $1 == "set" && $2 ~ /^default=/ && !/next_entry/ { Choice = get_value($0) }
+!Depth && $1 == "set" && $2 ~ /^timeout=/ { Timeout = get_value($0) }
+!Depth && ($1 == "blscfg" || $1 == "configfile") { HasOtherEntries = 1 }
+$1 == "menuentry" || $1 == "submenu" { open_item($0) }
+Depth && $1 ~ /^linux(16|efi)?$/ { read_kernel($0) }
+Depth && $1 ~ /^initrd(16|efi)?$/ { Files[Path[Depth]] = Files[Path[Depth]] "," $NF }
+Depth && $1 ~ /^(chainloader|configfile|multiboot2?)$/ { State[Path[Depth]] = "other" }
+Depth && $1 == "}" { Depth-- }
+# A kernel outside of any entry, as in a configuration without a menu.
+!Depth && $1 ~ /^linux(16|efi)?$/ { open_item(""); read_kernel($0); Depth-- }
+END { print_entries() }
+
+function get_value(line) {
+    sub(/^[^=]*=/, "", line)
+    gsub(/["\047]/, "", line)
+    return line ~ /^[$][{]?saved_entry/ ? ENVIRON["saved"] : line
+}
+
+# Starts an entry or a submenu, whose path has its number on each level. GRUB finds it by number, title or ID.
+function open_item(line,    parent, path, part, count) {
+    parent = Path[Depth]
+    path = Path[++Depth] = parent ">" (Count[parent]++)
+    Child[parent, Count[parent] - 1] = path
+    count = split(line, part, /["\047]/)
+    if (count > 2) Child[parent, part[2]] = Child[parent, part[count - 1]] = path
+    if (line !~ /gnulinux-.*-(recovery|init-[a-z]+)-/ && Section ~ /(^|\/10_linux)$/) Ordinary[++OrdinaryCount] = path
+}
+
+function read_kernel(line,    path, word) {
+    path = Path[Depth]
+    split(line, word, " ")
+    sub(/^[ \t]*[^ \t]+[ \t]+[^ \t]+[ \t]*/, "", line)
+    State[path] = "linux"
+    Files[path] = word[2]
+    Parameters[path] = line
+}
+
+# Returns the path of the default entry. GRUB takes the first item of a menu that lacks the chosen one (get_entry_number
+# and run_menu in menu.c).
+function find_default(    part, path, i) {
+    split(Choice, part, ">")
+    for (path = ""; Count[path]; path = Child[path, ((path, part[i]) in Child) ? part[i] : 0]) i++
+    return path
+}
+
+function print_entries(    path, state, name, i) {
+    path = find_default()
+    state = (path in State) ? State[path] : HasOtherEntries ? "other" : "none"
+    print "default", (Timeout + 0 < 0 ? "waits" : state), ((path in Files) ? Files[path] : "-"), Parameters[path]
+    for (i = 1; i <= OrdinaryCount; i++) {
+        name = Files[Ordinary[i]]
+        sub(/,.*/, "", name)
+        sub(/.*\//, "", name)
+        if (name != "" && !Seen[name]++) print name, "linux", Files[Ordinary[i]], Parameters[Ordinary[i]]
+    }
+}

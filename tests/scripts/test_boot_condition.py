@@ -1,0 +1,152 @@
+"""The condition "boot" and the effect of kernel settings in the ISO's boot layouts. Only modprobe is real."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from sandbox import Sandbox
+from sandbox.boot_layouts import ESPS, LAYOUTS, ZFS_ROOT, build_layout_files
+
+from pvegen.receipts import tasks
+
+from . import support
+from .support import Run
+
+pytestmark = pytest.mark.sandbox
+
+SITE_FILE = "/etc/default/grub.d/zzz-site.cfg"
+IOMMU = '[kernel]\nparameters = ["intel_iommu=on"]\n'
+BOOT_FILES = ("/boot", "/var/lib/esp", "/etc/default", "/etc/modprobe.d", "/etc/kernel")
+
+
+def start_node(layout: str) -> Sandbox:
+    return Sandbox("pve-9", files=build_layout_files(layout), held=["pve-cluster", "pveproxy", "pvedaemon"])
+
+
+def format_file(path: str, content: str) -> str:
+    return f"[[file]]\npath = {json.dumps(path)}\ncontent = {json.dumps(content + chr(10))}\n"
+
+
+def run_step(box: Sandbox, tables: str, step: str, *call: str) -> Run:
+    box.put(support.PLACE, support.build(support.PLAIN + tables)["pve1"])
+    return support.run(box, *call, "--only", step)
+
+
+def list_faults(run: Run) -> list[str]:
+    return [found.split("|")[0] for found in run.failure_ids]
+
+
+def read_boot_files(box: Sandbox) -> str:
+    return box.run(f"find {' '.join(BOOT_FILES)} -type f | sort | xargs sha256sum").stdout
+
+
+def test_harmful_files_are_refused_before_any_change() -> None:
+    harmful = [
+        (SITE_FILE, 'GRUB_CMDLINE_LINUX="iommu=pt"', "root=ZFS=/ROOT/pve-1 does not name"),
+        ("/etc/default/grub.d/zfs.cfg", "GRUB_TIMEOUT=1", "root=ZFS=/ROOT/pve-1 does not name"),
+        (SITE_FILE, "GRUB_CMDLINE_LINUX_DEFAULT=module_blacklist=igc", "blacklists the module igc"),
+        (SITE_FILE, 'GRUB_TIMEOUT="1', "update-grub fails"),
+        ("/etc/modprobe.d/site.conf", "install igc /bin/false", "install igc in /etc/modprobe.d/site.conf"),
+    ]
+    with start_node("grub-on-esps") as box:
+        before = read_boot_files(box)
+        for path, content, cause in harmful:
+            refused = run_step(box, format_file(path, content), "files", "apply").expect(78)
+            assert list_faults(refused) == ["condition.foreseen"] and cause in refused.stdout, refused
+        assert read_boot_files(box) == before
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_a_described_parameter_cannot_block_a_driver_in_use(layout: str) -> None:
+    with start_node(layout) as box:
+        refused = run_step(box, '[kernel]\nparameters = ["module_blacklist=igc"]\n', "kernel", "check").expect(78)
+        assert list_faults(refused) == ["condition.foreseen"]
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_a_plan_shows_the_command_line_before_and_after(layout: str) -> None:
+    with start_node(layout) as box:
+        box.run("sed -i 's/nomodeset/intel_iommu=on,relax_rmrr/' /etc/default/grub.d/installer.cfg /etc/kernel/cmdline")
+        box.run("update-grub").check()
+        run_step(box, IOMMU, "kernel", "plan", "/root/plan").expect(2)
+        before, after = (line.split() for line in box.read("/root/plan").splitlines() if "command line " in line)
+        assert "intel_iommu=on,relax_rmrr" in set(before) - set(after) and after[-1] == "intel_iommu=on"
+        assert tasks.PENDING_REBOOT in run_step(box, IOMMU, "kernel", "apply", "--plan", "/root/plan").expect(0).stdout
+        box.reboot()
+        assert box.run("cat /proc/cmdline").stdout.split()[-1] == "intel_iommu=on"
+        run_step(box, IOMMU, "kernel", "verify").expect(0)
+
+
+def test_a_harmful_file_of_the_node_is_reported_and_never_reaches_the_entries() -> None:
+    with start_node("grub-on-esps") as box:
+        box.put("/etc/default/grub.d/zzz-manual.cfg", 'GRUB_CMDLINE_LINUX=""\n')
+        tables = format_file("/etc/modprobe.d/site.conf", "options kvm a=1")
+        found = run_step(box, tables, "files", "verify").expect(1).failure_ids
+        assert any(one.startswith("condition.broken|subject=the default boot entry after") for one in found), found
+        run_step(box, tables, "files", "check").expect(78)
+        assert "would break the default boot entry" in run_step(box, tables, "files", "apply").expect(1).stdout
+        assert all(ZFS_ROOT in box.read(f"/var/lib/esp/{uuid}/grub/grub.cfg") for uuid in ESPS)
+        repair = format_file("/etc/default/grub.d/zzz-manual.cfg", "GRUB_TIMEOUT=1")
+        run_step(box, tables + repair, "files", "apply").expect(0)
+
+
+def test_a_file_and_its_undo_report_a_pending_reboot() -> None:
+    with start_node("grub") as box:
+        quick = format_file(SITE_FILE, "GRUB_TIMEOUT=1")
+        assert tasks.PENDING_REBOOT not in run_step(box, quick, "files", "apply").expect(0).stdout
+        tables = format_file(SITE_FILE, "GRUB_CMDLINE_LINUX_DEFAULT=iommu=pt")
+        assert tasks.PENDING_REBOOT in run_step(box, tables, "files", "apply").expect(0).stdout
+        assert list_faults(run_step(box, tables, "files", "verify").expect(1)) == [tasks.PENDING_REBOOT]
+        box.reboot()
+        run_step(box, tables, "files", "verify").expect(0)
+        assert tasks.PENDING_REBOOT in run_step(box, "", "files", "apply").expect(0).stdout
+
+
+def test_the_initramfs_is_built_although_run_is_small_and_a_grub_file_has_no_effect_with_systemd_boot() -> None:
+    with start_node("systemd-boot") as box:
+        tables = format_file("/etc/modprobe.d/site.conf", "options kvm a=1")
+        tables += format_file(SITE_FILE, 'GRUB_CMDLINE_LINUX="iommu=pt"')
+        assert f"{SITE_FILE} has no effect" in run_step(box, tables, "files", "apply").expect(0).stdout
+        assert box.run(f"grep -r -l a=1 /var/lib/esp/{ESPS[0]}").stdout.count("initrd.img") == 2
+        found = list_faults(run_step(box, tables, "files", "verify").expect(1))
+        assert found == ["boot.grub_in_use", tasks.PENDING_REBOOT]
+
+
+def test_verify_names_whatever_overrides_a_setting() -> None:
+    tables = IOMMU + 'blacklist = ["nouveau"]\noptions = { kvm = "a=1" }\n'
+    with start_node("grub") as box:
+        run_step(box, tables, "kernel", "apply").expect(0)
+        box.reboot()
+        box.put(SITE_FILE, 'GRUB_CMDLINE_LINUX_DEFAULT="$GRUB_CMDLINE_LINUX_DEFAULT intel_iommu=off"\n')
+        box.put("/etc/modprobe.d/zzz.conf", "options kvm a=2\n")
+        box.put("/etc/initramfs-tools/modules", "nouveau\n")
+        assert run_step(box, tables, "kernel", "verify").expect(1).failure_ids == [
+            f"boot.overridden|setting=intel_iommu=on|source={SITE_FILE}",
+            "boot.overridden|setting=kvm.a=1|source=/etc/modprobe.d/zzz.conf",
+            "boot.overridden|setting=blacklist nouveau|source=/etc/initramfs-tools/modules",
+        ]
+
+
+@pytest.mark.weekly
+def test_an_undo_that_would_drop_the_root_file_system_is_refused() -> None:
+    with start_node("grub-on-esps") as box:
+        tables = format_file(SITE_FILE, f'GRUB_CMDLINE_LINUX="{ZFS_ROOT}"')
+        run_step(box, tables, "files", "apply").expect(0)
+        box.remove("/etc/default/grub.d/zfs.cfg")
+        assert list_faults(run_step(box, "", "files", "apply").expect(78)) == ["condition.foreseen"]
+        assert "condition.reverted" in list_faults(support.run(box, "rollback").expect(1))
+        assert box.exists(SITE_FILE) and ZFS_ROOT in box.read(f"/var/lib/esp/{ESPS[0]}/grub/grub.cfg")
+
+
+def test_boot_files_that_a_site_step_has_broken_are_built_again(tmp_path: Path) -> None:
+    harm = "rm /etc/default/grub.d/zfs.cfg; echo install igc /bin/false >/etc/modprobe.d/a.conf; update-initramfs -u"
+    (tmp_path / "harm.sh").write_text(f'if [ "$call $phase" = "apply want" ]; then {harm}; fi\n')
+    view = workstation.load_view_from_text(f'{support.PLAIN}[[step]]\nname = "harm"\nscript = "harm.sh"\n', tmp_path)
+    with start_node("grub-on-esps") as box:
+        before = read_boot_files(box)
+        box.put(support.PLACE, workstation.render_scripts(view)[0].text)
+        assert support.apply(box, "--only", "site-harm").expect(1).failure_ids == ["condition.reverted"]
+        assert read_boot_files(box) == before
