@@ -97,7 +97,7 @@ DIRECTLY_CALLABLE = {
     "begin_sharing", "save_findings", "save_watch_receipt", "mail_root", "need_place_for_token", "wait_for_other_runs",
     "confirm_switch", "forget_receipts", "restore_output", "switch_part", "tidy", "write_receipt",
     "open_journal", "close_journal", "add_to_journal", "add_trees_to_journal", "with_preview", "consult",
-    "note_running_kernel", "try_update_grub", "record_entry", "record_follow_up",
+    "record_cluster_build", "note_running_kernel", "try_update_grub", "record_entry", "record_follow_up",
     "finish_restoring", "forget_entry", "forget_pending", "release_path", "roll_back_edited_path",
 }  # fmt: skip
 # Parameter expansions that the parser cannot read. They contain no commands.
