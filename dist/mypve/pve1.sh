@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d9dbca793b53fb220348e066937f2039e64954ce5207949452e9873e271e6ba0'
+digest='4d916caba732692642028a7affe578ea12a05c4982565ba4afa00ba5d0563538'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -825,7 +825,7 @@ do_clocks_agree() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 15bb48c31b2d81907c988b8c6a31348465f38fa412490250e9905e2c57608064
+# CHAPTER root-login ac5032493625bbd692047856623290e2a4980a71bd4d58c427c21061a0f7d4b4
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -838,7 +838,7 @@ has_root_login() {
     [ "$actual" = "$root_policy" ]
 }
 
-# keeps_own_root_login POLICY: returns whether this run's login still works with the policy, and otherwise reports a
+# keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
 # manual task. If the login's method is unknown, a cluster is not held up.
 keeps_own_root_login() {
     if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3942b19948d6ca3ce43a647dd792242cd43c01afbe19840acb0cdc7a95826567'
+digest='00d08bfd429b088a48eae3eca940dc2957a5715d26c1167c754dc41521108999'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -824,7 +824,7 @@ do_clocks_agree() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 15bb48c31b2d81907c988b8c6a31348465f38fa412490250e9905e2c57608064
+# CHAPTER root-login ac5032493625bbd692047856623290e2a4980a71bd4d58c427c21061a0f7d4b4
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -837,7 +837,7 @@ has_root_login() {
     [ "$actual" = "$root_policy" ]
 }
 
-# keeps_own_root_login POLICY: returns whether this run's login still works with the policy, and otherwise reports a
+# keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
 # manual task. If the login's method is unknown, a cluster is not held up.
 keeps_own_root_login() {
     if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi

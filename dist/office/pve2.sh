@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7728e78db2ecd2fff8ba129d0fecbe379c3f045181772f0367ac219b55c40ceb'
+digest='273688d3d8c2832a3423fb8a586317367ed7aa211fb8060d31917c59fb811b99'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1136,7 +1136,7 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 15bb48c31b2d81907c988b8c6a31348465f38fa412490250e9905e2c57608064
+# CHAPTER root-login ac5032493625bbd692047856623290e2a4980a71bd4d58c427c21061a0f7d4b4
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -1149,7 +1149,7 @@ has_root_login() {
     [ "$actual" = "$root_policy" ]
 }
 
-# keeps_own_root_login POLICY: returns whether this run's login still works with the policy, and otherwise reports a
+# keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
 # manual task. If the login's method is unknown, a cluster is not held up.
 keeps_own_root_login() {
     if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi

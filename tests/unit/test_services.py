@@ -109,7 +109,7 @@ def test_a_node_has_at_most_one_entry_of_its_own_for_a_name() -> None:
 def test_an_entry_with_nodes_replaces_the_general_one_there(order: int) -> None:
     entries = [format_entry("fan"), format_entry("fan", "masked", "pve2")][::order]
     assert [steps["units"]["services"] for steps in plan_steps(*entries)] == [
-        [{"name": "fan", "state": state, "file": ""}] for state in ("running", "masked")
+        [{"name": "fan", "state": state, "file": "", "secret_files": []}] for state in ("running", "masked")
     ]
 
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d9dbca793b53fb220348e066937f2039e64954ce5207949452e9873e271e6ba0'
+digest='4d916caba732692642028a7affe578ea12a05c4982565ba4afa00ba5d0563538'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

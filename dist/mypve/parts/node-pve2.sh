@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='31a20463d14c5fb3750e2a6408f5192fe0024819dfdc0bcb0abfbd7cf5eddb33'
+digest='a690de79c5958cbe299f5b59ccd53161f851e4bed9d7cded51cb710613ae51b4'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

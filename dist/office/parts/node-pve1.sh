@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3942b19948d6ca3ce43a647dd792242cd43c01afbe19840acb0cdc7a95826567'
+digest='00d08bfd429b088a48eae3eca940dc2957a5715d26c1167c754dc41521108999'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

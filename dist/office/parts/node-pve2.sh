@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7728e78db2ecd2fff8ba129d0fecbe379c3f045181772f0367ac219b55c40ceb'
+digest='273688d3d8c2832a3423fb8a586317367ed7aa211fb8060d31917c59fb811b99'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7d30268925acb6b5b9eb87a5026f8a9276cd5fa50259477e6e4ef3158fb85632'
+digest='39693a766246a44974faf970e1a1bf0bf939f86a46c72fcb10c29e595067a6cf'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

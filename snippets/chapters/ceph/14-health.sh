@@ -1,6 +1,6 @@
 # --- Ceph's health. Ceph rates even data that nobody can read as HEALTH_WARN, so its rating is not enough.
 
-# expect_ceph: requires that Ceph answers. verify also fails if data is unavailable or redundancy is lost.
+# expect_ceph: requires that Ceph responds. verify also fails if data is unavailable or redundancy is lost.
 expect_ceph() {
     if [ "$phase" = need ] || ! can_use_ceph || [ "$call" != verify ]; then return 0; fi
     wait_for {{ m("ceph.healthy") }} "$limit_unit" has_ceph_settled

@@ -5,13 +5,13 @@
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_lacking_components={{ awk("packages/components") }}
 
-# want_repository_file PATH RELEASE <<END: ensures that the source file or signing key has this content.
+# want_repository_file PATH [RELEASE] <<END: ensures that the source file or signing key has this content.
 want_repository_file() {
     repository_text=$(cat && printf x) || repository_text=''
     # The upgrade to Proxmox VE 9 changes the format, and update.sh edits the old file, so undo_paths would keep it.
     case $1 in *.sources) if is_there "${1%.*}.list"; then want_absent "${1%.*}.list"; fi ;; *) ;; esac
     want_further_sources "$1" "$repository_text"
-    case $1 in *.asc) ;; *) expect_repository "$2" "$1" "${repository_text%x}" ;; esac
+    case $1:${2:-} in *.asc:* | *:) ;; *) expect_repository "$2" "$1" "${repository_text%x}" ;; esac
 }
 
 # want_further_sources PATH CONTENT: ensures that the file has this content. If it changes, its name without the suffix,

@@ -13,7 +13,7 @@ has_root_login() {
     [ "$actual" = "$root_policy" ]
 }
 
-# keeps_own_root_login POLICY: returns whether this run's login still works with the policy, and otherwise reports a
+# keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
 # manual task. If the login's method is unknown, a cluster is not held up.
 keeps_own_root_login() {
     if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi

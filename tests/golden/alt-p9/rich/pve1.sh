@@ -352,6 +352,8 @@ step_root_login() {
     need --fault 'ssh.fine' 'the sshd configuration is invalid' \
         'the sshd configuration is valid' \
         'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
+    # keeps_own_root_login POLICY: returns whether the policy allows the login of this run
+    keeps_own_root_login prohibit-password || return 0
     on_change sshd
     want_root_login prohibit-password # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd
@@ -452,9 +454,12 @@ END
     want_kernel_cmdline 'intel_iommu console=ttyS0' 'intel_iommu=on console=ttyS0'
     want_module_loaded vfio_pci # ensures that the module is loaded
     finish_kernel_step 'intel_iommu=on console=ttyS0' # updates the boot files, and reports a pending reboot
-    # expect_kernel_parameters PARAMETERS: tests that the boot entries have them
-    expect_kernel_parameters 'intel_iommu=on console=ttyS0'
-    # expect_module_unloaded MODULE: tests that a blacklisted module is not loaded, unless it is waiting for a reboot
+    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them
+    expect_kernel_parameters 'intel_iommu=on console=ttyS0' 'intel_iommu console=ttyS0'
+    expect_module_options # tests each option in our file of /etc/modprobe.d
+    # expect_modules_loadable MODULE...
+    expect_modules_loadable vfio_pci
+    # expect_module_unloaded MODULE: tests that nothing loads a blacklisted module by its name at boot
     expect_module_unloaded nouveau
 }
 
