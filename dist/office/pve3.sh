@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='39693a766246a44974faf970e1a1bf0bf939f86a46c72fcb10c29e595067a6cf'
+digest='9039502984ba3cd9d09a217b168127f8ecbc54c115d12572b78b41bd5f95730a'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1537,7 +1537,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 3ce47ffb8834be6f51031f7a4e6151f07d87f5d4cde61e73bcc8d797fa48f589
+# RUNTIME 0.6.0 ifupdown2 2f5bf596ab0d943bc25fda6bf8686fbf701344e0239b0890565c84278d1b4cf4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7443,7 +7443,7 @@ judge_apt_answer() {
 
 # print_apt_repair: prints the advice for a failure that remains, such as a source file that a package has added.
 print_apt_repair() {
-    printf '%s\n' 'Fix or remove the entry that APT names. To find the entries of a repository: grep -r ADDRESS /etc/apt/sources.list*. If a package has added a described repository again, remove the package'\''s entry.'
+    say 'Fix or remove the entry that APT names. To find the entries of a repository: grep -r ADDRESS /etc/apt/sources.list*. If a package has added a described repository again, remove the package'\''s entry.'
 }
 
 # --- The condition "boot": each boot entry starts the installed system, and each driver in use can be loaded
@@ -7529,7 +7529,7 @@ list_boot_inputs() {
 
 # print_boot_repair: prints the advice for a node that would not boot.
 print_boot_repair() {
-    printf '%s\n' 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
+    say 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
 }
 
 # judge_boot: prints the verdict on each boot entry and each driver in use.
@@ -7771,7 +7771,7 @@ judge_logins() {
 
 # print_logins_repair: prints the advice for a broken login.
 print_logins_repair() {
-    printf '%s\n' 'Keep this session open until a new login works. See: sshd -t; sshd -T -C user=NAME,addr=ADDRESS; chage -l NAME'
+    say 'Keep this session open until a new login works. See: sshd -t; sshd -T -C user=NAME,addr=ADDRESS; chage -l NAME'
 }
 
 # judge_own_login USER ADDRESS METHOD [FINGERPRINT]: prints the faults of the administrator's login. If its method is
@@ -7899,7 +7899,7 @@ judge_nic_names() {
 
 # print_nic_names_repair: prints the advice for a NIC that would be renamed.
 print_nic_names_repair() {
-    printf '%s\n' 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all'
+    say 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all'
 }
 
 # list_used_nics: prints the names of the hardware NICs that are up.

@@ -51,6 +51,10 @@ def views(release: Path) -> list[View]:
             one_node + '[[node.zfs]]\nname = "tank"\nraidlevel = "single"\ndevices = ["/dev/disk/by-id/ata-DISK_1"]\n'
         )
         texts["existing_etcnet.toml"] = existing.replace('"pve-9"', '"alt-p10"')
+    if (release / "snippets/steps/apt_files.sh").exists():
+        alt_node = workstation.describe_small_cluster(target="alt-p11", nodes=["pve1"])
+        texts["acme_renewal.toml"] = alt_node + BY_HTTP + ACCOUNT + EXAMPLE_CA
+        texts["apt_files.toml"] = one_node + '[[file]]\npath = "/etc/apt/apt.conf.d/90site"\ncontent = ""\n'
     for name, text in texts.items():
         (release / name).write_text(text, "utf-8")
     paths = [path for path in sorted(release.rglob("*.toml")) if "snippets" not in path.relative_to(release).parts]

@@ -22,6 +22,13 @@ WIDTH = 79
 COMMAND = "sh /root/pve1.sh apply --only repositories --take-back --overwrite"
 # Messages that are passed to other functions, written to a plan, or meant to be copied unchanged.
 UNWRAPPED_MESSAGES = {
+    "account.aged",
+    "account.locked",
+    "account.shell_missing",
+    "firewall.access",
+    "firewall.guests",
+    "nic.subject",
+    "ssh.login_from",
     "acme.order_info",
     "acme.remains",
     "api.option",

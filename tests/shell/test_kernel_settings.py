@@ -119,4 +119,4 @@ def test_a_disk_depends_on_the_drivers_of_its_controllers(tmp_path: Path) -> Non
         (tmp_path / device / "driver/module").symlink_to(f"../../module/{module}")
     (tmp_path / "pci/target/sda").mkdir()
     (tmp_path / "sda").symlink_to("pci/target/sda")
-    assert run_shell(f"{read_chapters('kernel')}\nlist_device_modules {tmp_path}/sda").split() == ["sd_mod", "ahci"]
+    assert run_runtime(f"list_device_modules {tmp_path}/sda").split() == ["sd_mod", "ahci"]

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4d916caba732692642028a7affe578ea12a05c4982565ba4afa00ba5d0563538'
+digest='c2228022d3ab312846ac3a7992313f98b83df45c9f007e852d51ec87c9e6f2f2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a690de79c5958cbe299f5b59ccd53161f851e4bed9d7cded51cb710613ae51b4'
+digest='11958fb47ec7ec3e265e7ee1200e371af305bb497bd34121707cb1df628c070d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -33,7 +33,7 @@ judge_logins() {
 
 # print_logins_repair: prints the advice for a broken login.
 print_logins_repair() {
-    printf '%s\n' 'Keep this session open until a new login works. See: sshd -t; sshd -T -C user=NAME,addr=ADDRESS; chage -l NAME'
+    say 'Keep this session open until a new login works. See: sshd -t; sshd -T -C user=NAME,addr=ADDRESS; chage -l NAME'
 }
 
 # judge_own_login USER ADDRESS METHOD [FINGERPRINT]: prints the faults of the administrator's login. If its method is

@@ -19,7 +19,7 @@ judge_nic_names() {
 
 # print_nic_names_repair: prints the advice for a NIC that would be renamed.
 print_nic_names_repair() {
-    printf '%s\n' 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all'
+    say 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all'
 }
 
 # list_used_nics: prints the names of the hardware NICs that are up.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='00d08bfd429b088a48eae3eca940dc2957a5715d26c1167c754dc41521108999'
+digest='78345dac8ac1aeeaabc15b4b015f278b915e00838386c5c9dd56ae31a05e7595'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='273688d3d8c2832a3423fb8a586317367ed7aa211fb8060d31917c59fb811b99'
+digest='f7d7dc5ea997aa9d71780711ffe1376f1511855e036157699a81ac0731484637'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='39693a766246a44974faf970e1a1bf0bf939f86a46c72fcb10c29e595067a6cf'
+digest='9039502984ba3cd9d09a217b168127f8ecbc54c115d12572b78b41bd5f95730a'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

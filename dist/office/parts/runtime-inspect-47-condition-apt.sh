@@ -26,6 +26,6 @@ judge_apt_answer() {
 
 # print_apt_repair: prints the advice for a failure that remains, such as a source file that a package has added.
 print_apt_repair() {
-    printf '%s\n' 'Fix or remove the entry that APT names. To find the entries of a repository: grep -r ADDRESS /etc/apt/sources.list*. If a package has added a described repository again, remove the package'\''s entry.'
+    say 'Fix or remove the entry that APT names. To find the entries of a repository: grep -r ADDRESS /etc/apt/sources.list*. If a package has added a described repository again, remove the package'\''s entry.'
 }
 

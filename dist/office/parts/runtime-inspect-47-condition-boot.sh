@@ -81,7 +81,7 @@ list_boot_inputs() {
 
 # print_boot_repair: prints the advice for a node that would not boot.
 print_boot_repair() {
-    printf '%s\n' 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
+    say 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
 }
 
 # judge_boot: prints the verdict on each boot entry and each driver in use.

@@ -1,6 +1,6 @@
 # Finds the components and the backports that the repositories of the base system lack. Each input line is a
-# record of classify_apt_sources. Each output line is "PATH FIRST LAST SUITE COMPONENT...": a copy of that entry, with this
-# suite and these components, would add them. The exit status is 1 if the node has no such repository.
+# record of classify_apt_sources. Each output line is "PATH FIRST LAST SUITE COMPONENT...": a copy of that entry,
+# with this suite and these components, would add them. The exit status is 1 if the node has no such repository.
 #
 # Release and Security are the system's suites. Components and Backports (a suite, or empty) are the described ones.
 

@@ -26,5 +26,5 @@ judge_apt_answer() {
 
 # print_apt_repair: prints the advice for a failure that remains, such as a source file that a package has added.
 print_apt_repair() {
-    printf '%s\n' {{ m("condition.apt_do") }}
+    say {{ m("condition.apt_do") }}
 }

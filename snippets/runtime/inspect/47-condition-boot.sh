@@ -15,7 +15,7 @@ list_boot_inputs() {
 
 # print_boot_repair: prints the advice for a node that would not boot.
 print_boot_repair() {
-    printf '%s\n' {{ m("condition.boot_do") }}
+    say {{ m("condition.boot_do") }}
 }
 
 # judge_boot: prints the verdict on each boot entry and each driver in use.

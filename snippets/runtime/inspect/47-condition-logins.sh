@@ -33,7 +33,7 @@ judge_logins() {
 
 # print_logins_repair: prints the advice for a broken login.
 print_logins_repair() {
-    printf '%s\n' {{ m("condition.logins_do") }}
+    say {{ m("condition.logins_do") }}
 }
 
 # judge_own_login USER ADDRESS METHOD [FINGERPRINT]: prints the faults of the administrator's login. If its method is

@@ -19,7 +19,7 @@ judge_nic_names() {
 
 # print_nic_names_repair: prints the advice for a NIC that would be renamed.
 print_nic_names_repair() {
-    printf '%s\n' {{ m("condition.nic_names_do") }}
+    say {{ m("condition.nic_names_do") }}
 }
 
 # list_used_nics: prints the names of the hardware NICs that are up.
