@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='11958fb47ec7ec3e265e7ee1200e371af305bb497bd34121707cb1df628c070d'
+digest='bdc2b8f00cceb715fb7159255e697b4fed91526bf3fc510e3398d854d6245caa'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1602,7 +1602,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet e4e516e7bb47d337dac993ef67c00b91ea311732f3f0df55811a561f8335c6e7
+# RUNTIME 0.6.0 etcnet 9f884f3e7ff52aee0d9509587d0206db2c8dc36133c82cb389693b42a1944b29
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1610,7 +1610,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS fe0c291fbdf7ac3657a0e2afd5b3d31ce2ca228ae9e0f661cd1b9f3d74c25b87
+# HANDS d04848bdde0498348501ab11a9c6062c16f008ea9d1b3db55196385070003cf3
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2424,7 +2424,8 @@ copy_to_journal() {
         if [ -f "$journal_file" ] || [ -L "$journal_file" ]; then set -- "$@" "$journal_file"; fi
     done
     if [ "$#" = 0 ]; then return 0; fi
-    { cp -a --parents -t "$state_dir/journal/saved" "$@" && sync -f "$state_dir/journal"; } || cannot_write
+    # A site step may have left "/", and the cp of coreutils 9.1 looks for the parents in the working directory.
+    (cd / && cp -a --parents -t "$state_dir/journal/saved" "$@" && sync -f "$state_dir/journal") || cannot_write
 }
 
 # add_to_journal PATH: saves a file with its records, or the attributes of a directory, before its first change.
@@ -2440,7 +2441,7 @@ add_to_journal() {
 # add_trees_to_journal PATHS: saves all files at and below these paths, one on each line.
 add_trees_to_journal() {
     printf '%s\n' "$1" | list_files_below | tr '\n' '\0' |
-        xargs -0 -r cp -a --parents -t "$state_dir/journal/saved" || cannot_write
+        (cd / && xargs -0 -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
     sync -f "$state_dir/journal"
     save "$state_dir/journal/trees" "$1$line_break"
 }

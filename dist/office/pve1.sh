@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='78345dac8ac1aeeaabc15b4b015f278b915e00838386c5c9dd56ae31a05e7595'
+digest='87c15051ed23f43f2d23d3f22b367790d54f6f9045afa09bb1854110c6553ebe'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1213,7 +1213,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 2f5bf596ab0d943bc25fda6bf8686fbf701344e0239b0890565c84278d1b4cf4
+# RUNTIME 0.6.0 ifupdown2 8784fbc06ceb66639a9130a55114714cd993eacb3e1aa52375f4886581d04438
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1221,7 +1221,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS f58957078b762df34c7c7a21e55cc9cc6b26865dc297bf666dd1b802930783be
+# HANDS 7586bd2386d8cb9750b6e87a621fe547d8f82cfd8ea3b16780a76b85c8a65b15
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2035,7 +2035,8 @@ copy_to_journal() {
         if [ -f "$journal_file" ] || [ -L "$journal_file" ]; then set -- "$@" "$journal_file"; fi
     done
     if [ "$#" = 0 ]; then return 0; fi
-    { cp -a --parents -t "$state_dir/journal/saved" "$@" && sync -f "$state_dir/journal"; } || cannot_write
+    # A site step may have left "/", and the cp of coreutils 9.1 looks for the parents in the working directory.
+    (cd / && cp -a --parents -t "$state_dir/journal/saved" "$@" && sync -f "$state_dir/journal") || cannot_write
 }
 
 # add_to_journal PATH: saves a file with its records, or the attributes of a directory, before its first change.
@@ -2051,7 +2052,7 @@ add_to_journal() {
 # add_trees_to_journal PATHS: saves all files at and below these paths, one on each line.
 add_trees_to_journal() {
     printf '%s\n' "$1" | list_files_below | tr '\n' '\0' |
-        xargs -0 -r cp -a --parents -t "$state_dir/journal/saved" || cannot_write
+        (cd / && xargs -0 -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
     sync -f "$state_dir/journal"
     save "$state_dir/journal/trees" "$1$line_break"
 }

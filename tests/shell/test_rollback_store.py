@@ -170,7 +170,7 @@ def test_check_compares_a_file_once_for_each_content(functions: str, tmp_path: P
     found = run_shell(
         functions,
         tmp_path,
-        f'call=check; need_safe() {{ :; }}; differs() {{ echo "differs"; }}; phase=need; {both} phase=want; {both}',
+        f'call=check step=names; need_safe() {{ :; }}; differs() {{ echo "differs"; }}; phase=need; {both} phase=want; {both}',
     )
     assert found == "ok file\ndiffers\n"
 

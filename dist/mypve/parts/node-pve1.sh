@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c2228022d3ab312846ac3a7992313f98b83df45c9f007e852d51ec87c9e6f2f2'
+digest='94f1dbbb600f05226efa804fee9ceb0ec0a4c19d56a4d0da2723ac2bc3a2d674'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='11958fb47ec7ec3e265e7ee1200e371af305bb497bd34121707cb1df628c070d'
+digest='bdc2b8f00cceb715fb7159255e697b4fed91526bf3fc510e3398d854d6245caa'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS fe0c291fbdf7ac3657a0e2afd5b3d31ce2ca228ae9e0f661cd1b9f3d74c25b87
+# HANDS d04848bdde0498348501ab11a9c6062c16f008ea9d1b3db55196385070003cf3
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -31,7 +31,8 @@ copy_to_journal() {
         if [ -f "$journal_file" ] || [ -L "$journal_file" ]; then set -- "$@" "$journal_file"; fi
     done
     if [ "$#" = 0 ]; then return 0; fi
-    { cp -a --parents -t "$state_dir/journal/saved" "$@" && sync -f "$state_dir/journal"; } || cannot_write
+    # A site step may have left "/", and the cp of coreutils 9.1 looks for the parents in the working directory.
+    (cd / && cp -a --parents -t "$state_dir/journal/saved" "$@" && sync -f "$state_dir/journal") || cannot_write
 }
 
 # add_to_journal PATH: saves a file with its records, or the attributes of a directory, before its first change.
@@ -47,7 +48,7 @@ add_to_journal() {
 # add_trees_to_journal PATHS: saves all files at and below these paths, one on each line.
 add_trees_to_journal() {
     printf '%s\n' "$1" | list_files_below | tr '\n' '\0' |
-        xargs -0 -r cp -a --parents -t "$state_dir/journal/saved" || cannot_write
+        (cd / && xargs -0 -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
     sync -f "$state_dir/journal"
     save "$state_dir/journal/trees" "$1$line_break"
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='78345dac8ac1aeeaabc15b4b015f278b915e00838386c5c9dd56ae31a05e7595'
+digest='87c15051ed23f43f2d23d3f22b367790d54f6f9045afa09bb1854110c6553ebe'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

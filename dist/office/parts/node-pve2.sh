@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f7d7dc5ea997aa9d71780711ffe1376f1511855e036157699a81ac0731484637'
+digest='abcc365dbff148f8e256adb59e6850647c195a2c8f8097536b70f60ee3564ff8'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9039502984ba3cd9d09a217b168127f8ecbc54c115d12572b78b41bd5f95730a'
+digest='37aad92865affea497a71ec1fd1f07090211d130f69ef358300a1ae9d0e73362'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
