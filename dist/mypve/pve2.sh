@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bdc2b8f00cceb715fb7159255e697b4fed91526bf3fc510e3398d854d6245caa'
+digest='84001ff704e59d691e69b45bc0735337e3061aebaa697398e410d622c31c38ca'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1602,7 +1602,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 9f884f3e7ff52aee0d9509587d0206db2c8dc36133c82cb389693b42a1944b29
+# RUNTIME 0.6.0 etcnet 635ecb600346e0c1fc4a9ad3795280bc2a10e33a5c3e4120d0fbe2eb9dcabff0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1610,7 +1610,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS d04848bdde0498348501ab11a9c6062c16f008ea9d1b3db55196385070003cf3
+# HANDS 386b8f84308275733722a6a2e02465a698b5688ca2d1f8fdb3bbb904aacc9604
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2231,6 +2231,7 @@ change_unit() {
             start-*-failed) systemctl reset-failed "$changed_unit" >/dev/null 2>&1 ;;
         esac
         keep_unit "$changed_unit" "$verb" # for the rollback of a script that knows no entries
+        # shellcheck disable=SC2034 # read by a chapter
         last_verb=$verb
         run "$changed_unit" systemctl "$verb" "$changed_unit" || return 1
     done
@@ -2503,14 +2504,17 @@ copy_from_journal() {
 
 # with_preview CANDIDATES FUNCTION: runs the function with these files in the preview, unless none can be made.
 with_preview() {
-    (
-        preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit 0
-        trap 'rm -rf "$preview_root"' EXIT
-        trap 'exit 1' HUP INT TERM
-        printf '%s' "$1" | copy_to_preview "$preview_root" || exit 0
-        printf '%s' "$1" | write_to_preview "$preview_root" || exit 0
-        if consult true; then "$2"; fi
-    ) 2>/dev/null
+    (run_preview "$@") 2>/dev/null
+}
+
+# run_preview CANDIDATES FUNCTION: does that in a subshell, whose exit removes the preview.
+run_preview() {
+    preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit 0
+    trap 'rm -rf "$preview_root"' EXIT
+    trap 'exit 1' HUP INT TERM
+    printf '%s' "$1" | copy_to_preview "$preview_root" || exit 0
+    printf '%s' "$1" | write_to_preview "$preview_root" || exit 0
+    if consult true; then "$2"; fi
 }
 
 # copy_to_preview ROOT <CANDIDATES: copies the nearest existing directory of each file, and lists it in ROOT/mounts.
@@ -6423,8 +6427,9 @@ need_unused_unit_file() {
 # has_other_unit_file PATH UNIT: returns whether a file other than PATH defines the unit (systemd.unit(5)).
 has_other_unit_file() {
     if [ -f "/etc/init.d/$2" ]; then return 0; fi
-    for other_file in $(find /etc/systemd/system/ /run/systemd/system/ /usr/local/lib/systemd/system/ \
-        /usr/lib/systemd/system/ /lib/systemd/system/ -maxdepth 1 -type f -name "${2%%[@\\]*}*" 2>/dev/null); do
+    other_files=$(find /etc/systemd/system/ /run/systemd/system/ /usr/local/lib/systemd/system/ \
+        /usr/lib/systemd/system/ /lib/systemd/system/ -maxdepth 1 -type f -name "${2%%[@\\]*}*" 2>/dev/null)
+    for other_file in $other_files; do
         if is_file_of_unit "$other_file" "$2" && [ "$(readlink -f "$other_file")" != "$(readlink -f "$1")" ]; then
             return 0
         fi
@@ -8634,6 +8639,7 @@ removed_do="If $node was removed from its cluster (the other nodes do not list i
 need_cluster_build() {
     if [ "$node" = "$2" ]; then build_to_record=$1; fi
     if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
+    # shellcheck disable=SC2034 # read by a chapter
     is_other_build=yes
     need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='94f1dbbb600f05226efa804fee9ceb0ec0a4c19d56a4d0da2723ac2bc3a2d674'
+digest='a87996944cacf3d99b1e4f660136b2ae173ad5da47d6dc2360d1feb7c9e7a2c8'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

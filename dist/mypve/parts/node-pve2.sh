@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bdc2b8f00cceb715fb7159255e697b4fed91526bf3fc510e3398d854d6245caa'
+digest='84001ff704e59d691e69b45bc0735337e3061aebaa697398e410d622c31c38ca'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS d04848bdde0498348501ab11a9c6062c16f008ea9d1b3db55196385070003cf3
+# HANDS 386b8f84308275733722a6a2e02465a698b5688ca2d1f8fdb3bbb904aacc9604
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

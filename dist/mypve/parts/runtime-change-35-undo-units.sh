@@ -13,6 +13,7 @@ change_unit() {
             start-*-failed) systemctl reset-failed "$changed_unit" >/dev/null 2>&1 ;;
         esac
         keep_unit "$changed_unit" "$verb" # for the rollback of a script that knows no entries
+        # shellcheck disable=SC2034 # read by a chapter
         last_verb=$verb
         run "$changed_unit" systemctl "$verb" "$changed_unit" || return 1
     done

@@ -72,8 +72,9 @@ need_unused_unit_file() {
 # has_other_unit_file PATH UNIT: returns whether a file other than PATH defines the unit (systemd.unit(5)).
 has_other_unit_file() {
     if [ -f "/etc/init.d/$2" ]; then return 0; fi
-    for other_file in $(find /etc/systemd/system/ /run/systemd/system/ /usr/local/lib/systemd/system/ \
-        /usr/lib/systemd/system/ /lib/systemd/system/ -maxdepth 1 -type f -name "${2%%[@\\]*}*" 2>/dev/null); do
+    other_files=$(find /etc/systemd/system/ /run/systemd/system/ /usr/local/lib/systemd/system/ \
+        /usr/lib/systemd/system/ /lib/systemd/system/ -maxdepth 1 -type f -name "${2%%[@\\]*}*" 2>/dev/null)
+    for other_file in $other_files; do
         if is_file_of_unit "$other_file" "$2" && [ "$(readlink -f "$other_file")" != "$(readlink -f "$1")" ]; then
             return 0
         fi

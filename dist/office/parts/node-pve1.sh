@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='87c15051ed23f43f2d23d3f22b367790d54f6f9045afa09bb1854110c6553ebe'
+digest='6b68e25ee5e2b83e789e9369f10e7a8e061410757437da0b7782b743668553ec'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

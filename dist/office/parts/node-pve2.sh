@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='abcc365dbff148f8e256adb59e6850647c195a2c8f8097536b70f60ee3564ff8'
+digest='533aed0d268da0ba45a3731cdf04ce9999a742d7b8cd1c8889934876fa75441e'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

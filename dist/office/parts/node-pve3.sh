@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='37aad92865affea497a71ec1fd1f07090211d130f69ef358300a1ae9d0e73362'
+digest='d10791b6c96f328206bb754f9322046d82cd10391bbec93df17b66e8a462cdd1'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

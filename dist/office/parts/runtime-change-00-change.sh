@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 7586bd2386d8cb9750b6e87a621fe547d8f82cfd8ea3b16780a76b85c8a65b15
+# HANDS 366646822ce03ee4e03d86ab69be8e4f92fbb08cfacb0f9c7418869d0ac50e53
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

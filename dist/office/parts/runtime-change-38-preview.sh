@@ -3,14 +3,17 @@
 
 # with_preview CANDIDATES FUNCTION: runs the function with these files in the preview, unless none can be made.
 with_preview() {
-    (
-        preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit 0
-        trap 'rm -rf "$preview_root"' EXIT
-        trap 'exit 1' HUP INT TERM
-        printf '%s' "$1" | copy_to_preview "$preview_root" || exit 0
-        printf '%s' "$1" | write_to_preview "$preview_root" || exit 0
-        if consult true; then "$2"; fi
-    ) 2>/dev/null
+    (run_preview "$@") 2>/dev/null
+}
+
+# run_preview CANDIDATES FUNCTION: does that in a subshell, whose exit removes the preview.
+run_preview() {
+    preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit 0
+    trap 'rm -rf "$preview_root"' EXIT
+    trap 'exit 1' HUP INT TERM
+    printf '%s' "$1" | copy_to_preview "$preview_root" || exit 0
+    printf '%s' "$1" | write_to_preview "$preview_root" || exit 0
+    if consult true; then "$2"; fi
 }
 
 # copy_to_preview ROOT <CANDIDATES: copies the nearest existing directory of each file, and lists it in ROOT/mounts.
