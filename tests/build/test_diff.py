@@ -35,7 +35,17 @@ RICH = (workstation.ROOT / "tests" / "golden" / "rich.toml").read_text("utf-8").
 WITH_CLUSTER_TABLES = (workstation.ROOT / "tests" / "fixtures" / "descriptions" / "whole_cluster.toml").read_text(
     "utf-8"
 )
-WITH_CLUSTER_TABLES = WITH_CLUSTER_TABLES.replace('name = "prometheus"\n', 'name = "prometheus"\nprivsep = true\n')
+# The keys that the fixture leaves out, by the line that they follow.
+FURTHER_KEYS = {
+    'name = "prometheus"\n': "privsep = true\n",
+    'comment = "The shop"\n': "auto-rebalance = false\n",
+    'type = "evpn"\ncontroller = "evpn"\n': (
+        'bgp-mode = "internal"\npeer-group-name = "VTEP"\nroute-map-in = "a"\nroute-map-out = "b"\nnodes = ["pve1"]\n'
+    ),
+    'type = "evpn"\nzone = "evpn"\n': 'secondary-controllers = ["evpn"]\n',
+}
+for line, keys in FURTHER_KEYS.items():
+    WITH_CLUSTER_TABLES = WITH_CLUSTER_TABLES.replace(line, line + keys, 1)
 WITH_POOLS = (
     workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
     + format_pool_table("zfs", "tank", "ab", raidlevel="mirror", add_storage=False)

@@ -70,6 +70,9 @@ def test_members_keep_backups_for_cluster_recovery() -> None:
             box.run(f"cmp {newest}/{name} /etc/corosync/{name}").check()
         names = box.run(["sqlite3", f"{newest}/config.db", "SELECT name FROM tree"]).check().stdout.split()
         assert {"corosync.conf", "authkey.pub", "nodes"} <= {*names}
+        # The first run has recorded its build in /etc/pve after the backup, so the second one finds another state.
+        nodes.apply("pve1").expect(0)
+        tree = box.tree(copies)
         nodes.apply("pve1").expect(0)
         # If the state is unchanged, only its newest backup is kept.
         assert len(box.tree(copies)) == len(tree)

@@ -148,10 +148,10 @@ def test_later_runs_do_not_overwrite_the_backups_of_the_original_files(make: Mak
     before = {path: box.read(path) for path in paths}
     link = box.run(["readlink", "/etc/localtime"]).stdout
     text = support.replace_each(ALONE["alt-p8"], ("10.0.0.251", "10.0.0.250"))
-    for description in (ALONE["alt-p8"], text, ALONE["alt-p8"]):
+    for description, options in ((ALONE["alt-p8"], ()), (text, ()), (ALONE["alt-p8"], ("--take-back",))):
         box.put(support.PLACE, support.build(description)["pve1"])
         for step in ("time", "bridge", "names", "rrdcached"):
-            support.apply(box, "--only", step).expect(0)
+            support.apply(box, "--only", step, *options).expect(0)
     assert {path: box.read(f"{FIRST}{path}") for path in paths} == before
     assert box.run(["readlink", f"{FIRST}/etc/localtime"]).stdout == link
     assert not box.exists(f"{FIRST}/etc/timezone") and not box.exists(f"{FIRST}/etc/net/ifaces/vmbr0/options")

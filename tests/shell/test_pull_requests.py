@@ -101,11 +101,11 @@ def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     repository.build_with_sources(export_release(LAST_RELEASE, tmp_path, "pvegen", "snippets"))
     repository.commit()
     report = repository.pvegen("diff", "--since", "main", "--exit-code", status=EXIT_CHANGES)
-    assert "The shared runtime has changed from 0.4.0 ifupdown2" in report and "nothing changes" not in report
+    assert "The shared runtime has changed from 0.5.0 ifupdown2" in report and "nothing changes" not in report
     repository.pvegen("build", "--no-lint")
     repository.commit()
-    _, _, visible = measure_last_commit(repository, "an upgrade from 0.4.0")
-    assert visible.count("\n+has_machine_id() {\n") == 1
+    _, _, visible = measure_last_commit(repository, "an upgrade from 0.5.0")
+    assert visible.count("\n+is_last_applied() {\n") == 1
     repository.pvegen("diff", "--since", "main~", "--exit-code", status=EXIT_CHANGES)
     assert "nothing changes on any node" in repository.pvegen("diff", "--since", "main", "--exit-code")
 

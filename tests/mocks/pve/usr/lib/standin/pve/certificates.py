@@ -14,6 +14,8 @@ from .settings import nodename, replace
 
 PVE = Path("/etc/pve")
 SERIAL = PVE / "priv/pve-root-ca.srl"
+SCRATCH = "/run/standin"
+"""The real program keeps its keys in /etc/pve. Tests would report the mock's copies in /tmp as a leak."""
 
 
 def _openssl(*words: str, stdin: str = "") -> str:
@@ -41,7 +43,7 @@ def _create_ca() -> None:
     text = _generate_key(scale.AUTHORITY_KEY)
     # PVE/Cluster/Setup.pm: gen_pveca_cert
     subject = f"/CN=Proxmox Virtual Environment/OU={uuid4()}/O=PVE Cluster Manager CA"
-    with tempfile.NamedTemporaryFile("w") as file:
+    with tempfile.NamedTemporaryFile("w", dir=SCRATCH) as file:
         file.write(text)
         file.flush()
         certificate = _openssl("req", "-batch", "-new", "-x509", "-days", "3650", "-key", file.name, "-subj", subject)
@@ -56,7 +58,7 @@ def _create_node_certificate(*, force: bool) -> None:
     import tempfile  # slow to import and rarely needed
 
     text = _generate_key()
-    with tempfile.TemporaryDirectory() as scratch:
+    with tempfile.TemporaryDirectory(dir=SCRATCH) as scratch:
         for name, content in (
             ("key", text),
             ("ca.key", (PVE / "priv/pve-root-ca.key").read_text()),
