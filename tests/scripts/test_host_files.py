@@ -204,7 +204,7 @@ def test_sshd_and_sudo_test_their_files_before_any_is_installed(box: Sandbox) ->
     run(box, "apply").expect(0)
     assert ["systemctl", "reload-or-try-restart", "ssh"] in box.calls("systemctl")
     assert "maxauthtries 4\n" in box.run("sshd -T && visudo -c").check().stdout
-    assert box.run("ls -d /run/pvegen-trial.*").stdout == ""
+    assert box.run("ls -d /run/pvegen-preview.*").stdout == ""
     run(box, "rollback").expect(0)
 
 

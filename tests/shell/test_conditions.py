@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import shlex
 import subprocess
+from pathlib import Path
 
 import pytest
 from helpers import workstation
 from helpers.runtime_support import mock_output, run_runtime
+from scripts.sequences_support import make_key
 
 MAC = "02:00:00:00:00:01"
 LINK = "/etc/systemd/network/10-site.link"
@@ -99,3 +101,53 @@ def test_a_nic_has_no_verdict_if_udev_gives_no_answer() -> None:
 def test_settings_that_block_the_migration_tunnel_are_named(setting: str, is_blocked: bool) -> None:
     faults = run_runtime(mock_output("print_sshd_settings", f"{setting}\n") + "list_tunnel_faults 10.0.0.2")
     assert faults == (f"broken {setting}\n" if is_blocked else "")
+
+
+def mock_account(shell: str = "/bin/sh", shadow: str = "*:20000:0::::", home: str = "/root") -> str:
+    """Returns a getent that knows an account with these fields."""
+    return f"""getent() {{
+        if [ "$1" = passwd ]; then echo "$2:x:0:0::{home}:{shell}"; else echo "$2:{shadow}:"; fi
+    }}\n"""
+
+
+@pytest.mark.parametrize(
+    ("account", "pam", "cause", "blocks_described_keys"),
+    [
+        (mock_account(), "yes", "", False),
+        (mock_account(shell="/bin/false"), "yes", "no login shell", False),
+        (mock_account(shell="/bin/gone"), "yes", "/bin/gone does not exist", True),
+        (mock_account(shadow="*:100:0:90:::"), "yes", "password has expired", True),
+        (mock_account(shadow="*:0:0::::"), "yes", "password has expired", True),
+        (mock_account(shadow="*:100:0:90:::"), "no", "", False),
+        (mock_account(shadow="!:20000:0::::"), "yes", "", False),
+        (mock_account(shadow="!:20000:0::::"), "no", "locked", True),
+    ],
+    ids=["open", "no-login", "shell-missing", "aged", "must-change", "aged-no-pam", "locked", "locked-no-pam"],
+)
+def test_the_state_of_an_account_can_block_its_keys(
+    account: str, pam: str, cause: str, blocks_described_keys: bool
+) -> None:
+    """An account without a login shell is no way in for an administrator, but its keys can open tunnels."""
+    faults = run_runtime(f"{account}list_account_faults root pubkey 'usepam {pam}'").splitlines()
+    assert [cause in fault for fault in faults] == ([True] if cause else [])
+    blockers = run_runtime(f"{account}list_account_blockers root 'usepam {pam}'").splitlines()
+    assert blockers == (faults if blocks_described_keys else [])
+
+
+@pytest.mark.parametrize(
+    ("files", "verdict"),
+    [
+        (".ssh/none %h/keys/%u", ""),
+        ("keys/r*", ""),
+        (".ssh/none", "broken"),
+        ("none", "broken"),
+        ("keys", "unsure"),
+    ],
+    ids=["tokens", "wildcard", "missing", "none", "unreadable"],
+)
+def test_the_key_of_a_login_is_searched_in_every_file(tmp_path: Path, files: str, verdict: str) -> None:
+    (tmp_path / "keys").mkdir()
+    (tmp_path / "keys/root").write_text(f"{make_key('admin')}\n")
+    fingerprint = f"$(read_authorized_keys <{tmp_path}/keys/root | cut -d ' ' -f 1)"
+    question = f"list_key_faults root {fingerprint} 'strictmodes no\nauthorizedkeysfile {files}'"
+    assert run_runtime(mock_account(home=str(tmp_path)) + question).partition(" ")[0] == verdict

@@ -11,7 +11,10 @@ expect_key_logins() {
     note_unseen_keys "$1"
     key_owner=$1 owner_settings=$(print_user_sshd_settings "$1")
     shift
-    owner_blockers=$({ list_password_blockers "$key_owner" && list_general_blockers "$key_owner"; } | paste -s -d ';' -)
+    owner_blockers=$({
+        list_account_blockers "$key_owner" "$owner_settings"
+        list_general_blockers "$key_owner"
+    } | paste -s -d ';' -)
     if [ -n "$owner_blockers" ]; then
         failed {{ fault("account.blocked", name=v("$key_owner"), found=v("$owner_blockers")) }} help {{ m("account.blocked_do", name=v("$key_owner")) }}
         return 0
@@ -25,20 +28,6 @@ expect_key_logins() {
         if [ -z "$1" ]; then continue; fi
         failed {{ fault("key.rejected", name=v("$key_owner"), fingerprint=v("$expected_key"), found=v("$1")) }} help {{ m("key.rejected_do") }}
     done
-}
-
-# list_password_blockers NAME: prints the states of the account that block key logins too: with PAM an expired password
-# (check_shadow_expiry in pam_unix), without it a locked one, and a missing shell (allowed_user in OpenSSH's auth.c).
-list_password_blockers() {
-    set -- "$1" "$(get_account_field passwd "$1" 7)"
-    if [ ! -x "${2:-/bin/sh}" ]; then printf '%s\n' {{ m("account.shell_missing", shell=v("$2")) }}; fi
-    if printf '%s\n' "$owner_settings" | grep -q -x 'usepam no'; then
-        case $(get_account_field shadow "$1" 2) in '!'*) printf '%s\n' {{ m("account.locked") }} ;; esac
-    elif getent shadow "$1" | awk -F : -v today=$(($(date +%s) / 86400)) '
-        $3 == "0" || $3 != "" && $5 ~ /^[0-9]+$/ && today - $3 > $5 + 0 { is_aged = 1 }
-        END { exit !is_aged }'; then
-        printf '%s\n' {{ m("account.aged", name=v("$1")) }}
-    fi
 }
 
 # list_general_blockers NAME: prints the sshd settings that block the user's key logins, if some do from every address.

@@ -4,30 +4,22 @@
 
 # need_valid_sshd_files PATH FUNCTION...: requires that sshd accepts these files, and still lets root log in.
 need_valid_sshd_files() {
-    require_twice need_valid_sshd_copy "$@"
+    require_twice need_valid_sshd_preview "$@"
 }
 
-# need_valid_sshd_copy PATH FUNCTION...: runs the tests on a copy of the configuration.
-need_valid_sshd_copy() {
-    if need_valid_copy sshd test_sshd_copy print_sshd_include_rule "$ssh_dir/" "$@"; then need_root_logins_kept; fi
-    remove_trial_copy
+# need_valid_sshd_preview PATH FUNCTION...: runs the tests in the preview.
+need_valid_sshd_preview() {
+    sshd_candidates=$(list_step_candidates "$ssh_dir/" "$@")
+    if need_accepted_candidates sshd test_sshd_files "$sshd_candidates" "$@"; then need_root_logins_kept; fi
 }
 
-# print_sshd_include_rule: prints the rule for make_trial_copy. A relative path starts at the configuration directory
-# (process_server_config_line_depth in OpenSSH's servconf.c).
-print_sshd_include_rule() {
-    printf '%s\n' '/^[[:blank:]]*include[[:blank:]=]/I {' 's/^[[:blank:]]*//' \
-        "s|([[:blank:]=]\"?)([^/\"#=[:space:]])|\\1$ssh_dir/\\2|g" \
-        "s|([[:blank:]=\"])($ssh_dir/)|\\1$trial_root\\2|g" '}'
+# test_sshd_files: returns whether sshd accepts its configuration, and prints its errors.
+test_sshd_files() {
+    consult /usr/sbin/sshd -t -f "$sshd_config" 2>&1
 }
 
-# test_sshd_copy: returns whether sshd accepts the copy, and prints its errors.
-test_sshd_copy() {
-    /usr/sbin/sshd -t -f "$trial_root$sshd_config" 2>&1
-}
-
-# need_root_logins_kept: requires that the copy blocks no key login of root that works now, and that it blocks root's
-# password only if someone has a key.
+# need_root_logins_kept: requires that $sshd_candidates block no key login of root that works now, and that they block
+# root's password only if someone has a key. The condition "logins" protects only the logins that are in use.
 need_root_logins_kept() {
     new_blockers=$(list_new_blockers pubkey)
     if [ -n "$new_blockers" ]; then
@@ -48,21 +40,21 @@ has_administrator_key() {
         END { exit !is_found }'
 }
 
-# list_new_blockers pubkey|password: prints the settings that block such logins of root only in the copy.
+# list_new_blockers pubkey|password: prints the settings that block such logins of root only in the preview.
 list_new_blockers() {
-    { list_config_blockers "$1" "$sshd_config" && echo && list_config_blockers "$1" "$trial_root$sshd_config"; } | awk '
-        $0 == "" { is_copy = 1; next }
-        !seen[$0]++ && is_copy'
+    { list_config_blockers "$1" && echo && with_preview "$sshd_candidates" list_config_blockers "$1"; } | awk '
+        $0 == "" { is_preview = 1; next }
+        !seen[$0]++ && is_preview'
 }
 
-# list_config_blockers pubkey|password FILE: prints "SETTING (from ADDRESS)" for each setting that blocks such logins of
-# root from another node or from the administrator, whose address is unknown on the console.
+# list_config_blockers pubkey|password: prints "SETTING (from ADDRESS)" for each setting that blocks such logins of root
+# from another node or from the administrator, whose address is unknown on the console.
 list_config_blockers() {
     own_login=$(print_login_connection | grep . || echo 0.0.0.0)
     for login_source in $other_nodes "${own_login%% *}"; do
         {
-            list_login_blockers root "${login_source#*=}" "$1" -f "$2"
-            if [ "$1" = pubkey ]; then print_sshd_settings root "${login_source#*=}" -f "$2" | list_session_blockers; fi
+            list_login_blockers root "${login_source#*=}" "$1"
+            if [ "$1" = pubkey ]; then print_sshd_settings root "${login_source#*=}" | list_session_blockers; fi
         } | awk -v from="${login_source#*=}" 'NF { print $0, "(from " from ")" }'
     done
 }

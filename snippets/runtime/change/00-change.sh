@@ -16,7 +16,7 @@
 #   first_output  what the standard output was when the run began
 #   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
 #   allows_commands  set while a planned change or a backup is being made
-#   preview_root  the directory of the preview, while one exists
+#   preview_root  the directory of the preview, while one exists; no_preview is a fixed status
 #   unit_...  the state that look_at_unit read last
 # Functions that are not defined here are read-only and follow below; "refuse" and "stop" also end the run. The two
 # exceptions are end_admission and keep_firewall, which are in the chapters above. line_break is a newline.
