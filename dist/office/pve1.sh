@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6b68e25ee5e2b83e789e9369f10e7a8e061410757437da0b7782b743668553ec'
+digest='946916fbd5d48134d371d39285ecd1ff8e6c0c6fd2ed22f2649a867922aef16f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1213,7 +1213,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 82e5f8f907f89556a77115b1f94bf530a5ff941f52ae518d12a4263bcd4a2223
+# RUNTIME 0.6.0 ifupdown2 70b8088a1d33553751e453e1d8c317ea2433ff82a4f054ce64cdd3f3a20f44d4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1221,7 +1221,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 366646822ce03ee4e03d86ab69be8e4f92fbb08cfacb0f9c7418869d0ac50e53
+# HANDS bb1c1703c54d43939d8b2d50646bfa3f5ee394961ab57000b9bbd095641c5708
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1236,7 +1236,7 @@ parse_storages() {
 #   first_output  what the standard output was when the run began
 #   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
 #   allows_commands  set while a planned change or a backup is being made
-#   preview_root  the directory of the preview, while one exists
+#   preview_root  the directory of the preview, while one exists; no_preview is a fixed status
 #   unit_...  the state that look_at_unit read last
 # Functions that are not defined here are read-only and follow below; "refuse" and "stop" also end the run. The two
 # exceptions are end_admission and keep_firewall, which are in the chapters above. line_break is a newline.
@@ -2113,36 +2113,40 @@ copy_from_journal() {
 # --- The preview is a temporary directory in /run that only root can read. It holds copies of the directories of the
 # candidate files, which replace the originals only in the private mount namespace of "consult"
 
-# with_preview CANDIDATES FUNCTION: runs the function with these files in the preview, unless none can be made.
+# with_preview CANDIDATES FUNCTION [ARGUMENT...]: runs the function with these files in the preview. Returns its status,
+# or $no_preview.
 with_preview() {
     (run_preview "$@") 2>/dev/null
 }
 
-# run_preview CANDIDATES FUNCTION: does that in a subshell, whose exit removes the preview.
+# run_preview CANDIDATES FUNCTION [ARGUMENT...]: does that in a subshell, whose exit removes the preview.
 run_preview() {
-    preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit 0
+    preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit "$no_preview"
     trap 'rm -rf "$preview_root"' EXIT
     trap 'exit 1' HUP INT TERM
-    printf '%s' "$1" | copy_to_preview "$preview_root" || exit 0
-    printf '%s' "$1" | write_to_preview "$preview_root" || exit 0
-    if consult true; then "$2"; fi
+    printf '%s\n' "$1" | sed '/^$/d' >"$preview_root/candidates" || exit "$no_preview"
+    copy_to_preview "$preview_root" <"$preview_root/candidates" || exit "$no_preview"
+    write_to_preview "$preview_root" <"$preview_root/candidates" || exit "$no_preview"
+    consult true || exit "$no_preview"
+    shift
+    "$@"
 }
 
 # copy_to_preview ROOT <CANDIDATES: copies the nearest existing directory of each file, and lists it in ROOT/mounts.
-# Fails if it is a top-level directory, a link, or larger than 16 MiB.
+# In a top-level directory, only the file is copied. Fails if that is missing, a link, or larger than 16 MiB.
 copy_to_preview() {
-    while read -r copied; do
-        copied=${copied%'|'*}
-        copied=${copied%/*}
+    while read -r candidate; do
+        candidate_path=${candidate%'|'*}
+        copied=${candidate_path%/*}
         until [ -d "$copied/" ]; do copied=${copied%/*}; done
-        case $copied in /*/*) printf '%s\n' "$copied" ;; *) printf '/\n' ;; esac
+        case $copied in /*/*) printf '%s\n' "$copied" ;; *) printf '%s\n' "$candidate_path" ;; esac
     done | sort -u >"$1/mounts" || return 1
     while read -r copied; do
-        if [ -d "$1$copied" ]; then continue; fi
-        if [ -L "$copied" ] || [ "$(du -s -k -x "$copied" | cut -f 1)" -gt 16384 ]; then return 1; fi
-        cp -a -x --parents -t "$1" "$copied" || return 1
+        if [ -e "$1$copied" ]; then continue; fi
+        if [ ! -e "$copied" ] || [ -L "$copied" ]; then return 1; fi
+        if [ "$(du -s -k -x "$copied" | cut -f 1)" -gt 16384 ]; then return 1; fi
+        (cd / && cp -a -x --parents -t "$1" "$copied") || return 1
     done <"$1/mounts"
-    ! grep -q -x -e / "$1/mounts"
 }
 
 # write_to_preview ROOT <CANDIDATES: writes and removes the files in the copies. Fails at a link, which leads outside.
@@ -2163,8 +2167,8 @@ consult() {
         return
     fi
     # shellcheck disable=SC2016 # for that shell
-    unshare -m --propagation private /bin/sh -c 'while read -r directory; do
-            mount -n --bind "$0$directory" "$directory" && mount -n -o remount,bind,exec "$directory" || exit 1
+    unshare -m --propagation private /bin/sh -c 'while read -r copy; do
+            mount -n --bind "$0$copy" "$copy" && mount -n -o remount,bind,exec "$copy" || exit 1
         done <"$0/mounts" && exec "$@"' "$preview_root" "$@"
 }
 
@@ -6873,31 +6877,47 @@ is_as_in_journal() {
     [ "$(sum_of "$1" && stat -c '%f %u %g' "$1")" = "$(sum_of "$2" && stat -c '%f %u %g' "$2")" ]
 } 2>/dev/null
 
-# --- The preview: before anything is changed, the conditions are judged with the files that the host steps would write
+# --- The preview: before anything is changed, the conditions are judged with the files that the steps would write.
+# A candidate is a line "PATH|BASE64" for a new content, or "PATH|-" for a removal. The last line for a path counts.
 
-# remember_candidate PATH [COMMAND...]: notes that the step would give PATH the content that the command prints, or
-# would remove PATH. $candidates has a line "PATH|BASE64" or "PATH|-" for each input of a condition.
+# The status of with_preview if no preview can be made.
+no_preview=125
+
+# remember_candidate PATH [COMMAND...]: adds to $candidates that the step would give PATH the content that the command
+# prints, or would remove PATH.
 remember_candidate() {
-    if [ "$phase" != need ] || [ "$call" = verify ] || ! is_host_step "$step"; then return 0; fi
+    if is_previewed "$1"; then candidates=${candidates:-}$(print_candidate "$@")$line_break; fi
+}
+
+# remember_restored_candidate PATH: adds to $candidates that the undo would restore the original of PATH.
+remember_restored_candidate() {
+    if is_previewed "$1"; then candidates=${candidates:-}$(print_restored_candidate "$1")$line_break; fi
+}
+
+# is_previewed PATH: returns whether candidates are being collected, and a condition depends on PATH.
+is_previewed() {
+    if [ "$phase" != need ] || [ "$call" = verify ] || ! is_host_step "$step"; then return 1; fi
     condition_inputs=${condition_inputs:-$(list_condition_inputs)}
     for input in $condition_inputs; do
-        case $1 in "$input" | "$input"/*) ;; *) continue ;; esac
-        candidates=${candidates:-}$1'|'$(shift && print_candidate "$@")$line_break
-        return 0
+        case $1 in "$input" | "$input"/*) return 0 ;; esac
     done
+    return 1
 }
 
-# print_candidate [COMMAND...]: prints the command's output in Base64, or "-" without a command.
+# print_candidate PATH [COMMAND...]: prints the candidate for the command's output, or for a removal without a command.
 print_candidate() {
+    printf '%s|' "$1"
+    shift
     if [ "$#" -gt 0 ]; then "$@" | base64 -w 0; else printf '%s' -; fi
+    echo
 }
 
-# remember_restored_candidate PATH: notes that the undo would restore the original of PATH.
-remember_restored_candidate() {
+# print_restored_candidate PATH: prints the candidate for the original of PATH, if that is a file or was absent.
+print_restored_candidate() {
     if [ -f "$state_dir/first$1" ]; then
-        remember_candidate "$1" cat "$state_dir/first$1"
+        print_candidate "$1" cat "$state_dir/first$1"
     elif ! is_there "$state_dir/first$1"; then
-        remember_candidate "$1"
+        print_candidate "$1"
     fi
 }
 
@@ -6907,7 +6927,7 @@ need_harmless_candidates() {
     judge_conditions
     preview_losses=$(with_preview "$candidates" list_preview_losses)
     if [ -z "$preview_losses" ]; then return 0; fi
-    candidate_paths=$(printf '%s' "$candidates" | sed 's/|[^|]*$//' | sort -u | paste -s -d ' ' -)
+    candidate_paths=$(printf '%s' "$candidates" | sed -n 's/|[^|]*$//p' | sort -u | paste -s -d ' ' -)
     need_failed --fault 'condition.foreseen' 'the changes of this run would break something that works now' "The cause is among the changes to these files: $candidate_paths. Correct the description, and build again. If a change only needs another step first, apply that step with --only." \
         '' "$(print_without_names "$preview_losses")"
 }
@@ -7499,43 +7519,45 @@ list_login_faults() {
     printf '%s\n' "$login_settings" | list_session_blockers | sed 's/^/unsure /'
 }
 
-# list_account_faults USER METHOD SSHD-SETTINGS: prints why the account cannot log in (allowed_user in OpenSSH's auth.c,
-# and check_shadow_expiry in pam_unix, whose demand for a new password also ends key logins).
+# list_account_faults USER METHOD SSHD-SETTINGS: prints why the account cannot get a shell by this method.
 list_account_faults() {
     if ! getent passwd "$1" >/dev/null; then say 'the account does not exist' && return 0; fi
+    list_account_blockers "$1" "$3"
     if is_account_expired "$1"; then say 'the account has expired'; fi
-    login_shell=$(get_account_field passwd "$1" 7)
-    case ${login_shell:=/bin/sh} in */nologin | */false) login_shell=/ ;; esac
-    if [ ! -f "$login_shell" ] || [ ! -x "$login_shell" ]; then say 'the account has no login shell'; fi
+    case $(get_account_field passwd "$1" 7) in */nologin | */false) say 'the account has no login shell' ;; esac
     if [ "$1" != root ] && [ -e /etc/nologin ]; then say '/etc/nologin exists'; fi
-    if getent shadow "$1" | awk -F : -v today="$(($(date +%s) / 86400))" '
-        $3 != "" && ($3 == 0 || $5 != "" && $5 >= 0 && today - $3 > $5) { is_aged = 1 }
-        END { exit !is_aged }'; then say 'the account must change its password'; fi
-    case $2:$3 in
-        pubkey:*'usepam no'*) if get_account_field shadow "$1" 2 | grep -q -e '^!'; then say 'the account'\''s password is locked'; fi ;;
-        pubkey:*) ;;
-        # An account that is not in the shadow file has its password elsewhere.
-        *) if getent shadow "$1" >/dev/null && ! has_account_password "$1"; then say 'the account'\''s password is locked'; fi ;;
-    esac
+    # An account that is not in the shadow file has its password elsewhere.
+    if [ "$2" != pubkey ] && getent shadow "$1" >/dev/null && ! has_account_password "$1"; then
+        say 'the account'\''s password is locked'
+    fi
 }
 
 # list_key_faults USER FINGERPRINT SSHD-SETTINGS: prints a fault if no file that sshd trusts has the key, or any key if
 # FINGERPRINT is empty. Keys may also come from a command or a CA, and the nodes exchange theirs when they join.
 list_key_faults() {
     if printf '%s\n' "$3" | grep -q -E -e '^(authorizedkeyscommand|trustedusercakeys) /'; then return 0; fi
-    key_home=$(get_account_field passwd "$1" 6)
     key_patterns=$(printf '%s\n' "$3" | sed -n 's/^authorizedkeysfile //p')
-    key_fault="${2:+broken }""the key is in none of $key_patterns"
-    for trusted_file in $(printf '%s\n' "$key_patterns" | tr ' ' '\n' |
-        sed "s|%u|$1|g; s|%U|$(id -u "$1")|g; s|%h|$key_home|g; s|%%|%|g; s|^[^/]|$key_home/&|"); do
-        [ -f "$trusted_file" ] || continue
-        timeout 10 head -c 1048576 "$trusted_file" | read_authorized_keys | grep -q -e "^${2:-SHA256}" || continue
+    key_verdict=unsure key_cause="the key is in none of $key_patterns"
+    if [ -n "$2" ]; then key_verdict=broken; fi
+    while read -r trusted_kind trusted_file; do
+        case $trusted_kind in '' | unseen) continue ;; esac
+        trusted_keys=$(print_key_file "$1" "$trusted_file") || key_verdict=unsure
+        printf '%s\n' "$trusted_keys" | read_authorized_keys | grep -q -e "^${2:-SHA256}" || continue
         case $3 in *'strictmodes no'*) return 0 ;; esac
-        unsafe_path=$(find_unsafe_key_path "$1" "$trusted_file" "$key_home")
+        unsafe_path=$(find_unsafe_key_path "$1" "$trusted_file" "$(get_account_field passwd "$1" 6)")
         if [ -z "$unsafe_path" ]; then return 0; fi
-        key_fault='broken '"sshd ignores the keys, because other users can change $unsafe_path"
+        key_verdict=broken key_cause="sshd ignores the keys, because other users can change $unsafe_path"
+    done <<END
+$(printf '%s\n' "$3" | list_trusted_key_files "$1")
+END
+    printf '%s %s\n' "$key_verdict" "$key_cause"
+}
+
+# list_trusted_key_files USER <SSHD-SETTINGS: prints the records of list_matching_key_files for each AuthorizedKeysFile.
+list_trusted_key_files() {
+    expand_key_settings "$1" | while read -r pattern_kind key_pattern; do
+        if [ "$pattern_kind" != unseen ]; then list_matching_key_files "$1" own "$key_pattern"; fi
     done
-    case $key_fault in 'broken '*) printf '%s\n' "$key_fault" ;; *) printf 'unsure %s\n' "$key_fault" ;; esac
 }
 
 # find_unsafe_key_path USER FILE HOME: prints the first of the file and its parents, up to HOME, that others may change
@@ -8173,6 +8195,27 @@ list_session_blockers() {
             if (address == "" || address in listens || (address ~ /:/ ? "::" : "0.0.0.0") in listens) return
             print "listenaddress and port lack " address (is_cluster ? ":22" : "")
         }' part=keys "$(existing /root/.ssh/authorized_keys)" part=settings -
+}
+
+# list_account_blockers USER SSHD-SETTINGS: prints the states of the account that block even key logins: with PAM an
+# expired password (check_shadow_expiry in pam_unix), without it a locked one, and a missing shell (allowed_user in
+# OpenSSH's auth.c).
+list_account_blockers() {
+    set -- "$1" "$2" "$(get_account_field passwd "$1" 7)"
+    if [ ! -f "${3:-/bin/sh}" ] || [ ! -x "${3:-/bin/sh}" ]; then
+        printf '%s\n' "the shell $3 does not exist"
+    fi
+    case $2 in
+        *'usepam no'*) case $(get_account_field shadow "$1" 2) in '!'*) printf '%s\n' 'the password is locked, and sshd runs without PAM' ;; esac ;;
+        *) if is_password_expired "$1"; then printf '%s\n' "the password has expired or must be changed (chage -l $1)"; fi ;;
+    esac
+}
+
+# is_password_expired USER: returns whether the password is too old, or is marked to be changed at the next login.
+is_password_expired() {
+    getent shadow "$1" | awk -F : -v today="$(($(date +%s) / 86400))" '
+        $3 == "0" || $3 != "" && $5 ~ /^[0-9]+$/ && today - $3 > $5 + 0 { is_aged = 1 }
+        END { exit !is_aged }'
 }
 
 # note_login_blockers USER: warns if sshd seems to reject the user's keys. It is no failure, because a Match block may

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a87996944cacf3d99b1e4f660136b2ae173ad5da47d6dc2360d1feb7c9e7a2c8'
+digest='25e99fa8cebe91f6055671f76d6aa86fff3d763452b88805964234931dbb36e5'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

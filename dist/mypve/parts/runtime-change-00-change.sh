@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 386b8f84308275733722a6a2e02465a698b5688ca2d1f8fdb3bbb904aacc9604
+# HANDS 461a098451d3fb5edf8e9f289cc3c919e18873334a8f2f95b576425fc863c10f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -16,7 +16,7 @@
 #   first_output  what the standard output was when the run began
 #   undo      the function to call if the run ends early; it reverts an operation that must not stay half done
 #   allows_commands  set while a planned change or a backup is being made
-#   preview_root  the directory of the preview, while one exists
+#   preview_root  the directory of the preview, while one exists; no_preview is a fixed status
 #   unit_...  the state that look_at_unit read last
 # Functions that are not defined here are read-only and follow below; "refuse" and "stop" also end the run. The two
 # exceptions are end_admission and keep_firewall, which are in the chapters above. line_break is a newline.

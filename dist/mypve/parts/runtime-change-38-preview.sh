@@ -1,36 +1,40 @@
 # --- The preview is a temporary directory in /run that only root can read. It holds copies of the directories of the
 # candidate files, which replace the originals only in the private mount namespace of "consult"
 
-# with_preview CANDIDATES FUNCTION: runs the function with these files in the preview, unless none can be made.
+# with_preview CANDIDATES FUNCTION [ARGUMENT...]: runs the function with these files in the preview. Returns its status,
+# or $no_preview.
 with_preview() {
     (run_preview "$@") 2>/dev/null
 }
 
-# run_preview CANDIDATES FUNCTION: does that in a subshell, whose exit removes the preview.
+# run_preview CANDIDATES FUNCTION [ARGUMENT...]: does that in a subshell, whose exit removes the preview.
 run_preview() {
-    preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit 0
+    preview_root=$(mktemp -d /run/pvegen-preview.XXXXXX) || exit "$no_preview"
     trap 'rm -rf "$preview_root"' EXIT
     trap 'exit 1' HUP INT TERM
-    printf '%s' "$1" | copy_to_preview "$preview_root" || exit 0
-    printf '%s' "$1" | write_to_preview "$preview_root" || exit 0
-    if consult true; then "$2"; fi
+    printf '%s\n' "$1" | sed '/^$/d' >"$preview_root/candidates" || exit "$no_preview"
+    copy_to_preview "$preview_root" <"$preview_root/candidates" || exit "$no_preview"
+    write_to_preview "$preview_root" <"$preview_root/candidates" || exit "$no_preview"
+    consult true || exit "$no_preview"
+    shift
+    "$@"
 }
 
 # copy_to_preview ROOT <CANDIDATES: copies the nearest existing directory of each file, and lists it in ROOT/mounts.
-# Fails if it is a top-level directory, a link, or larger than 16 MiB.
+# In a top-level directory, only the file is copied. Fails if that is missing, a link, or larger than 16 MiB.
 copy_to_preview() {
-    while read -r copied; do
-        copied=${copied%'|'*}
-        copied=${copied%/*}
+    while read -r candidate; do
+        candidate_path=${candidate%'|'*}
+        copied=${candidate_path%/*}
         until [ -d "$copied/" ]; do copied=${copied%/*}; done
-        case $copied in /*/*) printf '%s\n' "$copied" ;; *) printf '/\n' ;; esac
+        case $copied in /*/*) printf '%s\n' "$copied" ;; *) printf '%s\n' "$candidate_path" ;; esac
     done | sort -u >"$1/mounts" || return 1
     while read -r copied; do
-        if [ -d "$1$copied" ]; then continue; fi
-        if [ -L "$copied" ] || [ "$(du -s -k -x "$copied" | cut -f 1)" -gt 16384 ]; then return 1; fi
-        cp -a -x --parents -t "$1" "$copied" || return 1
+        if [ -e "$1$copied" ]; then continue; fi
+        if [ ! -e "$copied" ] || [ -L "$copied" ]; then return 1; fi
+        if [ "$(du -s -k -x "$copied" | cut -f 1)" -gt 16384 ]; then return 1; fi
+        (cd / && cp -a -x --parents -t "$1" "$copied") || return 1
     done <"$1/mounts"
-    ! grep -q -x -e / "$1/mounts"
 }
 
 # write_to_preview ROOT <CANDIDATES: writes and removes the files in the copies. Fails at a link, which leads outside.
@@ -51,8 +55,8 @@ consult() {
         return
     fi
     # shellcheck disable=SC2016 # for that shell
-    unshare -m --propagation private /bin/sh -c 'while read -r directory; do
-            mount -n --bind "$0$directory" "$directory" && mount -n -o remount,bind,exec "$directory" || exit 1
+    unshare -m --propagation private /bin/sh -c 'while read -r copy; do
+            mount -n --bind "$0$copy" "$copy" && mount -n -o remount,bind,exec "$copy" || exit 1
         done <"$0/mounts" && exec "$@"' "$preview_root" "$@"
 }
 

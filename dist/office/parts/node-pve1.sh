@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6b68e25ee5e2b83e789e9369f10e7a8e061410757437da0b7782b743668553ec'
+digest='946916fbd5d48134d371d39285ecd1ff8e6c0c6fd2ed22f2649a867922aef16f'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='533aed0d268da0ba45a3731cdf04ce9999a742d7b8cd1c8889934876fa75441e'
+digest='333eb59d009c1b58e75dee9328790d491fead8bea468accf4740f071e35bb834'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

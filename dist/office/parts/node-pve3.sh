@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d10791b6c96f328206bb754f9322046d82cd10391bbec93df17b66e8a462cdd1'
+digest='5fcf8bdd9e1dbe2bb5473b47e3630542e5bbd09f480554f337b6a9805b4daee8'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -79,43 +79,45 @@ list_login_faults() {
     printf '%s\n' "$login_settings" | list_session_blockers | sed 's/^/unsure /'
 }
 
-# list_account_faults USER METHOD SSHD-SETTINGS: prints why the account cannot log in (allowed_user in OpenSSH's auth.c,
-# and check_shadow_expiry in pam_unix, whose demand for a new password also ends key logins).
+# list_account_faults USER METHOD SSHD-SETTINGS: prints why the account cannot get a shell by this method.
 list_account_faults() {
     if ! getent passwd "$1" >/dev/null; then say 'the account does not exist' && return 0; fi
+    list_account_blockers "$1" "$3"
     if is_account_expired "$1"; then say 'the account has expired'; fi
-    login_shell=$(get_account_field passwd "$1" 7)
-    case ${login_shell:=/bin/sh} in */nologin | */false) login_shell=/ ;; esac
-    if [ ! -f "$login_shell" ] || [ ! -x "$login_shell" ]; then say 'the account has no login shell'; fi
+    case $(get_account_field passwd "$1" 7) in */nologin | */false) say 'the account has no login shell' ;; esac
     if [ "$1" != root ] && [ -e /etc/nologin ]; then say '/etc/nologin exists'; fi
-    if getent shadow "$1" | awk -F : -v today="$(($(date +%s) / 86400))" '
-        $3 != "" && ($3 == 0 || $5 != "" && $5 >= 0 && today - $3 > $5) { is_aged = 1 }
-        END { exit !is_aged }'; then say 'the account must change its password'; fi
-    case $2:$3 in
-        pubkey:*'usepam no'*) if get_account_field shadow "$1" 2 | grep -q -e '^!'; then say 'the account'\''s password is locked'; fi ;;
-        pubkey:*) ;;
-        # An account that is not in the shadow file has its password elsewhere.
-        *) if getent shadow "$1" >/dev/null && ! has_account_password "$1"; then say 'the account'\''s password is locked'; fi ;;
-    esac
+    # An account that is not in the shadow file has its password elsewhere.
+    if [ "$2" != pubkey ] && getent shadow "$1" >/dev/null && ! has_account_password "$1"; then
+        say 'the account'\''s password is locked'
+    fi
 }
 
 # list_key_faults USER FINGERPRINT SSHD-SETTINGS: prints a fault if no file that sshd trusts has the key, or any key if
 # FINGERPRINT is empty. Keys may also come from a command or a CA, and the nodes exchange theirs when they join.
 list_key_faults() {
     if printf '%s\n' "$3" | grep -q -E -e '^(authorizedkeyscommand|trustedusercakeys) /'; then return 0; fi
-    key_home=$(get_account_field passwd "$1" 6)
     key_patterns=$(printf '%s\n' "$3" | sed -n 's/^authorizedkeysfile //p')
-    key_fault="${2:+broken }""the key is in none of $key_patterns"
-    for trusted_file in $(printf '%s\n' "$key_patterns" | tr ' ' '\n' |
-        sed "s|%u|$1|g; s|%U|$(id -u "$1")|g; s|%h|$key_home|g; s|%%|%|g; s|^[^/]|$key_home/&|"); do
-        [ -f "$trusted_file" ] || continue
-        timeout 10 head -c 1048576 "$trusted_file" | read_authorized_keys | grep -q -e "^${2:-SHA256}" || continue
+    key_verdict=unsure key_cause="the key is in none of $key_patterns"
+    if [ -n "$2" ]; then key_verdict=broken; fi
+    while read -r trusted_kind trusted_file; do
+        case $trusted_kind in '' | unseen) continue ;; esac
+        trusted_keys=$(print_key_file "$1" "$trusted_file") || key_verdict=unsure
+        printf '%s\n' "$trusted_keys" | read_authorized_keys | grep -q -e "^${2:-SHA256}" || continue
         case $3 in *'strictmodes no'*) return 0 ;; esac
-        unsafe_path=$(find_unsafe_key_path "$1" "$trusted_file" "$key_home")
+        unsafe_path=$(find_unsafe_key_path "$1" "$trusted_file" "$(get_account_field passwd "$1" 6)")
         if [ -z "$unsafe_path" ]; then return 0; fi
-        key_fault='broken '"sshd ignores the keys, because other users can change $unsafe_path"
+        key_verdict=broken key_cause="sshd ignores the keys, because other users can change $unsafe_path"
+    done <<END
+$(printf '%s\n' "$3" | list_trusted_key_files "$1")
+END
+    printf '%s %s\n' "$key_verdict" "$key_cause"
+}
+
+# list_trusted_key_files USER <SSHD-SETTINGS: prints the records of list_matching_key_files for each AuthorizedKeysFile.
+list_trusted_key_files() {
+    expand_key_settings "$1" | while read -r pattern_kind key_pattern; do
+        if [ "$pattern_kind" != unseen ]; then list_matching_key_files "$1" own "$key_pattern"; fi
     done
-    case $key_fault in 'broken '*) printf '%s\n' "$key_fault" ;; *) printf 'unsure %s\n' "$key_fault" ;; esac
 }
 
 # find_unsafe_key_path USER FILE HOME: prints the first of the file and its parents, up to HOME, that others may change

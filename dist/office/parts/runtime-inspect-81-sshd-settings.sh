@@ -88,6 +88,27 @@ list_session_blockers() {
         }' part=keys "$(existing /root/.ssh/authorized_keys)" part=settings -
 }
 
+# list_account_blockers USER SSHD-SETTINGS: prints the states of the account that block even key logins: with PAM an
+# expired password (check_shadow_expiry in pam_unix), without it a locked one, and a missing shell (allowed_user in
+# OpenSSH's auth.c).
+list_account_blockers() {
+    set -- "$1" "$2" "$(get_account_field passwd "$1" 7)"
+    if [ ! -f "${3:-/bin/sh}" ] || [ ! -x "${3:-/bin/sh}" ]; then
+        printf '%s\n' "the shell $3 does not exist"
+    fi
+    case $2 in
+        *'usepam no'*) case $(get_account_field shadow "$1" 2) in '!'*) printf '%s\n' 'the password is locked, and sshd runs without PAM' ;; esac ;;
+        *) if is_password_expired "$1"; then printf '%s\n' "the password has expired or must be changed (chage -l $1)"; fi ;;
+    esac
+}
+
+# is_password_expired USER: returns whether the password is too old, or is marked to be changed at the next login.
+is_password_expired() {
+    getent shadow "$1" | awk -F : -v today="$(($(date +%s) / 86400))" '
+        $3 == "0" || $3 != "" && $5 ~ /^[0-9]+$/ && today - $3 > $5 + 0 { is_aged = 1 }
+        END { exit !is_aged }'
+}
+
 # note_login_blockers USER: warns if sshd seems to reject the user's keys. It is no failure, because a Match block may
 # allow them from some addresses.
 note_login_blockers() {
