@@ -165,6 +165,13 @@ def test_quorum_is_forced_only_if_exactly_the_offline_nodes_are_named(node: Mock
     assert (status, node.read_calls("pvecm")) == (0, "expected 1\n"), output
 
 
+def test_quorum_is_not_forced_if_corosync_does_not_see_a_running_node(node: MockNode) -> None:
+    """That node could force quorum too."""
+    node.mock_other_nodes(off=["pve3"])
+    status, output = node.run("quorum", "pve3")
+    assert (status, node.read_calls("pvecm")) == (78, "") and "pve2 is up, but corosync does not see it" in output
+
+
 def test_guests_are_taken_over_only_if_their_disks_are_shared_or_replicated(node: MockNode) -> None:
     guests = {
         100: "scsi0: backup:100/vm-100-disk-0.raw\nide2: local:iso/x.iso,media=cdrom\n[before]\nscsi0: local:1/x.raw\n",
@@ -331,6 +338,23 @@ def test_a_configuration_copy_is_unpacked_and_is_restored_only_without_quorum(no
         "start pve-cluster",
         "start corosync",
     ]
+
+
+def test_restore_is_refused_while_other_nodes_have_quorum(node: MockNode) -> None:
+    node.add_config_copy()
+    node.mock_other_nodes(off=[], quorate=True)
+    status, output = node.run("restore", DATE)
+    assert (status, node.read_calls("systemctl")) == (78, "") and "the cluster is working on pve2 pve3" in output
+
+
+def test_restore_refuses_a_damaged_copy_that_can_still_be_read(node: MockNode) -> None:
+    node.add_config_copy()
+    with (node.root / f"var/lib/pvegen/{node.cluster}/copies/{DATE}/config.db").open("r+b") as database:
+        # In SQLite's file header, this is the number of free pages. The database has none.
+        database.seek(36)
+        database.write((1).to_bytes(4, "big"))
+    status, output = node.run("restore", DATE)
+    assert (status, node.read_calls("systemctl")) == (78, "") and f"the backup {DATE} is damaged" in output
 
 
 def test_restore_refuses_a_host_whose_name_is_not_in_the_copy(node: MockNode) -> None:

@@ -99,3 +99,16 @@ def test_the_keys_of_nodes_are_recognized(key: str, answers: str, verdict: str) 
     mocks = mock_output("print_key_file_of", f"{key}\n") + "look_member() { member_nodes='pve1 pve2'; }\n"
     question = f"judge_root_key {fingerprint} '{answers.replace('FINGERPRINT', fingerprint)}'"
     assert run_runtime(SETUP + mocks + question) == f"{verdict}\n"
+
+
+def test_an_undescribed_account_is_not_closed_by_its_own_login() -> None:
+    commands = f"""{read_chapters("undescribed-access")}{SETUP}
+        phase=want kept_accounts=''
+        list_regular_accounts() {{ printf '%s\\n' anna ben; }}
+        has_entry() {{ false; }}
+        print_account_access() {{ echo -sudo; }}
+        print_login() {{ echo account anna; }}
+        spare_revocation() {{ echo "spared $1"; }}
+        remove_by_plan() {{ echo "removed $1" && false; }}
+        want_exclusive_accounts"""
+    assert run_runtime(commands).splitlines() == ["spared anna", "removed account/ben"]

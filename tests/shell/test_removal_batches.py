@@ -23,13 +23,13 @@ run() {
 }
 failed() { echo "failed $2"; }
 pmxcfs_is_up() { :; }
-stop_without_quorum() { :; }
+stop_without_quorum() { if [ "$removal_name" = "$quorum_lost_at" ]; then echo stop && exit; fi; }
 changed() { :; }
 find_removals && remove_planned_objects
 """
 
 
-def remove(folder: Path, *names: str, refused: str = "") -> list[str]:
+def remove(folder: Path, *names: str, refused: str = "", quorum_lost_at: str = "") -> list[str]:
     """Remove the objects, and return the decisions and removals in their order. The user is in the groups a, b and c."""
     (folder / "left").mkdir()
     (folder / "groups").mkdir()
@@ -38,7 +38,7 @@ def remove(folder: Path, *names: str, refused: str = "") -> list[str]:
     for number, name in enumerate(names):
         groups = " <GROUPS>" if name.startswith("member/") else ""
         (folder / "left" / str(number)).write_text(f"run delete {number}{groups}\nobject remove {name}\n")
-    script = f"{read_chapters('exclusive')}\nrefused={refused}\n{MOCKS}"
+    script = f"{read_chapters('exclusive')}\nrefused={refused} quorum_lost_at={quorum_lost_at}\n{MOCKS}"
     done = subprocess.run(["sh", "-s"], input=script, cwd=folder, capture_output=True, text=True, check=False)
     assert done.stderr == ""
     return done.stdout.splitlines()
@@ -59,6 +59,10 @@ def test_a_failed_command_ends_its_batch(tmp_path: Path) -> None:
     *steps, failure = remove(tmp_path, "user/a", "user/b", "user/c", refused="user/b")
     assert steps == ["decide", "user/a", "user/b", "decide"]
     assert failure.startswith("failed exclusive.not_removed") and "user/b" in failure
+
+
+def test_the_quorum_is_tested_before_each_removal_of_a_batch(tmp_path: Path) -> None:
+    assert remove(tmp_path, "user/a", "user/b", quorum_lost_at="user/b") == ["decide", "user/a", "stop"]
 
 
 def test_a_plan_explains_the_placeholder_and_the_settings_in_lines_that_are_not_compared() -> None:

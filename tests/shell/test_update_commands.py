@@ -144,6 +144,14 @@ def test_running_tasks_block_the_update_but_consoles_do_not(node: ScriptedNode) 
     assert node.call("require_quiet_cluster").stderr.endswith("have ended: vzdump\n")
 
 
+def test_a_node_does_not_reboot_if_another_has_gone_offline_since_the_update_began(node: ScriptedNode) -> None:
+    node.write(LOCK, EVACUATED)
+    node.set_members(pve1=1, pve2=0, pve3=1)
+    refused = node.call("run_reboot")
+    assert (refused.returncode, node.list_calls("systemctl reboot")) == (78, [])
+    assert "these nodes are offline: pve2" in refused.stderr
+
+
 def test_a_wait_counts_the_time_that_its_command_takes(node: ScriptedNode) -> None:
     node.mock("sleep", ":")
     node.mock(

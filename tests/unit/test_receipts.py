@@ -586,7 +586,8 @@ def test_different_build_is_identified_from_git_history(workstation: Path, capsy
     assert [one["code"] for one in data["contradictions"] + data["next"]] == ["ran_older", "next_again"]
     words, data = summarize_with(scripts["coming"])
     assert f"pve2 ran a newer build, from commit {after} ({day})" in words and "NEWER BUILD" in words
-    assert f"pve2: review commit {after}, merge it and build again" in words and "carry what" not in words
+    assert f"pve2: review commit {after}, merge it and build again" in words
+    assert [one["code"] for one in data["next"]] == ["next_newer"]
     words, data = summarize_with(scripts["aside"])
     assert f"pve2 ran a build from another branch, commit {aside} ({day})" in words and "OTHER BRANCH" in words
     assert [one["code"] for one in data["next"]] == ["next_branch"]

@@ -1,0 +1,57 @@
+"""`change.sh` removes nothing while other parts of the cluster are offline or cannot be read."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from helpers.change_steps_support import MockCluster, create_mock_cluster
+from helpers.change_support import STORAGE_AND_USER, describe_cluster
+
+REMOVE_NODE, REMOVE_FROM_CEPH, REMOVE_STORAGE = "4", "6", "2"
+
+
+def create_cluster_with_dead_node(folder: Path, *staying: int) -> MockCluster:
+    """Returns a cluster of these nodes and pve2, which is off and no longer described."""
+    pve = create_mock_cluster(folder, describe_cluster(*sorted((*staying, 2))), describe_cluster(*staying))
+    pve.set_offline("pve2")
+    return pve
+
+
+def test_a_node_is_removed_only_on_request_if_another_is_also_offline(tmp_path: Path) -> None:
+    pve = create_cluster_with_dead_node(tmp_path, 1, 3, 4, 5)
+    pve.set_offline("pve3")
+    status, output = pve.call("pve1", REMOVE_NODE)
+    assert (status, pve.calls) == (78, []) and "Also offline: pve3." in output
+    assert pve.call("pve1", REMOVE_NODE, "anyway")[0] == 0 and pve.calls == ["delnode pve2"]
+
+
+def test_quorum_is_never_forced_while_a_remaining_node_is_offline(tmp_path: Path) -> None:
+    """That node may only be isolated."""
+    pve = create_cluster_with_dead_node(tmp_path, 1, 3)
+    pve.set_offline("pve3")
+    pve.edit_members('"quorate": 1', '"quorate": 0')
+    status, output = pve.call("pve1", REMOVE_NODE, "anyway")
+    assert (status, pve.calls) == (78, []) and "There is no quorum. Start these nodes: pve3" in output
+
+
+def test_no_osd_is_purged_while_ceph_does_not_report_its_status(tmp_path: Path) -> None:
+    """Only the status shows whether some data exists on the removed node alone."""
+    pve = create_cluster_with_dead_node(tmp_path, 1, 3)
+    assert pve.call("pve1", REMOVE_NODE)[0] == pve.call("pve1", "5")[0] == 0
+    (pve.pve / "ceph.conf").write_text("[global]\n\tmon_host = 10.0.0.1\n")
+    (tmp_path / "bin/ceph").write_text("#!/bin/sh\nexit 1\n")
+    (tmp_path / "bin/ceph").chmod(0o755)
+    status, output = pve.call("pve1", REMOVE_FROM_CEPH, "anyway")
+    assert status == 78 and "Ceph does not answer." in output
+
+
+def test_a_storage_stays_while_a_guest_configuration_cannot_be_read(tmp_path: Path) -> None:
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, more=STORAGE_AND_USER), describe_cluster(1, 2))
+    (pve.pve / "storage.cfg").write_text("dir: tank\n")
+    # Unlike a file without permissions, a directory is also unreadable for root.
+    (unreadable := pve.pve / "nodes/pve2/qemu-server/100.conf").mkdir()
+    status, output = pve.call("pve1", REMOVE_STORAGE)
+    assert status == 78 and "The configurations of the guests cannot be read." in output
+    assert (pve.pve / "storage.cfg").read_text() == "dir: tank\n"
+    unreadable.rmdir()
+    assert pve.call("pve1", REMOVE_STORAGE)[0] == 0 and (pve.pve / "storage.cfg").read_text() == ""

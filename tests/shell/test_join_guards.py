@@ -1,0 +1,30 @@
+"""A join replaces /etc/pve. The requirements cannot examine it while pmxcfs is down, so the join does that again."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers.guard_support import run_during_apply
+from helpers.library_support import write_files
+
+# pmxcfs runs now, and the member accepts this node.
+MOCKS = "".join(
+    f"{function}() {{ :; }}\n"
+    for function in (
+        "before_pvecm", "pmxcfs_is_up", "ask_member", "is_right_member", "ask_password", "ask_by_api", "judge_member",
+        "warn_of_storage_changes", "lock_join", "lock_by_api",
+    )
+)  # fmt: skip
+
+
+@pytest.mark.parametrize("function", ["join_cluster", "join_by_api"])
+def test_a_node_joins_only_if_it_still_has_no_guests(tmp_path: Path, function: str) -> None:
+    def join() -> list[str]:
+        commands = f"{MOCKS}limit_unit=1 limit_ssh=1\nadd_node() {{ echo joined; }}\n{function}"
+        return run_during_apply(tmp_path, commands, "joining", "join-by-api")
+
+    write_files(tmp_path / "pve", {"datacenter.cfg": "keyboard: de\n"})
+    assert join() == ["joined"]
+    write_files(tmp_path / "pve", {"nodes/pve1/qemu-server/100.conf": "memory: 512\n"})
+    assert join() == [f"stop joining would delete configuration from {tmp_path}/pve"]
