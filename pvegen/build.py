@@ -56,6 +56,7 @@ def build_clusters(
     targets: Targets | None = None,
     diff: bool = False,
     parts_only: bool = False,
+    brief: bool = False,
 ) -> int:
     """Builds the node scripts of all clusters into the folder `place`, and returns the exit status.
 
@@ -64,6 +65,7 @@ def build_clusters(
     - `snippets`: a folder of custom script templates.
     - `stream`: receives the summary; the default is standard output.
     - `parts_only`: keep the assembled scripts out of git, so that only their parts are committed.
+    - `brief`: a plan follows, so print only the entries that are no longer described and that no plan removes.
 
     Raises UserError for a problem that the user can fix, and InternalError for a broken built-in snippet.
     """
@@ -82,9 +84,13 @@ def build_clusters(
     previous = [load_previous_description(place / folder.name, targets or get_builtin_targets()) for folder in folders]
     output.write_folders(place, folders)
     for view, old, folder in zip(views, previous, folders, strict=True):
-        _print_build_summary(place / folder.name, view, folder, stream)
-        if old is not None and (dropped := [*list_dropped_host_entries(old, view), *list_dropped_objects(old, view)]):
-            print("", format_dropped_objects_as_text(dropped), sep="\n", file=stream)
+        dropped = [*list_dropped_host_entries(old, view), *list_dropped_objects(old, view)] if old else []
+        if not brief:
+            _print_build_summary(place / folder.name, view, folder, stream)
+            if dropped:
+                print("", format_dropped_objects_as_text(dropped), sep="\n", file=stream)
+        elif staying := [one for one in dropped if one.fate not in ("undone", "removed")]:
+            print(format_dropped_objects_as_text(staying), end="\n\n", file=stream)
     return 0
 
 

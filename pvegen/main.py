@@ -14,6 +14,9 @@ from pvegen import __version__, errors
 
 COMMANDS = {
     "init": ("init", "Create a description to start from."),
+    "plan": ("plan", "Show what would change on the nodes, and save that plan."),
+    "apply": ("apply", "Make the nodes match the description, after one question."),
+    "verify": ("verify", "Test that the nodes are as described and healthy."),
     "check": ("check", "Report all errors and warnings in descriptions."),
     "build": ("build", "Compile descriptions to DIR/<cluster>/<node>.sh."),
     "run": ("run", "Run the built scripts on their nodes over ssh."),
@@ -22,7 +25,6 @@ COMMANDS = {
     "diff": ("diff", "Show the effects and risks of a description change."),
     "explain": ("explain", "Explain an error code or a description key."),
     "import": ("import_", "Create the description of an existing cluster."),
-    "plan": ("plan", "Show saved plans as one summary, riskiest changes first."),
     "probe": ("probe", "Print a script that collects a node's facts for import."),
     "receipts": ("receipts", "Combine the receipts of all nodes into one table."),
     "runtime": ("runtime", "Print the runtime, the code that all scripts share."),
@@ -36,7 +38,7 @@ COMMANDS = {
 """Command name -> (module in `pvegen.commands`, first line of its help)."""
 
 COMMAND_GROUPS = {
-    "Every day": ("check", "build", "diff", "run", "plan"),
+    "Every day": ("apply", "plan", "verify", "check", "diff", "build", "run"),
     "Getting started": ("init", "import", "probe", "answer", "targets"),
     "Air-gapped sites": ("bundle", "sign", "verify-bundle", "receipts"),
     "Inspection": ("explain", "show", "trace", "runtime", "schema"),
@@ -77,13 +79,13 @@ class _LazyGroup(click.Group):
     commands=[click.Command(name, help=summary) for name, (_, summary) in COMMANDS.items()],
     context_settings={"help_option_names": ["-h", "--help"]},
     epilog="Exit status: 0 success; 1 errors in a description, or the command failed; 2 usage error; "
-    "3 a bug in pvegen; 4 out of date (build --check) or changes found (diff --exit-code, run check, run plan).",
+    "3 a bug in pvegen; 4 changes are pending, or something else is left to do.",
 )
 @click.version_option(__version__, prog_name="pvegen", message="%(prog)s %(version)s")
 def cli() -> None:
     """Compile the description of a Proxmox VE cluster into one standalone shell script per node.
 
-    To make a change: edit the description, `build`, `run plan`, review the plan, `run apply --plan`, `run verify`.
+    To start, run `pvegen init`. To make a change, edit the description and run `pvegen apply`.
 
     Commands that take a description FILE default to cluster.toml. Use - for standard input.
     """

@@ -30,7 +30,7 @@ from pvegen.targets import Targets
 )
 @click.option("--check", is_flag=True, help="Write nothing; list the files in DIR that are out of date or modified.")
 @click.option("--diff", is_flag=True, help="With --check: show the differences.")
-@click.option("--no-lint", is_flag=True, help="Do not run ShellCheck on the scripts.")
+@options.no_lint
 @click.option(
     "--parts-only",
     is_flag=True,

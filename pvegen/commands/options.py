@@ -101,6 +101,17 @@ TARGET = CompletedName(_list_target_names)
 files = click.argument("files", nargs=-1, type=FILE, metavar="[FILE]...")
 strict = click.option("--strict", is_flag=True, help="Treat warnings as errors.")
 old_build = click.option("--old-build", is_flag=True, help="Use the build even if its description has changed since.")
+hosts = click.option(
+    "--host",
+    "hosts",
+    multiple=True,
+    metavar="NODE=DESTINATION",
+    help="The ssh destination of a node. Default: root at the node's described address.",
+)
+take_back = click.option(
+    "--take-back", is_flag=True, help="Let the scripts revert the changes of newer ones, as after git revert."
+)
+no_lint = click.option("--no-lint", is_flag=True, help="Do not run ShellCheck on the scripts.")
 target = click.option(
     "--target", type=TARGET, metavar="NAME", help="The nodes' operating system; `pvegen targets` lists the names."
 )

@@ -1,13 +1,16 @@
-"""`pvegen plan`: combines the planned changes that the nodes have saved into one summary."""
+"""`pvegen plan`: builds a description and plans its nodes, or shows plans that were saved earlier."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
 
 import click
 
 from pvegen.commands import options
+from pvegen.commands.workflow.command_line import build_and_run, override_options, shared_options
+from pvegen.describe.load import DEFAULT
 from pvegen.errors import EXIT_FAILURE, UserError
 from pvegen.receipts.built import find_build, get_build_folder, load_build
 from pvegen.receipts.summary import Build
@@ -19,20 +22,53 @@ from pvegen.saved_plans.summary import summarize_plans
 
 
 @click.command("plan")
-@click.argument("paths", nargs=-1, type=options.FILE_PATH, metavar="FILE...", required=True)
+@click.argument("paths", nargs=-1, type=options.FILE_PATH, metavar="[FILE]...")
+@click.option(
+    "--plan",
+    "plan_folder",
+    type=options.FOLDER_PATH,
+    metavar="DIR",
+    help="Save the plans in DIR. Default: plans/<cluster>.",
+)
+@override_options
+@shared_options
 @click.option(
     "--built",
     type=options.FOLDER_PATH,
     metavar="FOLDER",
-    help="The built folder to compare the plans with. Default: dist/<cluster>, if present.",
+    help="For saved plans: the built folder to compare them with. Default: dist/<cluster>, if present.",
 )
 @options.make_format_option(*FORMATTERS)
-def command(paths: tuple[Path, ...], built: Path | None, form: str) -> int:
-    """Show saved plans as one summary, riskiest changes first.
+def command(paths: tuple[Path, ...], built: Path | None, form: str, **given: Any) -> int:
+    """Show what would change on the nodes, and save that plan.
 
-    A FILE is a plan from `pvegen run plan` or from `sh NODE.sh plan`, or a folder of .plan files. A change that
-    several nodes share is shown once. The exit status is 1 if a plan is invalid, or was not made by the built script.
+    FILE is a description: cluster.toml by default, or a name that ends in .toml. It is built, and each node is asked
+    over ssh. Exit status: 0 nothing to change; 4 changes are pending; 1 it has failed.
+
+    Any other FILE is a saved plan, or a folder of .plan files. These are shown without a connection, also as Markdown
+    or JSON. The exit status is then 1 if a plan is invalid, or was not made by the built script.
     """
+    if paths and not (len(paths) == 1 and paths[0].suffix == ".toml" and not paths[0].is_dir()):
+        if any(given.values()):
+            raise click.UsageError("Saved plans take only --built and --format. A description's name ends in .toml.")
+        return _show_saved_plans(paths, built, form)
+    if built or form != "text":
+        raise click.UsageError("--built and --format are for saved plans. Name their folder: pvegen plan plans/CLUSTER")
+    return _plan_description(str(paths[0]) if paths else DEFAULT, **given)
+
+
+def _plan_description(file: str, plan_folder: Path | None, **given: Any) -> int:
+    # Showing saved plans does not need these modules, which take long to import.
+    from pvegen.commands.workflow.planning import save_new_plans
+    from pvegen.commands.workflow.request import Request
+
+    return build_and_run(
+        Request(file, **given),
+        lambda deployment: save_new_plans(deployment, plan_folder or Path("plans", deployment.cluster.name)),
+    )
+
+
+def _show_saved_plans(paths: Sequence[Path], built: Path | None, form: str) -> int:
     plans = _load_plans(paths)
     build = load_build(built) if built else _find_usable_build(plans[0].cluster)
     summary = summarize_plans(plans, build)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -11,20 +11,19 @@ from typing import Any
 import click
 
 from pvegen import errors
-from pvegen.bundle import file
 from pvegen.commands import options
 from pvegen.commands.bundle import find_only_built_folder
-from pvegen.commands.password import prompt_password
+from pvegen.commands.member_password import prompt_member_password
 from pvegen.commands.receipts import show_receipts
 from pvegen.commands.run_secret import SecretFiles, set_missing_secrets, set_named_secret
 from pvegen.receipts.built import load_build
-from pvegen.receipts.parser import BrokenReceipt, load_receipt
 from pvegen.receipts.text_report import RemoteRun
-from pvegen.remote import nodes, plans, removals, run_error, run_message
+from pvegen.remote import nodes, plans, removals, run_message
 from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.advice import Advice, format_options
 from pvegen.remote.manual_commands import list_manual_commands
 from pvegen.remote.outcome import Outcome, add_remaining_access, describe_success, list_failures
+from pvegen.remote.receipt_files import get_receipt_path, list_outdated_nodes, save_receipts
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
 from pvegen.remote.update import run_rolling_update
@@ -57,13 +56,7 @@ def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
     metavar="NODE",
     help="Run only on this node; can be repeated.",
 )
-@click.option(
-    "--host",
-    "hosts",
-    multiple=True,
-    metavar="NODE=DESTINATION",
-    help="The ssh destination of a node. Default: root at the node's described address.",
-)
+@options.hosts
 @click.option(
     "--jobs",
     type=click.IntRange(1, 64),
@@ -88,9 +81,7 @@ def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
     help="For apply and check: refuse any change that is not in the plans in DIR. "
     "For plan: save the plans in DIR. Default: plans/<cluster>.",
 )
-@click.option(
-    "--take-back", is_flag=True, help="Let the scripts revert the changes of newer ones, as after git revert."
-)
+@options.take_back
 @options.old_build
 @click.option("--dry-run", is_flag=True, help="Print the shell commands instead of running them.")
 @click.option(
@@ -162,19 +153,12 @@ def _set_secrets(
     if others["dry_run"] or others["jobs"]:
         raise click.UsageError("--dry-run and --jobs are not for secret.")
     cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, Ssh)
-    chosen = _select_nodes(cluster, only)
+    chosen = cluster.select_nodes(only)
     warn_of_stale_build(cluster.folder)
     advice = _make_advice(cluster, _list_connection_options(built, hosts, old_build=others["old_build"]))
     if words:
         return set_named_secret(words[0], chosen, files, advice, are_chosen=bool(only), verbose=verbose)
     return set_missing_secrets(chosen, advice, verbose=verbose)
-
-
-def _select_nodes(cluster: nodes.Cluster, only: Sequence[str]) -> list[nodes.Node]:
-    """Returns the nodes that --node names, by default all. Raises UserError for an unknown name."""
-    if unknown := [name for name in only if name not in {node.name for node in cluster.nodes}]:
-        raise run_error("no_node", node=unknown[0], nodes=", ".join(node.name for node in cluster.nodes))
-    return [node for node in cluster.nodes if not only or node.name in only]
 
 
 def run_on_nodes(
@@ -205,9 +189,8 @@ def run_on_nodes(
     Returns 0 for success, 4 if changes are pending or access remains, and 1 for a failure.
     """
     folder = built or find_only_built_folder(Path("dist"))
-    load_cluster = partial(nodes.load_cluster, folder, hosts, DryRunSsh if dry_run else Ssh)
-    cluster = load_cluster()
-    names = [node.name for node in _select_nodes(cluster, only)]
+    cluster = nodes.load_cluster(folder, hosts, DryRunSsh if dry_run else Ssh)
+    names = [node.name for node in cluster.select_nodes(only)]
     (require_current_build if call in ("plan", "apply", "verify") and not old_build else warn_of_stale_build)(folder)
     if call == "update":
         return run_rolling_update(cluster, words)
@@ -226,7 +209,7 @@ def run_on_nodes(
     def get_result_file(node: str) -> Path:
         if call == "plan" and plan_folder:
             return plans.get_plan_file(plan_folder, node)
-        return _get_receipt_path(receipt_folder, node, call)
+        return get_receipt_path(receipt_folder, node, call)
 
     if dry_run:
         if verbose:
@@ -235,7 +218,7 @@ def run_on_nodes(
             print(*list_manual_commands(cluster, chosen, call, script_options, get_result_file), sep="\n")
         return 0
     advice = _make_advice(cluster, connection, plan_folder)
-    ask_password = partial(_prompt_member_password, cluster)
+    ask_password = partial(prompt_member_password, cluster)
     session = Session(cluster, chosen, call, script_options, ask_password, receipt_folder, advice)
     try:
         succeeded = session.run(1 if call == "apply" else len(chosen) if call == "status" else jobs or len(chosen))
@@ -250,9 +233,9 @@ def run_on_nodes(
         print_wrapped("", run_message("go_on", options=apply.format_options(only)))
         return errors.EXIT_CHANGES
     if call != "plan":
-        _save_receipts(session, receipt_folder, call)
+        save_receipts(session.receipts, receipt_folder, call)
     if succeeded and call == "apply" and not plan_folder and removals.can_ask():
-        succeeded = _offer_removals(session, cluster.names[0], load_cluster, script_options, receipt_folder)
+        succeeded = _offer_removals(session, cluster, script_options, receipt_folder)
     complete = False
     if call == "plan" and plan_folder:
         _save_and_summarize_plans(session, cluster, names, plan_folder)
@@ -274,41 +257,22 @@ def run_on_nodes(
             session, call, apply.format_options(only), format_options(connection), is_partial=is_partial
         )
     if call in ("apply", "verify", "status"):
-        outdated = _list_outdated_nodes(cluster, names, receipt_folder) if call == "apply" else []
+        outdated = list_outdated_nodes(cluster, names, receipt_folder) if call == "apply" else []
         outcome = add_remaining_access(outcome, session, cluster.names, outdated)
     if outcome.text:
         print_wrapped(outcome.text)
     return outcome.status
 
 
-def _list_outdated_nodes(cluster: nodes.Cluster, chosen: Sequence[str], place: Path) -> list[str]:
-    """Returns the nodes outside this run for which no saved receipt shows that they have the whole current build."""
-
-    def is_current(name: str) -> bool:
-        try:
-            receipt = load_receipt(_get_receipt_path(place, name, "apply"))
-        except (BrokenReceipt, OSError):
-            return False
-        return receipt.status == 0 and not receipt.part and receipt.script == load_build(cluster.folder).digests[name]
-
-    return [name for name in cluster.names if name not in chosen and not is_current(name)]
-
-
 def _offer_removals(
-    session: Session,
-    first: str,
-    load_cluster: Callable[[], nodes.Cluster],
-    script_options: Sequence[str],
-    receipt_folder: Path,
+    session: Session, cluster: nodes.Cluster, script_options: Sequence[str], receipt_folder: Path
 ) -> bool:
     """Offers to make the removals that an apply has left, and adds the results to it. Returns False if they failed."""
-    pending = removals.list_nodes_with_removals(session.parse_receipts(), first)
+    pending = removals.list_nodes_with_removals(session.parse_receipts(), cluster.names[0])
     if pending and (
-        removal := removals.remove_after_confirmation(
-            load_cluster, pending, script_options, receipt_folder, session.advice
-        )
+        removal := removals.remove_after_confirmation(cluster, pending, script_options, receipt_folder, session.advice)
     ):
-        _save_receipts(removal, receipt_folder, "apply")
+        save_receipts(removal.receipts, receipt_folder, "apply")
         session.receipts |= removal.receipts
         session.statuses |= removal.statuses
     return not any(session.statuses.values())
@@ -347,28 +311,6 @@ def _make_advice(cluster: nodes.Cluster, connection: Sequence[str], plan_folder:
     return Advice(destinations, connection, str(plan_folder or Path("plans", cluster.name)), bool(plan_folder))
 
 
-def _prompt_member_password(cluster: nodes.Cluster) -> str:
-    """Prompts for the root password of the cluster member through which a node joins."""
-    member = next(node.joins for node in cluster.nodes if node.joins)
-    if found := prompt_password(run_message("ask_password", member=member)):
-        return found
-    raise run_error("no_password", cluster=cluster.name)
-
-
-def _get_receipt_path(place: Path, node: str, call: str) -> Path:
-    """Returns the local path at which a node's result file (receipt) is saved.
-
-    The result of `check` is kept in a separate file, because it does not prove that anything was applied.
-    """
-    return place / (f"{node}.check.receipt" if call == "check" else f"{node}.receipt")
-
-
-def _save_receipts(session: Session, place: Path, call: str) -> None:
-    for name, data in session.receipts.items():
-        if data:
-            file.write_atomically(_get_receipt_path(place, name, call), data)
-
-
 def _summarize_receipts(
     session: Session, cluster: nodes.Cluster, chosen: Sequence[str], place: Path, call: str
 ) -> bool:
@@ -378,7 +320,7 @@ def _summarize_receipts(
     """
     others = [node.name for node in cluster.nodes if node.name not in chosen and call != "check"]
     names = [*(name for name, data in session.receipts.items() if data), *others]
-    found = [path for name in names if (path := _get_receipt_path(place, name, call)).is_file()]
+    found = [path for name in names if (path := get_receipt_path(place, name, call)).is_file()]
     if not found:
         print(run_message("no_receipts"))
         return False

@@ -63,10 +63,23 @@ def set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool)
         if _has_terminal():
             _print_message("secrets_checking")
         tasks = find_missing_secrets(nodes, advice)
+    skipped, failed = ask_for_secrets(tasks, advice, verbose=verbose) if _has_terminal() else (tasks, [])
+    if left := [task for task in tasks if task in skipped or task in failed]:
+        commands = (f"  {format_secret_command(task.name, task.nodes[0].name)}" for task in left)
+        _print_advice(advice, run_message("secrets_missing"), *commands)
+        return errors.EXIT_FAILURE if failed else errors.EXIT_CHANGES
+    _print_advice(advice, run_message("secrets_set" if tasks else "secrets_complete"))
+    return 0
+
+
+def ask_for_secrets(
+    tasks: Sequence[SecretTask], advice: Advice, *, verbose: bool
+) -> tuple[list[SecretTask], list[SecretTask]]:
+    """Prompts for each secret on the terminal and sets it. Returns the skipped ones and the failed ones."""
     skipped, failed = [], []
     for task in tasks:
         try:
-            values = _ask_for_values(task) if _has_terminal() else None
+            values = _ask_for_values(task)
             if values is None:
                 skipped.append(task)
             elif set_secret(task, values, _choose_script_options(verbose), advice):
@@ -76,12 +89,7 @@ def set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool)
         except errors.UserError as error:
             errors.print_error(str(error))
             failed.append(task)
-    if left := [task for task in tasks if task in skipped or task in failed]:
-        commands = (f"  {format_secret_command(task.name, task.nodes[0].name)}" for task in left)
-        _print_advice(advice, run_message("secrets_missing"), *commands)
-        return errors.EXIT_FAILURE if failed else errors.EXIT_CHANGES
-    _print_advice(advice, run_message("secrets_set" if tasks else "secrets_complete"))
-    return 0
+    return skipped, failed
 
 
 def _choose_nodes(name: str, nodes: Sequence[Node], are_chosen: bool) -> list[Node]:

@@ -74,18 +74,22 @@ def format_summary_text(summary: Summary, built: Build | None, run: RemoteRun | 
     After `pvegen run` check and apply, "not complete" is omitted, because only verify can decide that.
     """
     messages = load_receipt_messages()
-    lines = [messages["title"].format(cluster=summary.cluster), ""]
-    for start in range(0, len(summary.nodes), NODES_PER_TABLE):
-        lines += [
-            *_format_text_table(list_table_rows(summary, built, summary.nodes[start : start + NODES_PER_TABLE])),
-            "",
-        ]
+    lines = format_status_tables(summary, built)
     for title, name in LISTS:
         if remarks := format_remarks(getattr(summary, name), summary, run):
             lines += [messages[title], *(line for remark in remarks for line in _format_list_item(remark)), ""]
     if summary.complete or run is None or run.call in ("verify", "status"):
         lines.append(wrap_for_terminal(format_verdict(summary)))
     return "\n".join(lines)
+
+
+def format_status_tables(summary: Summary, built: Build | None) -> list[str]:
+    """Return the lines of the title and of the tables, each followed by a blank line."""
+    lines = [load_receipt_messages()["title"].format(cluster=summary.cluster), ""]
+    for start in range(0, len(summary.nodes), NODES_PER_TABLE):
+        rows = list_table_rows(summary, built, summary.nodes[start : start + NODES_PER_TABLE])
+        lines += [*_format_text_table(rows), ""]
+    return lines
 
 
 def format_verdict(summary: Summary) -> str:

@@ -13,7 +13,8 @@ _VALUE = r" [^\s`;,]*[^\s`;,.]"
 _OPTION = re.compile(
     rf" --(?:(?:only|from|plan|activate|confirm-within|confirm){_VALUE}|fingerprint [^\s`;,]+|[a-z-]+)"
 )
-_OVERRIDES = ("--overwrite", "--take-back", "--new-cluster")
+OVERRIDES = ("--overwrite", "--take-back", "--new-cluster")
+"""The script options that override a refusal. A plan records them."""
 _SCRIPT = r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh "
 _ACTION = re.compile(rf"{_SCRIPT}(?P<action>check|apply|verify|plan{_VALUE})\b(?P<options>(?:{_OPTION.pattern})*)")
 _NODE_ONLY_ACTION = re.compile(rf"{_SCRIPT}(?:rollback|watch)\b")
@@ -52,12 +53,15 @@ class Advice:
     def _convert_action(self, found: re.Match[str]) -> str:
         if found["node"] not in self.destinations:
             return found[0]
-        action = found["action"].split()[0]
         options = [option.split() for option in _OPTION.findall(found["options"])]
+        return self.format_action(found["node"], found["action"].split()[0], options)
+
+    def format_action(self, node: str, action: str, options: Sequence[Sequence[str]]) -> str:
+        """Return the command that runs an action of a node's script. Each option is followed by its value, if any."""
         # A plan allows these options only if it was made with them.
-        if self.is_planned and action == "apply" and any(option[0] in _OVERRIDES for option in options):
+        if self.is_planned and action == "apply" and any(option[0] in OVERRIDES for option in options):
             action = "plan"
-        own = ["--node", found["node"]]
+        own = ["--node", node]
         if any(option[0] == "--plan" for option in options) or (self.is_planned and action != "verify"):
             own += ["--plan", self.plan_folder]
         own += ["--take-back"] * (["--take-back"] in options)

@@ -9,6 +9,7 @@ import threading
 from collections.abc import Callable, Iterator
 
 from pvegen.remote import run_error, run_message
+from pvegen.remote.monitor import RoutineMessage
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.script_run import RETRY_DELAYS
 from pvegen.remote.shell import build_remote_command
@@ -45,11 +46,14 @@ def grant_temporary_ssh_access(
         yield
         return
     access.open()
-    print_line(run_message("open", node=node.name))
+    print_line(RoutineMessage(run_message("open", node=node.name)))
     try:
         yield
     finally:
-        print_line(run_message("closed" if access.close() else "still_open", node=node.name, member=member.name))
+        if access.close():
+            print_line(RoutineMessage(run_message("closed", node=node.name)))
+        else:
+            print_line(run_message("still_open", node=node.name))
 
 
 class _TemporaryAccess:

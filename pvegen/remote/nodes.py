@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -112,6 +112,17 @@ class Cluster:
     def apply_minutes(self) -> int:
         """An upper bound for the duration of apply, including a network change and every timeout."""
         return 30 + sum(self.limits.values()) // 60
+
+    def select_nodes(self, names: Sequence[str]) -> list[Node]:
+        """Return the named nodes in run order, or all without any name. Raises UserError for an unknown one."""
+        if unknown := [name for name in names if name not in self.names]:
+            raise run_error("no_node", node=unknown[0], nodes=", ".join(self.names))
+        return [node for node in self.nodes if not names or node.name in names]
+
+    def prepare_next_run(self, plans: Mapping[str, SavedPlan]) -> Cluster:
+        """Return the cluster with new connections, which each session needs, and with only these plans."""
+        nodes = [replace(node, ssh=node.ssh.renew(), plan=plans.get(node.name)) for node in self.nodes]
+        return replace(self, nodes=nodes)
 
 
 def load_cluster(folder: Path, hosts: Sequence[str], create_ssh: Callable[[str, str], Ssh]) -> Cluster:

@@ -31,21 +31,26 @@ def attach_plans(cluster: Cluster, names: Sequence[str], folder: Path, apply: Ap
 
     Raises one UserError for all plans that are missing, invalid, or not made by the node's built script.
     """
-    digests = load_build(cluster.folder).digests
-    nodes, problems = [], []
-    for node in cluster.nodes:
-        try:
-            plan = _load_node_plan(cluster, node, digests[node.name], folder) if node.name in names else None
-            nodes.append(replace(node, plan=plan))
-        except UserError as error:
-            problems.append(str(error))
+    plans, problems = load_node_plans(cluster, names, folder)
     if not problems:
-        return replace(cluster, nodes=nodes)
+        return replace(cluster, nodes=[replace(node, plan=plans.get(node.name)) for node in cluster.nodes])
     problems.append(run_message("plans_unusable"))
     # A node that is off gets no plan, however often the plans are made again.
-    if planned := [node.name for node in nodes if node.plan]:
+    if planned := list(plans):
         problems += advise_applying_others(cluster.names, set(names) - set(planned), planned, apply)
     raise UserError("\n".join(problems))
+
+
+def load_node_plans(cluster: Cluster, names: Sequence[str], folder: Path) -> tuple[dict[str, SavedPlan], list[str]]:
+    """Return the usable plans of the named nodes in a folder, and a message for each of the others."""
+    digests = load_build(cluster.folder).digests
+    plans, problems = {}, []
+    for node in cluster.select_nodes(names):
+        try:
+            plans[node.name] = _load_node_plan(cluster, node, digests[node.name], folder)
+        except UserError as error:
+            problems.append(str(error))
+    return plans, problems
 
 
 def _load_node_plan(cluster: Cluster, node: Node, digest: str, folder: Path) -> SavedPlan:

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from pvegen import errors
@@ -34,23 +33,18 @@ def can_ask() -> bool:
 
 
 def remove_after_confirmation(
-    load_cluster: Callable[[], Cluster],
+    cluster: Cluster,
     names: Sequence[str],
     options: Sequence[str],
     marker_folder: Path,
     advice: Advice,
 ) -> Session | None:
-    """Show the plans of these nodes, and apply them if the user agrees. Return that run, or None if there was none.
-
-    Each run needs new connections, which `load_cluster` provides.
-    """
+    """Show the plans of these nodes, and apply them if the user agrees. Return that run, or None if there was none."""
 
     def run(action: str, plans: Mapping[str, SavedPlan]) -> Session:
-        cluster = load_cluster()
-        cluster = replace(cluster, nodes=[replace(node, plan=plans.get(node.name)) for node in cluster.nodes])
-        chosen = [node for node in cluster.nodes if node.name in names]
+        renewed = cluster.prepare_next_run(plans)
         # All of these nodes are members by now, so none asks for a password.
-        session = Session(cluster, chosen, action, options, lambda: "", marker_folder, advice)
+        session = Session(renewed, renewed.select_nodes(names), action, options, lambda: "", marker_folder, advice)
         session.run(1)
         return session
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
+from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
 
@@ -50,7 +51,12 @@ def list_secret_names(script: bytes) -> list[str]:
 def list_requested_secrets(output: str) -> list[str]:
     """Return the names of the secrets whose command is suggested in a script's TAP output."""
     failures = (re.sub(r"\\([\\#])", r"\1", line) for line in re.findall(r"^ *not ok .*", output, re.MULTILINE))
-    return [shlex.split(found["name"])[0] for line in failures if (found := _COMMAND.search(line))]
+    return list_secrets_in_tasks(failures)
+
+
+def list_secrets_in_tasks(tasks: Iterable[str]) -> list[str]:
+    """Return the names of the secrets whose command is suggested in these texts, such as a receipt's manual tasks."""
+    return [shlex.split(found["name"])[0] for task in tasks if (found := _COMMAND.search(task))]
 
 
 def format_secret_command(name: str, node: str) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import base64
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -71,14 +71,19 @@ def find_missing_secrets(nodes: Sequence[Node], advice: Advice) -> list[SecretTa
         if result.status not in (0, CHANGES_PENDING):
             _print_node_output(node, result.out + result.err, advice)
             raise run_error("failed_last", nodes=node.name, call="check", status=result.status)
-        known = list_secret_names(node.script)
-        requested[node.name] = [name for name in dict.fromkeys(list_requested_secrets(result.out)) if name in known]
+        requested[node.name] = list_requested_secrets(result.out)
         return True
 
     run_parallel(check, nodes, len(nodes), partial(_disconnect, nodes))
+    return group_secret_requests(nodes, requested)
+
+
+def group_secret_requests(nodes: Sequence[Node], requested: Mapping[str, Sequence[str]]) -> list[SecretTask]:
+    """Return one task for each value that is needed. `requested` has the names that each node has asked for."""
     tasks: dict[tuple[str, str], SecretTask] = {}
     for node in nodes:
-        for name in requested[node.name]:
+        known = list_secret_names(node.script)
+        for name in (name for name in dict.fromkeys(requested.get(node.name, ())) if name in known):
             scope = get_secret_kind(name).scope
             task = tasks.setdefault((name, node.name if scope == "node" else ""), SecretTask(name, []))
             if scope != "cluster" or not task.nodes:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import contextlib
 import re
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from pvegen.catalogue import escape_unprintable
@@ -12,10 +14,11 @@ from pvegen.errors import UserError
 from pvegen.receipts.parser import BrokenReceipt, Receipt, parse_receipt
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
-from pvegen.remote.change import find_manual_change
+from pvegen.remote.change import ManualChange, find_manual_change
 from pvegen.remote.firewall import TRIAL_MARKER, confirm_firewall_change
 from pvegen.remote.join_access import grant_temporary_ssh_access
 from pvegen.remote.login import Login, check_login, explain_failed_logins
+from pvegen.remote.monitor import Monitor, RoutineMessage
 from pvegen.remote.node_printer import NodePrinter
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.ordered_output import OrderedOutput
@@ -34,6 +37,14 @@ _CHECK_STATUSES = (0, CHANGES_PENDING)
 _CHANGE_SCRIPT = "/root/change.sh"
 
 
+class PlansRefused(UserError):
+    """The plans of these nodes are out of date, so no node was applied."""
+
+    def __init__(self, nodes: Sequence[str]) -> None:
+        super().__init__(run_message("plans_refused", nodes=", ".join(nodes)))
+        self.nodes = nodes
+
+
 class Session:
     """Runs one script action, such as apply, on selected nodes of a cluster over ssh.
 
@@ -42,9 +53,11 @@ class Session:
     - `ask_password`: returns the root password for nodes that join through the API.
     - `marker_folder`: a local folder that records where an apply is running, in case this process is killed.
     - `advice`: converts the commands that the scripts suggest.
+    - `monitor`: receives the output, which is otherwise printed.
 
     After `run`, the attributes `statuses`, `receipts` and `plans` hold each node's results. `manual_steps` holds the
-    output of change.sh if the cluster needs manual steps. `unreachable` names the nodes whose login failed.
+    output of change.sh if the cluster needs manual steps, and `is_blocked` says that the scripts must wait for them.
+    `unreachable` names the nodes whose login failed.
     """
 
     def __init__(
@@ -56,31 +69,36 @@ class Session:
         ask_password: Callable[[], str],
         marker_folder: Path | None = None,
         advice: Advice | None = None,
+        monitor: Monitor | None = None,
     ) -> None:
         self.statuses: dict[str, int] = {}
         self.receipts: dict[str, bytes] = {}
         self.plans: dict[str, SavedPlan] = {}
         self.manual_steps = ""
+        self.is_blocked = False
         self.unreachable: set[str] = set()
         self.advice = advice or Advice()
         self.success_statuses = _CHECK_STATUSES if action in ("check", "plan") else (0,)
         self._cluster, self._nodes, self._action, self._options = cluster, nodes, action, options
         self._ask_password, self._password = ask_password, b""
-        self._marker_folder = marker_folder
+        self._marker_folder, self._monitor = marker_folder, monitor
         self._nodes_by_name = {node.name: node for node in cluster.nodes}
         self._logins: dict[str, Login] = {}
         self._active_runs: dict[str, ScriptRun] = {}
         self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges=False))
         self._is_stopped = False
 
-    def run(self, jobs: int) -> bool:
+    def run(self, jobs: int, *, needs_all: bool = False, checks_plans: bool = True) -> bool:
         """Run the script action on the nodes, `jobs` at a time, and return whether it succeeded on all.
 
         During apply, no further node is started after a failure.
+
+        - `needs_all`: an unreachable node raises UserError before any script starts, as it always does for apply.
+        - `checks_plans`: apply checks all plans before the first node starts. Each script checks its own in any case.
         """
         try:
-            nodes = self._find_reachable_nodes()
-            if self._action == "apply" and any(node.plan for node in nodes):
+            nodes = self._find_reachable_nodes(needs_all=needs_all or self._action == "apply")
+            if self._action == "apply" and checks_plans and any(node.plan for node in nodes):
                 self._check_plans(nodes)
             if self._action == "apply" and "--only" not in self._options and not self._prepare_manual_change(nodes):
                 return False
@@ -103,10 +121,18 @@ class Session:
         """Return the selected nodes that have accepted the login and are in a cluster."""
         return [node.name for node in self._list_nodes_in_state("member") if node in self._nodes]
 
-    def _find_reachable_nodes(self) -> list[Node]:
+    def find_manual_change(self) -> ManualChange | None:
+        """Return the manual steps that the running cluster needs, if any. It changes nothing, and may follow `run`."""
+        members = self._list_nodes_in_state("member")
+        if not members:
+            return None
+        fresh = {node.name for node in self._list_nodes_in_state("new")}
+        return find_manual_change(self._cluster, replace(members[0], ssh=members[0].ssh.renew()), fresh)
+
+    def _find_reachable_nodes(self, *, needs_all: bool) -> list[Node]:
         """Return the selected nodes to which root can log in.
 
-        Raises UserError if there is none, or if apply needs a node that is unreachable.
+        Raises UserError if there is none, or with `needs_all` if any node that the action needs is unreachable.
         """
         join_members = {node.joins for node in self._nodes if self._action == "apply"}
         nodes = [node for node in self._cluster.nodes if node in self._nodes or node.name in join_members]
@@ -122,7 +148,7 @@ class Session:
         needed |= {node.joins for node in self._nodes if self._is_about_to_join(node)}
         failed = [self._logins[node.name] for node in nodes if node.name in needed and self._logins[node.name].error]
         self.unreachable = {login.node.name for login in failed}
-        if failed and (self._action == "apply" or len(failed) == len(self._nodes)):
+        if failed and (needs_all or len(failed) == len(self._nodes)):
             raise UserError(explain_failed_logins(failed))
         for login in failed:
             self.statuses[login.node.name] = LOST
@@ -130,12 +156,12 @@ class Session:
         return [node for node in self._nodes if not self._logins[node.name].error]
 
     def _check_plans(self, nodes: Sequence[Node]) -> None:
-        """Raise UserError if any node's saved plan is out of date. This is checked before any node is modified."""
+        """Raise PlansRefused if any node's saved plan is out of date. This is checked before any node is modified."""
         refused: list[str] = []
+        messages: dict[str, str] = {}
 
         def check_plan(node: Node) -> bool:
             output: list[str] = []
-            print_line = self._make_node_printer(node)
             try:
                 with self._create_interruptible_script_run(node, output.append) as run:
                     node.upload_script()
@@ -146,14 +172,16 @@ class Session:
                 output.append(str(error))
             if status not in _CHECK_STATUSES:
                 refused.append(node.name)
-                print_line("\n".join(output))
+                messages[node.name] = "\n".join(output)
             elif node.plan and not isinstance(node.ssh, DryRunSsh):
-                print_line(run_message("plan_valid", code=node.plan.code))
+                messages[node.name] = RoutineMessage(run_message("plan_valid", code=node.plan.code))
             return True
 
-        run_parallel(check_plan, nodes, 1, self._stop_scripts)
+        run_parallel(check_plan, nodes, 1 if isinstance(nodes[0].ssh, DryRunSsh) else len(nodes), self._stop_scripts)
+        for node in (node for node in nodes if node.name in messages):
+            self._make_node_printer(node)(messages[node.name])
         if refused:
-            raise run_error("plans_refused", nodes=", ".join(refused))
+            raise PlansRefused([node.name for node in nodes if node.name in refused])
 
     def _list_nodes_in_state(self, state: str) -> list[Node]:
         logins = (self._logins.get(node.name) for node in self._cluster.nodes)
@@ -164,9 +192,7 @@ class Session:
 
         If manual steps are needed, copy change.sh to the members, and configure the addresses of any new corosync link.
         """
-        members = self._list_nodes_in_state("member")
-        fresh = {node.name for node in self._list_nodes_in_state("new")}
-        change = find_manual_change(self._cluster, members[0], fresh) if members else None
+        members, change = self._list_nodes_in_state("member"), self.find_manual_change()
         if change is None:
             return True
         for node in [node for node in members if node in nodes and change.network_steps]:
@@ -180,6 +206,7 @@ class Session:
         self.manual_steps = result.out.partition("pvegen-change\n")[2].rstrip() or result.err.strip()
         for name in change.removed_nodes if change.blocks_apply else ():
             self.manual_steps += "\n\n" + run_message("carry", node=name, member=members[0].name, file=_CHANGE_SCRIPT)
+        self.is_blocked = change.blocks_apply
         return not change.blocks_apply
 
     def _run_on_nodes(self, nodes: Sequence[Node], jobs: int) -> None:
@@ -193,6 +220,8 @@ class Session:
                 return self._run_on_node(node)
             finally:
                 self._output.finish(node.name)
+                if self._monitor and node.name in self.statuses:
+                    self._monitor.finish_node(node.name, self.statuses[node.name])
 
         try:
             run_parallel(run_on_node, nodes, jobs, self._stop_scripts)
@@ -326,7 +355,7 @@ class Session:
 
     def _stop_scripts(self) -> None:
         """Handle the first Ctrl+C: ask the running scripts to stop, and start no others."""
-        print_wrapped(run_message("interrupted"))
+        (self._monitor.print_message if self._monitor else print_wrapped)(run_message("interrupted"))
         self._is_stopped = True
         for run in list(self._active_runs.values()):
             run.stop()
@@ -338,6 +367,8 @@ class Session:
 
     def _make_node_printer(self, node: Node) -> Callable[[str], None]:
         """Return a function that prints text with the node's name in front of each line."""
+        if self._monitor:
+            return partial(self._monitor.add_output, node.name)
 
         def print_lines(text: str) -> None:
             lines = self.advice.convert(text).removeprefix(f"{node.name}: ").split("\n")

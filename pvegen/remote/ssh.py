@@ -92,6 +92,12 @@ class Ssh:
         for process in list(self._running):
             process.kill()
 
+    def renew(self) -> Ssh:
+        """Return a usable copy after `disconnect`. If a network change has moved the node, it uses the new address."""
+        renewed = type(self)(self.destination, self._address)
+        renewed._address_options = self._address_options
+        return renewed
+
     def try_other_address(self) -> None:
         """Switch the next ssh connection between the original destination and the node's address in the description.
 

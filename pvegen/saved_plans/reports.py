@@ -19,16 +19,19 @@ _EXPLAINED_MARKS = ("conditional", "unknown", "grants-access")
 _HIDDEN = "(hidden)"
 
 
-def format_plans_as_text(summary: PlanSummary, convert_advice: Callable[[str], str] = str) -> str:
+def format_plans_as_text(
+    summary: PlanSummary, convert_advice: Callable[[str], str] = str, *, has_table: bool = True
+) -> str:
     """Return the summary for a terminal. Lines from a plan are indented, so that they cannot pose as headings.
 
-    `convert_advice` replaces the commands in manual actions and notes.
+    `convert_advice` replaces the commands in manual actions and notes. The table has each plan's counts and code.
     """
-    lines = [_format_title(summary), ""]
-    rows = [[escape_unprintable(cell) for cell in row] for row in _list_table_rows(summary)]
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    lines += ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
-    lines += map(wrap_for_terminal, _list_legends(summary))
+    lines = [_format_title(summary)]
+    if has_table:
+        rows = [[escape_unprintable(cell) for cell in row] for row in _list_table_rows(summary)]
+        widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+        lines += ["", *("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)]
+    lines += map(wrap_for_terminal, _list_legends(summary, has_table=has_table))
     for warning in list_plan_mismatch_warnings(summary):
         lines += ["", wrap_for_terminal(warning)]
     for heading, changes in _group_by_risk(summary):
@@ -139,10 +142,10 @@ def _list_table_rows(summary: PlanSummary) -> list[list[str]]:
     return rows if any(plan.options for plan in summary.plans) else [row[:-1] for row in rows]
 
 
-def _list_legends(summary: PlanSummary) -> Iterator[str]:
+def _list_legends(summary: PlanSummary, *, has_table: bool = True) -> Iterator[str]:
     """Yield the explanations that these plans need below the table."""
     changes = [shared.change for shared in summary.changes]
-    if any("conditional" in change.marks for change in changes):
+    if has_table and any("conditional" in change.marks for change in changes):
         yield plan_message("legend_conditional")
     if any(_HIDDEN in line for change in changes for line in change.details):
         yield plan_message("legend_hidden")

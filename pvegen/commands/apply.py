@@ -1,0 +1,48 @@
+"""`pvegen apply`: builds, plans, asks, applies, asks for missing secrets, and verifies."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import click
+
+from pvegen.commands import options
+from pvegen.commands.workflow.application import Application, Approval
+from pvegen.commands.workflow.command_line import build_and_run, override_options, shared_options
+from pvegen.commands.workflow.request import Request
+from pvegen.describe.load import DEFAULT
+from pvegen.remote.removals import can_ask
+
+
+@click.command("apply")
+@click.argument("file", type=options.FILE, default=DEFAULT, metavar="[FILE]")
+@click.option(
+    "--plan",
+    "plan_folder",
+    type=options.FOLDER_PATH,
+    metavar="DIR",
+    help="Apply the plans that `pvegen plan` has saved in DIR, without asking.",
+)
+@click.option("--yes", "-y", is_flag=True, help="Do not ask. The removals of [exclusive] stay pending.")
+@click.option("--allow-removals", is_flag=True, help="With --yes: also make the removals of [exclusive].")
+@override_options
+@shared_options
+def command(plan_folder: Path | None, yes: bool, allow_removals: bool, **given: Any) -> int:
+    """Make the nodes match the description, after one question.
+
+    It builds the description, shows what would change, and asks. It then makes exactly those changes, one node at a
+    time, asks for missing secrets, and verifies. After a failure or Ctrl+C, run the same command again.
+
+    Exit status: 0 the cluster is complete; 4 something is left to do, or you have declined; 1 it has failed.
+    """
+    if allow_removals and (not yes or plan_folder):
+        raise click.UsageError("--allow-removals is only for --yes. A plan that you confirm includes its removals.")
+    if yes and plan_folder:
+        raise click.UsageError("--plan does not ask, and applies the removals in its plans. Leave out --yes.")
+    if not (yes or plan_folder or can_ask()):
+        raise click.UsageError(
+            "There is no terminal on which to confirm the changes. Apply reviewed plans with --plan DIR, or add --yes."
+        )
+    approval = Approval(plan_folder, yes, allow_removals)
+    return build_and_run(Request(**given), lambda deployment: Application(deployment, approval).run())

@@ -1,0 +1,11 @@
+"""The stages of `pvegen plan`, `apply` and `verify`, which build, run over ssh and report in one screen."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from pvegen import catalogue
+
+workflow_message = partial(catalogue.format_message, "workflow")
+workflow_error = partial(catalogue.make_user_error, "workflow")
+"""Format a [workflow] message from its key and placeholder values, as a string or as an exception to raise."""

@@ -1,0 +1,188 @@
+"""The sequence of `pvegen apply`: plan, ask, apply, set the missing secrets, and verify."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import NamedTuple
+
+from pvegen import errors
+from pvegen.commands.run_secret import ask_for_secrets
+from pvegen.commands.workflow import workflow_message
+from pvegen.commands.workflow.deployment import Deployment, UnreachableNodes
+from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
+from pvegen.commands.workflow.planning import load_reviewed_plans, print_summary
+from pvegen.commands.workflow.verification import verify_nodes
+from pvegen.receipts.parser import Receipt
+from pvegen.remote import run_message
+from pvegen.remote.outcome import Outcome, add_remaining_access
+from pvegen.remote.removals import can_ask
+from pvegen.remote.secret_kinds import list_secrets_in_tasks
+from pvegen.remote.secret_transfer import group_secret_requests
+from pvegen.remote.session import PlansRefused, Session
+from pvegen.saved_plans.parser import SavedPlan
+from pvegen.wrapping import print_wrapped
+
+_MAX_ROUNDS = 3
+"""A join can bring objects to remove, a secret can release other changes, and a removal can wait for another."""
+
+
+class Approval(NamedTuple):
+    """How the changes are approved: by saved plans, by --yes, or else by a question."""
+
+    plan_folder: Path | None = None
+    yes: bool = False
+    allows_removals: bool = False
+
+    @property
+    def options(self) -> list[str]:
+        """The options that give this approval."""
+        if self.plan_folder:
+            return ["--plan", str(self.plan_folder)]
+        return ["--yes"] * self.yes + ["--allow-removals"] * self.allows_removals
+
+    @property
+    def withholds_removals(self) -> bool:
+        """Whether the removals of [exclusive] stay pending."""
+        return self.yes and not self.allows_removals
+
+
+class _Stop(Exception):
+    """Ends the command before it verifies."""
+
+    def __init__(self, outcome: Outcome) -> None:
+        super().__init__(outcome.text)
+        self.outcome = outcome
+
+
+class Application:
+    """One `pvegen apply`."""
+
+    def __init__(self, deployment: Deployment, approval: Approval) -> None:
+        self._deployment, self._approval = deployment, approval
+        self._has_started = False
+        self._offered_secrets: set[tuple[str, str]] = set()
+
+    def run(self) -> Outcome:
+        """Do all the work, and return the last line and the exit status."""
+        try:
+            return verify_nodes(self._deployment, self._apply_all())
+        except _Stop as stop:
+            return stop.outcome
+        except KeyboardInterrupt:
+            command = self._deployment.request.format_command("apply", *self._approval.options)
+            key = "interrupted" if self._has_started else "interrupted_early"
+            return Outcome(workflow_message(key, command=command), errors.EXIT_INTERRUPTED)
+        except UnreachableNodes as error:
+            if self._has_started:
+                text = workflow_message("failed_login", nodes=", ".join(sorted(error.session.unreachable)))
+                return Outcome(f"{text} {workflow_message('next_repeat')}", errors.EXIT_FAILURE)
+            if not (members := error.session.list_reachable_members()):
+                raise
+            lines = advise_without_absent_nodes(self._deployment, error.session, members, *self._approval.options)
+            raise errors.UserError("\n".join([str(error), *lines])) from error
+
+    def _apply_all(self) -> dict[str, Receipt]:
+        """Apply the plans, and then the changes that have become possible through them. Return the last receipts."""
+        folder = self._approval.plan_folder
+        plans = load_reviewed_plans(self._deployment, folder) if folder else self._make_plans()
+        print_summary(self._deployment, plans)
+        self._confirm(plans)
+        receipts = self._apply(plans)
+        for _ in range(_MAX_ROUNDS - 1):
+            has_new_secrets = self._set_missing_secrets(receipts)
+            can_remove = not self._approval.withholds_removals and any(one.removals for one in receipts.values())
+            if not (has_new_secrets or can_remove):
+                break
+            approved, plans = plans, self._make_plans()
+            if not _are_covered(plans, approved):
+                if folder:
+                    break
+                print_wrapped("", workflow_message("further_changes"))
+                print_summary(self._deployment, plans)
+                self._confirm(plans)
+            receipts = self._apply(plans)
+        return receipts
+
+    def _make_plans(self) -> dict[str, SavedPlan]:
+        session = self._deployment.run("plan", needs_all=True)
+        if session.plans.keys() != set(self._deployment.names):
+            raise _Stop(describe_failure(self._deployment, session, "replan" if self._has_started else "plan"))
+        return session.plans
+
+    def _confirm(self, plans: Mapping[str, SavedPlan]) -> None:
+        """Ask whether to apply the plans, unless they are approved or empty. Raises _Stop if the user declines."""
+        if not any(plan.changes for plan in plans.values()):
+            return
+        print()
+        removal_count = sum(len(plan.removals) for plan in plans.values())
+        if removal_count and self._approval.withholds_removals:
+            print_wrapped(workflow_message("removals_withheld"))
+        if self._approval.options:
+            return
+        if removal_count:
+            print_wrapped(workflow_message("removal_count", count=removal_count))
+        try:
+            answer = input(workflow_message("question"))
+        except (KeyboardInterrupt, EOFError):
+            raise errors.abort_prompt() from None
+        if answer.strip().lower() != "yes":
+            key = "declined_further" if self._has_started else "declined"
+            raise _Stop(Outcome(workflow_message(key, cluster=self._deployment.cluster.name), errors.EXIT_CHANGES))
+
+    def _apply(self, plans: Mapping[str, SavedPlan]) -> dict[str, Receipt]:
+        """Apply the plans, and return the receipts. Raises _Stop if a node fails.
+
+        Empty plans are applied too, because each node records the script that it has run last.
+        """
+        # Time passes only while a person reviews the plans.
+        checks_plans = not self._approval.yes and any(plan.changes for plan in plans.values())
+        if self._approval.withholds_removals:
+            # A script makes every removal in its plan, and none without a plan.
+            plans = {node: plan for node, plan in plans.items() if not plan.removals}
+        had_started, self._has_started = self._has_started, True
+        try:
+            session = self._deployment.run("apply", plans, checks_plans=checks_plans)
+        except UnreachableNodes:
+            self._has_started = had_started
+            raise
+        except PlansRefused as error:
+            command = self._deployment.request.format_command("plan" if self._approval.plan_folder else "apply")
+            text = workflow_message("plans_refused", nodes=", ".join(error.nodes), command=command)
+            raise _Stop(Outcome(text, errors.EXIT_FAILURE)) from error
+        self._report_manual_steps(session)
+        if any(session.statuses.get(name) != 0 for name in self._deployment.names):
+            outcome = describe_failure(self._deployment, session, "apply")
+            raise _Stop(add_remaining_access(outcome, session, self._deployment.cluster.names, ()))
+        return session.parse_receipts()
+
+    def _report_manual_steps(self, session: Session) -> None:
+        """Print the manual steps that the cluster needs, if any. Raises _Stop if the scripts must wait for them."""
+        if not session.manual_steps:
+            return
+        print_wrapped(run_message("by_people" if session.is_blocked else "left_behind"))
+        print(session.manual_steps, "", sep="\n")
+        if session.is_blocked:
+            command = self._deployment.request.format_command("apply")
+            raise _Stop(Outcome(workflow_message("after_manual_steps", command=command), errors.EXIT_CHANGES))
+
+    def _set_missing_secrets(self, receipts: Mapping[str, Receipt]) -> bool:
+        """Ask once for each secret that the receipts report as missing, and return whether any was set."""
+        requested = {node: list_secrets_in_tasks(receipt.manual) for node, receipt in receipts.items()}
+        tasks = group_secret_requests(self._deployment.cluster.prepare_next_run({}).nodes, requested)
+        tasks = [task for task in tasks if (task.name, task.nodes[0].name) not in self._offered_secrets]
+        if not tasks or not can_ask():
+            return False
+        self._offered_secrets |= {(task.name, task.nodes[0].name) for task in tasks}
+        print_wrapped(workflow_message("secrets_missing"))
+        skipped, failed = ask_for_secrets(tasks, self._deployment.advice, verbose=self._deployment.request.verbose)
+        return len(skipped) + len(failed) < len(tasks)
+
+
+def _are_covered(plans: Mapping[str, SavedPlan], approved: Mapping[str, SavedPlan]) -> bool:
+    """Return whether every change of the plans was in the approved plan of its node, if only as a conditional one."""
+    return all(
+        {change._replace(marks=()) for change in plan.changes}
+        <= {change._replace(marks=()) for change in approved[node].changes}
+        for node, plan in plans.items()
+    )

@@ -1,0 +1,67 @@
+"""The options, the start and the end that `pvegen plan`, `apply` and `verify` share."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+import click
+
+from pvegen import catalogue, errors
+from pvegen.commands import options
+from pvegen.wrapping import print_wrapped
+
+if TYPE_CHECKING:
+    from pvegen.commands.workflow.deployment import Deployment
+    from pvegen.commands.workflow.request import Request
+    from pvegen.remote.outcome import Outcome
+
+_Command = Callable[..., int]
+
+
+def _combine(*decorators: Callable[[_Command], _Command]) -> Callable[[_Command], _Command]:
+    def decorate(function: _Command) -> _Command:
+        for decorator in reversed(decorators):
+            function = decorator(function)
+        return function
+
+    return decorate
+
+
+shared_options = _combine(
+    click.option("--node", "only", multiple=True, metavar="NODE", help="Use only this node; can be repeated."),
+    options.hosts,
+    click.option("--verbose", "-v", is_flag=True, help="Show every step of each script, the tables and the checksums."),
+    options.snippets,
+    options.targets,
+    options.no_lint,
+)
+override_options = _combine(
+    options.take_back,
+    click.option("--overwrite", is_flag=True, help="Replace files that were edited on a node."),
+    click.option("--new-cluster", is_flag=True, help="Create the cluster even if other nodes appear to be in one."),
+)
+
+
+def build_and_run(request: Request, work: Callable[[Deployment], Outcome]) -> int:
+    """Builds the description, does a command's work, prints its last line and returns its exit status."""
+    from pvegen.commands.diagnostics import report_diagnostics
+    from pvegen.commands.workflow import workflow_message
+    from pvegen.commands.workflow.deployment import build_deployment
+    from pvegen.describe.load import DEFAULT, load_descriptions
+    from pvegen.targets import Targets
+
+    targets = Targets(request.targets)
+    (loaded,) = load_descriptions([] if request.file == DEFAULT else [request.file], targets)
+    report_diagnostics([loaded], "text", strict=False, stream=sys.stderr)
+    if loaded.view is None:
+        return errors.EXIT_FAILURE
+    if os.name == "nt" and any(diagnostic.code == "PVE929" for diagnostic in loaded.mistakes):
+        raise catalogue.make_user_error("build", "device")
+    if loaded.mistakes:
+        print_wrapped(workflow_message("accept_warning", code=loaded.mistakes[0].code), "", stream=sys.stderr)
+    outcome = work(build_deployment(request, loaded.view, targets))
+    print_wrapped(outcome.text)
+    return outcome.status

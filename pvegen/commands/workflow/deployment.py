@@ -1,0 +1,122 @@
+"""Builds a description, and runs the new scripts on the nodes."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Mapping
+from pathlib import Path
+
+from pvegen.build import build_clusters
+from pvegen.commands.member_password import prompt_member_password
+from pvegen.commands.workflow import workflow_error
+from pvegen.commands.workflow.findings import format_findings
+from pvegen.commands.workflow.progress import ProgressMonitor
+from pvegen.commands.workflow.request import Request, WorkflowAdvice
+from pvegen.describe.derivation.views import View
+from pvegen.errors import UserError
+from pvegen.output.manifest import MANIFEST
+from pvegen.output.parts import GITIGNORE
+from pvegen.receipts.built import get_build_folder, load_build
+from pvegen.remote.nodes import load_cluster
+from pvegen.remote.receipt_files import save_receipts
+from pvegen.remote.session import Session
+from pvegen.remote.ssh import Ssh
+from pvegen.review.built_folder import open_built_folder
+from pvegen.saved_plans.parser import SavedPlan
+from pvegen.targets import Targets
+from pvegen.wrapping import print_wrapped
+
+
+class UnreachableNodes(UserError):
+    """A run has not started, because some logins have failed. `session` knows which."""
+
+    def __init__(self, message: str, session: Session) -> None:
+        super().__init__(message)
+        self.session = session
+
+
+class Deployment:
+    """A cluster that has just been built, on whose nodes one command runs several actions.
+
+    `names` are the selected nodes, in run order.
+    """
+
+    def __init__(self, request: Request, folder: Path) -> None:
+        self.request = request
+        self.cluster = load_cluster(folder, request.hosts, Ssh)
+        self.build = load_build(folder)
+        self.names = [node.name for node in self.cluster.select_nodes(request.only)]
+        self.receipt_folder = Path("receipts", self.cluster.name)
+        has_other_builds = len(list(folder.parent.glob(f"*/{MANIFEST}"))) > 1
+        self.advice = WorkflowAdvice(
+            {node.name: node.ssh.destination for node in self.cluster.nodes},
+            [*(["--built", str(folder)] if has_other_builds else []), *request.host_options],
+            request=request,
+        )
+        self._printed: set[tuple[str, str]] = set()
+
+    def mark_notes_as_printed(self, plans: Mapping[str, SavedPlan]) -> None:
+        """Keep apply from repeating the notes that the summary of these plans has shown."""
+        self._printed |= {(node, self.advice.convert(note)) for node, plan in plans.items() for note in plan.notes}
+
+    def run(
+        self,
+        action: str,
+        plans: Mapping[str, SavedPlan] | None = None,
+        *,
+        needs_all: bool = False,
+        checks_plans: bool = True,
+    ) -> Session:
+        """Run plan, apply or verify on the selected nodes, print the failed checks, and return the ended session.
+
+        A node that has one of the `plans` makes no other changes. The other options are those of `Session.run`.
+        """
+        self.cluster = cluster = self.cluster.prepare_next_run(plans or {})
+        codes = [plan.code for plan in (plans or {}).values()]
+        monitor = ProgressMonitor(action, cluster.names, self.advice.convert, codes, self._printed)
+        options = ["--text" if self.request.verbose else "--tap"]
+        options += self.request.overrides if action != "verify" else []
+        session = Session(
+            cluster,
+            cluster.select_nodes(self.names),
+            action,
+            options,
+            lambda: prompt_member_password(cluster),
+            self.receipt_folder,
+            self.advice,
+            None if self.request.verbose else monitor,
+        )
+        try:
+            with monitor.status_line.show():
+                session.run(1 if action == "apply" else len(self.names), needs_all=needs_all, checks_plans=checks_plans)
+        except UserError as error:
+            if session.unreachable:
+                raise UnreachableNodes(str(error), session) from error
+            raise
+        finally:
+            if findings := format_findings(monitor.transcripts, self.advice.convert):
+                print_wrapped(*findings)
+        if action != "plan":
+            save_receipts(session.receipts, self.receipt_folder, action)
+        return session
+
+
+def build_deployment(request: Request, view: View, targets: Targets) -> Deployment:
+    """Build a description into dist/, in the layout of the previous build. Raises UserError if that fails."""
+    folder = get_build_folder(view.description.cluster.name)
+    previous_snippets: tuple[str, ...] = ()
+    with contextlib.suppress(UserError):
+        previous_snippets = open_built_folder(folder).manifest.snippets
+    if previous_snippets and request.snippets is None:
+        raise workflow_error("snippets_missing", folder=folder, files=", ".join(previous_snippets))
+    build_clusters(
+        [view],
+        folder.parent,
+        check=False,
+        lint=not request.no_lint,
+        snippets=request.snippets,
+        targets=targets,
+        parts_only=(folder / GITIGNORE).is_file(),
+        brief=True,
+    )
+    return Deployment(request, folder)

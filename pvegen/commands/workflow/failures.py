@@ -1,0 +1,42 @@
+"""The last lines of a command whose run has failed on a node."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pvegen import errors
+from pvegen.commands.workflow import workflow_message
+from pvegen.commands.workflow.deployment import Deployment
+from pvegen.receipts import tasks
+from pvegen.remote.outcome import Outcome
+from pvegen.remote.session import Session
+
+
+def describe_failure(deployment: Deployment, session: Session, action: str) -> Outcome:
+    """Return the outcome of a failed plan or apply, whose failed checks are already printed."""
+    failed = [name for name, status in session.statuses.items() if status not in session.success_statuses]
+    receipts = [receipt for name, receipt in session.parse_receipts().items() if name in failed]
+    skipped = [name for name in deployment.names if name not in session.statuses]
+    state = f"failed_{action}_skipped" if skipped else f"failed_{action}"
+    if any(map(tasks.is_waiting_for_upgrade, receipts)):
+        advice = deployment.advice.convert(workflow_message("next_upgrade"))
+    elif any(map(tasks.would_revert_changes, receipts)):
+        advice = workflow_message("next_take_back")
+    else:
+        advice = workflow_message("next_repeat")
+    text = workflow_message(state, nodes=", ".join(failed), skipped=", ".join(skipped))
+    return Outcome(f"{text} {advice}", errors.EXIT_FAILURE)
+
+
+def advise_without_absent_nodes(
+    deployment: Deployment, session: Session, others: Sequence[str], *options: str
+) -> list[str]:
+    """Return the lines that say what the unreachable nodes keep, and how to apply the others with these options."""
+    nodes = deployment.cluster.names
+    absent = ", ".join(name for name in nodes if name in session.unreachable)
+    command = deployment.request.format_command("apply", *options, nodes=others)
+    warning = "absent_first" if nodes[0] in session.unreachable else "absent"
+    return [
+        workflow_message(warning, nodes=absent, first=nodes[0], other=others[0]),
+        workflow_message("next_others", nodes=absent, command=command),
+    ]

@@ -1,0 +1,66 @@
+"""Asks the nodes for their plans, and shows or saves them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+
+from pvegen import errors
+from pvegen.commands.workflow import workflow_message
+from pvegen.commands.workflow.deployment import Deployment
+from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
+from pvegen.remote import plans as plan_files
+from pvegen.remote import run_message
+from pvegen.remote.outcome import Outcome
+from pvegen.remote.session import CHANGES_PENDING, Session
+from pvegen.saved_plans.parser import SavedPlan
+from pvegen.saved_plans.reports import format_plans_as_text
+from pvegen.saved_plans.summary import summarize_plans
+from pvegen.wrapping import print_wrapped
+
+
+def save_new_plans(deployment: Deployment, folder: Path) -> Outcome:
+    """Do the work of `pvegen plan`: plan the nodes, save the plans in the folder and show their summary."""
+    session = deployment.run("plan")
+    if set(deployment.names) - session.plans.keys() - session.unreachable:
+        return describe_failure(deployment, session, "plan")
+    plan_files.save_plans(session.plans, folder)
+    print_summary(deployment, session.plans)
+    print()
+    if session.unreachable:
+        earlier = [plan_files.get_plan_file(folder, name) for name in sorted(session.unreachable)]
+        if files := [str(path) for path in earlier if path.exists()]:
+            print_wrapped(run_message("plans_not_updated", files=", ".join(files)))
+        lines = advise_without_absent_nodes(deployment, session, list(session.plans), "--plan", str(folder))
+        return Outcome("\n".join(lines), errors.EXIT_FAILURE)
+    command = deployment.request.format_command("apply", "--plan", str(folder))
+    if needs_manual_steps(session):
+        return Outcome(workflow_message("plan_manual_steps", command=command), errors.EXIT_CHANGES)
+    if any(plan.changes for plan in session.plans.values()):
+        return Outcome(workflow_message("plan_saved", command=command), errors.EXIT_CHANGES)
+    if CHANGES_PENDING in session.statuses.values():
+        return Outcome(workflow_message("plan_tasks"), errors.EXIT_CHANGES)
+    return Outcome(workflow_message("plan_empty", nodes=", ".join(deployment.names)), 0)
+
+
+def needs_manual_steps(session: Session) -> bool:
+    """Return whether the scripts must wait for manual steps in the running cluster, as when a node leaves."""
+    change = session.find_manual_change()
+    return change is not None and change.blocks_apply
+
+
+def print_summary(deployment: Deployment, plans: Mapping[str, SavedPlan]) -> None:
+    """Print all planned changes, each one once."""
+    summary = summarize_plans(list(plans.values()), deployment.build)
+    summary = summary._replace(missing_nodes=[name for name in summary.missing_nodes if name in deployment.names])
+    print(format_plans_as_text(summary, deployment.advice.convert, has_table=deployment.request.verbose), flush=True)
+    deployment.mark_notes_as_printed(plans)
+
+
+def load_reviewed_plans(deployment: Deployment, folder: Path) -> dict[str, SavedPlan]:
+    """Load the saved plans of the selected nodes. Raises UserError unless the new scripts have made all of them."""
+    plans, problems = plan_files.load_node_plans(deployment.cluster, deployment.names, folder)
+    if problems:
+        command = deployment.request.format_command("plan", "--plan", str(folder))
+        raise errors.UserError("\n".join([*problems, workflow_message("plans_unusable", command=command)]))
+    return plans

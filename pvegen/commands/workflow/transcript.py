@@ -1,0 +1,80 @@
+"""Reads the TAP output of a node script while it arrives. snippets/runtime/inspect/14-tap.sh writes that output."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+
+_POINT = re.compile(r"    (?P<failure>not )?ok \d+ - (?P<text>.*?)(?: # (?P<directive>TODO|SKIP)(?: .*)?)?")
+_DETAIL_KEY = re.compile(r"      (?P<key>[a-z]+): \|2")
+_DETAIL_MARGIN = " " * 8
+# The results of whole steps, the numbers of results, and the limits of a block of details.
+_STRUCTURE = re.compile(r"(?:not )?ok \d+ - .*|    1\.\.\d+|      (?:---|\.\.\.)")
+_STEPS_END = re.compile(r"1\.\.\d+")
+
+
+@dataclass
+class Finding:
+    """A failed check, with the lines of its details by key: found, help or diff."""
+
+    step: str
+    text: str
+    details: dict[str, list[str]] = field(default_factory=dict)
+
+
+class Transcript:
+    """The results of one node's script so far.
+
+    - `step`, `command`: what is running now. The command is "" until the step starts one.
+    - `change_count`: the number of changes made.
+    - `notes`: the warnings of the steps, as "STEP: TEXT", which is their form in a plan.
+    - `stop_reason`: why the script has ended early, or "".
+    """
+
+    def __init__(self) -> None:
+        self.step = self.command = self.stop_reason = ""
+        self.change_count = 0
+        self.findings: list[Finding] = []
+        self.notes: list[str] = []
+        self._is_in_steps = False
+        self._details: dict[str, list[str]] = {}
+        self._detail_lines: list[str] = []
+
+    def read_line(self, line: str) -> str:
+        """Take one line, and return its text if the user must see it now: an announcement, or anything but TAP."""
+        if line.startswith(_DETAIL_MARGIN):
+            self._detail_lines.append(line.removeprefix(_DETAIL_MARGIN))
+        elif found := _DETAIL_KEY.fullmatch(line):
+            self._detail_lines = self._details.setdefault(found["key"], [])
+        elif found := _POINT.fullmatch(line):
+            self._read_point(found)
+        elif line.startswith("    # "):
+            return self._read_note(line.removeprefix("    # "))
+        elif line.startswith("# Subtest: "):
+            self.step, self.command, self._is_in_steps = line.removeprefix("# Subtest: "), "", True
+        elif line.startswith("#"):
+            # The remarks before and after the steps are a heading and advice for the node's console. Indented ones
+            # repeat the failures.
+            return line[2:] if self._is_in_steps and not line.startswith("#  ") else ""
+        elif line.startswith("Bail out! "):
+            self.stop_reason, self._is_in_steps = line.removeprefix("Bail out! "), False
+        elif line.startswith("TAP version ") or _STEPS_END.fullmatch(line):
+            self._is_in_steps = False
+        elif not _STRUCTURE.fullmatch(line):
+            return line
+        return ""
+
+    def _read_point(self, point: re.Match[str]) -> None:
+        self.command, self._details = "", {}
+        if point["failure"] and not point["directive"]:
+            self.findings.append(Finding(self.step, re.sub(r"\\([\\#])", r"\1", point["text"]), self._details))
+        elif not point["failure"] and point["text"].startswith("changed: "):
+            self.change_count += 1
+
+    def _read_note(self, note: str) -> str:
+        marker, _, text = note.partition(" ")
+        if marker == "+":
+            self.command = text
+        elif marker == "also:":
+            self.notes.append(f"{self.step}: {text}")
+        return text if marker == "..." else ""

@@ -1,0 +1,112 @@
+"""Verifies the nodes, and states the result in one line with the next command."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from pvegen import errors
+from pvegen.commands.workflow import workflow_message
+from pvegen.commands.workflow.deployment import Deployment
+from pvegen.receipts import tasks
+from pvegen.receipts.parser import Receipt
+from pvegen.receipts.summary import Summary, summarize_receipts
+from pvegen.receipts.text_report import format_remarks, format_status_tables, format_verdict
+from pvegen.remote import run_message
+from pvegen.remote.absent_nodes import describe_absent_nodes
+from pvegen.remote.outcome import Outcome
+from pvegen.remote.receipt_files import list_outdated_nodes
+from pvegen.remote.remaining_access import list_members_left_behind, list_nodes_with_access
+from pvegen.remote.secret_kinds import list_secrets_in_tasks
+from pvegen.wrapping import print_wrapped
+
+
+def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None = None) -> Outcome:
+    """Verify the selected nodes, print what is wrong, and return the last line and the exit status.
+
+    `applied` has the receipts of the apply that has just finished, if any.
+    """
+    session = deployment.run("verify")
+    receipts = session.parse_receipts()
+    unverified = [name for name in deployment.names if name not in receipts or receipts[name].bail]
+    summary = summarize_receipts(list(receipts.values()), deployment.build) if receipts else None
+    if summary:
+        _print_cluster_findings(deployment, summary)
+    if summary is None or unverified:
+        text = workflow_message("failed_verify", nodes=", ".join(unverified))
+        advice = workflow_message("next_verify", command=deployment.request.format_command("verify"))
+        outcome = Outcome(f"{text} {advice}", errors.EXIT_FAILURE)
+    elif summary.complete:
+        outcome = Outcome(format_verdict(summary), 0)
+    elif all(receipt.complete for receipt in receipts.values()) and not summary.inconsistencies:
+        outcome = _describe_healthy_nodes(deployment, summary)
+    else:
+        outcome = _describe_incomplete_cluster(deployment, receipts, applied)
+    return _add_remaining_access(outcome, deployment, receipts, applied or {})
+
+
+def _print_cluster_findings(deployment: Deployment, summary: Summary) -> None:
+    """Print what only a comparison of the nodes shows, such as different versions."""
+    if deployment.request.verbose:
+        print("", *format_status_tables(summary, deployment.build), sep="\n")
+    for remark in format_remarks(summary.inconsistencies, summary):
+        print_wrapped(f"  {remark}")
+
+
+def _describe_healthy_nodes(deployment: Deployment, summary: Summary) -> Outcome:
+    """Return the outcome if the verified nodes have passed, but the cluster cannot be called complete."""
+    if others := [name for name in summary.nodes if name not in deployment.names]:
+        return Outcome(workflow_message("healthy_part", nodes=", ".join(deployment.names), others=", ".join(others)), 0)
+    for remark in format_remarks(summary.next_actions, summary):
+        print_wrapped(f"  {deployment.advice.convert(remark)}")
+    return Outcome(format_verdict(summary), errors.EXIT_CHANGES)
+
+
+def _describe_incomplete_cluster(
+    deployment: Deployment, receipts: Mapping[str, Receipt], applied: Mapping[str, Receipt] | None
+) -> Outcome:
+    """Return the outcome if some checks have failed. After apply, a failure that it has not foreseen is an error."""
+    failed = [receipt for receipt in receipts.values() if not receipt.complete]
+    offline = sorted({name for receipt in receipts.values() for name in tasks.list_offline_members(receipt)})
+    done = list((applied or {}).values())
+    command, status = deployment.request.format_command("apply"), errors.EXIT_CHANGES
+    if any(map(tasks.is_waiting_for_upgrade, failed)):
+        key = "left_upgrade"
+    elif offline:
+        key, command = "left_offline", deployment.request.format_command("apply", nodes=())
+    elif failed and all(map(tasks.needs_only_reboot, failed)):
+        key = "left_reboot"
+    elif applied is None:
+        key = "left_differences" if failed else "left_tasks"
+    elif _has_unforeseen_failure(failed, done):
+        key, status = "left_unhealthy", errors.EXIT_FAILURE
+    elif any(receipt.removals for receipt in done):
+        key = "left_removals"
+    elif any(list_secrets_in_tasks(receipt.manual) for receipt in done):
+        key = "left_secrets"
+    else:
+        key = "left_tasks"
+    nodes = ", ".join(offline or [receipt.node for receipt in failed])
+    text = workflow_message(key, cluster=deployment.cluster.name, nodes=nodes, command=command)
+    return Outcome(deployment.advice.convert(text), status)
+
+
+def _has_unforeseen_failure(verified: list[Receipt], applied: list[Receipt]) -> bool:
+    """Return whether verify has failed in a step in which apply has left no task on any node."""
+    waiting = {step for receipt in applied for step, state in receipt.steps.items() if state == "waits"}
+    return any(state == "failed" and step not in waiting for one in verified for step, state in one.steps.items())
+
+
+def _add_remaining_access(
+    outcome: Outcome, deployment: Deployment, verified: Mapping[str, Receipt], applied: Mapping[str, Receipt]
+) -> Outcome:
+    """Say where someone who has left the description may still log in. Such a command never ends with 0."""
+    nodes = deployment.cluster.names
+    outdated = list_outdated_nodes(deployment.cluster, deployment.names, deployment.receipt_folder)
+    absent, found = list_members_left_behind(applied, outdated), list_nodes_with_access(verified, nodes)
+    lines = describe_absent_nodes(nodes, absent, deployment.names) if absent else []
+    if found:
+        names = ", ".join(name for name in nodes if name in (*found, *absent))
+        lines.append(f"{run_message('access_remains', nodes=names)} {outcome.text}")
+    else:
+        lines.append(outcome.text)
+    return Outcome("\n".join(lines), outcome.status or (errors.EXIT_CHANGES if absent or found else 0))
