@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from collections.abc import Sequence
 from pathlib import Path
@@ -10,9 +9,8 @@ from typing import Any
 
 import click
 
-from pvegen import catalogue
 from pvegen.commands import options
-from pvegen.commands.diagnostics import report_diagnostics
+from pvegen.commands.diagnostics import refuse_windows_device_names, report_diagnostics
 from pvegen.describe import load as description
 from pvegen.targets import Targets
 
@@ -70,8 +68,7 @@ def build_descriptions(
     report_stream, summary_stream = (sys.stderr, sys.stdout) if form == "text" else (sys.stdout, sys.stderr)
     if code := report_diagnostics(loaded, form, strict=strict, stream=report_stream, always=form != "text"):
         return code
-    if os.name == "nt" and any(diagnostic.code == "PVE929" for one in loaded for diagnostic in one.mistakes):
-        raise catalogue.make_user_error("build", "device")
+    refuse_windows_device_names(loaded)
     from pvegen.build import build_clusters as build_views
 
     views = [one.view for one in loaded if one.view]

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from collections.abc import Sequence
 from typing import TextIO
 
 from click.exceptions import Exit
 
-from pvegen import errors
+from pvegen import catalogue, errors
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import DEFAULT, LoadResult, load_descriptions
 from pvegen.diagnostic import has_errors
@@ -28,6 +29,12 @@ def get_valid_description_or_exit(loaded: LoadResult) -> View:
     if loaded.view is None:
         raise Exit(report_diagnostics([loaded], "text", strict=False, stream=sys.stderr))
     return loaded.view
+
+
+def refuse_windows_device_names(loaded: Sequence[LoadResult]) -> None:
+    """Raises UserError on Windows if a file of the build would be a device, even if that warning is accepted."""
+    if os.name == "nt" and any(found.code == "PVE929" for one in loaded for found in (*one.mistakes, *one.accepted)):
+        raise catalogue.make_user_error("build", "device")
 
 
 def report_diagnostics(

@@ -122,10 +122,4 @@ def _print_init_summary(path: Path, answers: InitAnswers) -> None:
         print(format_text("attributes", path=attributes))
     elif _ATTRIBUTES not in attributes.read_text("utf-8", errors="replace"):
         print(format_text("add_attributes", path=attributes, line=_ATTRIBUTES))
-    commands = {
-        "build": f"pvegen build{format_file_argument(str(path))}",
-        "plan": "pvegen run plan",
-        "apply": f"pvegen run apply --plan plans/{answers['name']}",
-        "verify": "pvegen run verify",
-    }
-    print(format_text("next", width=max(map(len, commands.values())), **commands))
+    print(format_text("next", argument=format_file_argument(str(path))))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -29,11 +29,15 @@ _OUT_OF_PLACE = ("PVE101", "PVE102", "PVE103", "PVE135", "PVE136")
 
 @dataclass(eq=False)
 class LoadResult:
-    """The result of loading one description file. `view` is None if the file has errors."""
+    """The result of loading one description file. `view` is None if the file has errors.
+
+    `accepted` has the warnings that the description silences. They are not among the other diagnostics.
+    """
 
     view: View | None
     mistakes: list[Diagnostic]
     source: Source
+    accepted: list[Diagnostic] = field(default_factory=list)
 
 
 def load_description(path: str | os.PathLike[str], targets: Targets | None = None) -> LoadResult:
@@ -85,7 +89,9 @@ def _load_with_reader(read: Callable[[], Read], targets: Targets | None, read_so
         view, found = validate_description(recovered.source, recovered.data or {}, targets, read_source)
         source, diagnostics = recovered.source, recovered.diagnostics
     diagnostics += found
-    return LoadResult(None if has_errors(diagnostics) else view, diagnostics, source)
+    accepted = [one for one in diagnostics if one.is_warning and one.code in view.description.cluster.accepted_warnings]
+    diagnostics = [one for one in diagnostics if one not in accepted]
+    return LoadResult(None if has_errors(diagnostics) else view, diagnostics, source, accepted)
 
 
 def _recover_missing_headers(source: Source, diagnostics: list[Diagnostic]) -> RecoveryResult | None:

@@ -180,7 +180,7 @@ def _format_change_title(change: Change) -> str:
     commands = [line for line in change.details if line.startswith("run ")]
     for command in commands:
         title = title.partition(f": {command}")[0]
-    shows_object = f"{title}:".startswith((f"{change.object}:", f"{subject}:"))
+    shows_object = f"{title}:".startswith((f"{change.object}:", f"{subject}:", f"{change.object} -> "))
     if title and (shows_object or (change.kind == "command" and commands)):
         return f"[{change.step}] {title}"
     return f"[{change.step}] {subject}" + (f": {title}" if title else "")

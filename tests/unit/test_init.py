@@ -57,17 +57,7 @@ def test_options_are_written_to_the_description(capsys: pytest.CaptureFixture[st
     text = Path("new.toml").read_text("utf-8")
     assert 'gateway = "192.168.7.1"' in text and 'nic = "ens18"' in text and 'timezone = "Asia/Omsk"' in text
     assert "pvegen check new.toml" in text
-    next_steps = capsys.readouterr().out.splitlines()[-5:-1]
-    assert next_steps[0].startswith("  2. pvegen build new.toml  ")
-    assert (
-        len(
-            {
-                line.index(word)
-                for line, word in zip(next_steps, ("builds", "shows", "makes", "should end"), strict=True)
-            }
-        )
-        == 1
-    )
+    assert "  2. Run `pvegen apply new.toml`. " in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
@@ -158,7 +148,7 @@ def test_the_time_zone_of_the_workstation_is_not_written(
     monkeypatch.setenv("TZ", "Asia/Omsk")
     assert run_init() == 0
     assert load_description("cluster.toml").view.description.cluster.timezone is None
-    assert "pvegen run apply --plan plans/mypve " in capsys.readouterr().out
+    assert "Run `pvegen apply`. " in capsys.readouterr().out
 
 
 def test_interactive_init_prompts_again_after_an_invalid_answer(tmp_path: Path) -> None:

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 import click
 
-from pvegen import catalogue, errors
+from pvegen import errors
 from pvegen.commands import options
 from pvegen.wrapping import print_wrapped
 
@@ -47,7 +46,7 @@ override_options = _combine(
 
 def build_and_run(request: Request, work: Callable[[Deployment], Outcome]) -> int:
     """Builds the description, does a command's work, prints its last line and returns its exit status."""
-    from pvegen.commands.diagnostics import report_diagnostics
+    from pvegen.commands.diagnostics import refuse_windows_device_names, report_diagnostics
     from pvegen.commands.workflow import workflow_message
     from pvegen.commands.workflow.deployment import build_deployment
     from pvegen.describe.load import DEFAULT, load_descriptions
@@ -58,8 +57,7 @@ def build_and_run(request: Request, work: Callable[[Deployment], Outcome]) -> in
     report_diagnostics([loaded], "text", strict=False, stream=sys.stderr)
     if loaded.view is None:
         return errors.EXIT_FAILURE
-    if os.name == "nt" and any(diagnostic.code == "PVE929" for diagnostic in loaded.mistakes):
-        raise catalogue.make_user_error("build", "device")
+    refuse_windows_device_names([loaded])
     if loaded.mistakes:
         print_wrapped(workflow_message("accept_warning", code=loaded.mistakes[0].code), "", stream=sys.stderr)
     outcome = work(build_deployment(request, loaded.view, targets))

@@ -13,7 +13,7 @@ from pvegen.wrapping import get_terminal_width, print_wrapped
 
 LOG_INTERVAL = 30.0
 """Seconds of silence after which the status is written to a pipe or a file."""
-_REFRESH_INTERVAL = 0.25
+REFRESH_INTERVAL = 0.25
 
 
 class StatusLine:
@@ -37,7 +37,7 @@ class StatusLine:
         def refresh_until_ended() -> None:
             # The main thread reports a closed output.
             with contextlib.suppress(OSError):
-                while not ended.wait(_REFRESH_INTERVAL):
+                while not ended.wait(REFRESH_INTERVAL):
                     self._refresh()
 
         thread = threading.Thread(target=refresh_until_ended, daemon=True)

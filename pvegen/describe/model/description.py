@@ -90,6 +90,13 @@ class Cluster(Table):
         default=None,
         derived="the default of pvecm",
     )
+    accepted_warnings: tuple[str, ...] = declare_toml_key(
+        ListOf(kinds.WARNING_CODE),
+        "The warnings that you have read and accept. They are no longer printed, and do not fail `--strict`.",
+        "no script; only the output of pvegen",
+        '["PVE901"]',
+        default=(),
+    )
 
 
 class Time(Table):

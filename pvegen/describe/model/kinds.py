@@ -132,6 +132,7 @@ def make_integer_value_type(low: int, high: int, unit: str = "", code: str = "PV
 
 
 BOOLEAN = Kind("boolean", "boolean", lambda value: value, {"type": "boolean"})
+WARNING_CODE = make_regex_value_type("warning code", "PVE9[0-9]{2}", "PVE244")
 
 # A DNS label, at most 63 characters long (RFC 1035).
 _LABEL = "[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"

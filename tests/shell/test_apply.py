@@ -1,0 +1,193 @@
+"""`pvegen plan`, `apply` and `verify` with a mock ssh and mock node scripts. tests/pages runs them with real ones."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+from helpers.run_plan_support import FOLDER, make_planning_workstation
+from helpers.run_support import NODES, MockSshWorkstation, set_result
+from helpers.saved_plan_support import build_plan
+from helpers.workstation import describe_small_cluster
+
+from pvegen.commands import apply
+from pvegen.commands.workflow import application, deployment
+from pvegen.errors import run_with_error_handling
+from pvegen.main import run
+
+REMOVAL = "change exclusive removal user/eve@pve\ntitle user/eve@pve: remove\nrun pveum user delete eve@pve"
+PENDING_REMOVAL = "point not ok - user/eve@pve # TODO by plan: remove"
+COMPLETE = "Cluster complete: every node of mypve ran the current build, and is as described and healthy."
+
+
+class Result(NamedTuple):
+    status: int
+    lines: list[str]
+    questions: int
+
+
+class User:
+    """Types commands on a workstation, in this process. The mock scripts take the place of the built ones."""
+
+    def __init__(
+        self, host: MockSshWorkstation, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    ) -> None:
+        self.host, self._monkeypatch, self._capsys = host, monkeypatch, capsys
+
+    def type(self, command: str, *answers: str | Iterator[str]) -> Result:
+        """Runs a command, on a terminal if there are answers. A generator can act while the question is open."""
+        waiting = list(answers)
+
+        def reply(_question: str) -> str:
+            answer = waiting.pop(0)
+            return answer if isinstance(answer, str) else next(answer)
+
+        self._monkeypatch.setattr("builtins.input", reply)
+        for module in (apply, application):
+            self._monkeypatch.setattr(module, "can_ask", lambda: bool(answers))
+        status = run_with_error_handling(run, shlex.split(command.removeprefix("pvegen ")))
+        out, err = self._capsys.readouterr()
+        return Result(status, (out + err).splitlines(), len(answers) - len(waiting))
+
+    def list_applies(self, node: str) -> list[str]:
+        """Returns "planned" or "unplanned" for each apply of the node's script."""
+        calls = [call for call in self.host.list_calls()[node] if call.startswith("apply")]
+        return ["planned" if "--plan" in call else "unplanned" for call in calls]
+
+    def set_result(self, node: str, call: str, status: int, point: str, output: str = "") -> None:
+        """Changes the result of one action of the node's script."""
+        behaviour = self.host.get_node_folder(node) / "behave"
+        before = behaviour.read_text()
+        set_result(self.host, node, call, status, point, output)
+        behaviour.write_text(f'{before}\nif [ "$call" = {call} ]; then\n{behaviour.read_text()}fi\n')
+
+    def plan_removal(self) -> None:
+        (self.host.get_node_folder("pve1") / "pending").write_bytes(build_plan("pve1", REMOVAL))
+
+
+@pytest.fixture
+def user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> User:
+    host = make_planning_workstation(tmp_path)
+    for node in NODES:
+        (host.get_node_folder(node) / "etc/pve/corosync.conf").touch()
+    (tmp_path / "cluster.toml").write_text(describe_small_cluster("mypve"))
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("PATH", host.env["PATH"])
+    monkeypatch.setattr(deployment, "build_clusters", lambda *_, **__: 0)
+    return User(host, monkeypatch, capsys)
+
+
+def test_apply_asks_once_applies_the_shown_plans_and_verifies(user: User) -> None:
+    result = user.type("apply", "yes", "unused")
+    assert (result.status, result.questions, result.lines[-1]) == (0, 1, COMPLETE)
+    assert sum("pvecm add" in line for line in result.lines) == 1
+    for calls in user.host.list_calls().values():
+        assert [call.split()[0] for call in calls] == ["plan", "check", "apply", "verify"]
+        assert "--plan" in calls[2]
+
+
+def test_only_the_answer_yes_changes_the_nodes(user: User) -> None:
+    result = user.type("apply", "y")
+    assert result.status == 4 and result.lines[-1].startswith("Nothing was changed")
+    assert not any(map(user.list_applies, NODES))
+
+
+def test_a_node_that_changes_during_the_question_stops_all_nodes(user: User) -> None:
+    def edit_and_agree() -> Iterator[str]:
+        (user.host.get_node_folder("pve3") / "pending").write_bytes(build_plan("pve3"))
+        yield "yes"
+
+    result = user.type("apply", edit_and_agree())
+    assert result.status == 1 and result.lines[-1].startswith("The plans no longer fit: pve3. ")
+    assert not any(map(user.list_applies, NODES))
+
+
+@pytest.mark.parametrize("options", ["", "--allow-removals", "--yes --plan plans", "--plan plans --allow-removals"])
+def test_apply_without_a_terminal_needs_one_clear_approval(user: User, options: str) -> None:
+    assert user.type(f"apply {options}").status == 2
+    assert not (user.host.folder / "log").exists()
+
+
+def test_yes_leaves_removals_pending(user: User) -> None:
+    user.plan_removal()
+    user.set_result("pve1", "apply", 0, f"{PENDING_REMOVAL}\nstep exclusive waits")
+    user.set_result("pve1", "verify", 1, "id exclusive.undescribed\npoint not ok - user/eve@pve\nstep exclusive failed")
+    result = user.type("apply --yes")
+    assert result.status == 4 and "may still log in" in result.lines[-1] and result.lines[-1].endswith(": pvegen apply")
+    assert [user.list_applies(node) for node in NODES] == [["unplanned"], ["planned"], ["planned"]]
+
+
+def test_a_second_option_allows_the_removals(user: User) -> None:
+    user.plan_removal()
+    assert user.type("apply --yes --allow-removals --node pve1").status == 0
+    assert user.list_applies("pve1") == ["planned"]
+
+
+def test_a_removal_that_was_not_shown_needs_its_own_answer(user: User) -> None:
+    """A joining node can bring a root key, which only the next plan removes."""
+    node = user.host.get_node_folder("pve1")
+    (node / "next").write_bytes(build_plan("pve1", REMOVAL))
+    user.set_result("pve1", "apply", 0, PENDING_REMOVAL)
+    with (node / "behave").open("a") as behaviour:
+        behaviour.write('[ "$call" != apply ] || cp "$box/next" "$box/pending"\n')
+    result = user.type("apply --node pve1", "yes", "no")
+    assert (result.status, result.questions, user.list_applies("pve1")) == (4, 2, ["planned"])
+    assert any("pveum user delete eve@pve" in line for line in result.lines)
+
+
+def test_plan_saves_the_plans_that_its_next_command_applies(user: User) -> None:
+    planned = user.type("plan")
+    command = planned.lines[-1].rpartition(": ")[2]
+    assert (planned.status, command) == (4, f"pvegen apply --plan {FOLDER}")
+    assert not any(map(user.list_applies, NODES))
+    applied = user.type(command)
+    assert (applied.status, applied.lines[-1]) == (0, COMPLETE)
+    assert [user.list_applies(node) for node in NODES] == [["planned"]] * 3
+
+
+def test_apply_refuses_a_folder_that_lacks_a_plan(user: User) -> None:
+    assert user.type("plan --node pve1").status == 4
+    result = user.type(f"apply --plan {FOLDER}")
+    assert result.status == 1 and result.lines[-1].endswith(f"pvegen plan --plan {FOLDER}")
+    assert not any(map(user.list_applies, NODES))
+
+
+def test_a_failed_node_shows_its_finding_and_stops_the_others(user: User) -> None:
+    user.set_result("pve2", "apply", 1, "point not ok - no quorum", "# Subtest: join\n    not ok 1 - no quorum")
+    result = user.type("apply --yes")
+    assert (result.status, result.lines[-2]) == (1, "  pve2: join: no quorum")
+    assert result.lines[-1].startswith("Apply has failed on: pve2. Not applied: pve3. ")
+    assert not user.list_applies("pve3")
+
+
+def test_an_unreachable_node_stops_apply_before_the_question(user: User) -> None:
+    user.host.get_node_folder("pve3").rename(user.host.folder / "off")
+    result = user.type("apply", "yes")
+    assert (result.status, result.questions) == (1, 0)
+    assert result.lines[-1].endswith(": pvegen apply --node pve1 --node pve2")
+    assert not any(user.host.list_calls().values())
+
+
+def test_verify_has_one_status_each_for_done_left_and_failed(user: User) -> None:
+    assert user.type("verify")[:2] == (0, [COMPLETE])
+    for node in ("pve1", "pve2"):
+        user.set_result(node, "verify", 1, "point not ok - wrong zone", "# Subtest: time\n    not ok 1 - wrong zone")
+    left = user.type("verify")
+    assert (left.status, left.lines[:-1]) == (4, ["  pve1, pve2: time: wrong zone"])
+    assert left.lines[-1].endswith(": pvegen apply")
+    user.host.get_node_folder("pve3").rename(user.host.folder / "off")
+    failed = user.type("verify")
+    assert failed.status == 1 and failed.lines[-1].startswith("Not verified, so the state is unknown: pve3. ")
+
+
+def test_verify_of_some_nodes_never_calls_the_cluster_complete(user: User) -> None:
+    assert user.type("verify --node pve2")[:2] == (0, ["As described and healthy: pve2. Not verified: pve1, pve3."])
+
+
+def test_a_description_with_errors_reaches_no_node(user: User) -> None:
+    (user.host.folder / "cluster.toml").write_text("format = 1\n")
+    assert [user.type(command).status for command in ("plan", "apply --yes", "verify")] == [1, 1, 1]
+    assert not (user.host.folder / "log").exists()
