@@ -83,10 +83,10 @@ def assert_access_is_named(run: support.Run, name: str) -> None:
 
 @pytest.mark.core
 def test_a_person_who_was_taken_over_is_revoked_in_every_key_file(box: Sandbox, key: str) -> None:
-    configure_sshd(box, last="Match Address 10.0.0.0/24\nAuthorizedKeysFile .ssh/authorized_keys .ssh/office")
+    configure_sshd(box, last='Match Address 10.0.0.0/24\nAuthorizedKeysFile .ssh/authorized_keys ".ssh/my office"')
     add_account(box, "anna", key)
-    for path in (CLUSTER_KEYS, SECOND_FILE, "/root/.ssh/office"):
-        box.run(f"echo '{key}' >>{path}").check()
+    for path in (CLUSTER_KEYS, SECOND_FILE, "/root/.ssh/my office"):
+        box.run(f"echo '{key}' >>'{path}'").check()
     describe(box, format_table("[ssh]", root_keys=[key]) + declare_account("anna", keys=[key]))
     part = ("--from", "accounts")
     assert support.run(box, "check", *part).expect(2).stdout.count("# TODO take over") == 3

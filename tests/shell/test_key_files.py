@@ -68,6 +68,19 @@ def test_tokens_are_expanded_and_other_sources_are_named() -> None:
     ]
 
 
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize("written", ['"/etc/ssh keys/%u"', "'/etc/ssh keys'/%u", "/etc/ssh\\ keys/%u"])
+def test_a_path_with_a_space_is_one_file(written: str, awk: str) -> None:
+    output = f"debug3: /etc/ssh/sshd_config:7 setting AuthorizedKeysFile first\t{written} last\r\n"
+    output += "authorizedkeysfile first /etc/ssh keys/%u last\n"
+    commands = f"{ACCOUNTS}read_sshd_settings | expand_key_settings anna"
+    assert run_library(commands, output, awk=awk) == [
+        "personal /home/anna/first",
+        "personal /etc/ssh keys/anna",
+        "personal /home/anna/last",
+    ]
+
+
 def test_a_file_is_shared_only_if_sshd_reads_it_for_another_user() -> None:
     fixed, usual = "authorizedkeysfile /etc/keys", "authorizedkeysfile .ssh/keys"
     assert list_sources("anna", {"anna": fixed, "*": usual}) == ["own /etc/keys"]
