@@ -171,9 +171,13 @@ def test_an_older_script_stays_older_after_a_run_that_reverts_nothing(box: Sandb
     describe(box)
     for path in (OLD, support.PLACE):
         support.apply(box, *ACCOUNTS, path=path).expect(0)
-    support.apply(box, "--only", "host", path=OLD).expect(0)
-    assert list_faults(support.apply(box, *ACCOUNTS, path=OLD).expect(78)) == ["need.newest"]
+    for options in ((), ("--take-back",)):
+        support.apply(box, "--only", "host", *options, path=OLD).expect(0)
+        assert list_faults(support.apply(box, *ACCOUNTS, path=OLD).expect(78)) == ["need.newest"]
     assert not can_log_in(box, "anna")
+    # This step has all that the older script reverts, so the script becomes the newest.
+    support.apply(box, *ACCOUNTS, "--take-back", path=OLD).expect(0)
+    assert can_log_in(box, "anna") and box.read(f"{STORE}/newest.sh") == box.read(OLD)
 
 
 def test_a_renamed_cluster_is_refused_until_its_records_are_moved(box: Sandbox, key: str) -> None:
@@ -199,6 +203,18 @@ def test_a_rollback_restores_expiry_dates_and_takes_nothing_that_it_found(box: S
     assert can_log_in(box, "dora") and box.run(state).stdout.splitlines()[0] == before.splitlines()[0]
     support.run(box, "rollback").expect(0)
     assert box.run(state).stdout == before and not can_log_in(box, "dora")
+
+
+def test_a_rollback_restores_the_shell_and_comment_of_an_account_that_was_closed_meanwhile(box: Sandbox) -> None:
+    box.run("useradd -m -s /bin/sh -c Before carl").check()
+    before = box.run("getent passwd carl").stdout
+    describe(box, declare_account("carl", shell="/bin/bash", comment="Described"))
+    support.apply(box, *ACCOUNTS).expect(0)
+    assert box.run("getent passwd carl | cut -d : -f 5,7").stdout == "Described:/bin/bash\n"
+    describe(box)
+    support.apply(box, *ACCOUNTS).expect(0)
+    support.run(box, "rollback").expect(0)
+    assert box.run("getent passwd carl").stdout == before
 
 
 def test_a_created_account_does_not_age_out_of_key_logins(box: Sandbox, key: str) -> None:

@@ -11,7 +11,7 @@ from helpers.workstation import get_renderer
 from pvegen.shell.call_graph import split_functions
 
 SETUP = """
-state_dir={folder} digest=mine node=pve1 take_back='' step=host phase=need
+state_dir={folder} digest=mine node=pve1 take_back='' only='' from='' step=host phase=need
 subtest=requirements points=0 points_bad=0 bad=0 stage='' tap='' log='' text='' quiet='' line_break='
 '
 is_member() {{ true; }}
@@ -84,3 +84,13 @@ def test_an_older_script_is_not_recorded(tmp_path: Path) -> None:
 def test_only_the_first_node_records_its_build(tmp_path: Path) -> None:
     commands = 'for first in pve2 pve1; do need_cluster_build a $first; echo "${build_to_record:--}"; done'
     assert run_on(tmp_path, commands).split() == ["-", "a"]
+
+
+@pytest.mark.parametrize(("part", "recorded"), [("", "a"), ("only=time", "-"), ("from=files", "-")])
+def test_taking_back_some_steps_does_not_return_the_cluster_to_the_build(
+    tmp_path: Path, part: str, recorded: str
+) -> None:
+    (tmp_path / "cluster").write_text("a\nb\n")
+    (tmp_path / "builds").write_text("mine\n")
+    commands = f'call=apply take_back=yes {part}; need_cluster_build a pve1; echo "${{build_to_record:--}}"'
+    assert run_on(tmp_path, commands).split() == [recorded]
