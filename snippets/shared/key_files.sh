@@ -57,7 +57,8 @@ print_user_sshd_settings() {
 read_sshd_settings() {
     awk '
         sub(/\r$/, "") {
-            if (match(tolower($0), /:[0-9]+ setting authorizedkeysfile /)) remember_paths(substr($0, RSTART + RLENGTH) " ")
+            if (match(tolower($0), /:[0-9]+ setting authorizedkeysfile /))
+                remember_paths(substr($0, RSTART + RLENGTH) " ")
             next
         }
         $1 == "authorizedkeysfile" {

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from helpers.account_support import make_key
 from sandbox import Sandbox
 
 from . import support
@@ -84,6 +85,15 @@ def test_an_administrator_who_uses_sudo_is_not_locked_out(box: Sandbox) -> None:
     status, output = run_over_ssh(box, "apply --only files", "anna")
     assert status == 1 and "# id: condition.reverted" in output and "can change /home/anna" in output
     assert not box.exists("/etc/a") and can_log_in(box, "anna")
+
+
+def test_a_key_file_outside_the_usual_directories_is_put_back(box: Sandbox) -> None:
+    box.put(f"{DROP_INS}/keys.conf", "AuthorizedKeysFile /etc/keys/%u\n")
+    box.run("install -D -m 644 /root/admin.pub /etc/keys/root && systemctl restart ssh").check()
+    install(box, format_file("/etc/keys/root", content=f"{make_key('other')}\n"))
+    status, output = run_over_ssh(box, "apply --only files")
+    assert status == 1 and "# id: condition.reverted" in output and "none of /etc/keys/%u" in output
+    assert can_log_in(box)
 
 
 def test_the_migration_tunnel_is_kept_and_a_broken_one_can_be_repaired(box: Sandbox) -> None:
