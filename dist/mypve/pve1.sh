@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='25e99fa8cebe91f6055671f76d6aa86fff3d763452b88805964234931dbb36e5'
+digest='f20fecbfe80cb8b357b20b5df87f05fafbc57e60412f640c9b5ef1cdfa1af7db'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1277,7 +1277,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 391322e63b04dbc907086b865c87ff143900f714bfd1d10e12afa9daea1ac04a
+# RUNTIME 0.6.0 etcnet 69dcd9efd487562db960f4eda72a205db16f1451de6e14c0a1fc093306d308ca
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3382,7 +3382,10 @@ people() {
         TapKind == "summary" {
             if (length(names) > 57 && names ~ /., /) {
                 if (length(warned) > 52) names = warned (warned == names ? "" : ", ...")
-                else { names = substr(names, 1, 54); sub(/[^ ]*$/, "...", names) }
+                else {
+                    names = substr(names, 1, 54)
+                    sub(names ~ /^, .* / ? "[^ ]*$" : "$", "...", names)
+                }
             }
             if (is_well && quiet == "") well = well ", " step
             else if (names != "" && call == "check") { row("CHANGE", substr(names, 3)); is_cut = 1 }
@@ -3554,13 +3557,30 @@ need_newest() {
     if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
         failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
-    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! stays_older; then return 0; fi
+    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! is_superseded; then return 0; fi
+    if [ -n "$take_back" ]; then
+        if [ "$call" = apply ] && [ -n "$only$from" ] && may_revert_other_steps; then
+            is_partly_taken_back=yes
+            note "also: ""This script still counts as older, because its other steps may revert further changes. To revert those too: sh $again apply --take-back"
+        fi
+        return 0
+    fi
     if [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
-    reverted_changes=$({
+    reverted_changes=$(print_check_output 2>/dev/null |
+        list_reverted_changes ${only:+--only "$only"} ${from:+--from "$from"} |
+        awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $0 }')
+    if [ -z "$reverted_changes" ]; then return 0; fi
+    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+}
+
+# list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the
+# newest one would not make with these options.
+list_reverted_changes() {
+    {
         # There is no copy if the newest script was read from a pipe.
-        /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
+        /bin/sh "$state_dir/newest.sh" check --tap "$@" </dev/null 8>&- 9>&-
         echo 'THIS SCRIPT'
-        print_check_output
+        cat
     } 2>/dev/null | awk "$awk_tap"'
         /^THIS SCRIPT/ { is_own = 1 }
         # A change consists of its result line and the details below it.
@@ -3571,17 +3591,35 @@ need_newest() {
         }
         change == "" { next }
         !is_own { newer[change, $0]; next }
-        !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
-        END { print substr(found, 3) }')
-    if [ -z "$reverted_changes" ]; then return 0; fi
-    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+        !((change, $0) in newer) && !seen[change]++ { print change }'
 }
 
-# stays_older: returns whether the node has applied this script, and another one since. Only --take-back makes it the
-# newest again: a run that reverts nothing today does not show that the newer description is withdrawn.
+# may_revert_other_steps: returns whether this script would revert a change in a step that --only or --from leave out,
+# or whether its check cannot show that.
+may_revert_other_steps() {
+    if [ ! -f "$script_file" ]; then return 0; fi
+    full_check=$(/bin/sh "$script_file" check --tap --take-back </dev/null 2>/dev/null 8>&- 9>&-)
+    case $? in 0 | 2) ;; *) return 0 ;; esac
+    for reverting_step in $(printf '%s\n' "$full_check" | list_reverted_changes | cut -d : -f 1 | uniq); do
+        comes_to "$reverting_step" || return 0
+    done
+    return 1
+}
+
+# is_superseded: returns whether the node has applied this script, and another one since.
+is_superseded() {
+    grep -q -s -x -e "$digest" "$state_dir/builds" && ! is_last_applied
+}
+
+# is_last_applied: returns whether this script is the last one in the node's history.
+is_last_applied() {
+    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+}
+
+# stays_older: returns whether this run leaves the script superseded. Only a --take-back that covers all its reverts
+# makes it the newest again: a run that reverts nothing today does not show that the newer description is withdrawn.
 stays_older() {
-    [ -z "$take_back" ] && grep -q -s -x -e "$digest" "$state_dir/builds" &&
-        [ "$(tail -n 1 "$state_dir/builds")" != "$digest" ]
+    is_superseded && { [ -z "$take_back" ] || [ -n "${is_partly_taken_back:-}" ]; }
 }
 
 # print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's
@@ -6858,7 +6896,7 @@ guard_site_step() {
 
 # list_restorable_inputs: prints the inputs of all conditions that are root's configuration files.
 list_restorable_inputs() {
-    list_condition_inputs | grep -e '^/etc/' -e '^/usr/local/' -e '^/root/' | grep -v -e '^/etc/pve/'
+    list_condition_inputs | grep -e '^/etc/' -e '^/usr/local/' -e '^/root/' | grep -v -E -e '^/etc/pve(/|$)'
 }
 
 # list_condition_inputs: prints the inputs of all conditions.
@@ -7506,8 +7544,13 @@ rank_default_entries() {
 list_logins_inputs() {
     printf '%s\n' "$ssh_dir" /usr/sbin/sshd /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/tcb /etc/nologin \
         /root/.ssh
-    awk 'tolower($1) == "include" { for (i = 2; i <= NF; i++) print $i }' "$sshd_config" |
-        sed 's|/[^/]*[*?].*||' | grep -e '^/.*/'
+    cat "$sshd_config" "$sshd_config".d/*.conf 2>/dev/null | awk 'tolower($1) ~ /^(include|authorizedkeysfile)$/ {
+        for (i = 2; i <= NF; i++) {
+            path = $i
+            sub("/[^/]*[*?%].*", "", path)
+            if (path ~ "^/.*/") print path
+        }
+    }'
     for login_uid in $(list_login_traces | sed -n 's/^\(SUDO_UID\|User\)=\([1-9][0-9]*\)$/\2/p' | sort -u); do
         get_account_field passwd "$login_uid" 6 | sed 's|$|/.ssh|'
     done
@@ -8175,8 +8218,8 @@ name_to_ssh() {
 # OpenSSH 7.9).
 print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
-    consult /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
-        ${3:+"$3" "$4"} 2>/dev/null
+    consult /usr/sbin/sshd -T -ddd -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
+        ${3:+"$3" "$4"} 2>&1 | read_sshd_settings
 }
 
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
@@ -8357,6 +8400,11 @@ removed_do="If $node was removed from its cluster (the other nodes do not list i
 need_cluster_build() {
     if [ "$node" = "$2" ]; then build_to_record=$1; fi
     if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
+    if [ "$call" != verify ] && [ -n "$take_back" ]; then
+        # Taking back some steps does not return the cluster to this build.
+        if [ -n "$only$from" ]; then build_to_record=''; fi
+        return 0
+    fi
     # shellcheck disable=SC2034 # read by a chapter
     is_other_build=yes
     need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
@@ -8368,12 +8416,7 @@ has_cluster_other_build() {
     if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ] || ! is_last_applied; then return 1; fi
     # During an upgrade, the nodes have the descriptions of two releases.
     if ! is_member || is_upgrade_under_way; then return 1; fi
-    [ "$call" = verify ] || { [ -z "$take_back" ] && grep -q -x -e "$1" "$2"; }
-}
-
-# is_last_applied: returns whether this script is the last one in the node's history.
-is_last_applied() {
-    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+    [ "$call" = verify ] || grep -q -x -e "$1" "$2"
 }
 
 # want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
@@ -12320,8 +12363,40 @@ list_sshd_connections() {
 print_user_sshd_settings() {
     list_sshd_connections | while read -r peer_host peer_address served_address served_port; do
         echo "connection $peer_address $served_port"
-        ask_sshd -C "user=$1,host=$peer_host,addr=$peer_address,laddr=$served_address,lport=$served_port" 2>/dev/null
-    done
+        ask_sshd -ddd -C "user=$1,host=$peer_host,addr=$peer_address,laddr=$served_address,lport=$served_port" 2>&1
+    done | read_sshd_settings
+}
+
+# read_sshd_settings <OUTPUT: prints the settings in both outputs of "sshd -T -ddd", whose log lines end with a carriage
+# return. sshd prints an AuthorizedKeysFile with spaces like several files. Its log has the line as it was written, so
+# such a path gets its quotes back (process_server_config_line_depth in OpenSSH's servconf.c; argv_split in misc.c).
+read_sshd_settings() {
+    awk '
+        sub(/\r$/, "") {
+            if (match(tolower($0), /:[0-9]+ setting authorizedkeysfile /))
+                remember_paths(substr($0, RSTART + RLENGTH) " ")
+            next
+        }
+        $1 == "authorizedkeysfile" {
+            for (path in spaced) {
+                at = index($0 " ", " " path " ")
+                if (at) $0 = substr($0, 1, at) "\"" path "\"" substr($0, at + 1 + length(path))
+            }
+        }
+        { print }
+        function remember_paths(text,    i, character, quote, word) {
+            for (i = 1; i <= length(text); i++) {
+                character = substr(text, i, 1)
+                if (quote == "" && substr(text, i, 2) == "\\ ") word = word substr(text, ++i, 1)
+                else if (character == quote) quote = ""
+                else if (quote == "" && character ~ /["\047]/) quote = character
+                else if (quote != "" || character !~ /[ \t]/) word = word character
+                else {
+                    if (word ~ /[ \t]/) spaced[word]
+                    word = ""
+                }
+            }
+        }'
 }
 
 # expand_key_settings NAME <SETTINGS: prints "personal|fixed PATTERN" for each AuthorizedKeysFile, as
@@ -12333,7 +12408,14 @@ expand_key_settings() {
             split(ENVIRON["entry"], field, ":")
             token["u"] = ENVIRON["name"]; token["U"] = field[3]; token["h"] = field[6]; token["%"] = "%"
         }
-        $1 == "authorizedkeysfile" { has_answer = 1; for (i = 2; i <= NF; i++) expand($i) }
+        $1 == "authorizedkeysfile" {
+            has_answer = 1
+            for (list = substr($0, length($1) + 1); match(list, /"[^"]*"|[^ "][^ ]*/); expand(word)) {
+                word = substr(list, RSTART, RLENGTH)
+                list = substr(list, RSTART + RLENGTH)
+                if (word ~ /^".*"$/) word = substr(word, 2, length(word) - 2)
+            }
+        }
         $1 ~ /^(authorizedkeyscommand|trustedusercakeys)$/ && $2 != "none" { print_once("unseen " $1 " " $2) }
         END {
             if (has_answer) exit

@@ -134,3 +134,11 @@ def test_a_stale_plan_shows_the_planned_and_the_present_value(ours: str, lines: 
     }} | people"""
     shown = subprocess.check_output(["sh"], input=program, text=True)
     assert " ".join(shown.split()) == f"FAILED requirements plan: stale found: {expected}"
+
+
+def test_a_long_first_change_is_cut_off_instead_of_left_out(ours: str) -> None:
+    points = "".join(f"    ok {number} - changed: root-key/SHA256:{'k' * 43}: remove\n" for number in (1, 2))
+    tap = f"# Subtest: root-keys\n{points}    1..2\nok 1 - root-keys\n"
+    program = f"{ours}call=apply text=screen; printf %s {shlex.quote(tap)} | people"
+    shown = subprocess.check_output(["sh"], input=program, text=True)
+    assert shown.split() == ["done", "root-keys", f"root-key/SHA256:{'k' * 36}..."]

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='25e99fa8cebe91f6055671f76d6aa86fff3d763452b88805964234931dbb36e5'
+digest='f20fecbfe80cb8b357b20b5df87f05fafbc57e60412f640c9b5ef1cdfa1af7db'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2c60712f2a24a810adc93cb0c0dc253281bc06f48badda4fa890e4057c5e4618'
+digest='28fe5d09a19982102648932742d78f00dc62ffb4c72e0285090a04444bdc59f0'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

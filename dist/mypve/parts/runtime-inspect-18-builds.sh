@@ -6,13 +6,30 @@ need_newest() {
     if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
         failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
-    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! stays_older; then return 0; fi
+    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! is_superseded; then return 0; fi
+    if [ -n "$take_back" ]; then
+        if [ "$call" = apply ] && [ -n "$only$from" ] && may_revert_other_steps; then
+            is_partly_taken_back=yes
+            note "also: ""This script still counts as older, because its other steps may revert further changes. To revert those too: sh $again apply --take-back"
+        fi
+        return 0
+    fi
     if [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
-    reverted_changes=$({
+    reverted_changes=$(print_check_output 2>/dev/null |
+        list_reverted_changes ${only:+--only "$only"} ${from:+--from "$from"} |
+        awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $0 }')
+    if [ -z "$reverted_changes" ]; then return 0; fi
+    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+}
+
+# list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the
+# newest one would not make with these options.
+list_reverted_changes() {
+    {
         # There is no copy if the newest script was read from a pipe.
-        /bin/sh "$state_dir/newest.sh" check --tap ${only:+--only "$only"} ${from:+--from "$from"} 8>&- 9>&-
+        /bin/sh "$state_dir/newest.sh" check --tap "$@" </dev/null 8>&- 9>&-
         echo 'THIS SCRIPT'
-        print_check_output
+        cat
     } 2>/dev/null | awk "$awk_tap"'
         /^THIS SCRIPT/ { is_own = 1 }
         # A change consists of its result line and the details below it.
@@ -23,17 +40,35 @@ need_newest() {
         }
         change == "" { next }
         !is_own { newer[change, $0]; next }
-        !((change, $0) in newer) && !seen[change]++ { found = found ", " change }
-        END { print substr(found, 3) }')
-    if [ -z "$reverted_changes" ]; then return 0; fi
-    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+        !((change, $0) in newer) && !seen[change]++ { print change }'
 }
 
-# stays_older: returns whether the node has applied this script, and another one since. Only --take-back makes it the
-# newest again: a run that reverts nothing today does not show that the newer description is withdrawn.
+# may_revert_other_steps: returns whether this script would revert a change in a step that --only or --from leave out,
+# or whether its check cannot show that.
+may_revert_other_steps() {
+    if [ ! -f "$script_file" ]; then return 0; fi
+    full_check=$(/bin/sh "$script_file" check --tap --take-back </dev/null 2>/dev/null 8>&- 9>&-)
+    case $? in 0 | 2) ;; *) return 0 ;; esac
+    for reverting_step in $(printf '%s\n' "$full_check" | list_reverted_changes | cut -d : -f 1 | uniq); do
+        comes_to "$reverting_step" || return 0
+    done
+    return 1
+}
+
+# is_superseded: returns whether the node has applied this script, and another one since.
+is_superseded() {
+    grep -q -s -x -e "$digest" "$state_dir/builds" && ! is_last_applied
+}
+
+# is_last_applied: returns whether this script is the last one in the node's history.
+is_last_applied() {
+    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+}
+
+# stays_older: returns whether this run leaves the script superseded. Only a --take-back that covers all its reverts
+# makes it the newest again: a run that reverts nothing today does not show that the newer description is withdrawn.
 stays_older() {
-    [ -z "$take_back" ] && grep -q -s -x -e "$digest" "$state_dir/builds" &&
-        [ "$(tail -n 1 "$state_dir/builds")" != "$digest" ]
+    is_superseded && { [ -z "$take_back" ] || [ -n "${is_partly_taken_back:-}" ]; }
 }
 
 # print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's

@@ -5,8 +5,13 @@
 list_logins_inputs() {
     printf '%s\n' "$ssh_dir" /usr/sbin/sshd /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/tcb /etc/nologin \
         /root/.ssh
-    awk 'tolower($1) == "include" { for (i = 2; i <= NF; i++) print $i }' "$sshd_config" |
-        sed 's|/[^/]*[*?].*||' | grep -e '^/.*/'
+    cat "$sshd_config" "$sshd_config".d/*.conf 2>/dev/null | awk 'tolower($1) ~ /^(include|authorizedkeysfile)$/ {
+        for (i = 2; i <= NF; i++) {
+            path = $i
+            sub("/[^/]*[*?%].*", "", path)
+            if (path ~ "^/.*/") print path
+        }
+    }'
     for login_uid in $(list_login_traces | sed -n 's/^\(SUDO_UID\|User\)=\([1-9][0-9]*\)$/\2/p' | sort -u); do
         get_account_field passwd "$login_uid" 6 | sed 's|$|/.ssh|'
     done

@@ -45,8 +45,40 @@ list_sshd_connections() {
 print_user_sshd_settings() {
     list_sshd_connections | while read -r peer_host peer_address served_address served_port; do
         echo "connection $peer_address $served_port"
-        ask_sshd -C "user=$1,host=$peer_host,addr=$peer_address,laddr=$served_address,lport=$served_port" 2>/dev/null
-    done
+        ask_sshd -ddd -C "user=$1,host=$peer_host,addr=$peer_address,laddr=$served_address,lport=$served_port" 2>&1
+    done | read_sshd_settings
+}
+
+# read_sshd_settings <OUTPUT: prints the settings in both outputs of "sshd -T -ddd", whose log lines end with a carriage
+# return. sshd prints an AuthorizedKeysFile with spaces like several files. Its log has the line as it was written, so
+# such a path gets its quotes back (process_server_config_line_depth in OpenSSH's servconf.c; argv_split in misc.c).
+read_sshd_settings() {
+    awk '
+        sub(/\r$/, "") {
+            if (match(tolower($0), /:[0-9]+ setting authorizedkeysfile /))
+                remember_paths(substr($0, RSTART + RLENGTH) " ")
+            next
+        }
+        $1 == "authorizedkeysfile" {
+            for (path in spaced) {
+                at = index($0 " ", " " path " ")
+                if (at) $0 = substr($0, 1, at) "\"" path "\"" substr($0, at + 1 + length(path))
+            }
+        }
+        { print }
+        function remember_paths(text,    i, character, quote, word) {
+            for (i = 1; i <= length(text); i++) {
+                character = substr(text, i, 1)
+                if (quote == "" && substr(text, i, 2) == "\\ ") word = word substr(text, ++i, 1)
+                else if (character == quote) quote = ""
+                else if (quote == "" && character ~ /["\047]/) quote = character
+                else if (quote != "" || character !~ /[ \t]/) word = word character
+                else {
+                    if (word ~ /[ \t]/) spaced[word]
+                    word = ""
+                }
+            }
+        }'
 }
 
 # expand_key_settings NAME <SETTINGS: prints "personal|fixed PATTERN" for each AuthorizedKeysFile, as
@@ -58,7 +90,14 @@ expand_key_settings() {
             split(ENVIRON["entry"], field, ":")
             token["u"] = ENVIRON["name"]; token["U"] = field[3]; token["h"] = field[6]; token["%"] = "%"
         }
-        $1 == "authorizedkeysfile" { has_answer = 1; for (i = 2; i <= NF; i++) expand($i) }
+        $1 == "authorizedkeysfile" {
+            has_answer = 1
+            for (list = substr($0, length($1) + 1); match(list, /"[^"]*"|[^ "][^ ]*/); expand(word)) {
+                word = substr(list, RSTART, RLENGTH)
+                list = substr(list, RSTART + RLENGTH)
+                if (word ~ /^".*"$/) word = substr(word, 2, length(word) - 2)
+            }
+        }
         $1 ~ /^(authorizedkeyscommand|trustedusercakeys)$/ && $2 != "none" { print_once("unseen " $1 " " $2) }
         END {
             if (has_answer) exit

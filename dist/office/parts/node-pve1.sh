@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='946916fbd5d48134d371d39285ecd1ff8e6c0c6fd2ed22f2649a867922aef16f'
+digest='e7f08cb4c5dfd9a62682372c3a6546572cfe95b23befb22ae8ae17d297b74c51'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='333eb59d009c1b58e75dee9328790d491fead8bea468accf4740f071e35bb834'
+digest='61500ded742fb114e2216faa8fce71f9891d63c56c6929e23d812533bff779c7'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5fcf8bdd9e1dbe2bb5473b47e3630542e5bbd09f480554f337b6a9805b4daee8'
+digest='40a25bfc4a744b874d47ef4278ec455582d5faeef8c7c57ac3e7b224edcb16fc'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

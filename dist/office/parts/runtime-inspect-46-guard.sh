@@ -25,7 +25,7 @@ guard_site_step() {
 
 # list_restorable_inputs: prints the inputs of all conditions that are root's configuration files.
 list_restorable_inputs() {
-    list_condition_inputs | grep -e '^/etc/' -e '^/usr/local/' -e '^/root/' | grep -v -e '^/etc/pve/'
+    list_condition_inputs | grep -e '^/etc/' -e '^/usr/local/' -e '^/root/' | grep -v -E -e '^/etc/pve(/|$)'
 }
 
 # list_condition_inputs: prints the inputs of all conditions.

@@ -5,8 +5,8 @@
 # OpenSSH 7.9).
 print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
-    consult /usr/sbin/sshd -T -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
-        ${3:+"$3" "$4"} 2>/dev/null
+    consult /usr/sbin/sshd -T -ddd -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
+        ${3:+"$3" "$4"} 2>&1 | read_sshd_settings
 }
 
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if

@@ -6,6 +6,11 @@
 need_cluster_build() {
     if [ "$node" = "$2" ]; then build_to_record=$1; fi
     if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
+    if [ "$call" != verify ] && [ -n "$take_back" ]; then
+        # Taking back some steps does not return the cluster to this build.
+        if [ -n "$only$from" ]; then build_to_record=''; fi
+        return 0
+    fi
     # shellcheck disable=SC2034 # read by a chapter
     is_other_build=yes
     need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
@@ -17,11 +22,6 @@ has_cluster_other_build() {
     if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ] || ! is_last_applied; then return 1; fi
     # During an upgrade, the nodes have the descriptions of two releases.
     if ! is_member || is_upgrade_under_way; then return 1; fi
-    [ "$call" = verify ] || { [ -z "$take_back" ] && grep -q -x -e "$1" "$2"; }
-}
-
-# is_last_applied: returns whether this script is the last one in the node's history.
-is_last_applied() {
-    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+    [ "$call" = verify ] || grep -q -x -e "$1" "$2"
 }
 

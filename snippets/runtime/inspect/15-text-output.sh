@@ -116,7 +116,10 @@ people() {
         TapKind == "summary" {
             if (length(names) > 57 && names ~ /., /) {
                 if (length(warned) > 52) names = warned (warned == names ? "" : ", ...")
-                else { names = substr(names, 1, 54); sub(/[^ ]*$/, "...", names) }
+                else {
+                    names = substr(names, 1, 54)
+                    sub(names ~ /^, .* / ? "[^ ]*$" : "$", "...", names)
+                }
             }
             if (is_well && quiet == "") well = well ", " step
             else if (names != "" && call == "check") { row("CHANGE", substr(names, 3)); is_cut = 1 }
