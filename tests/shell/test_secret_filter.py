@@ -219,7 +219,7 @@ def test_no_comment_of_an_object_adds_a_line_or_hides_another_value() -> None:
         commands.append(
             f"planned_changes='' thing_lacks={difference}\n"
             f"change_thing tool --description {shlex.quote(value)} --next 'a b' >/dev/null\n"
-            'printf %s "$planned_changes"'
+            'filter_recorded_changes; printf %s "$planned_changes"'
         )
     for text, lines in zip(texts, run_each(commands)[1:], strict=True):
         assert len(lines) == 8 and lines[-3:] == ["+comment=new", "-enable=0", "+enable=1"], text

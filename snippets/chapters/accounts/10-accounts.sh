@@ -31,7 +31,8 @@ need_account() {
         need_failed {{ fault("account.no_shell", name=v("$1"), shell=v("$3")) }} {{ m("account.no_shell_do") }}
     fi
     present_uid=$(get_account_field passwd "$1" 3)
-    new_home=$(useradd -D | sed -n 's/^HOME=//p')/$1
+    ask_once read_account_defaults
+    new_home=$default_home/$1
     if [ -n "$present_uid" ]; then
         if ! is_regular_account "$1"; then
             need_failed {{ fault("account.system", name=v("$1")) }} {{ m("account.system_do") }}
@@ -40,7 +41,7 @@ need_account() {
         fi
     elif [ -n "$2" ] && [ -n "$(get_account_field passwd "$2" 1)" ]; then
         need_failed {{ fault("account.uid_taken", name=v("$1"), uid=v("$2")) }} {{ m("account.uid_taken_do", uid=v("$2")) }}
-    elif [ -n "$2" ] && [ "$2" -lt "$(awk '$1 == "UID_MIN" { low = $2 } END { print low ? low : 1000 }' /etc/login.defs)" ]; then
+    elif [ -n "$2" ] && [ "$2" -lt "$lowest_uid" ]; then
         need_failed {{ fault("account.system_uid", name=v("$1"), uid=v("$2")) }} {{ m("account.system_uid_do") }}
     elif getent group "$1" >/dev/null; then
         need_failed {{ fault("account.group_taken", name=v("$1")) }} {{ m("account.group_taken_do") }}
@@ -48,6 +49,12 @@ need_account() {
         # useradd would leave it to its present owner.
         need_failed {{ fault("account.home_taken", name=v("$1"), path=v("$new_home")) }} {{ m("account.home_taken_do") }}
     fi
+}
+
+# read_account_defaults: sets $default_home and $lowest_uid to the values that useradd uses.
+read_account_defaults() {
+    default_home=$(useradd -D | sed -n 's/^HOME=//p')
+    lowest_uid=$(awk '$1 == "UID_MIN" { low = $2 } END { print low ? low : 1000 }' /etc/login.defs)
 }
 
 # want_account_open NAME: ensures that the account has not expired. Only the date that close_account sets is replaced,
@@ -95,7 +102,7 @@ want_account_field() {
 # want_account_group NAME GROUP: ensures that the account is in the group. Its other groups are left unchanged.
 want_account_group() {
     if [ "$phase" = need ]; then
-        if getent group "$2" >/dev/null || will_install_any; then return 0; fi
+        if ask_once getent group "$2" >/dev/null || will_install_any; then return 0; fi
         need_failed {{ fault("account.no_group", name=v("$1"), group=v("$2")) }} {{ m("account.no_group_do", group=v("$2")) }}
     elif is_in_group "$1" "$2"; then
         has_entry "$1/group/$2" || want_entry "account/$1 $2" "$1/group/$2" found

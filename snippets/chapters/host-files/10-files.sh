@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# The files and directories of [[file]]. A content may be binary, so it is never in a variable: a function prints it.
+# The files and directories of [[file]]. A content may be binary or large, so a function prints it.
 # An empty MODE or OWNER is left unchanged. OWNER is USER, USER:GROUP or :GROUP.
 # CHAPTER host-files {{ digest }}
 
@@ -21,9 +21,10 @@ want_host_file() {
         return 0
     fi
     if is_there "$1"; then host_how={{ m("file.change") }}; else host_how={{ m("file.create") }}; fi
+    read_short_content "$2"
     host_diff=$(print_attribute_diff "$1" "$4" "$5" && print_content_diff "$1" "$2" "$3")
     path_differs "$1" "$host_how" "$host_diff" write_host_file "$@"
-    if [ "$call" = check ] && "$2" | is_text; then remember_planned_file "$1" "$("$2")$line_break"; fi
+    if [ "$call" = check ] && is_text_content "$2"; then remember_planned_file "$1" "$("$2")$line_break"; fi
 }
 
 # want_host_directory PATH [MODE [OWNER]]: ensures that the directory exists. Its contents are left unchanged.
@@ -52,7 +53,7 @@ want_host_directory() {
 
 # has_checksum PATH SHA-256: returns whether PATH is a regular file with this checksum.
 has_checksum() {
-    [ ! -L "$1" ] && [ "$(sum_of "$1")" = "$2" ]
+    [ ! -L "$1" ] && [ -f "$1" ] && [ "$(sha256sum <"$1")" = "$2  -" ]
 }
 
 # has_attributes PATH MODE OWNER: returns whether PATH exists with this mode and owner.
@@ -96,11 +97,17 @@ need_host_directory() {
 # need_real_path PATH: requires that no parent of PATH is a link, and returns whether that is so. The build has tested
 # only the described path for being managed by others. It knows that /lib may be /usr/lib.
 need_real_path() {
+    if ask_once is_real_directory "${1%/*}"; then return 0; fi
     real_path=$(readlink -m "${1%/*}/")
     real_path=${real_path%/}/${1##*/}
     case $1:$real_path in "$1:$1" | /lib/*":/usr$1") return 0 ;; esac
     need_failed {{ fault("files.linked", path=v("$1"), real=v("$real_path")) }} {{ m("files.linked_do", real=v("$real_path")) }}
     return 1
+}
+
+# is_real_directory PATH: returns whether neither PATH nor one of its parents is a link.
+is_real_directory() {
+    [ "$(readlink -m "$1/")" = "$1" ]
 }
 
 # need_no_file_above PATH: requires that no parent of PATH is a file, and returns whether that is so.
@@ -125,7 +132,7 @@ need_owner() {
 # is_known_owner passwd|group NAME: returns whether NAME is empty, a number, in that database, or a future account.
 is_known_owner() {
     case $2 in *[!0-9]*) ;; *) return 0 ;; esac
-    if getent "$1" "$2" >/dev/null; then return 0; fi
+    if ask_once getent "$1" "$2" >/dev/null; then return 0; fi
     [ "$phase $step" = 'need files' ] && is_word "$2" "${described_accounts:-}" && comes_to accounts
 }
 

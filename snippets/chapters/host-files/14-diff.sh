@@ -21,11 +21,27 @@ print_content_diff() {
     elif is_there "$1"; then
         printf '\\ %s (hidden)\n' {{ m("files.present_content") }}
     fi
-    if "$2" | is_text; then
+    if [ "$diff_from" = /dev/null ] && is_short_content_harmless; then
+        print_creation_diff | shorten_diff
+    elif is_text_content "$2"; then
         "$2" | diff_to_input 3 "$diff_from" | hide_secrets diff "$1" "$own_signs" | shorten_diff
     else
         printf '\\ %s\n' {{ m("files.binary", checksum=v("$3")) }}
     fi
+}
+
+# is_short_content_harmless: returns whether there is a $short_content, in which the filter would hide nothing.
+is_short_content_harmless() {
+    [ -n "$short_content" ] && ! has_secret_name "$short_content" && ! may_need_filter "$short_content"
+}
+
+# print_creation_diff: prints what diff_to_input would for a new file with $short_content, but starts no program.
+print_creation_diff() {
+    set -- 0 ''
+    while IFS= read -r content_line; do set -- "$(($1 + 1))" "$2+$content_line$line_break"; done <<END
+${short_content%"$line_break"}
+END
+    if [ "$1" = 1 ]; then printf '@@ -0,0 +1 @@\n%s' "$2"; else printf '@@ -0,0 +1,%s @@\n%s' "$1" "$2"; fi
 }
 
 # print_attribute_diff PATH MODE OWNER: prints how the mode and the owner of an existing path differ.
@@ -58,7 +74,8 @@ may_be_created_earlier() {
 
 # is_unknown_in_plan PATH: returns whether the given plan could not know the content that apply finds in the file.
 is_unknown_in_plan() {
-    printf '%s\n' "${approved_plan:-}" | heading="change $step file $1" awk '
+    if [ -z "${approved_plan:-}" ]; then return 1; fi
+    printf '%s\n' "$approved_plan" | heading="change $step file $1" awk '
         /^change / { is_inside = $0 == ENVIRON["heading"] }
         is_inside && $0 == "mark unknown" { is_unknown = 1 }
         END { exit !is_unknown }'

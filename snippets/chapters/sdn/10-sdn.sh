@@ -14,6 +14,7 @@ want_sdn_running() {
         within "$limit_network" is_sdn_active || :
     fi
     # SDN objects that wait for another node are applied as soon as they are created, and so are planned removals.
+    filter_recorded_changes
     case $planned_changes in
         *"${line_break}change sdn "* | *"${line_break}change exclusive removal sdn/"*)
             is_sdn_pending || conditionally change_thing pvesh set /cluster/sdn
