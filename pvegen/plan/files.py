@@ -25,6 +25,7 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step for the node's other files, if it has any."""
     files = [file for file in _list_files(view, node) if not is_apt_path(file.path)]
     owners = {name for file in files for name in (file.owner, file.group)}
+    # The built-in snippet does not read this template value, but a site's copy of it may.
     accounts = [account.name for account in select_node_entries(view.description.account, node.name, "name")]
     has_banner_conflict = any(file.path == "/etc/issue" for file in files) and not any(
         service.name == "pvebanner" and service.state != "running" for service in list_node_services(view, node)

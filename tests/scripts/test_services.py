@@ -94,7 +94,7 @@ def test_rollback_undoes_the_units_on_a_member_from_a_script_without_the_step(bo
 def test_a_plan_stops_a_unit_that_a_package_of_the_same_run_will_start(box: Sandbox) -> None:
     describe(box, {**STATES, "postfix2": "stopped"})
     assert support.run(box, "check", *ONLY).expect(0).changes == 0
-    # The step "install" leaves this variable for the later steps.
-    support.edit(box, ("step_units() {", "step_units() { new_packages=postfix2"))
+    # The step "install" records this for the later steps.
+    support.edit(box, ("step_units() {", "step_units() { provide package postfix2"))
     plan = make_plan(box, *ONLY)
     assert "run systemctl stop postfix2\nrun systemctl disable postfix2\n" in plan

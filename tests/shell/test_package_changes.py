@@ -161,7 +161,7 @@ def test_a_lock_that_stays_is_a_failed_requirement() -> None:
 
 def test_requirements_follow_the_changes_of_the_run() -> None:
     commands = mock_output("installed", "installed leaves 1\ninstalled stays 1\n") + (
-        "line_break='\n' new_packages=comes leaving_packages=leaves\nneed() { :; }\n"
+        "line_break='\n' call=check phase=need\nprovide package comes; provide removal leaves; need() { :; }\n"
         'need_packages comes leaves stays lacks; echo "$missing"\n'
         "will_have_program no-such-program other comes && ! will_have_program sh leaves && will_have_program sh stays && echo yes"
     )

@@ -26,7 +26,7 @@ def get_runtime() -> str:
 
 
 def run_shell(command: str, *arguments: str) -> str:
-    script = f"{get_runtime()}\nset -u\nline_break='\n' step=site change_marks='' planned_files=''\n{command}\n"
+    script = f"{get_runtime()}\nset -u\nline_break='\n' step=site change_marks=''\n{command}\n"
     return subprocess.run(
         ["sh", "-s", "--", *arguments], input=script, capture_output=True, text=True, check=True
     ).stdout

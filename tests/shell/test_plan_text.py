@@ -18,7 +18,7 @@ SETUP = """
 line_break='
 '
 set -u
-call=check phase=want step=site planned_files='' change_marks=''
+call=check phase=want step=site change_marks=''
 """
 
 

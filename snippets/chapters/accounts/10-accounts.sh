@@ -4,10 +4,10 @@
 
 # want_account NAME UID SHELL COMMENT: ensures that the account exists and is usable. An empty value is left unchanged.
 want_account() {
+    if ! is_regular_account "$1"; then provide account "$1"; fi
     if [ "$phase" = need ]; then
         need_account "$@"
     elif ! is_regular_account "$1"; then
-        if [ "$call" = check ]; then has_future_homes=yes; fi
         differs {{ fault("account.missing", name=v("$1")) }} "account/$1" {{ m("file.create") }} '' \
             create_account "$1" -m -p '*' -K PASS_MAX_DAYS=-1 -s "${3:-/bin/bash}" ${2:+-u "$2"} ${4:+-c "$4"}
     else
@@ -27,7 +27,7 @@ describe_create_account() {
 
 # need_account NAME UID SHELL: requires that the account can be created, or is a regular one with this UID.
 need_account() {
-    if [ -n "$3" ] && [ ! -x "$3" ] && ! will_install_any; then
+    if [ -n "$3" ] && [ ! -x "$3" ] && ! will_provide package; then
         need_failed {{ fault("account.no_shell", name=v("$1"), shell=v("$3")) }} {{ m("account.no_shell_do") }}
     fi
     present_uid=$(get_account_field passwd "$1" 3)
@@ -102,7 +102,7 @@ want_account_field() {
 # want_account_group NAME GROUP: ensures that the account is in the group. Its other groups are left unchanged.
 want_account_group() {
     if [ "$phase" = need ]; then
-        if ask_once getent group "$2" >/dev/null || will_install_any; then return 0; fi
+        if ask_once getent group "$2" >/dev/null || will_provide package; then return 0; fi
         need_failed {{ fault("account.no_group", name=v("$1"), group=v("$2")) }} {{ m("account.no_group_do", group=v("$2")) }}
     elif is_in_group "$1" "$2"; then
         has_entry "$1/group/$2" || want_entry "account/$1 $2" "$1/group/$2" found
@@ -115,6 +115,7 @@ want_account_group() {
 
 # want_account_key NAME FINGERPRINT LINE: ensures that the key can log in to the account.
 want_account_key() {
+    provide key "$2"
     if [ "$phase" = need ]; then return 0; fi
     if is_regular_account "$1"; then
         if has_key "$1" "$2"; then

@@ -32,5 +32,5 @@ x" 644
     settle "$1.timer" systemctl daemon-reload
     if [ "$phase" = need ]; then return 0; fi
     # In verify the timer may not be installed yet.
-    if [ -e "/etc/systemd/system/$1.timer" ] || is_planned_unit "$1.timer"; then want_units required run "$1.timer"; fi
+    if [ -e "/etc/systemd/system/$1.timer" ] || will_provide unit "$1.timer"; then want_units required run "$1.timer"; fi
 }

@@ -22,10 +22,9 @@ list_future_apt_files() {
 }
 
 # read_future_apt_file PATH: prints the content that the file has after this run; see remember_apt_file.
-read_future_apt_file() (
-    planned_files=${future_apt_files:-}
-    read_planned_file "$1"
-)
+read_future_apt_file() {
+    read_listed_content "$1" "${future_apt_files:-}"
+}
 
 # read_apt_errors OUTPUT: sets $actual to the last lines of APT's output, for a failure report. They name the node's
 # files, not their copies.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
-# The contents that files in /etc/apt have after this run. Unlike $planned_files, they are known while the requirements
-# are tested.
+# The contents that files in /etc/apt have after this run. They are the input of APT's simulation. So unlike
+# $provided_contents, they are also known while the requirements are tested, and while apply makes changes.
 # CHAPTER future-apt-files {{ digest }}
 
 # remember_apt_file PATH COMMAND...: makes APT's simulation see the command's output at PATH. $future_apt_files has

@@ -5,6 +5,7 @@
 # want_secret_file PATH MODE [OWNER]: ensures that the file has the content that "secret" has given it.
 want_secret_file() {
     set -- "$1" "$2" "${3:-}"
+    provide file "$1"
     secret_do="$(as_typed secret "file$1") --data-file FILE"
     secret_do="sh $again $secret_do"
     if [ "$phase $secret" = "need file$1" ]; then need_secret_content "$1"; fi

@@ -6,6 +6,7 @@
 # want_host_file PATH FUNCTION SHA-256 [MODE [OWNER]]: ensures that the file has the content that FUNCTION prints.
 want_host_file() {
     set -- "$1" "$2" "$3" "${4:-}" "${5:-}"
+    provide file "$1"
     if has_checksum "$1" "$3" && has_attributes "$1" "$4" "$5"; then
         want_path_record "$1" "$2"
         # A manual edit has since been added to the description.
@@ -24,7 +25,9 @@ want_host_file() {
     read_short_content "$2"
     host_diff=$(print_attribute_diff "$1" "$4" "$5" && print_content_diff "$1" "$2" "$3")
     path_differs "$1" "$host_how" "$host_diff" write_host_file "$@"
-    if [ "$call" = check ] && is_text_content "$2"; then remember_planned_file "$1" "$("$2")$line_break"; fi
+    if [ "$call" = check ] && is_text_content "$2"; then
+        provide_content "$1" "${short_content:-$("$2")$line_break}"
+    fi
 }
 
 # want_host_directory PATH [MODE [OWNER]]: ensures that the directory exists. Its contents are left unchanged.
@@ -122,7 +125,7 @@ need_no_file_above() {
 
 # need_owner PATH OWNER: requires that the user and the group exist, or that an earlier step may create them.
 need_owner() {
-    if will_install_any; then return 0; fi
+    if will_provide package; then return 0; fi
     split_owner "$2"
     if ! is_known_owner passwd "$owner_user" || ! is_known_owner group "$owner_group"; then
         need_failed {{ fault("files.no_owner", path=v("$1"), owner=v("$2")) }} {{ m("files.no_owner_do") }}
@@ -132,8 +135,7 @@ need_owner() {
 # is_known_owner passwd|group NAME: returns whether NAME is empty, a number, in that database, or a future account.
 is_known_owner() {
     case $2 in *[!0-9]*) ;; *) return 0 ;; esac
-    if ask_once getent "$1" "$2" >/dev/null; then return 0; fi
-    [ "$phase $step" = 'need files' ] && is_word "$2" "${described_accounts:-}" && comes_to accounts
+    ask_once getent "$1" "$2" >/dev/null || will_provide account "$2"
 }
 
 # need_unedited PATH: requires that nobody has edited the file since we wrote it.

@@ -54,7 +54,7 @@ print_attribute_diff() {
 # describe_write_host_file PATH FUNCTION SHA-256 MODE OWNER: describes a new content, for a plan.
 describe_write_host_file() {
     printf 'file %s\n' "$1"
-    if [ "$step" = files ] && ! is_there "$1" && may_be_created_earlier "$1"; then
+    if ! is_there "$1" && may_be_created_earlier "$1"; then
         printf 'mark unknown\n'
     elif ! is_unknown_in_plan "$1"; then
         host_sum=$(sum_of "$1")
@@ -69,7 +69,7 @@ describe_write_host_file() {
 # may_be_created_earlier PATH: returns whether an earlier step may bring the file: with a package, or with the home
 # directory of a new account, which useradd fills from /etc/skel.
 may_be_created_earlier() {
-    will_install_any || { [ -n "${has_future_homes:-}" ] && [ ! -d "${1%/*}/" ]; }
+    will_provide package || { will_provide account && [ ! -d "${1%/*}/" ]; }
 }
 
 # is_unknown_in_plan PATH: returns whether the given plan could not know the content that apply finds in the file.

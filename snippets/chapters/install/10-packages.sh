@@ -12,7 +12,6 @@ want_packages() {
     undo_install $1 $2
     find_pending_packages "$1" "$2"
     if [ "$phase" = want ]; then report_packages "$1" "$2"; fi
-    if [ "$phase $call" = 'want apply' ]; then new_packages='' leaving_packages=''; fi
     if [ -z "$missing_packages$unwanted_packages" ] || [ "$call" = verify ]; then return 0; fi
     if [ "$phase" = need ] || [ "$call" = apply ]; then
         # apply simulates again, because the node may have changed since its requirements were tested.
@@ -23,13 +22,18 @@ want_packages() {
     if [ "$phase" = want ]; then
         differs {{ m("packages.all") }} "$(describe_pending_packages)" "$(format_package_changes)" \
             change_packages "$missing_packages" "$unwanted_packages"
-    else
-        new_packages=$(select_packages install "$package_changes")
-        leaving_packages=$(select_packages remove "$package_changes")
-        # After a refusal, the requirements of later steps would only repeat it.
-        new_packages=$new_packages$missing_packages
     fi
+    provide_package_changes
     if [ "$undo" = close_apt_lists ]; then close_apt_lists; fi
+}
+
+# provide_package_changes: records the result of APT's simulation for the later steps. The missing packages count even
+# if it has failed, because the requirements of those steps would only repeat the refusal.
+provide_package_changes() {
+    for changed_package in $missing_packages $(select_packages install "${package_changes:-}"); do
+        provide package "$changed_package"
+    done
+    for changed_package in $(select_packages remove "${package_changes:-}"); do provide removal "$changed_package"; done
 }
 
 # find_pending_packages "INSTALL..." "REMOVE...": sets $missing_packages and $unwanted_packages, with a space before

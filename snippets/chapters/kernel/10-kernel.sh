@@ -59,7 +59,7 @@ want_module_loaded() {
     # This prints what modprobe would load: nothing for a loaded or built-in module.
     if ! module_actions=$(modprobe -n -v "$1" 2>/dev/null); then
         module_actions=unknown
-        if [ "$phase" = need ] && ! will_install_any; then
+        if [ "$phase" = need ] && ! will_provide package; then
             need_failed {{ fault("kernel.no_module", module=v("$1")) }} {{ m("kernel.no_module_do") }}
         fi
     fi

@@ -5,6 +5,7 @@
 # want_cluster_key FINGERPRINT LINE: ensures that the key can log in as root. Every node records it, because every node
 # must revoke it from its own files.
 want_cluster_key() {
+    provide key "$1"
     if [ "$phase" = need ]; then return 0; fi
     thing=root-key/$1
     if in_its_cluster "$thing"; then

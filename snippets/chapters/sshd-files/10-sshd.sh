@@ -25,8 +25,7 @@ need_root_logins_kept() {
     if [ -n "$new_blockers" ]; then
         need_failed {{ fault("files.locks_out") }} {{ m("files.locks_out_do") }} '' "$new_blockers"
     fi
-    if has_administrator_key; then return 0; fi
-    if [ "$phase" = need ] && { comes_to root-keys || comes_to accounts; }; then return 0; fi
+    if has_administrator_key || will_provide key; then return 0; fi
     new_blockers=$(list_new_blockers password | grep -v -e '^listenaddress ')
     if [ -n "$new_blockers" ] && [ -z "$overwrite" ]; then
         need_failed {{ fault("files.no_key") }} {{ m("files.no_key_do", again=v("$again")) }} '' "$new_blockers"

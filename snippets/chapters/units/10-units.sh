@@ -16,7 +16,7 @@ want_service() {
     if [ -n "$service_verbs" ]; then
         report_service "$1" "$2" "$service_verbs"
         if [ "$call" = apply ]; then expect_service "$1" "$2"; fi
-    elif [ "$unit_load" != not-found ] || is_unit_coming "${3:-}"; then
+    elif [ "$unit_load" != not-found ] || is_unit_expected "${3:-}"; then
         want_entry {{ m("service.has_state", unit=v("$1"), state=v("$2")) }} "$1" "$(print_unit_record)"
     elif [ "$2" = stopped ]; then
         point ok "$1" {{ m("unit.skip_missing") }}
@@ -25,7 +25,7 @@ want_service() {
     case $2-$service_verbs in
         running-enable) conditionally report_service "$1" "$2" start ;;
         stopped-disable | masked-mask) conditionally report_service "$1" "$2" stop ;;
-        stopped-) if will_install_any; then conditionally report_service "$1" "$2" 'stop disable'; fi ;;
+        stopped-) if will_provide package; then conditionally report_service "$1" "$2" 'stop disable'; fi ;;
     esac
 }
 
@@ -51,7 +51,7 @@ is_unit_settled() {
 
 # find_service_verbs UNIT STATE [FILE]: sets $service_verbs to the systemctl commands for the unit just examined.
 find_service_verbs() {
-    if [ "$unit_load" = not-found ] && is_unit_coming "${3:-}"; then
+    if [ "$unit_load" = not-found ] && is_unit_expected "${3:-}"; then
         case $2 in
             running) service_verbs='enable start' ;;
             masked) service_verbs='stop mask' ;;
@@ -86,10 +86,9 @@ find_service_verbs() {
     if [ "$2 $unit_load" = 'running not-found' ]; then service_verbs=''; fi
 }
 
-# is_unit_coming [FILE]: returns whether an earlier step of this run has yet to supply a unit, by FILE or by a package.
-is_unit_coming() {
-    if [ "$call" = verify ] || [ "$phase $call" = 'want apply' ]; then return 1; fi
-    if [ -n "$1" ]; then comes_to files; else will_install_any; fi
+# is_unit_expected [FILE]: returns whether a unit that systemd does not know may come with FILE, or else with a package.
+is_unit_expected() {
+    if [ -n "$1" ]; then will_provide file "$1"; else will_provide package; fi
 }
 
 # is_one_time_service UNIT: returns whether the unit is inactive again after a successful start (systemd.service(5)).

@@ -38,7 +38,7 @@ x" 644
     settle pvegen-watch.timer systemctl daemon-reload
     # In check the timer may not be installed yet.
     if [ "$phase" = need ]; then return 0; fi
-    if [ -e /etc/systemd/system/pvegen-watch.timer ] || is_planned_unit pvegen-watch.timer; then
+    if [ -e /etc/systemd/system/pvegen-watch.timer ] || will_provide unit pvegen-watch.timer; then
         want_units required run pvegen-watch.timer
     fi
 }

@@ -181,7 +181,7 @@ describe_content() {
     # A plain checksum would let a reader of the plan test guesses for a secret.
     salt=$(print_salt)
     old_sum=none new_sum=none
-    if is_there "$1" || is_planned_file "$1"; then
+    if is_there "$1" || will_provide content "$1"; then
         old_sum=$({ printf '%s' "$salt" && read_planned_file "$1"; } | sha256sum)
     fi
     if [ "$2" != - ]; then new_sum=$(printf '%s' "$salt$2" | sha256sum); fi

@@ -8,7 +8,7 @@ want_content() {
     set -- "$1" "${2%x}" "${3:-}" "${4:-}"
     # check changes nothing, so a file that matched in the first phase still matches.
     case $call-$phase-${matching_files:-} in
-        check-want-*"$1>$2<$1"*) if ! is_planned_file "$1"; then same "$1" && return 0; fi ;;
+        check-want-*"$1>$2<$1"*) if ! will_provide content "$1"; then same "$1" && return 0; fi ;;
     esac
     if has_content "$1" "$2" "$3"; then
         if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
@@ -20,15 +20,15 @@ want_content() {
         need_failed {{ fault("file.by_hand", path=v("$1")) }} {{ m("file.by_hand_do", again=v("$again")) }} \
             "$(print_manual_edits "$1" "$3")"
     fi
-    if [ -e "$1" ] || is_planned_file "$1"; then content_how={{ m("file.change") }}; else content_how={{ m("file.create") }}; fi
+    if [ -e "$1" ] || will_provide content "$1"; then content_how={{ m("file.change") }}; else content_how={{ m("file.create") }}; fi
     content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
     path_differs "$1" "$content_how" "$content_change" write_file "$@"
-    if [ "$call $phase" = 'check want' ]; then remember_planned_file "$1" "$2"; fi
+    if [ "$call $phase" = 'check want' ]; then provide_content "$1" "$2"; fi
 }
 
 # has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
 has_content() {
-    if is_planned_file "$1"; then
+    if will_provide content "$1"; then
         [ "$(read_planned_file "$1" && printf x)" = "${2}x" ]
         return
     fi

@@ -1,7 +1,4 @@
 step_{{ function | sh }}() {
-{% if accounts %}
-    described_accounts={{ accounts | string }} # these may own files before they exist
-{% endif %}
 {% for file in files if file.kind == "secret" %}
     if [ "$secret" = {{ ("file" ~ file.path) | string }} ]; then
         on_change {{ file.on_change }}
