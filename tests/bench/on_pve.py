@@ -18,15 +18,18 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from history import build_with_release
+from host_tables import TABLES, time_plan
 from lab import real
 from lab.ceph import CephLab, describe_ceph
 from lab.cluster import Lab
 from lab.descriptions import description
 from lab.node import Node
 from run import print_ratio
+from scripts.support import build
 from scripts.workstation import SSHWorkstation
 
 BASELINE = "b67237e8"
+RELEASE_0_5 = "26b3b98b"
 ROUNDS = 3
 OBJECTS = """
 [[storage]]
@@ -148,8 +151,29 @@ def bench_ceph() -> None:
             print(f"   calls of ceph by {script}: {len(read_calls(lab.node['pve1']))}")
 
 
+def bench_host() -> None:
+    """Measures plan for 300 new files and for 300 new accounts, and how its time grows with their number."""
+    empty = description(real.get_target(), 1)
+    with Lab(empty) as lab:
+        node = lab.node["pve1"]
+        node.until_settled(300)
+        lab.apply("pve1").expect(0)
+        for table, describe in TABLES.items():
+            scripts = {count: build(empty + describe(count))["pve1"] for count in (300, 1200)}
+            # The slow baseline runs once, in the middle, so that a rising or falling load affects both sides alike.
+            first, changes = time_plan(node, scripts[300])
+            then, old_changes = time_plan(node, build_with_release(RELEASE_0_5, empty + describe(300))["pve1"])
+            second, _ = time_plan(node, scripts[300])
+            larger, _ = time_plan(node, scripts[1200])
+            if changes != old_changes:
+                sys.exit(f"The two plans for the {table} differ.")
+            now = (first + second) / 2
+            print_ratio(f"plan of 300 {table}", now, then, 0.25, f"{now:.1f} s to {then:.1f} s of {RELEASE_0_5}")
+            print_ratio(f"plan of 1,200 {table}, to that of 300", larger, now, 4, f"{larger:.1f} s to {now:.1f} s")
+
+
 def main() -> None:
-    benches = {"node": bench_node, "cluster": bench_cluster, "ceph": bench_ceph}
+    benches = {"node": bench_node, "cluster": bench_cluster, "ceph": bench_ceph, "host": bench_host}
     chosen = sys.argv[1:] or list(benches)
     if unknown := set(chosen) - set(benches):
         sys.exit(f"Unknown benchmark: {', '.join(sorted(unknown))}. Choose from: {', '.join(benches)}")
