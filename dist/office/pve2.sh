@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='61500ded742fb114e2216faa8fce71f9891d63c56c6929e23d812533bff779c7'
+digest='da7df2db53dfe4b09f6e0527468c0568c073c51368aad0c0a9e1c33fff8f8ec0'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1537,7 +1537,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 6a28fbd4fbc7e83fbc4009b71fac03d16e6161924616bffa5db6197970f993f2
+# RUNTIME 0.6.0 ifupdown2 8650890cd165ca066bca78b526c24bc004012b79bdc1dc43bcecb1aa57dc4898
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1545,7 +1545,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS bb1c1703c54d43939d8b2d50646bfa3f5ee394961ab57000b9bbd095641c5708
+# HANDS e3932cfb3b6a8f1142ddf30f405674e7458c840d418e3394f36a4664ac3f3f93
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1675,6 +1675,7 @@ write_receipt() {
 
 # save_plan: writes the plan to $plan_to, and prints its code.
 save_plan() {
+    filter_recorded_changes || refuse "Cannot write the plan to $plan_to. Check that the directory exists, is writable and has free space."
     plan_text=$(print_plan && printf x) || plan_text=''
     plan_code=$(printf '%s' "${plan_text%x}" | sha256sum | short_digest)
     new_plan=$plan_to.new.$$
@@ -3058,7 +3059,7 @@ main() {
     if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
     phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
     receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0 deferred_changes=0
-    is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
+    is_planning='' planned_changes='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
     forget_answers
     find_recorded_steps
@@ -3277,7 +3278,8 @@ as_typed() {
     for typed_word in "$@"; do
         shift
         case $typed_word in
-            '' | *[!A-Za-z0-9_./:@%+,=-]*) typed_word="'$(printf '%s\n' "$typed_word" | sed "s/'/'\\\\''/g")'" ;;
+            *\'* | *[[:cntrl:]]*) typed_word="'$(printf '%s\n' "$typed_word" | sed "s/'/'\\\\''/g")'" ;;
+            '' | *[!A-Za-z0-9_./:@%+,=-]*) typed_word="'$typed_word'" ;;
         esac
         set -- "$@" "$typed_word"
     done
@@ -3462,7 +3464,20 @@ detail() {
 # margin FIRST TEXT: prints each line of TEXT after the prefix FIRST, with "?" for the control characters that YAML
 # forbids.
 margin() {
-    printf '%s\n' "${2%"$line_break"}" | tr '\001-\010\013-\037\177' '?' | sed "s/^/$1/"
+    if is_short_plain_text "$2"; then
+        while IFS= read -r margin_line; do printf '%s\n' "$1$margin_line"; done <<END
+${2%"$line_break"}
+END
+    else
+        printf '%s\n' "${2%"$line_break"}" | tr '\001-\010\013-\037\177' '?' | sed "s/^/$1/"
+    fi
+}
+
+# is_short_plain_text TEXT: returns whether TEXT is at most a page of printable ASCII and tabs. The shell handles such
+# a text faster than it starts a program.
+is_short_plain_text() {
+    if [ "${#1}" -gt 4000 ]; then return 1; fi
+    case $1 in *[![:print:][:blank:]$line_break]*) return 1 ;; esac
 }
 
 # same WHAT: reports that WHAT is as described.
@@ -4229,11 +4244,17 @@ hide_secrets() {
 # may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
 # of output need none.
 may_need_filter() {
+    case $1 in *[[:cntrl:]]*) is_short_plain_text "$1" || return 0 ;; esac
     case $1 in
-        *[[:cntrl:]]* | *://*@* | *-u\ *:* | *--user*:* | *Bearer*) return 0 ;;
-        *=* | *-[-A-Za-z0-9_]*\ *) ;;
+        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;;
+        *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;;
         *) return 1 ;;
     esac
+    has_secret_name "$1"
+}
+
+# has_secret_name TEXT: returns whether TEXT has a word that may name a secret (SecretName in text.awk above).
+has_secret_name() {
     case $1 in
         *[Pp][Aa][Ss][Ss]* | *[Pp][Ww][Dd]* | *[Pp][Ss][Kk]* | *[Pp][Ii][Nn]* | *[Kk][Ee][Yy]*) ;;
         *[Ss][Ee][Cc][Rr][Ee][Tt]* | *[Tt][Oo][Kk][Ee][Nn]* | *[Bb][Ee][Aa][Rr][Ee][Rr]*) ;;
@@ -4303,9 +4324,25 @@ clean_plan_text() {
 # --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
 # and compares it with the given plan in apply. A change is a line "change STEP KIND OBJECT", followed by its details.
 
-# record_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: appends the change to $planned_changes, if a plan is made.
+# record_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: appends the change to $unfiltered_changes, if a plan is
+# made. The filter for secrets then runs once for many changes.
 record_change() {
-    if [ -n "${is_planning:-}" ]; then planned_changes=$planned_changes$line_break$(format_change "$@")$line_break; fi
+    if [ -z "${is_planning:-}" ]; then return 0; fi
+    if [ "${described_details:-}" != "${unfiltered_details:-}" ]; then filter_recorded_changes; fi
+    has_answer salt || read_salt
+    compose_change "$@"
+    unfiltered_changes=${unfiltered_changes:-}$composed_change unfiltered_details=${described_details:-}
+}
+
+# filter_recorded_changes: moves the recorded changes to $planned_changes. Fails if the filter has lost any in this run.
+filter_recorded_changes() {
+    if [ -n "${unfiltered_changes:-}" ]; then
+        set -- "$(described_details=$unfiltered_details && filter_changes "$unfiltered_changes" |
+            awk '/^change / { print "" } { print }')"
+        if [ -z "$1" ]; then has_lost_changes=yes; fi
+        planned_changes=$planned_changes$1$line_break unfiltered_changes=''
+    fi
+    [ -z "${has_lost_changes:-}" ]
 }
 
 # irreversible COMMAND...: runs a command of a step, and marks its changes as irreversible in a plan.
@@ -4321,7 +4358,10 @@ irreversible() {
 # it for a change whose need depends on the outcome of an earlier one, on another node, or on a reboot.
 conditionally() {
     if [ -z "$is_planning" ]; then return 0; fi
+    filter_recorded_changes
     conditional_changes=$(print_changes_of mark_conditional "$@")
+    # A command that refuses (78) has no changes. Any other failure must not pass for that.
+    case $? in 0 | 78) ;; *) has_lost_changes=yes ;; esac
     planned_changes=$planned_changes${conditional_changes:+$conditional_changes$line_break}
 }
 
@@ -4333,9 +4373,9 @@ mark_conditional() {
 
 # print_changes_of COMMAND...: prints the changes that the command reports, and nothing else. It must run in a subshell.
 print_changes_of() {
-    is_planning=yes planned_changes='' receipt_to='' receipt_file=''
+    is_planning=yes planned_changes='' unfiltered_changes='' receipt_to='' receipt_file=''
     "$@" >/dev/null
-    printf '%s' "$planned_changes"
+    filter_recorded_changes && printf '%s' "$planned_changes"
 }
 
 # is_cluster_state_unknown: returns whether check cannot see the /etc/pve that apply will find, because pmxcfs has yet
@@ -4344,23 +4384,43 @@ is_cluster_state_unknown() {
     [ "$call" = check ] && { [ "$new_membership" = join ] || ! pmxcfs_is_up; }
 }
 
-# format_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints the change. It must run in a subshell. If there is a
-# function describe_FUNCTION, that gets the arguments and prints "KIND OBJECT" and the details.
+# format_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints the change, without secrets.
 format_change() {
-    change_title=$(printf '%s' "$1: $2" | tr '\n' ' ') change_difference=$3 change_function=$4
+    compose_change "$@"
+    filter_changes "$composed_change"
+}
+
+# compose_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: sets $composed_change to the lines of the change, which may
+# still have secrets.
+compose_change() {
+    composed_change=$(describe_change "$@") change_title="$1: $2" mark_lines=''
+    if [ -z "$composed_change" ]; then return 0; fi
+    case $change_title in *"$line_break"*) change_title=$(printf '%s' "$change_title" | tr '\n' ' ') ;; esac
+    # Only the first line may start a change, or look like the end of a plan.
+    for reserved_word in change code title pending; do
+        case $composed_change in *"$line_break$reserved_word"*)
+            composed_change=$(printf '%s\n' "$composed_change" | sed -E "1!s/^$reserved_word([[:blank:]]|\$)/info &/")
+            ;;
+        esac
+    done
+    for change_mark in $change_marks; do
+        case $mark_lines in *" $change_mark"*) continue ;; esac
+        mark_lines="${line_break}mark $change_mark$mark_lines"
+    done
+    set -- "${composed_change%%"$line_break"*}"
+    composed_change="change $step $1${line_break}title $change_title$mark_lines${composed_change#"$1"}$line_break"
+}
+
+# describe_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints "KIND OBJECT" and the details. It must run in a
+# subshell. If there is a function describe_FUNCTION, that gets the arguments and prints them.
+describe_change() {
+    change_difference=$3 change_function=$4
     shift 4
     if command -v "describe_$change_function" >/dev/null; then
         "describe_$change_function" "$@"
     else
         describe_call call "$change_function" "$@"
-    fi | title=$change_title awk -v step="$step" -v marks="$change_marks" '
-        # Only the first line may start a change, or look like the end of a plan.
-        NR > 1 { print (/^(change|code|title|pending)([ \t]|$)/ ? "info " : "") $0; next }
-        {
-            print "change", step, $0
-            print "title", ENVIRON["title"]
-            for (i = split(marks, mark, " "); i > 0; i--) if (!seen[mark[i]]++) print "mark", mark[i]
-        }' | filter_change
+    fi
 }
 
 # describe_call run|call COMMAND...: describes a change by its program or function, its arguments and its difference.
@@ -4372,12 +4432,19 @@ describe_call() {
 
 # print_plan_command WORD COMMAND...: prints a detail of a change that consists of WORD and the quoted command.
 print_plan_command() {
-    as_typed "$@" | paste -s -d ' ' -
+    case $* in
+        *"$line_break"*) as_typed "$@" | paste -s -d ' ' - ;;
+        *) as_typed "$@" ;;
+    esac
 }
 
 # print_change_difference: prints the DIFFERENCE of the current change. Only lines with "-" or "+" are compared.
 print_change_difference() {
-    if [ -n "$change_difference" ]; then printf '%s\n' "$change_difference" | sed 's/^[^-+]/info &/; /^$/d'; fi
+    case $line_break$change_difference in
+        "$line_break") ;;
+        *"$line_break"[!-+]* | *"$line_break") printf '%s\n' "$change_difference" | sed 's/^[^-+]/info &/; /^$/d' ;;
+        *) printf '%s\n' "$change_difference" ;;
+    esac
 }
 
 # describe_run WHAT COMMAND...: describes a change that is a single command.
@@ -4437,7 +4504,7 @@ describe_content() {
     # A plain checksum would let a reader of the plan test guesses for a secret.
     salt=$(print_salt)
     old_sum=none new_sum=none
-    if is_there "$1" || is_planned_file "$1"; then
+    if is_there "$1" || will_provide content "$1"; then
         old_sum=$({ printf '%s' "$salt" && read_planned_file "$1"; } | sha256sum)
     fi
     if [ "$2" != - ]; then new_sum=$(printf '%s' "$salt$2" | sha256sum); fi
@@ -4690,12 +4757,21 @@ has_machine_id() {
 # print_salt: prints a text that only this machine knows. The firmware's UUID differs between clones with one machine
 # ID. Its case depends on the kernel.
 print_salt() {
-    cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
+    if has_answer salt; then
+        printf '%s' "${known_salt%x}"
+    else
+        cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
+    fi
+}
+
+# read_salt: keeps that text for the next calls of print_salt.
+read_salt() {
+    known_salt=$(print_salt && printf x) && remember_answer salt
 }
 
 # print_salted_checksum TEXT: prints a checksum for which a reader of the plan cannot test guesses.
 print_salted_checksum() {
-    { print_salt && printf 'pvegen plan\n%s' "$1"; } | sha256sum | cut -c -32
+    printf '%.32s\n' "$({ print_salt && printf 'pvegen plan\n%s' "$1"; } | sha256sum)"
 }
 
 # print_value_checksums <LINES: prints a detail of a change for each line. The plan is stale if a line differs later.
@@ -4705,19 +4781,38 @@ print_value_checksums() {
     done
 }
 
-# filter_change <CHANGE: hides the secrets in a change, and adds a checksum for each compared line that has lost a part.
-# The checksums of a file cover its diff, and the values of an object cover its command.
-filter_change() {
-    full_change=$(tr '\000' '?')
-    shown_change=$(printf '%s\n' "$full_change" | clean_plan_text | hide_machine_id)
-    if [ -z "$shown_change" ]; then return 1; fi
-    printf '%s\n' "$shown_change"
-    if [ "$shown_change" = "$full_change" ]; then return 0; fi
-    printf '%s\n' "$shown_change" "$full_change" | awk '
-        /^change / { part++; kind = $3 }
-        part == 1 { is_shown[$0]; next }
-        $0 in is_shown || kind == "file" || kind == "network" { next }
-        /^([-+]|(change|call|disk|member) )/ || /^run / && kind != "object"' | print_value_checksums
+# filter_changes CHANGES: prints the changes without their secrets, and with a checksum for each compared line that has
+# lost a part. It must run in a subshell.
+filter_changes() {
+    shown_changes=$(printf '%s' "$1" | clean_plan_text | hide_machine_id)
+    if [ -z "$shown_changes" ]; then return 1; fi
+    if [ "$shown_changes$line_break" = "$1" ]; then
+        printf '%s' "$1"
+        return
+    fi
+    {
+        list_hidden_lines "$shown_changes" "$1" | while IFS= read -r hidden_line; do
+            printf '%s ' "${hidden_line%% *}"
+            printf '%s\n' "${hidden_line#* }" | print_value_checksums
+        done
+        printf '%s\n' pending "$shown_changes"
+    } | awk '
+        $0 == "pending" { is_change = 1; next }
+        !is_change { checksums[$1] = checksums[$1] substr($0, length($1) + 2) "\n"; next }
+        /^change / { printf "%s", checksums[number++] }
+        { print }
+        END { printf "%s", checksums[number] }'
+}
+
+# list_hidden_lines SHOWN FULL: prints "NUMBER LINE" for each line of these changes that needs a checksum, where NUMBER
+# counts the changes. The checksums of a file cover its diff, and the values of an object cover its command.
+list_hidden_lines() {
+    printf '%s\n' "$1" pending "$2" | awk '
+        $0 == "pending" { is_full = 1; number = 0; next }
+        /^change / { number++; kind = $3 }
+        !is_full { is_shown[number, $0]; next }
+        (number, $0) in is_shown || kind == "file" || kind == "network" { next }
+        /^([-+]|(change|call|disk|member) )/ || /^run / && kind != "object" { print number, $0 }'
 }
 
 # hide_machine_id <TEXT: hides the salt of the checksums, which a file or a command may contain.
@@ -4725,34 +4820,60 @@ hide_machine_id() {
     if has_machine_id; then sed "s/$(head -c 32 /etc/machine-id)/(hidden)/g"; else cat; fi
 }
 
-# --- The contents that check would have written. A later step must see them, as it does in apply
+# --- What this run will provide. A step that only tests or plans changes nothing, but later steps must be judged as if
+# it had run. So it adds its results to $provided, one line "KIND NAME|" for each. The kinds are:
+#   package   APT will install it. Any program, unit, account, group, module or file may come with it
+#   removal   APT will remove this package
+#   account   it will be created, with its group and its home directory
+#   key       the SSH key with this fingerprint will be able to log in
+#   file      a described file will be at this path
+#   content   check has reported a new content for this path
+#   unit      check has reported a new file for it in /etc/systemd/system
+# run_steps empties the record, so it has only what the selected, earlier steps have added. It stays empty in verify and
+# while changes are made: there the node has the answer.
 
-# remember_planned_file PATH CONTENT: adds the content to $planned_files, as a line "PATH|BASE64".
-remember_planned_file() {
-    planned_files=${planned_files:-}$line_break$1'|'$(printf '%s' "$2" | base64 -w 0)
+# provide KIND NAME: records a result of the current step.
+provide() {
+    if [ "$call" = verify ] || is_changing; then return 0; fi
+    provided="${provided:-}$line_break$1 $2|"
 }
 
-# is_planned_file PATH: returns whether this check has reported a new content for the file.
-is_planned_file() {
-    case ${planned_files:-} in *"$line_break$1|"*) ;; *) return 1 ;; esac
+# will_provide KIND [NAME]: returns whether the run has yet to provide this, or without NAME anything of this kind.
+will_provide() {
+    case ${provided:-} in *"$line_break$1 ${2+$2|}"*) ;; *) return 1 ;; esac
+}
+
+# provide_content PATH CONTENT: records a new content. It goes into $provided_contents, as a line "PATH|BASE64".
+provide_content() {
+    provide content "$1"
+    provided_contents=${provided_contents:-}$line_break$1'|'$(printf '%s' "$2" | base64 -w 0)
+    case $1 in /etc/systemd/system/*) set -- "${1#/etc/systemd/system/}" ;; *) return 0 ;; esac
+    provide unit "$1"
+    provide unit "${1%.service}"
 }
 
 # read_planned_file PATH: prints the content that the file has after the changes so far; nothing if there is no file.
 read_planned_file() {
-    if ! is_planned_file "$1"; then
-        cat "$(existing "$1")"
-        return
-    fi
-    printf '%s\n' "$planned_files" | start="$1|" awk '
-        index($0, ENVIRON["start"]) == 1 { content = substr($0, length(ENVIRON["start"]) + 1) }
-        END { print content }' | base64 -d
+    read_listed_content "$1" "${provided_contents:-}"
+}
+
+# read_listed_content PATH LIST: prints the last content that a line "PATH|BASE64" gives the file, or else its own.
+read_listed_content() {
+    case $2 in
+        *"$line_break$1|"*)
+            printf '%s\n' "$2" | start="$1|" awk '
+                index($0, ENVIRON["start"]) == 1 { content = substr($0, length(ENVIRON["start"]) + 1) }
+                END { print content }' | base64 -d
+            ;;
+        *) cat "$(existing "$1")" ;;
+    esac
 }
 
 # with_planned_file PATH COMMAND...: runs the command with one more argument, the name of a file with that content.
 with_planned_file() {
     planned_path=$1
     shift
-    if ! is_planned_file "$planned_path"; then
+    if ! will_provide content "$planned_path"; then
         "$@" "$(existing "$planned_path")"
         return
     fi
@@ -4779,7 +4900,7 @@ want_content() {
     set -- "$1" "${2%x}" "${3:-}" "${4:-}"
     # check changes nothing, so a file that matched in the first phase still matches.
     case $call-$phase-${matching_files:-} in
-        check-want-*"$1>$2<$1"*) if ! is_planned_file "$1"; then same "$1" && return 0; fi ;;
+        check-want-*"$1>$2<$1"*) if ! will_provide content "$1"; then same "$1" && return 0; fi ;;
     esac
     if has_content "$1" "$2" "$3"; then
         if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
@@ -4791,15 +4912,15 @@ want_content() {
         need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
             "$(print_manual_edits "$1" "$3")"
     fi
-    if [ -e "$1" ] || is_planned_file "$1"; then content_how='change'; else content_how='create'; fi
+    if [ -e "$1" ] || will_provide content "$1"; then content_how='change'; else content_how='create'; fi
     content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
     path_differs "$1" "$content_how" "$content_change" write_file "$@"
-    if [ "$call $phase" = 'check want' ]; then remember_planned_file "$1" "$2"; fi
+    if [ "$call $phase" = 'check want' ]; then provide_content "$1" "$2"; fi
 }
 
 # has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
 has_content() {
-    if is_planned_file "$1"; then
+    if will_provide content "$1"; then
         [ "$(read_planned_file "$1" && printf x)" = "${2}x" ]
         return
     fi
@@ -4887,10 +5008,10 @@ print_manual_edits() {
 # sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
 sum_of() {
     if [ -L "$1" ]; then
-        printf '%s' "$(readlink "$1")" | sha256sum
+        printf '%s' "$(readlink "$1")" | sha256sum | cut -c -64
     elif [ -f "$1" ]; then
-        sha256sum <"$1"
-    fi | cut -c -64
+        sha256sum <"$1" | cut -c -64
+    fi
 }
 
 # is_first PATH: returns whether PATH is as it was before our first change.
@@ -4911,9 +5032,10 @@ is_listed_for() {
 
 # is_ours PATH: returns whether PATH contains the original or something that we wrote, and nobody has edited it since.
 is_ours() {
+    if ! is_there "$1"; then return 0; fi
     # Scripts up to 0.2.0 used the file "index".
     our_lines=$(grep -s -h -e "$(print_path_pattern "$1")" "$state_dir/paths" "$state_dir/index")
-    if [ -z "$our_lines" ] || ! is_there "$1"; then return 0; fi
+    if [ -z "$our_lines" ]; then return 0; fi
     if [ -n "$(find "$1" -prune -type f -newer "$state_dir/written$1" 2>/dev/null)" ]; then
         # If it was modified after our last write, even an earlier content of ours is a deliberate edit.
         cmp -s "$1" "$state_dir/written$1" || return 1
@@ -4923,12 +5045,12 @@ is_ours() {
 
 # need_safe PATH: requires that the file can be replaced without losing anything.
 need_safe() {
-    kind=$(stat -c %F "$1" 2>/dev/null)
-    if ! need_replaceable "$1"; then
+    if ! need_replaceable "$1" || ! is_there "$1"; then
         return 0
-    elif [ -n "${kind%%regular*}" ]; then
+    elif [ -L "$1" ] || [ ! -f "$1" ]; then
+        kind=$(stat -c %F "$1")
         need_failed --fault "file.not_plain|path=$1|kind=$kind" "$1 is a $kind, not a regular file" 'The script replaces files and does not follow links. Put a regular file there, or move the link away.'
-    elif [ -z "$overwrite" ] && [ -n "$(find "$(existing "$1")" -prune -type f -links +1)" ]; then
+    elif [ -z "$overwrite" ] && [ -n "$(find "$1" -prune -type f -links +1)" ]; then
         need_failed --fault "file.hard_links|path=$1" "$1 has hard links" "The script replaces the file, so its other links would keep the old content. To find them: find / -xdev -samefile $1. If that is acceptable, as for a backup: sh $again apply --overwrite"
     fi
 }
@@ -4937,30 +5059,58 @@ need_safe() {
 need_replaceable() {
     place=${1%/*}
     until [ -d "$place/" ]; do place=${place%/*}; done
-    # A user who can write to any parent directory can replace the directories below it.
-    above=/
-    directory=$(cd -P "$place/" && pwd -P)
     # A [[file]] may be directly in a user's directory, because write_host_file follows no link there.
-    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then directory=${directory%/*}; fi
+    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then tested_part=parents; else tested_part=all; fi
+    if is_in_mount_table "$1"; then
+        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
+    elif ! ask_once is_closed_to_users "$place" "$tested_part"; then
+        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
+    elif ! ask_once is_unprotected "$place" || ! is_unprotected "$1"; then
+        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
+    elif [ -z "${full:-}" ] && ! ask_once is_writable_directory "$place"; then # otherwise need_space has reported it
+        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
+    else
+        return 0
+    fi
+    return 1
+}
+
+# is_in_mount_table PATH: returns whether the kernel's list of mounts names PATH.
+is_in_mount_table() {
+    ask_once read_mount_table
+    case $mount_table in *" $1 "*) ;; *) return 1 ;; esac
+}
+
+# read_mount_table: sets $mount_table.
+read_mount_table() {
+    mount_table=$(cat /proc/self/mounts)
+}
+
+# is_closed_to_users DIRECTORY all|parents: returns whether only root can write to the directory and its parents, or to
+# the parents alone. A user who can write to one can replace the directories below it. Sets $open_place to that one.
+is_closed_to_users() {
+    above=/
+    directory=$(cd -P "$1/" && pwd -P)
+    if [ "$2" = parents ]; then directory=${directory%/*}; fi
     while [ -n "${directory%/}" ]; do
         above="$above $directory"
         directory=${directory%/*}
     done
     # shellcheck disable=SC2086 # split into words
     open_place=$(others_write $above | head -n 1)
-    protected=$(lsattr -d "$place" "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
-    if grep -q -F -e " $1 " /proc/self/mounts; then
-        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
-    elif [ -n "$open_place" ]; then
-        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
-    elif [ -n "$protected" ]; then
-        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
-    elif [ -z "${full:-}" ] && [ -n "$(find "$place/" -prune ! -writable)" ]; then # otherwise need_space has reported it
-        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
-    else
-        return 0
-    fi
-    return 1
+    [ -z "$open_place" ]
+}
+
+# is_unprotected PATH: returns whether PATH is neither immutable nor append-only. Otherwise it sets $protected.
+is_unprotected() {
+    if ! is_there "$1"; then return 0; fi
+    protected=$(lsattr -d "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
+    [ -z "$protected" ]
+}
+
+# is_writable_directory DIRECTORY: returns whether root can write to it, which it cannot on a read-only file system.
+is_writable_directory() {
+    [ -z "$(find "$1/" -prune ! -writable)" ]
 }
 
 # passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock
@@ -5057,6 +5207,7 @@ find_recorded_steps() {
 # run_steps: runs the script's steps, and then undoes the absent ones, so that removals follow all additions.
 run_steps() {
     if [ "$phase" = need ]; then need_readable_records; fi
+    provided='' provided_contents=''
     each_step
     for absent_step in $absent_steps; do
         if step "$absent_step" 'undo what is no longer described'; then undo_whole_step; fi
@@ -5441,8 +5592,11 @@ describe_remove_keys_of() {
 
 # describe_key_file OWNER [PATH]: describes a change of a key file by its lines, because others change that file too.
 describe_key_file() {
-    set -- "$1" "${2:-$(get_key_file "$1")}"
-    if [ "$1" != root ] && [ "$2" = "$(get_key_file "$1")" ]; then set -- "$1" "~$1/.ssh/authorized_keys"; fi
+    if [ "$1" = root ]; then
+        set -- "$1" "${2:-$(get_key_file "$1")}"
+    elif [ -z "${2:-}" ] || [ "$2" = "$(get_key_file "$1")" ]; then
+        set -- "$1" "~$1/.ssh/authorized_keys"
+    fi
     printf 'file %s\n' "$2"
     print_change_difference
 }
@@ -5526,7 +5680,13 @@ spare_revocation() {
 
 # is_regular_account NAME: returns whether the account is local, and no system account.
 is_regular_account() {
-    list_regular_accounts | awk -v name="$1" '$1 == name { is_found = 1 } END { exit !is_found }'
+    ask_once read_regular_accounts
+    is_word "$1" "$regular_accounts"
+}
+
+# read_regular_accounts: sets $regular_accounts to their names.
+read_regular_accounts() {
+    regular_accounts=$(list_regular_accounts | awk '{ printf "%s ", $1 }')
 }
 
 # want_account_closed NAME: ensures that the account has expired, and has no keys, sudo or processes. Fails otherwise.
@@ -5613,7 +5773,7 @@ list_sudo_groups() {
 
 # is_in_group NAME GROUP: returns whether the group lists the account as a member.
 is_in_group() {
-    is_word "$1" "$(getent group "$2" | cut -d : -f 4 | tr , ' ')"
+    case $(getent group "$2"), in *:*:*:"$1",* | *:*:*:*,"$1",*) ;; *) return 1 ;; esac
 }
 
 # revoke_group NAME GROUP: ensures that the account is not in the group. Fails if it has to stay.
@@ -6848,37 +7008,22 @@ need_packages() {
     query_packages "$@"
     missing=''
     for package in "$@"; do
-        if will_install "$package"; then continue; fi
-        if will_remove "$package" || ! read_package "$package"; then missing="$missing$package "; fi
+        if will_provide package "$package"; then continue; fi
+        if will_provide removal "$package" || ! read_package "$package"; then missing="$missing$package "; fi
     done
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
         "packages are installed: $*" "Add them to [packages] install in the description, or run: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages]." \
         test -z "$missing"
 }
 
-# will_install PACKAGE: returns whether the step "install" of this run has yet to install the package.
-will_install() {
-    is_word "$1" "${new_packages:-}"
-}
-
-# will_install_any: returns whether the step "install" of this run has yet to install a package.
-will_install_any() {
-    [ -n "${new_packages:-}" ]
-}
-
-# will_remove PACKAGE: returns whether the step "install" of this run has yet to remove the package.
-will_remove() {
-    is_word "$1" "${leaving_packages:-}"
-}
-
-# will_have_program PROGRAM PACKAGE...: returns whether the program is available after the step "install". Each of the
-# packages would provide it.
+# will_have_program PROGRAM PACKAGE...: returns whether the program is available after this run's package changes. Each
+# of the packages would provide it.
 will_have_program() {
     awaited_program=$1
     shift
     for providing_package in "$@"; do
-        if will_install "$providing_package"; then return 0; fi
-        if will_remove "$providing_package"; then return 1; fi
+        if will_provide package "$providing_package"; then return 0; fi
+        if will_provide removal "$providing_package"; then return 1; fi
     done
     command -v "$awaited_program" >/dev/null
 }
@@ -7031,9 +7176,21 @@ has_answer() {
     is_word "$1" "${current_answers:-}"
 }
 
+# ask_once COMMAND...: runs a test or a reader that many entries need, unless it has already succeeded with these
+# arguments. A failure is never remembered. While changes are made, the command always runs.
+ask_once() {
+    case "${phase:-} ${call:-}" in
+        'need '* | *' check' | *' verify') ;;
+        *) "$@"; return ;;
+    esac
+    case ${answered_commands:-} in *"<$*>"*) return 0 ;; esac
+    "$@" || return
+    answered_commands="${answered_commands:-}<$*>"
+}
+
 # forget_answers: makes every reader ask again.
 forget_answers() {
-    current_answers=''
+    current_answers='' answered_commands=''
 }
 
 # --- The conditions that no host step may break: the node boots, keeps its NIC names, accepts logins, and has sources
@@ -8093,7 +8250,7 @@ want_units() {
             wait_for "$unit" "$limit_unit" find_unit_verbs
         fi
         if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
-        if [ "$unit_load" = not-found ] && is_planned_unit "$unit"; then
+        if [ "$unit_load" = not-found ] && will_provide unit "$unit"; then
             unit_load=loaded unit_verbs=enable
             if [ "$units_what" = run ]; then unit_verbs='enable start'; fi
         fi
@@ -8107,11 +8264,6 @@ want_units() {
             *) need_failed --fault "unit.missing|unit=$unit" "unit $unit does not exist" "Install the package that provides $unit. If it is installed, check that its version fits this target." ;;
         esac
     done
-}
-
-# is_planned_unit UNIT: returns whether this check has reported that it creates the unit's file.
-is_planned_unit() {
-    is_planned_file "/etc/systemd/system/$1" || is_planned_file "/etc/systemd/system/$1.service"
 }
 
 # want_unit: corrects or reports the unit that find_unit_verbs has just examined.
@@ -13236,7 +13388,10 @@ has_account_password() {
 
 # get_sudo_file NAME: prints the path of pvegen's sudo rule for the account. sudo skips file names with a dot.
 get_sudo_file() {
-    printf '/etc/sudoers.d/pvegen-%s\n' "$1" | sed 's/[.]/+/2g'
+    case $1 in
+        *.*) printf '/etc/sudoers.d/pvegen-%s\n' "$1" | sed 's/[.]/+/2g' ;;
+        *) printf '/etc/sudoers.d/pvegen-%s\n' "$1" ;;
+    esac
 }
 
 # run_as_account NAME SCRIPT [PATH]: runs a shell script with the account's permissions, and with PATH or its ~/.ssh as

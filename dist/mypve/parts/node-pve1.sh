@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f20fecbfe80cb8b357b20b5df87f05fafbc57e60412f640c9b5ef1cdfa1af7db'
+digest='719d4e581ab49576f3c12ed58c46bc9a017d9b9e5dce678d4d35671874c60cdd'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

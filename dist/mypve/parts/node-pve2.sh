@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='28fe5d09a19982102648932742d78f00dc62ffb4c72e0285090a04444bdc59f0'
+digest='648ee88cc9753ae6c28222154a5069c889ba11a42e2a596fc6a2b696b66dd66b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

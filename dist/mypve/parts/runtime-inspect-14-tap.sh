@@ -94,7 +94,20 @@ detail() {
 # margin FIRST TEXT: prints each line of TEXT after the prefix FIRST, with "?" for the control characters that YAML
 # forbids.
 margin() {
-    printf '%s\n' "${2%"$line_break"}" | tr '\001-\010\013-\037\177' '?' | sed "s/^/$1/"
+    if is_short_plain_text "$2"; then
+        while IFS= read -r margin_line; do printf '%s\n' "$1$margin_line"; done <<END
+${2%"$line_break"}
+END
+    else
+        printf '%s\n' "${2%"$line_break"}" | tr '\001-\010\013-\037\177' '?' | sed "s/^/$1/"
+    fi
+}
+
+# is_short_plain_text TEXT: returns whether TEXT is at most a page of printable ASCII and tabs. The shell handles such
+# a text faster than it starts a program.
+is_short_plain_text() {
+    if [ "${#1}" -gt 4000 ]; then return 1; fi
+    case $1 in *[![:print:][:blank:]$line_break]*) return 1 ;; esac
 }
 
 # same WHAT: reports that WHAT is as described.

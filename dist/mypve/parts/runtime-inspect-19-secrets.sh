@@ -298,11 +298,17 @@ hide_secrets() {
 # may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
 # of output need none.
 may_need_filter() {
+    case $1 in *[[:cntrl:]]*) is_short_plain_text "$1" || return 0 ;; esac
     case $1 in
-        *[[:cntrl:]]* | *://*@* | *-u\ *:* | *--user*:* | *Bearer*) return 0 ;;
-        *=* | *-[-A-Za-z0-9_]*\ *) ;;
+        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;;
+        *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;;
         *) return 1 ;;
     esac
+    has_secret_name "$1"
+}
+
+# has_secret_name TEXT: returns whether TEXT has a word that may name a secret (SecretName in text.awk above).
+has_secret_name() {
     case $1 in
         *[Pp][Aa][Ss][Ss]* | *[Pp][Ww][Dd]* | *[Pp][Ss][Kk]* | *[Pp][Ii][Nn]* | *[Kk][Ee][Yy]*) ;;
         *[Ss][Ee][Cc][Rr][Ee][Tt]* | *[Tt][Oo][Kk][Ee][Nn]* | *[Bb][Ee][Aa][Rr][Ee][Rr]*) ;;

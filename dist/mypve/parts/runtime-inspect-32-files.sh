@@ -8,7 +8,7 @@ want_content() {
     set -- "$1" "${2%x}" "${3:-}" "${4:-}"
     # check changes nothing, so a file that matched in the first phase still matches.
     case $call-$phase-${matching_files:-} in
-        check-want-*"$1>$2<$1"*) if ! is_planned_file "$1"; then same "$1" && return 0; fi ;;
+        check-want-*"$1>$2<$1"*) if ! will_provide content "$1"; then same "$1" && return 0; fi ;;
     esac
     if has_content "$1" "$2" "$3"; then
         if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
@@ -20,15 +20,15 @@ want_content() {
         need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
             "$(print_manual_edits "$1" "$3")"
     fi
-    if [ -e "$1" ] || is_planned_file "$1"; then content_how='change'; else content_how='create'; fi
+    if [ -e "$1" ] || will_provide content "$1"; then content_how='change'; else content_how='create'; fi
     content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
     path_differs "$1" "$content_how" "$content_change" write_file "$@"
-    if [ "$call $phase" = 'check want' ]; then remember_planned_file "$1" "$2"; fi
+    if [ "$call $phase" = 'check want' ]; then provide_content "$1" "$2"; fi
 }
 
 # has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
 has_content() {
-    if is_planned_file "$1"; then
+    if will_provide content "$1"; then
         [ "$(read_planned_file "$1" && printf x)" = "${2}x" ]
         return
     fi
@@ -116,10 +116,10 @@ print_manual_edits() {
 # sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
 sum_of() {
     if [ -L "$1" ]; then
-        printf '%s' "$(readlink "$1")" | sha256sum
+        printf '%s' "$(readlink "$1")" | sha256sum | cut -c -64
     elif [ -f "$1" ]; then
-        sha256sum <"$1"
-    fi | cut -c -64
+        sha256sum <"$1" | cut -c -64
+    fi
 }
 
 # is_first PATH: returns whether PATH is as it was before our first change.
@@ -140,9 +140,10 @@ is_listed_for() {
 
 # is_ours PATH: returns whether PATH contains the original or something that we wrote, and nobody has edited it since.
 is_ours() {
+    if ! is_there "$1"; then return 0; fi
     # Scripts up to 0.2.0 used the file "index".
     our_lines=$(grep -s -h -e "$(print_path_pattern "$1")" "$state_dir/paths" "$state_dir/index")
-    if [ -z "$our_lines" ] || ! is_there "$1"; then return 0; fi
+    if [ -z "$our_lines" ]; then return 0; fi
     if [ -n "$(find "$1" -prune -type f -newer "$state_dir/written$1" 2>/dev/null)" ]; then
         # If it was modified after our last write, even an earlier content of ours is a deliberate edit.
         cmp -s "$1" "$state_dir/written$1" || return 1
@@ -152,12 +153,12 @@ is_ours() {
 
 # need_safe PATH: requires that the file can be replaced without losing anything.
 need_safe() {
-    kind=$(stat -c %F "$1" 2>/dev/null)
-    if ! need_replaceable "$1"; then
+    if ! need_replaceable "$1" || ! is_there "$1"; then
         return 0
-    elif [ -n "${kind%%regular*}" ]; then
+    elif [ -L "$1" ] || [ ! -f "$1" ]; then
+        kind=$(stat -c %F "$1")
         need_failed --fault "file.not_plain|path=$1|kind=$kind" "$1 is a $kind, not a regular file" 'The script replaces files and does not follow links. Put a regular file there, or move the link away.'
-    elif [ -z "$overwrite" ] && [ -n "$(find "$(existing "$1")" -prune -type f -links +1)" ]; then
+    elif [ -z "$overwrite" ] && [ -n "$(find "$1" -prune -type f -links +1)" ]; then
         need_failed --fault "file.hard_links|path=$1" "$1 has hard links" "The script replaces the file, so its other links would keep the old content. To find them: find / -xdev -samefile $1. If that is acceptable, as for a backup: sh $again apply --overwrite"
     fi
 }
@@ -166,30 +167,58 @@ need_safe() {
 need_replaceable() {
     place=${1%/*}
     until [ -d "$place/" ]; do place=${place%/*}; done
-    # A user who can write to any parent directory can replace the directories below it.
-    above=/
-    directory=$(cd -P "$place/" && pwd -P)
     # A [[file]] may be directly in a user's directory, because write_host_file follows no link there.
-    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then directory=${directory%/*}; fi
+    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then tested_part=parents; else tested_part=all; fi
+    if is_in_mount_table "$1"; then
+        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
+    elif ! ask_once is_closed_to_users "$place" "$tested_part"; then
+        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
+    elif ! ask_once is_unprotected "$place" || ! is_unprotected "$1"; then
+        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
+    elif [ -z "${full:-}" ] && ! ask_once is_writable_directory "$place"; then # otherwise need_space has reported it
+        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
+    else
+        return 0
+    fi
+    return 1
+}
+
+# is_in_mount_table PATH: returns whether the kernel's list of mounts names PATH.
+is_in_mount_table() {
+    ask_once read_mount_table
+    case $mount_table in *" $1 "*) ;; *) return 1 ;; esac
+}
+
+# read_mount_table: sets $mount_table.
+read_mount_table() {
+    mount_table=$(cat /proc/self/mounts)
+}
+
+# is_closed_to_users DIRECTORY all|parents: returns whether only root can write to the directory and its parents, or to
+# the parents alone. A user who can write to one can replace the directories below it. Sets $open_place to that one.
+is_closed_to_users() {
+    above=/
+    directory=$(cd -P "$1/" && pwd -P)
+    if [ "$2" = parents ]; then directory=${directory%/*}; fi
     while [ -n "${directory%/}" ]; do
         above="$above $directory"
         directory=${directory%/*}
     done
     # shellcheck disable=SC2086 # split into words
     open_place=$(others_write $above | head -n 1)
-    protected=$(lsattr -d "$place" "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
-    if grep -q -F -e " $1 " /proc/self/mounts; then
-        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
-    elif [ -n "$open_place" ]; then
-        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
-    elif [ -n "$protected" ]; then
-        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
-    elif [ -z "${full:-}" ] && [ -n "$(find "$place/" -prune ! -writable)" ]; then # otherwise need_space has reported it
-        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
-    else
-        return 0
-    fi
-    return 1
+    [ -z "$open_place" ]
+}
+
+# is_unprotected PATH: returns whether PATH is neither immutable nor append-only. Otherwise it sets $protected.
+is_unprotected() {
+    if ! is_there "$1"; then return 0; fi
+    protected=$(lsattr -d "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
+    [ -z "$protected" ]
+}
+
+# is_writable_directory DIRECTORY: returns whether root can write to it, which it cannot on a read-only file system.
+is_writable_directory() {
+    [ -z "$(find "$1/" -prune ! -writable)" ]
 }
 
 # passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock

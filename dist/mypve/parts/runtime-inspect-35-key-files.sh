@@ -91,8 +91,11 @@ describe_remove_keys_of() {
 
 # describe_key_file OWNER [PATH]: describes a change of a key file by its lines, because others change that file too.
 describe_key_file() {
-    set -- "$1" "${2:-$(get_key_file "$1")}"
-    if [ "$1" != root ] && [ "$2" = "$(get_key_file "$1")" ]; then set -- "$1" "~$1/.ssh/authorized_keys"; fi
+    if [ "$1" = root ]; then
+        set -- "$1" "${2:-$(get_key_file "$1")}"
+    elif [ -z "${2:-}" ] || [ "$2" = "$(get_key_file "$1")" ]; then
+        set -- "$1" "~$1/.ssh/authorized_keys"
+    fi
     printf 'file %s\n' "$2"
     print_change_difference
 }

@@ -27,7 +27,10 @@ has_account_password() {
 
 # get_sudo_file NAME: prints the path of pvegen's sudo rule for the account. sudo skips file names with a dot.
 get_sudo_file() {
-    printf '/etc/sudoers.d/pvegen-%s\n' "$1" | sed 's/[.]/+/2g'
+    case $1 in
+        *.*) printf '/etc/sudoers.d/pvegen-%s\n' "$1" | sed 's/[.]/+/2g' ;;
+        *) printf '/etc/sudoers.d/pvegen-%s\n' "$1" ;;
+    esac
 }
 
 # run_as_account NAME SCRIPT [PATH]: runs a shell script with the account's permissions, and with PATH or its ~/.ssh as

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e7f08cb4c5dfd9a62682372c3a6546572cfe95b23befb22ae8ae17d297b74c51'
+digest='78d932c119893dc9465060133b4898a65d3160db23b34b2000bf0a04d2ea47a8'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='61500ded742fb114e2216faa8fce71f9891d63c56c6929e23d812533bff779c7'
+digest='da7df2db53dfe4b09f6e0527468c0568c073c51368aad0c0a9e1c33fff8f8ec0'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

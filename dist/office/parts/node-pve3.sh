@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='40a25bfc4a744b874d47ef4278ec455582d5faeef8c7c57ac3e7b224edcb16fc'
+digest='b230ea4b9fc91f99294526d147024f3d408a85ee424df968377cf7811414165f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

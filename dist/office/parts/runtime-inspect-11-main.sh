@@ -11,7 +11,7 @@ main() {
     if [ "$copy" = "$0" ]; then again=$(as_typed "$script_file"); fi
     phase='' step='' subtest='' log='' undo='' stage='' touched='' on_change=''
     receipt_to='' tap='' shown=0 top=0 bad=0 changes=0 changes_left=0 others_changes=0 deferred_changes=0
-    is_planning='' planned_changes='' planned_files='' change_marks='' allows_commands=''
+    is_planning='' planned_changes='' change_marks='' allows_commands=''
     new_membership='' future_addresses='' is_network_reloaded=''
     forget_answers
     find_recorded_steps

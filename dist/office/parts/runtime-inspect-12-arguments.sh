@@ -103,7 +103,8 @@ as_typed() {
     for typed_word in "$@"; do
         shift
         case $typed_word in
-            '' | *[!A-Za-z0-9_./:@%+,=-]*) typed_word="'$(printf '%s\n' "$typed_word" | sed "s/'/'\\\\''/g")'" ;;
+            *\'* | *[[:cntrl:]]*) typed_word="'$(printf '%s\n' "$typed_word" | sed "s/'/'\\\\''/g")'" ;;
+            '' | *[!A-Za-z0-9_./:@%+,=-]*) typed_word="'$typed_word'" ;;
         esac
         set -- "$@" "$typed_word"
     done

@@ -1,9 +1,25 @@
 # --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
 # and compares it with the given plan in apply. A change is a line "change STEP KIND OBJECT", followed by its details.
 
-# record_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: appends the change to $planned_changes, if a plan is made.
+# record_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: appends the change to $unfiltered_changes, if a plan is
+# made. The filter for secrets then runs once for many changes.
 record_change() {
-    if [ -n "${is_planning:-}" ]; then planned_changes=$planned_changes$line_break$(format_change "$@")$line_break; fi
+    if [ -z "${is_planning:-}" ]; then return 0; fi
+    if [ "${described_details:-}" != "${unfiltered_details:-}" ]; then filter_recorded_changes; fi
+    has_answer salt || read_salt
+    compose_change "$@"
+    unfiltered_changes=${unfiltered_changes:-}$composed_change unfiltered_details=${described_details:-}
+}
+
+# filter_recorded_changes: moves the recorded changes to $planned_changes. Fails if the filter has lost any in this run.
+filter_recorded_changes() {
+    if [ -n "${unfiltered_changes:-}" ]; then
+        set -- "$(described_details=$unfiltered_details && filter_changes "$unfiltered_changes" |
+            awk '/^change / { print "" } { print }')"
+        if [ -z "$1" ]; then has_lost_changes=yes; fi
+        planned_changes=$planned_changes$1$line_break unfiltered_changes=''
+    fi
+    [ -z "${has_lost_changes:-}" ]
 }
 
 # irreversible COMMAND...: runs a command of a step, and marks its changes as irreversible in a plan.
@@ -19,7 +35,10 @@ irreversible() {
 # it for a change whose need depends on the outcome of an earlier one, on another node, or on a reboot.
 conditionally() {
     if [ -z "$is_planning" ]; then return 0; fi
+    filter_recorded_changes
     conditional_changes=$(print_changes_of mark_conditional "$@")
+    # A command that refuses (78) has no changes. Any other failure must not pass for that.
+    case $? in 0 | 78) ;; *) has_lost_changes=yes ;; esac
     planned_changes=$planned_changes${conditional_changes:+$conditional_changes$line_break}
 }
 
@@ -31,9 +50,9 @@ mark_conditional() {
 
 # print_changes_of COMMAND...: prints the changes that the command reports, and nothing else. It must run in a subshell.
 print_changes_of() {
-    is_planning=yes planned_changes='' receipt_to='' receipt_file=''
+    is_planning=yes planned_changes='' unfiltered_changes='' receipt_to='' receipt_file=''
     "$@" >/dev/null
-    printf '%s' "$planned_changes"
+    filter_recorded_changes && printf '%s' "$planned_changes"
 }
 
 # is_cluster_state_unknown: returns whether check cannot see the /etc/pve that apply will find, because pmxcfs has yet
@@ -42,23 +61,43 @@ is_cluster_state_unknown() {
     [ "$call" = check ] && { [ "$new_membership" = join ] || ! pmxcfs_is_up; }
 }
 
-# format_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints the change. It must run in a subshell. If there is a
-# function describe_FUNCTION, that gets the arguments and prints "KIND OBJECT" and the details.
+# format_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints the change, without secrets.
 format_change() {
-    change_title=$(printf '%s' "$1: $2" | tr '\n' ' ') change_difference=$3 change_function=$4
+    compose_change "$@"
+    filter_changes "$composed_change"
+}
+
+# compose_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: sets $composed_change to the lines of the change, which may
+# still have secrets.
+compose_change() {
+    composed_change=$(describe_change "$@") change_title="$1: $2" mark_lines=''
+    if [ -z "$composed_change" ]; then return 0; fi
+    case $change_title in *"$line_break"*) change_title=$(printf '%s' "$change_title" | tr '\n' ' ') ;; esac
+    # Only the first line may start a change, or look like the end of a plan.
+    for reserved_word in change code title pending; do
+        case $composed_change in *"$line_break$reserved_word"*)
+            composed_change=$(printf '%s\n' "$composed_change" | sed -E "1!s/^$reserved_word([[:blank:]]|\$)/info &/")
+            ;;
+        esac
+    done
+    for change_mark in $change_marks; do
+        case $mark_lines in *" $change_mark"*) continue ;; esac
+        mark_lines="${line_break}mark $change_mark$mark_lines"
+    done
+    set -- "${composed_change%%"$line_break"*}"
+    composed_change="change $step $1${line_break}title $change_title$mark_lines${composed_change#"$1"}$line_break"
+}
+
+# describe_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints "KIND OBJECT" and the details. It must run in a
+# subshell. If there is a function describe_FUNCTION, that gets the arguments and prints them.
+describe_change() {
+    change_difference=$3 change_function=$4
     shift 4
     if command -v "describe_$change_function" >/dev/null; then
         "describe_$change_function" "$@"
     else
         describe_call call "$change_function" "$@"
-    fi | title=$change_title awk -v step="$step" -v marks="$change_marks" '
-        # Only the first line may start a change, or look like the end of a plan.
-        NR > 1 { print (/^(change|code|title|pending)([ \t]|$)/ ? "info " : "") $0; next }
-        {
-            print "change", step, $0
-            print "title", ENVIRON["title"]
-            for (i = split(marks, mark, " "); i > 0; i--) if (!seen[mark[i]]++) print "mark", mark[i]
-        }' | filter_change
+    fi
 }
 
 # describe_call run|call COMMAND...: describes a change by its program or function, its arguments and its difference.
@@ -70,12 +109,19 @@ describe_call() {
 
 # print_plan_command WORD COMMAND...: prints a detail of a change that consists of WORD and the quoted command.
 print_plan_command() {
-    as_typed "$@" | paste -s -d ' ' -
+    case $* in
+        *"$line_break"*) as_typed "$@" | paste -s -d ' ' - ;;
+        *) as_typed "$@" ;;
+    esac
 }
 
 # print_change_difference: prints the DIFFERENCE of the current change. Only lines with "-" or "+" are compared.
 print_change_difference() {
-    if [ -n "$change_difference" ]; then printf '%s\n' "$change_difference" | sed 's/^[^-+]/info &/; /^$/d'; fi
+    case $line_break$change_difference in
+        "$line_break") ;;
+        *"$line_break"[!-+]* | *"$line_break") printf '%s\n' "$change_difference" | sed 's/^[^-+]/info &/; /^$/d' ;;
+        *) printf '%s\n' "$change_difference" ;;
+    esac
 }
 
 # describe_run WHAT COMMAND...: describes a change that is a single command.
@@ -135,7 +181,7 @@ describe_content() {
     # A plain checksum would let a reader of the plan test guesses for a secret.
     salt=$(print_salt)
     old_sum=none new_sum=none
-    if is_there "$1" || is_planned_file "$1"; then
+    if is_there "$1" || will_provide content "$1"; then
         old_sum=$({ printf '%s' "$salt" && read_planned_file "$1"; } | sha256sum)
     fi
     if [ "$2" != - ]; then new_sum=$(printf '%s' "$salt$2" | sha256sum); fi

@@ -8,12 +8,21 @@ has_machine_id() {
 # print_salt: prints a text that only this machine knows. The firmware's UUID differs between clones with one machine
 # ID. Its case depends on the kernel.
 print_salt() {
-    cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
+    if has_answer salt; then
+        printf '%s' "${known_salt%x}"
+    else
+        cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
+    fi
+}
+
+# read_salt: keeps that text for the next calls of print_salt.
+read_salt() {
+    known_salt=$(print_salt && printf x) && remember_answer salt
 }
 
 # print_salted_checksum TEXT: prints a checksum for which a reader of the plan cannot test guesses.
 print_salted_checksum() {
-    { print_salt && printf 'pvegen plan\n%s' "$1"; } | sha256sum | cut -c -32
+    printf '%.32s\n' "$({ print_salt && printf 'pvegen plan\n%s' "$1"; } | sha256sum)"
 }
 
 # print_value_checksums <LINES: prints a detail of a change for each line. The plan is stale if a line differs later.
@@ -23,19 +32,38 @@ print_value_checksums() {
     done
 }
 
-# filter_change <CHANGE: hides the secrets in a change, and adds a checksum for each compared line that has lost a part.
-# The checksums of a file cover its diff, and the values of an object cover its command.
-filter_change() {
-    full_change=$(tr '\000' '?')
-    shown_change=$(printf '%s\n' "$full_change" | clean_plan_text | hide_machine_id)
-    if [ -z "$shown_change" ]; then return 1; fi
-    printf '%s\n' "$shown_change"
-    if [ "$shown_change" = "$full_change" ]; then return 0; fi
-    printf '%s\n' "$shown_change" "$full_change" | awk '
-        /^change / { part++; kind = $3 }
-        part == 1 { is_shown[$0]; next }
-        $0 in is_shown || kind == "file" || kind == "network" { next }
-        /^([-+]|(change|call|disk|member) )/ || /^run / && kind != "object"' | print_value_checksums
+# filter_changes CHANGES: prints the changes without their secrets, and with a checksum for each compared line that has
+# lost a part. It must run in a subshell.
+filter_changes() {
+    shown_changes=$(printf '%s' "$1" | clean_plan_text | hide_machine_id)
+    if [ -z "$shown_changes" ]; then return 1; fi
+    if [ "$shown_changes$line_break" = "$1" ]; then
+        printf '%s' "$1"
+        return
+    fi
+    {
+        list_hidden_lines "$shown_changes" "$1" | while IFS= read -r hidden_line; do
+            printf '%s ' "${hidden_line%% *}"
+            printf '%s\n' "${hidden_line#* }" | print_value_checksums
+        done
+        printf '%s\n' pending "$shown_changes"
+    } | awk '
+        $0 == "pending" { is_change = 1; next }
+        !is_change { checksums[$1] = checksums[$1] substr($0, length($1) + 2) "\n"; next }
+        /^change / { printf "%s", checksums[number++] }
+        { print }
+        END { printf "%s", checksums[number] }'
+}
+
+# list_hidden_lines SHOWN FULL: prints "NUMBER LINE" for each line of these changes that needs a checksum, where NUMBER
+# counts the changes. The checksums of a file cover its diff, and the values of an object cover its command.
+list_hidden_lines() {
+    printf '%s\n' "$1" pending "$2" | awk '
+        $0 == "pending" { is_full = 1; number = 0; next }
+        /^change / { number++; kind = $3 }
+        !is_full { is_shown[number, $0]; next }
+        (number, $0) in is_shown || kind == "file" || kind == "network" { next }
+        /^([-+]|(change|call|disk|member) )/ || /^run / && kind != "object" { print number, $0 }'
 }
 
 # hide_machine_id <TEXT: hides the salt of the checksums, which a file or a command may contain.

@@ -23,6 +23,7 @@ find_recorded_steps() {
 # run_steps: runs the script's steps, and then undoes the absent ones, so that removals follow all additions.
 run_steps() {
     if [ "$phase" = need ]; then need_readable_records; fi
+    provided='' provided_contents=''
     each_step
     for absent_step in $absent_steps; do
         if step "$absent_step" 'undo what is no longer described'; then undo_whole_step; fi

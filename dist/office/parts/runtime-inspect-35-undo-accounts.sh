@@ -77,7 +77,13 @@ spare_revocation() {
 
 # is_regular_account NAME: returns whether the account is local, and no system account.
 is_regular_account() {
-    list_regular_accounts | awk -v name="$1" '$1 == name { is_found = 1 } END { exit !is_found }'
+    ask_once read_regular_accounts
+    is_word "$1" "$regular_accounts"
+}
+
+# read_regular_accounts: sets $regular_accounts to their names.
+read_regular_accounts() {
+    regular_accounts=$(list_regular_accounts | awk '{ printf "%s ", $1 }')
 }
 
 # want_account_closed NAME: ensures that the account has expired, and has no keys, sudo or processes. Fails otherwise.
@@ -164,7 +170,7 @@ list_sudo_groups() {
 
 # is_in_group NAME GROUP: returns whether the group lists the account as a member.
 is_in_group() {
-    is_word "$1" "$(getent group "$2" | cut -d : -f 4 | tr , ' ')"
+    case $(getent group "$2"), in *:*:*:"$1",* | *:*:*:*,"$1",*) ;; *) return 1 ;; esac
 }
 
 # revoke_group NAME GROUP: ensures that the account is not in the group. Fails if it has to stay.

@@ -23,37 +23,22 @@ need_packages() {
     query_packages "$@"
     missing=''
     for package in "$@"; do
-        if will_install "$package"; then continue; fi
-        if will_remove "$package" || ! read_package "$package"; then missing="$missing$package "; fi
+        if will_provide package "$package"; then continue; fi
+        if will_provide removal "$package" || ! read_package "$package"; then missing="$missing$package "; fi
     done
     need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
         "packages are installed: $*" "Add them to [packages] install in the description, or run: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages]." \
         test -z "$missing"
 }
 
-# will_install PACKAGE: returns whether the step "install" of this run has yet to install the package.
-will_install() {
-    is_word "$1" "${new_packages:-}"
-}
-
-# will_install_any: returns whether the step "install" of this run has yet to install a package.
-will_install_any() {
-    [ -n "${new_packages:-}" ]
-}
-
-# will_remove PACKAGE: returns whether the step "install" of this run has yet to remove the package.
-will_remove() {
-    is_word "$1" "${leaving_packages:-}"
-}
-
-# will_have_program PROGRAM PACKAGE...: returns whether the program is available after the step "install". Each of the
-# packages would provide it.
+# will_have_program PROGRAM PACKAGE...: returns whether the program is available after this run's package changes. Each
+# of the packages would provide it.
 will_have_program() {
     awaited_program=$1
     shift
     for providing_package in "$@"; do
-        if will_install "$providing_package"; then return 0; fi
-        if will_remove "$providing_package"; then return 1; fi
+        if will_provide package "$providing_package"; then return 0; fi
+        if will_provide removal "$providing_package"; then return 1; fi
     done
     command -v "$awaited_program" >/dev/null
 }

@@ -11,8 +11,20 @@ has_answer() {
     is_word "$1" "${current_answers:-}"
 }
 
+# ask_once COMMAND...: runs a test or a reader that many entries need, unless it has already succeeded with these
+# arguments. A failure is never remembered. While changes are made, the command always runs.
+ask_once() {
+    case "${phase:-} ${call:-}" in
+        'need '* | *' check' | *' verify') ;;
+        *) "$@"; return ;;
+    esac
+    case ${answered_commands:-} in *"<$*>"*) return 0 ;; esac
+    "$@" || return
+    answered_commands="${answered_commands:-}<$*>"
+}
+
 # forget_answers: makes every reader ask again.
 forget_answers() {
-    current_answers=''
+    current_answers='' answered_commands=''
 }
 

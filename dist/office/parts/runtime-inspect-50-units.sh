@@ -54,7 +54,7 @@ want_units() {
             wait_for "$unit" "$limit_unit" find_unit_verbs
         fi
         if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
-        if [ "$unit_load" = not-found ] && is_planned_unit "$unit"; then
+        if [ "$unit_load" = not-found ] && will_provide unit "$unit"; then
             unit_load=loaded unit_verbs=enable
             if [ "$units_what" = run ]; then unit_verbs='enable start'; fi
         fi
@@ -68,11 +68,6 @@ want_units() {
             *) need_failed --fault "unit.missing|unit=$unit" "unit $unit does not exist" "Install the package that provides $unit. If it is installed, check that its version fits this target." ;;
         esac
     done
-}
-
-# is_planned_unit UNIT: returns whether this check has reported that it creates the unit's file.
-is_planned_unit() {
-    is_planned_file "/etc/systemd/system/$1" || is_planned_file "/etc/systemd/system/$1.service"
 }
 
 # want_unit: corrects or reports the unit that find_unit_verbs has just examined.
