@@ -8,6 +8,7 @@ from typing import Any
 from pvegen import network
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.plan.cluster_build import compute_cluster_build
+from pvegen.plan.described_objects import list_described_object_lines
 from pvegen.plan.network import list_main_nics
 from pvegen.plan.script import Step
 from pvegen.plan.units import list_node_services
@@ -29,6 +30,8 @@ def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
         "mac_nics": network.replace_macs_with_nic_names(list_main_nics(node), network.list_nic_macs(node)),
         "machine_id": node.node.machine_id,
         "cluster_build": [compute_cluster_build(view, target), view.nodes[0].name] if view.is_cluster else [],
+        "lists_objects": node is view.nodes[0],
+        "described_objects": list_described_object_lines(view) if node is view.nodes[0] else [],
     }
     return Step("host", "host", values)
 

@@ -9,8 +9,9 @@ from functools import partial
 
 from pvegen import catalogue
 from pvegen.markdown import format_code_span
+from pvegen.plan.described_objects import FIREWALL_RULE
 from pvegen.pve.removal import load_removal_kinds
-from pvegen.review.dropped import FIREWALL_RULE, OPEN_PORT, DroppedObject
+from pvegen.review.dropped import OPEN_PORT, DroppedObject
 
 _format = partial(catalogue.format_message, "dropped")
 _ADVICE_WITHOUT_COMMAND = {FIREWALL_RULE: "firewall_rule", OPEN_PORT: "open_port"}

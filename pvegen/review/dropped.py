@@ -14,8 +14,8 @@ from pvegen.describe.derivation.cluster_objects import (
 )
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
+from pvegen.plan.described_objects import list_firewall_objects
 from pvegen.plan.firewall import list_allowed_lines, list_management_networks, plan_firewall_step
-from pvegen.plan.firewall_lines import format_rule
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
 from pvegen.pve.firewall import BLACKLIST, LOCAL_NETWORK, OWN
@@ -28,8 +28,6 @@ from pvegen.targets import get_builtin_targets
 
 MANAGEMENT = "management"
 """The kind of an entry in the firewall's management IP set."""
-FIREWALL_RULE = "firewall.rule"
-"""The kind of a firewall rule. No command names one, because Proxmox VE addresses rules by their position."""
 OPEN_PORT = "firewall.allow"
 """The kind of a rule that the key `allow` gave."""
 MEMBER = "member"
@@ -180,28 +178,12 @@ def _list_dropped_ports(old: View, new: View) -> Iterator[DroppedObject]:
 
 def _list_dropped_firewall(old: View, new: View) -> Iterator[DroppedObject]:
     """Yield the rules, groups, IP sets and aliases that only the old description has."""
-    kept = {one.name.replace("/|", "/") for one in _list_firewall_objects(new.description, new.description)}
-    for one in _list_firewall_objects(old.description, new.description):
+    kept = {one.name.replace("/|", "/") for one in list_firewall_objects(new.description, new.description)}
+    for one in list_firewall_objects(old.description, new.description):
         if one.name.replace("/|", "/") not in kept:
-            yield _decide_firewall_fate(one, new.description)
-
-
-def _list_firewall_objects(old: Description, new: Description) -> Iterator[DroppedObject]:
-    """Yield the firewall objects of `old`, named as in snippets/awk/pve_firewall/merge.awk.
-
-    The rules of a group or node that `new` lacks are not listed: they go, or stay, with it.
-    """
-    groups, nodes = {one.name.lower() for one in new.firewall.group}, {one.name for one in new.node}
-    lists = [("rule", old.firewall.rule)]
-    lists += [(f"node/{one.name}", one.firewall.rule) for one in old.node if one.name in nodes]
-    lists += [(f"group/{one.name.lower()}", one.rule) for one in old.firewall.group if one.name.lower() in groups]
-    for owner, rules in lists:
-        for line in (format_rule(rule).replace(" ", "_") for rule in rules):
-            yield DroppedObject(FIREWALL_RULE, line, f"firewall/{owner}/{line}", "stays", ())
-    for table, path in (("group", "groups"), ("ipset", "ipset"), ("alias", "aliases")):
-        for name in (one.name.lower() for one in getattr(old.firewall, table)):
-            command = ("pvesh", "delete", f"/cluster/firewall/{path}/{name}")
-            yield DroppedObject(f"firewall.{table}", name, f"firewall/{table}/{name}", "stays", command)
+            yield _decide_firewall_fate(
+                DroppedObject(one.kind, one.id, one.name, "stays", one.command), new.description
+            )
 
 
 def _decide_firewall_fate(one: DroppedObject, new: Description) -> DroppedObject:

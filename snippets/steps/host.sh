@@ -16,4 +16,8 @@ step_host() {
 {% if cluster_build %}
     need_cluster_build {{ cluster_build }}
 {% endif %}
+{% if lists_objects %}
+    # The plan of a later script names those of these objects that it no longer describes.
+    set_described_objects {{ (described_objects + [""]) | join("\n") | heredoc }}
+{% endif %}
 }

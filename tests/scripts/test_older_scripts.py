@@ -6,6 +6,7 @@ import pytest
 
 from . import support
 from .conftest import Make
+from .plan_support import make_plan
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
@@ -78,6 +79,16 @@ def test_the_take_back_option_lets_an_older_script_revert_a_change(make: Make) -
     # The old script now counts as the newest.
     assert support.apply(box, path=OLD).expect(0).changes == 0
     assert "/etc/localtime" in support.apply(box, path=NEW).expect(78).failures[0]
+
+
+def test_the_plan_of_a_reverted_build_names_the_user_that_stays(make: Make) -> None:
+    box = make(ONE + PETR)
+    box.put(OLD, support.build(ONE)["pve1"])
+    support.apply(box).expect(0)
+    [note] = [line for line in make_plan(box, path=OLD).splitlines() if line.startswith("note undescribed: ")]
+    assert "user/petr@pve" in note
+    box.run(note.rpartition(": ")[2]).check()
+    assert "petr" not in box.read("/etc/pve/user.cfg")
 
 
 def test_a_script_that_is_read_from_a_pipe_is_recorded_as_newer(make: Make) -> None:

@@ -15,6 +15,7 @@ save_plan() {
         rm -f "$new_plan" 2>/dev/null
         refuse {{ m("plan.not_saved", path=v("$plan_to")) }}
     fi
+    warn_of_dropped_objects
     remark {{ m("plan.saved", path=v("$plan_to"), code=v("$plan_code")) }}
     repeated_options="$repeated_options${overwrite:+ --overwrite} --plan $(as_typed "$plan_to")"
 }

@@ -55,6 +55,10 @@ step_host() {
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
     # need_cluster_build BUILD FIRST-NODE
     need_cluster_build d7ca2f952df1a348 pve1
+    # The plan of a later script names those of these objects that it no longer describes.
+    # set_described_objects <<END: reads this script's cluster-wide objects, as lines "NAME [COMMAND]"
+    set_described_objects <<'END'
+END
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
