@@ -25,6 +25,7 @@ from pvegen.targets import Targets
 
 # The default description, and the target to assume if that file does not exist.
 _DESCRIPTION, _TARGET = "cluster.toml", "pve-9"
+_MANAGERS = ("etcnet", "ifupdown2", NO_NETWORK)
 
 
 @click.command("runtime")
@@ -32,6 +33,7 @@ _DESCRIPTION, _TARGET = "cluster.toml", "pve-9"
 @options.target
 @click.option("--digest", is_flag=True, help="Print only the SHA-256 of the runtime.")
 @click.option("--function", metavar="NAME", help="Print only this function and the functions that it calls.")
+@click.option("--chapter", metavar="NAME,...", help="Print only these chapters, as `pvegen diff` names them.")
 @click.option("--no-network", is_flag=True, help="Print the runtime of scripts that manage no interface.")
 @options.snippets
 @options.targets
@@ -42,8 +44,11 @@ def command(**given: Any) -> int:
     Review it once per pvegen version. There is one runtime for each network manager, and one without network
     code. FILE selects the runtime, and the chapters (optional shared modules) that its scripts include.
     """
-    if given["function"] is not None and (given["digest"] or given["form"] == "json"):
-        raise click.UsageError("--function cannot be combined with --digest or --format json.")
+    for option in ("function", "chapter"):
+        if given[option] is not None and (given["digest"] or given["form"] == "json"):
+            raise click.UsageError(f"--{option} cannot be combined with --digest or --format json.")
+    if given["function"] is not None and given["chapter"] is not None:
+        raise click.UsageError("--function cannot be combined with --chapter.")
     return print_shared_shell_library(**given)
 
 
@@ -53,6 +58,7 @@ def print_shared_shell_library(
     target: str | None,
     digest: bool,
     function: str | None,
+    chapter: str | None,
     no_network: bool,
     snippets: Path | None,
     targets: str | None,
@@ -63,8 +69,9 @@ def print_shared_shell_library(
     - `file`: a cluster description. The optional modules that its scripts use are printed first.
     - `digest`: print only the checksum.
     - `function`: print only this shell function and the functions that it calls.
+    - `chapter`: print only these optional modules, separated by commas.
 
-    Returns 1 if the description has errors, and 2 for an unknown target or function.
+    Returns 1 if the description has errors, and 2 for an unknown target, function or chapter.
     """
     known = Targets(targets)
     view = None
@@ -87,9 +94,11 @@ def print_shared_shell_library(
     runtime = renderer.get_runtime(manager)
     if function is not None:
         return _print_function_with_callees(runtime, function)
+    if chapter is not None:
+        return _print_chapters(renderer, manager, chapter.split(","))
     needed = set().union(*(_list_optional_module_names(renderer.render_script(script)) for script in scripts))
-    chapters = [chapter for chapter in runtime.chapters if chapter.name in needed]
-    text = "".join(chapter.text for chapter in chapters) + runtime.text + END
+    chapters = [one for one in runtime.chapters if one.name in needed]
+    text = "".join(one.text for one in chapters) + runtime.text + END
     if form == "json":
         data = {"format": 1, "pvegen": __version__, "manager": manager, "sha256": runtime.digest, "text": text}
         print(json.dumps(data, indent=2, ensure_ascii=False))
@@ -101,6 +110,18 @@ def print_shared_shell_library(
 def _list_optional_module_names(script: RenderedScript) -> set[str]:
     """Returns the names of the optional shell modules (chapters) that a node script includes."""
     return {chapter.name for chapter in script.chapters}
+
+
+def _print_chapters(renderer: Renderer, manager: str, names: list[str]) -> int:
+    """Prints chapters. The name runtime-MANAGER stands for the runtime of that network manager."""
+    texts = {chapter.name: chapter.text for chapter in renderer.get_runtime(manager).chapters}
+    texts |= {f"runtime-{one}": renderer.get_runtime(one).text for one in _MANAGERS if f"runtime-{one}" in names}
+    if unknown := [name for name in names if name not in texts]:
+        hint = catalogue.format_suggestion(unknown[0], sorted(texts))
+        print(catalogue.format_message("build", "no_chapter", name=unknown[0], hint=hint), file=sys.stderr)
+        return errors.EXIT_USAGE
+    print("".join(texts[name] for name in names), end="")
+    return 0
 
 
 def _print_function_with_callees(runtime: Runtime, name: str) -> int:

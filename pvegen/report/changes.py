@@ -4,7 +4,7 @@ The JSON object:
 
     {"format": 1, "pvegen": "0.5.0", "old": "dist/mypve", "new": "cluster.toml", "risk": "link",
      "changes": [{"kind": "changed", "key": "node[pve2].address", "name": "node[pve2].address", "old": "10.0.0.252/24",
-                  "new": "10.0.0.62/24", "risk": "link",
+                  "new": "10.0.0.62/24", "risk": "link", "lines": [],
                   "effects": [{"step": "bridge", "risk": "link", "nodes": ["pve2"]}]}],
      "run": ["pve1", "pve2"], "added": [], "removed": [], "reverted": {}, "built_otherwise": [],
      "dropped": [{"name": "user/ben@pve", "fate": "stays", "command": ["pveum", "userdel", "ben@pve"]}],
@@ -12,8 +12,8 @@ The JSON object:
      "chapters_added": ["firewall"],
      "runtime_changed": false, "hands_changed": false, "chapters_changed": [], "own_parts_changed": []}
 
-"name" is the key as the text shows it. A permission's fate is "gets", "loses" or "keeps". "chapters_added" is the
-shared code that the change brings into the scripts.
+"name" is the key as the text shows it, and "lines" is the unified diff of a source file or a content. A permission's
+fate is "gets", "loses" or "keeps". "chapters_added" is the shared code that the change brings into the scripts.
 "dropped" lists the objects that are no longer described; their fate is "removed" (by the next plan), "stays" or
 "excepted", and for the host tables "undone" (by the next apply), "installed" or "not-undone". "reverted" maps a node
 to the commit whose script it gets again. The last four fields are null if there are no built
@@ -29,7 +29,7 @@ from typing import Any, NamedTuple
 
 from pvegen import __version__, catalogue
 from pvegen.describe.document.toml import to_plain_value
-from pvegen.markdown import escape_markdown, escape_outside_code
+from pvegen.markdown import escape_markdown, escape_outside_code, format_code_block
 from pvegen.report.dropped import format_dropped_objects_as_markdown, format_dropped_objects_as_text
 from pvegen.review.baseline import Baseline, CodeChanges
 from pvegen.review.compare import Change, Comparison, Effect
@@ -93,6 +93,8 @@ def format_diff_text(report: DiffReport, *, colour: bool) -> str:
         lines += ["", f"\x1b[{_COLOUR_CODES[load_risks()[risk].colour]}m{heading}\x1b[0m" if colour else heading]
         for place, titles in places.items():
             lines += [f"  {place}", *(f"    {title}" for title in titles)] if place else [f"  {one}" for one in titles]
+    for heading, hunks in _list_text_changes(report.compared.changes):
+        lines += ["", heading, *(f"  {line}" for line in hunks)]
     if report.compared.permissions:
         lines += ["", _format("permissions"), *(f"  {_format_permission(one)}" for one in report.compared.permissions)]
     if report.dropped:
@@ -109,6 +111,8 @@ def format_diff_markdown(report: DiffReport) -> str:
         for place, titles in places.items():
             lines += [f"- {escape_outside_code(place)}"] if place else []
             lines += [f"{'  ' if place else ''}- {escape_markdown(title)}" for title in titles]
+    for heading, hunks in _list_text_changes(report.compared.changes):
+        lines += ["", f"**{escape_markdown(heading)}**", "", format_code_block(hunks, "diff").strip("\n")]
     if report.compared.permissions:
         lines += ["", f"**{_format('permissions')}**", ""]
         lines += [f"- {escape_markdown(_format_permission(one))}" for one in report.compared.permissions]
@@ -155,8 +159,21 @@ def _convert_change_to_json(change: Change) -> dict[str, Any]:
         "old": to_plain_value(change.old),
         "new": to_plain_value(change.new),
         "risk": change.risk,
+        "lines": list(change.lines),
         "effects": effects,
     }
+
+
+def _list_text_changes(changes: Sequence[Change]) -> list[tuple[str, list[str]]]:
+    """Returns a heading and the printable diff of each changed text."""
+    return [
+        (
+            _format("text_of", key=change.name or change.key),
+            [catalogue.escape_unprintable(line[0] + line[1:].expandtabs(4)) for line in change.lines],
+        )
+        for change in changes
+        if change.lines
+    ]
 
 
 def _format_header(report: DiffReport) -> list[str]:
@@ -180,8 +197,9 @@ def _format_footer(report: DiffReport) -> list[str]:
     if code is None and report.before.kind == "revision" and not report.new:
         lines.append(_format("code_not_compared"))
     if report.added_code:
-        names, count = ", ".join(report.added_code), sum(report.added_code.values())
-        lines.append(_format("chapters_added", names=names, count=count))
+        lines.append(
+            _format("chapters_added", names=",".join(report.added_code), count=sum(report.added_code.values()))
+        )
     elif compared.changes and code and code.parts.old == code.parts.new and not code.parts.chapters:
         lines.append(_format("runtime_same"))
     if compared.run:
@@ -206,7 +224,7 @@ def _format_code_changes(code: CodeChanges) -> list[str]:
         lines.append(_format("runtime_changed", old=parts.old or _format("runtime_none"), new=parts.new))
         lines.append(_format("hands_changed" if parts.is_state_changing_code_changed else "hands_same"))
     if parts.chapters:
-        lines.append(_format("chapters_changed", names=", ".join(parts.chapters)))
+        lines.append(_format("chapters_changed", names=",".join(parts.chapters)))
     return lines
 
 

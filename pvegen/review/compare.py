@@ -1,7 +1,8 @@
 """Compares two cluster descriptions, and finds the affected nodes, the affected steps and the risk of each change.
 
 It compares the planned steps of the scripts, so reformatting a description is not a change. To find the steps that one
-change affects, the old description is planned again with only that change applied.
+change affects, the old description is planned again with only that change applied. A change that matters only together
+with others, such as a port of a new firewall, is found by planning the new description without it.
 """
 
 from __future__ import annotations
@@ -11,7 +12,6 @@ from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.source_file import SourceFile
 from pvegen.output.manifest import hash_description
 from pvegen.plan import Script, Step, plan_node_scripts
 from pvegen.review import variants as vary
@@ -25,6 +25,7 @@ from pvegen.review.removals import correct_removal_steps
 from pvegen.review.renames import find_renamed_nodes
 from pvegen.review.risks import get_rank
 from pvegen.review.rules import assess_edit
+from pvegen.review.text_changes import list_changed_lines, summarize_value
 from pvegen.shell.render import Renderer
 from pvegen.shell.steps import get_step_metadata
 from pvegen.targets import Target
@@ -49,6 +50,7 @@ class Change(NamedTuple):
     - `key`: its path, as the JSON format gives it.
     - `old`, `new`: the values, or None if absent.
     - `name`: the name shown to users, if it is not `key`.
+    - `lines`: the hunks of a unified diff, if the change concerns a source file or the content of a file.
     """
 
     kind: str
@@ -57,6 +59,7 @@ class Change(NamedTuple):
     new: Any
     effects: list[Effect]
     name: str = ""
+    lines: Sequence[str] = ()
 
     @property
     def risk(self) -> str:
@@ -122,18 +125,21 @@ def compare_clusters(
         )
     dropped = list_dropped_objects(old, new)
     sides = Side(origin, old_target, before), Side(new.description, new_target, after)
-    for kind, key, path, was, now, made in find_description_changes(origin, new.description):
+    for change in find_description_changes(origin, new.description):
+        kind, key, path, was, now, made, unmade, _ = change
         if kind == "changed" and path == ("cluster", "target"):
             steps = list(all_steps)
         else:
             steps = _find_changed_steps(basis, _plan_scripts_or_fall_back(made, old_target, after))
+        if all(step.node in same for step in steps):
+            steps = _find_changed_steps(_plan_scripts_or_fall_back(unmade, new_target, before), after)
         edit = Edit(kind, path, was, now, steps, all_steps, *sides)
         steps = correct_removal_steps(edit, correct_network_steps(edit, assess_edit(edit)), made, dropped)
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same]
-        was, now = _summarize_content(was), _summarize_content(now)
+        was, now, lines = summarize_value(was), summarize_value(now), list_changed_lines(change)
         name = name_path(path, made if kind == "added" else origin)
-        changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported), name))
+        changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported), name, lines))
     if left := [step for step in all_steps if (step.node, step.step) not in explained]:
         changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(left)))
     # A setting that is merely no longer described needs no run.
@@ -149,13 +155,6 @@ def compare_clusters(
         [node for node in before if node not in after],
         find_permission_changes(old.description, new.description, {one.name: one.fate for one in dropped}),
     )
-
-
-def _summarize_content(value: Any) -> Any:
-    """Returns a value for the report, in which a checksum stands for a source file or a text of several lines."""
-    if isinstance(value, str) and "\n" in value.rstrip("\n"):
-        value = SourceFile(f"{len(value.splitlines())} lines", value.encode())
-    return value.label if isinstance(value, SourceFile) else value
 
 
 def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, list[str]]:
@@ -214,8 +213,9 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
 
 
 def _index_steps_by_name(script: Script) -> dict[str, Step]:
-    """Returns a script's steps without the cluster's build, which only repeats that another step has changed."""
-    return {step.name: step._replace(values=step.values | {"cluster_build": []}) for step in script.steps}
+    """Returns a script's steps without the values that only repeat that another step has changed."""
+    repeating: dict[str, Any] = {"cluster_build": [], "described_objects": []}
+    return {step.name: step._replace(values=step.values | repeating) for step in script.steps}
 
 
 def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> str:

@@ -21,6 +21,8 @@ class KeyChange(NamedTuple):
 
     - `path`: its location in the old description.
     - `made`: a copy of the old description with only this change applied.
+    - `unmade`: a copy of the new description with only this change reverted.
+    - `table`: the added table, if this change adds one to an array.
     """
 
     kind: str
@@ -29,38 +31,47 @@ class KeyChange(NamedTuple):
     was: Any
     now: Any
     made: Description
+    unmade: Description
+    table: Table | None = None
+
+
+class _Place(NamedTuple):
+    """A location in the old or in the new description."""
+
+    description: Description
+    path: Path
+
+    def enter(self, part: str | int) -> _Place:
+        """Returns the location of a key or an item below this one."""
+        return _Place(self.description, (*self.path, part))
+
+    def copy_with(self, value: Any) -> Description:
+        """Returns a copy of the description that has this value at the location."""
+        changed: Description = vary.copy_with_value(self.description, self.path, value)
+        return changed
 
 
 def find_description_changes(old: Description, new: Description) -> Iterator[KeyChange]:
     """Yields each key and table that differs between two descriptions."""
-    yield from _compare_tables(old, new, old, (), ())
+    yield from _compare_tables(old, new, _Place(old, ()), _Place(new, ()))
 
 
-def _compare_tables(old: Table, new: Table, description: Description, path: Path, at: Path) -> Iterator[KeyChange]:
-    """Yields the differences between the old and the new version of one TOML table.
-
-    `path` is the table's location in the old description, and `at` is its location in the new one.
-    """
+def _compare_tables(old: Table, new: Table, in_old: _Place, in_new: _Place) -> Iterator[KeyChange]:
+    """Yields the differences between the old and the new version of one TOML table."""
     for name, key in old.KEYS.items():
         was, now = getattr(old, name), getattr(new, name)
-        here, there = (*path, name), (*at, name)
+        here, there = in_old.enter(name), in_new.enter(name)
         if key.many:
-            yield from _compare_table_arrays(was, now, description, here, there)
+            yield from _compare_table_arrays(was, now, here, there)
         elif isinstance(key.kind, type):
-            yield from _compare_tables(was or key.kind(), now or key.kind(), description, here, there)
+            yield from _compare_tables(was or key.kind(), now or key.kind(), here, there)
         elif was != now:
-            yield KeyChange(
-                "changed",
-                format_key_path(here, description),
-                here,
-                was,
-                now,
-                vary.copy_with_value(description, here, now),
-            )
+            shown = format_key_path(here.path, here.description)
+            yield KeyChange("changed", shown, here.path, was, now, here.copy_with(now), there.copy_with(was))
 
 
 def _compare_table_arrays(
-    old: tuple[Any, ...], new: tuple[Any, ...], description: Description, path: Path, at: Path
+    old: tuple[Any, ...], new: tuple[Any, ...], in_old: _Place, in_new: _Place
 ) -> Iterator[KeyChange]:
     """Yields the changes in an array of tables. Tables are matched by their identifying keys, or by position."""
     repeated = _find_repeated_identifiers(old) | _find_repeated_identifiers(new)
@@ -68,24 +79,18 @@ def _compare_table_arrays(
     before = {name: i for i, name in enumerate(_list_toml_table_identifiers(old, by_place, repeated))}
     after = {name: i for i, name in enumerate(_list_toml_table_identifiers(new, by_place, repeated))}
     for name, i in before.items():
-        here = (*path, i)
+        here = in_old.enter(i)
         if name in after:
-            yield from _compare_tables(old[i], new[after[name]], description, here, (*at, after[name]))
+            yield from _compare_tables(old[i], new[after[name]], here, in_new.enter(after[name]))
         else:
-            rest = old[:i] + old[i + 1 :]
-            yield KeyChange(
-                "removed",
-                _format_table_name(here, name, description),
-                here,
-                name,
-                None,
-                vary.copy_with_value(description, path, rest),
-            )
+            made, unmade = in_old.copy_with(old[:i] + old[i + 1 :]), in_new.copy_with((*new, old[i]))
+            shown = _format_table_name(here.path, name, here.description)
+            yield KeyChange("removed", shown, here.path, name, None, made, unmade)
     for name, i in after.items():
         if name not in before:
-            added = (*path, len(old))
-            made = vary.copy_with_value(description, path, (*old, new[i]))
-            yield KeyChange("added", _format_table_name(added, name, made), added, None, name, made)
+            path = (*in_old.path, len(old))
+            made, unmade = in_old.copy_with((*old, new[i])), in_new.copy_with(new[:i] + new[i + 1 :])
+            yield KeyChange("added", _format_table_name(path, name, made), path, None, name, made, unmade, new[i])
 
 
 def _are_firewall_rules_reordered(old: tuple[Any, ...], new: tuple[Any, ...]) -> bool:
