@@ -13,8 +13,8 @@ from pvegen.receipts.digest import compute_short_digest
 from pvegen.saved_plans import plan_error
 
 SUFFIX = ".plan"
-MAX_SIZE = 8 << 20
-"""In bytes. A plan of a new node has about 5,000."""
+MAX_SIZE = 32 << 20
+"""In bytes. A plan of a new node has about 5,000, but a plan also shows the old and new lines of all source files."""
 _FORMAT_NAME, _FORMAT_VERSION = b"pvegen-plan", b"1"
 _HEADER_FIELDS = {
     "cluster": re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}"),

@@ -239,3 +239,37 @@ def test_no_content_or_name_of_a_file_adds_a_line_or_hides_a_change(tmp_path: Pa
     for text, lines in zip(texts, run_each(commands), strict=True):
         assert [line.split()[0] for line in lines[:7]] == ["change", "title", "before", "after", "---", "+++", "@@"]
         assert all(line[:1] in "-+ @" for line in lines[7:]) and lines[-1] == "+our line", text
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_a_hidden_line_of_a_refusal_is_named_by_file_and_line(tmp_path: Path, awk: str) -> None:
+    main, sourced = tmp_path / "interfaces", tmp_path / "sourced"
+    hook = f"post-up sh -c 'tune eth0 {SECRET}'"
+    main.write_text(f"iface eth0 inet manual\n\t# {hook}\n\tpost-up sh /root/other eth0\n\t{hook}\n")
+    sourced.write_text(f"\n\tup ip link set eth0 up; \\\n\t\tlogin $IFACE {SECRET}\n\tup vpn a \\\n b\n\tup vpn a b\n")
+    quoted = [hook, f"login eth0 {SECRET}", "up vpn a b", "IFACE=eth0 /root/other"]
+    lines = [f"{main}: {hook}", *(f"a command of the interface: {one}" for one in quoted)]
+    output = run(pipe("\n".join(lines), f"hide_secrets quote '' '' '{main}\n{sourced}'"), awk)
+    assert [line.partition(": ")[2] for line in output.splitlines()] == [
+        f"post-up (hidden) at {main}:4",
+        f"post-up sh (hidden) at {main}:4",
+        f"login (hidden) at {sourced}:2",
+        f"up vpn (hidden) at {sourced}:4, {sourced}:6",
+        "IFACE=eth0 /root/other",
+    ]
+    assert SECRET not in output
+
+
+def test_a_hidden_line_of_a_diff_gets_its_number_on_a_terminal() -> None:
+    diff = "@@ -7,3 +9 @@\n one\n-two\n-a (hidden)\n+b (hidden)"
+    output = run(f"again=x; failed what diff '{diff}' >/dev/null; text=all; printf %s \"$tap\" | people")
+    assert [line.strip() for line in output.splitlines()[1:]] == [
+        "-two",
+        "-a (hidden) at line 9",
+        "+b (hidden) at line 10",
+    ]
+
+
+def test_the_tag_of_a_sudo_rule_is_no_secret() -> None:
+    rule = "+%adm ALL=(ALL) NOPASSWD: ALL"
+    assert run(pipe(rule, "hide_secrets diff /etc/sudoers.d/ops '+ '")) == f"{rule}\n"

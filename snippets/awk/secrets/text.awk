@@ -73,8 +73,10 @@ function hide_in_word(word,    at) {
 }
 
 # In a configuration file, a value extends to the end of its line.
-function hide_named_setting(text) {
-    if (!match(" " tolower(text), SecretName "[\"']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
+function hide_named_setting(text,    lower) {
+    lower = " " tolower(text)
+    gsub(/nopasswd:/, "_________", lower)    # a tag in sudoers
+    if (!match(lower, SecretName "[\"']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
         return text
     return substr(text, 1, RSTART + RLENGTH - 2) "(hidden)"
 }

@@ -10,7 +10,7 @@ is_recorded_secret() {
     [ ! -e "$state_dir/written$1" ] && grep -q -s -e "$(print_path_pattern "$1")" "$state_dir/paths"
 }
 
-# print_content_diff PATH FUNCTION SHA-256: prints the filtered diff from the file to the described content.
+# print_content_diff PATH FUNCTION SHA-256 [plan]: prints the filtered diff from the file to the described content.
 print_content_diff() {
     if has_checksum "$1" "$3"; then return 0; fi
     diff_from=/dev/null own_signs='+ '
@@ -22,11 +22,13 @@ print_content_diff() {
         printf '\\ %s (hidden)\n' {{ m("files.present_content") }}
     fi
     if [ "$diff_from" = /dev/null ] && is_short_content_harmless; then
-        print_creation_diff | shorten_diff
-    elif is_text_content "$2"; then
-        "$2" | diff_to_input 3 "$diff_from" | hide_secrets diff "$1" "$own_signs" | shorten_diff
-    else
+        if [ -n "${4:-}" ]; then print_creation_diff; else print_creation_diff | shorten_diff; fi
+    elif ! is_text_content "$2"; then
         printf '\\ %s\n' {{ m("files.binary", checksum=v("$3")) }}
+    elif [ -n "${4:-}" ]; then
+        "$2" | diff_to_input 3 "$diff_from" | hide_in_plan_diff "$1" '+ '
+    else
+        "$2" | diff_to_input 3 "$diff_from" | hide_secrets diff "$1" "$own_signs" | shorten_diff
     fi
 }
 
@@ -51,7 +53,7 @@ print_attribute_diff() {
     if ! has_attributes "$1" '' "$3"; then printf '\\ owner %s -> %s\n' "$(stat -c %U:%G "$1")" "$3"; fi
 }
 
-# describe_write_host_file PATH FUNCTION SHA-256 MODE OWNER: describes a new content, for a plan.
+# describe_write_host_file PATH FUNCTION SHA-256 MODE OWNER [secret]: describes a new content, for a plan.
 describe_write_host_file() {
     printf 'file %s\n' "$1"
     if ! is_there "$1" && may_be_created_earlier "$1"; then
@@ -63,7 +65,10 @@ describe_write_host_file() {
     fi
     printf '%s\n' "after $(print_salted_checksum "$3")" ${4:+"mode $4"} ${5:+"owner $5"}
     # The checksums bind apply to the plan. The diff is only for its reader.
-    if [ -z "$plan_from" ] && [ -n "$change_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$change_difference"; fi
+    if [ -n "$plan_from" ] || [ -z "$change_difference" ]; then return 0; fi
+    printf '%s\n' "--- $1" "+++ $1"
+    print_attribute_diff "$1" "$4" "$5"
+    if [ -z "${6:-}" ]; then print_content_diff "$1" "$2" "$3" plan; fi
 }
 
 # may_be_created_earlier PATH: returns whether an earlier step may bring the file: with a package, or with the home

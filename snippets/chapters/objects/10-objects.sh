@@ -64,9 +64,11 @@ END
     if [ -n "$is_planning" ] && is_cluster_state_unknown; then has_unknown_values=yes; fi
     if [ -n "$is_planning$plan_from" ]; then thing_details=$(print_thing_details); fi
     hidden_options=$(printf '%s\n' "$thing_differs" | sed -n 's/^hidden //p')
+    # A plan shows described values in full. Only an update can repeat present ones.
+    case $step:$thing_differs in site-*) ;; *:new*) described_details='+ run title' ;; *) described_details=+ ;; esac
     change_thing "$@"
     set -- "$?"
-    changed_object='' has_unknown_values='' thing_details='' hidden_options=''
+    described_details='' changed_object='' has_unknown_values='' thing_details='' hidden_options=''
     return "$1"
 }
 

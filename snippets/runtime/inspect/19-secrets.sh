@@ -2,13 +2,30 @@
 # is known to be harmless
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_secrets={{ awk("secrets/text", "secrets/keywords", "secrets/lines", "secrets/filter") }}
+awk_secrets={{ awk("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter") }}
 
-# hide_secrets text|plan|quote|diff [PATH [OWN-SIGNS]] <TEXT: hides secrets, and replaces control characters by "?". The
-# arguments are explained in filter.awk above.
+# hide_secrets text|plan|quote|diff|plan-diff [PATH [OWN-SIGNS [FILES]]] <TEXT: hides secrets, and replaces control
+# characters by "?". The arguments are explained in filter.awk above.
 hide_secrets() {
-    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} \
-        awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
+    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} files=${4:-} \
+        more={{ m("files.more_lines") }} awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
+}
+
+# hide_in_plan_diff PATH SIGNS <DIFF: filters a diff for a plan. The lines with these signs come from a description, and
+# are neither hidden nor cut. Nor are the lines that an earlier description has given the file.
+hide_in_plan_diff() {
+    hide_secrets plan-diff "$1" "$2" "$(print_described_copy "$1")"
+}
+
+# print_described_copy PATH: prints the name of the store's copy of the file, if all of that copy comes from a
+# description. Other copies can also have lines of the node.
+print_described_copy() {
+    if [ ! -f "$state_dir/written$1" ]; then return 0; fi
+    copy_record=" $(sum_of "$state_dir/written$1")$(print_path_pattern "$1")"
+    if is_generated_path "$1"; then copy_step='[a-z]*'; else copy_step='\(apt-\)\{0,1\}files'; fi
+    if grep -q -s -e "^$copy_step [^ ]*$copy_record" "$state_dir/paths"; then
+        printf '%s\n' "$state_dir/written$1"
+    fi
 }
 
 # may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
@@ -51,12 +68,17 @@ hide_in_change() {
 # is_generated_file PATH: returns whether all of the file comes from a description, whose plan has shown it.
 # Other files that the store lists can also have lines of the node.
 is_generated_file() {
+    is_generated_path "$1" && [ -f "$1" ] && ! is_private_file "$1" &&
+        grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
+}
+
+# is_generated_path PATH: returns whether this is one of the files of [kernel] and [sysctl].
+is_generated_path() {
     case $1 in
         /etc/default/grub.d/zz-pvegen.cfg | /etc/modprobe.d/zz-pvegen.conf) ;;
         /etc/modules-load.d/pvegen.conf | /etc/sysctl.d/zz-pvegen.conf) ;;
         *) return 1 ;;
     esac
-    [ -f "$1" ] && ! is_private_file "$1" && grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
 }
 
 # is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
@@ -88,5 +110,5 @@ add_checksum() {
 # clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
 # trailing spaces and control characters.
 clean_plan_text() {
-    hide_secrets plan
+    hide_secrets plan '' "${described_details:-}"
 }

@@ -137,3 +137,10 @@ files_of() {
         grep -q -s -E -e '^TYPE=.?(ppp|iptun|ipsectun)' "$owner/options" && grep -H -e '^HOST=' "$owner/options"
     done
 }
+
+# list_hook_files: prints the scripts that hooks call. files_of quotes their lines under the name of the hook.
+list_hook_files() {
+    grep -s -h -e '' /etc/net/ifaces/*/if*-p* | print_called_scripts | while read -r hook_file; do
+        if [ -f "$hook_file" ]; then printf '%s\n' "$hook_file"; fi
+    done
+}
