@@ -5,7 +5,6 @@ Run `python -m pvegen.reference` to update them. A test fails if they are out of
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
 
 from pvegen import catalogue
@@ -14,10 +13,9 @@ from pvegen.markdown import escape_markdown, format_code_span
 from pvegen.report import json as json_format
 from pvegen.runbook.messages import ScriptMessages
 from pvegen.shell.call_comments import parse_function_comment
-from pvegen.shell.call_graph import split_functions
-from pvegen.shell.legacy import find_shell_command_names
+from pvegen.shell.documented_functions import load_documented_functions
 from pvegen.shell.render import Renderer
-from pvegen.shell.snippets import DO, FAILED, find_snippets_folder, list_snippet_files, read_normalized_bytes
+from pvegen.shell.snippets import DO, FAILED
 from pvegen.table_reference import TABLE_PAGES, render_description_pages
 
 FOLDER = Path("docs", "reference")
@@ -60,25 +58,10 @@ def render_messages_page() -> str:
 
 def render_functions_page() -> str:
     """Returns the generated part of docs/reference/words.md: the shell functions that steps can call."""
-    snippets = {
-        name: read_normalized_bytes(os.path.join(find_snippets_folder(), name)).decode()
-        for name in sorted(list_snippet_files(find_snippets_folder()))
-        if name.endswith(".sh")
-    }
-    shared = [text for name, text in snippets.items() if name.startswith(("runtime/", "chapters/"))]
-    # Some functions are provided only for custom steps.
-    step_folders = ("steps/", "chapters/custom-steps/", "chapters/site-steps/")
-    steps = {
-        word
-        for name, text in snippets.items()
-        if name.startswith(step_folders)
-        for word in find_shell_command_names(text)
-    }
     rows = []
-    for name, function in sorted(split_functions("\n".join(shared))):
-        if name in steps:
-            call, summary = parse_function_comment(name, function)
-            rows.append(f"| {format_code_span(call)} | {escape_markdown(summary)} |")
+    for name, function in load_documented_functions().items():
+        call, summary = parse_function_comment(name, function)
+        rows.append(f"| {format_code_span(call)} | {escape_markdown(summary)} |")
     return "\n".join(["| Function | What it does |", "|---|---|", *rows, ""])
 
 

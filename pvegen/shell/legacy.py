@@ -20,6 +20,7 @@ from string import Formatter
 import jinja2
 from jinja2 import nodes
 
+from pvegen.shell.documented_functions import find_shell_command_names
 from pvegen.shell.render import SYNTAX
 from pvegen.shell.snippets import find_snippets_folder, list_folder, list_snippet_files, read_normalized_bytes
 
@@ -29,9 +30,6 @@ _START = "import sys; sys.path.insert(0, sys.argv[1]); del sys.argv[:2]; from pv
 
 _FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
 _MESSAGE = re.compile(r"\b[mt]\(\"([\w.-]+)\"")
-# Text that cannot be a call: Jinja expressions, quoted strings, comments and variables.
-_NO_CALL = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|'[^']*'|^\s*#.*?$|\$\{[^{}]*\}|\$\w+", re.DOTALL | re.MULTILINE)
-_WORD = re.compile(r"(?<![\w./-])[a-z_][a-z0-9_]*(?![\w./=-])")
 
 
 def run_legacy_version(arguments: Sequence[str]) -> int:
@@ -69,11 +67,6 @@ def _is_legacy_snippet(site: str, name: str) -> bool:
     except (ValueError, jinja2.TemplateSyntaxError):  # reported later, when the file is loaded
         return False
     return name.endswith(".sh") and not find_names_removed_since_legacy_version().isdisjoint(named)
-
-
-def find_shell_command_names(snippet: str) -> list[str]:
-    """Returns the words in a step snippet that may be commands or function calls."""
-    return _WORD.findall(_NO_CALL.sub(" ", snippet))
 
 
 def _list_message_names(catalogue: str) -> set[str]:

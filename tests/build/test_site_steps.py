@@ -37,8 +37,8 @@ def render(view: View) -> list[RenderedScript]:
 @pytest.mark.parametrize(
     ("script", "more", "codes"),
     [
-        ("true", "values = { Limit = 1 }", ["PVE791"]),
-        ("true", '[[step]]\nname = "a b"\nscript = "fan.sh"', ["PVE790"]),
+        ("same fan", "values = { Limit = 1 }", ["PVE791"]),
+        ("same fan", '[[step]]\nname = "a b"\nscript = "fan.sh"', ["PVE790"]),
         ("echo \u202e", "", ["PVE792"]),
         (b"echo \xff", "", ["PVE792"]),
         ("true\n}\nreboot\nsite_f() {", "", ["PVE793"]),
@@ -47,7 +47,7 @@ def render(view: View) -> list[RenderedScript]:
         ("PATH=/opt/bin", "", ["PVE794"]),
         ("set -eu", "", ["PVE795"]),
         ("site_test() { [ -e /a ] || exit 1; }", "", ["PVE795"]),
-        ("(cd /srv && exit 1); set -- a; actual=$(umask); IFS=: read -r site_a _ </a", "", []),
+        ("(cd /srv && exit 1); set -- a; actual=$(umask); IFS=: read -r site_a _ </a; same fan", "", []),
     ],
 )
 def test_a_script_that_would_disturb_other_steps_is_an_error(

@@ -15,7 +15,8 @@ from scripts.acme_support import ACCOUNT, BY_HTTP, EXAMPLE_CA
 
 from pvegen.build import build_clusters
 from pvegen.describe.derivation.views import View
-from pvegen.shell.legacy import find_legacy_snippets, find_shell_command_names
+from pvegen.shell.documented_functions import find_shell_command_names
+from pvegen.shell.legacy import find_legacy_snippets
 from pvegen.shell.site import find_unused_snippets
 from pvegen.shell.snippets import Messages, find_snippets_folder
 

@@ -17,6 +17,8 @@ _SHELL_WIDE_COMMANDS = frozenset({"alias", "cd", "exec", "exit", "set", "trap", 
 _OPEN_VARIABLES = frozenset({"actual", "_"})
 # The environment that the frame of a node script sets.
 _ENVIRONMENT = frozenset({"PATH", "HOME", "TMPDIR"})
+# The functions that mark the change of the command after them.
+_PLAN_PREFIXES = frozenset({"irreversible", "conditionally"})
 
 
 def check_site_steps(context: CheckContext) -> None:
@@ -31,6 +33,18 @@ def check_site_steps(context: CheckContext) -> None:
             faults.setdefault(code, []).append(f"{word} in line {line}")
         for code, found in faults.items():
             context.report(code, path, value=step.script.path, found=found[:5] + ["..."] * (len(found) > 5))
+        if not faults and _is_plain_shell(step.script.data):
+            context.report("PVE990", path, value=step.script.path)
+
+
+def _is_plain_shell(data: bytes) -> bool:
+    """Return whether a valid script has commands, but calls no documented function."""
+    # The import is slow, and most descriptions have no step.
+    from pvegen.shell.documented_functions import load_documented_functions
+
+    commands = outline_script(textfile.decode_text(data).removesuffix("\n") + "\n").commands
+    names = {next((word for word in one.words if word not in _PLAN_PREFIXES), "") for one in commands}
+    return bool(names) and names.isdisjoint(load_documented_functions())
 
 
 def _find_faults(data: bytes) -> Iterator[tuple[str, int, str]]:

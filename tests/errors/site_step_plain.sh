@@ -1,0 +1,2 @@
+# This does not call want_state.
+[ -d /srv/data ] || mkdir /srv/data
