@@ -84,3 +84,9 @@ def test_an_exclusive_table_in_the_plural_is_corrected() -> None:
 def test_a_table_that_cannot_be_exclusive_gets_the_reason() -> None:
     error = diagnose("exclusive", 'tables = ["ceph"]')
     assert (error.code, error.facts["reason"]) == ("PVE158", "exclusive_data")
+
+
+@pytest.mark.parametrize("value", ['"no"', "false"])
+def test_a_disabled_root_login_is_never_corrected_to_another_choice(value: str) -> None:
+    assert diagnose("ssh", f"root_login = {value}").code == "PVE159"
+    assert diagnose("ssh", f"PermitRootLogin = {value}").facts["right"] == 'root_login = "no"'

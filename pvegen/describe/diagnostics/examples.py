@@ -80,6 +80,9 @@ def suggest_key_value_line(key: Key, path: Path, value: Any, data: dict[str, Any
         right = _coerce_to_expected_type(
             key.kind, value[0] if isinstance(value, list) and len(value) == 1 else value, data
         )
+        # Another choice would have another meaning. The next check explains why this one is not valid.
+        if right is None and path[-1] == "root_login" and parse_bool(value) is False:
+            right = '"no"'
     shown = right is not None and right.isprintable() and len(right) <= _LONGEST_VALUE
     return f"{spell_key(str(path[-1]))} = {right if shown else suggest_example_value(key, path, data)}"
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from pvegen.describe.diagnostics.examples import suggest_example_value, suggest_table_lines
+from pvegen.describe.diagnostics.examples import parse_bool, suggest_example_value, suggest_table_lines
 from pvegen.describe.diagnostics.typos import find_variant
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import parse_toml
@@ -79,9 +79,11 @@ _CHOICES = {
     "6": "balance-alb", "lacp": "802.3ad",
     "directory": "dir", "folder": "dir", "lvm-thin": "lvmthin", "lvm_thin": "lvmthin", "samba": "cifs", "smb": "cifs",
     "zfs": "zfspool",
-    "false": "prohibit-password", "no": "prohibit-password", "true": "yes", "without-password": "prohibit-password",
+    "true": "yes", "without-password": "prohibit-password",
 }  # fmt: skip
 
+# The options that the type "zfs" has and "zfspool" lacks (options in PVE::Storage::ZFSPlugin).
+_ISCSI_OPTIONS = frozenset({"portal", "target", "iscsiprovider"})
 
 # Why a table of objects cannot be exclusive. The texts are in the catalogue's [words].
 _NOT_EXCLUSIVE = {
@@ -90,8 +92,15 @@ _NOT_EXCLUSIVE = {
 }
 
 
-def diagnose_invalid_choice(path: Path, value: str, words: Sequence[str]) -> tuple[str, dict[str, Any]]:
-    """Return the error code and message values for a value that is not among a key's choices."""
+def diagnose_invalid_choice(
+    path: Path, value: str, words: Sequence[str], data: dict[str, Any]
+) -> tuple[str, dict[str, Any]]:
+    """Return the error code and message values for a value that is not among a key's choices.
+
+    `data` is the entire description.
+    """
+    if advice := _find_advice_for_unsupported_choice(path, value.lower(), data):
+        return "PVE159", {"advice": GlossaryTerm(advice)}
     if right := suggest_choice(value, words):
         return "PVE151", {"right": right}
     if path[:2] == ("exclusive", "tables"):
@@ -100,6 +109,18 @@ def diagnose_invalid_choice(path: Path, value: str, words: Sequence[str]) -> tup
         if table := find_variant(value, (header.strip("[]") for header, _, _ in list_tables() if header)):
             return "PVE158", {"reason": GlossaryTerm(_NOT_EXCLUSIVE.get(table, "exclusive_settings")), "words": words}
     return "PVE112", {"words": words}
+
+
+def _find_advice_for_unsupported_choice(path: Path, value: str, data: dict[str, Any]) -> str:
+    """Return the name of the advice for a value that is valid elsewhere, and that no choice has the meaning of."""
+    if path == ("ssh", "root_login") and parse_bool(value) is False:
+        return "no_root_login"
+    if path[::2] == ("storage", "type") and value == "zfs":
+        stated = data.get("storage")
+        table = stated[path[1]] if isinstance(stated, list) and isinstance(path[1], int) else stated
+        if isinstance(table, dict) and not _ISCSI_OPTIONS.isdisjoint(table):
+            return "no_zfs_over_iscsi"
+    return ""
 
 
 def suggest_choice(value: str, words: Sequence[str]) -> str | None:

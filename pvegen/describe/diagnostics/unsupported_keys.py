@@ -15,6 +15,7 @@ from pvegen.describe.model.placeholders import AGAIN
 from pvegen.diagnostic import GlossaryTerm, VerbatimText
 
 _GUESTS = "vm vms guest guests ct cts container containers lxc qemu kvm"
+_ADDRESSES = "address address6 addresses ip cidr"
 _NOTES = "comment comments description note notes"
 # Maps each table to key names and the name of their advice in the catalogue's [words].
 _ADVICE = {
@@ -28,6 +29,10 @@ _ADVICE = {
         ("port ports", "no_ssh_port"), ("user username login", "no_ssh_user"),
         ("key keys authorized_keys public_key public_keys ssh_key ssh_keys", "no_ssh_keys"),
     ),
+    "user": (("sudo shell uid home ssh_key ssh_keys authorized_keys public_key public_keys", "no_linux_account"),),
+    "network.vlan": ((_ADDRESSES, "no_vlan_address"),),
+    "network.bond": ((_ADDRESSES, "no_bond_address"),),
+    "node.bond": ((_ADDRESSES, "no_bond_address"),),
     "web": (("port ports", "no_web_port"),),
 }  # fmt: skip
 _MAIL = ("email", "mail", "mailto", "to", "recipient", "recipients", "notify", "address")

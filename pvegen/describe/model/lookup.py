@@ -68,3 +68,15 @@ def render_required_keys(kind: type[Table]) -> list[str]:
 def format_table_name(path: Path) -> str:
     """Return the name that a table has in its header, such as "node.bond", or "" for the top level."""
     return ".".join(part for part in path if isinstance(part, str))
+
+
+def format_declared_key(dotted: str) -> str:
+    """Return the name under which `pvegen explain` knows a key. For an entry of a map, that is the map's name."""
+    names: list[str] = []
+    kind: object = Description
+    for name in dotted.split("."):
+        if not isinstance(kind, type) or not issubclass(kind, Table) or name not in kind.KEYS:
+            break
+        names.append(spell_key(name))
+        kind = kind.KEYS[name].kind
+    return ".".join(names)

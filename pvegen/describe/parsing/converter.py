@@ -23,7 +23,7 @@ from pvegen.describe.model import characters, kinds
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf
-from pvegen.describe.model.lookup import find_tables_with_key, format_table_name
+from pvegen.describe.model.lookup import find_tables_with_key, format_declared_key, format_table_name
 from pvegen.describe.model.placeholders import AGAIN, BROKEN, make_placeholder_table, make_placeholder_value
 from pvegen.describe.model.source_file import MAX_TOTAL_SIZE, SOURCE_FILE, SourceFile, reject_private_key
 from pvegen.diagnostic import Diagnostic, GlossaryTerm, VerbatimText
@@ -410,7 +410,7 @@ class _Converter:
 
     def _report_invalid_choice(self, path: Path, value: str, words: Sequence[str]) -> None:
         """Report a value that is not among a key's choices, with a suggestion if it is a known synonym."""
-        code, facts = suggestions.diagnose_invalid_choice(path, value, words)
+        code, facts = suggestions.diagnose_invalid_choice(path, value, words, self._data)
         self._reject_value(code, path, value=value, **facts)
 
     def _report_wrong_type(self, wanted: GlossaryTerm, path: Path, value: Any) -> None:
@@ -429,7 +429,8 @@ class _Converter:
         elif found in ("table", "tables"):
             self._reject_value("PVE117", path, wanted=wanted)
         else:
-            self._reject_value("PVE104", path, wanted=wanted, found=GlossaryTerm(found))
+            topic = format_declared_key(format_table_name(path).lstrip(AGAIN))
+            self._reject_value("PVE104", path, wanted=wanted, found=GlossaryTerm(found), topic=topic)
 
 
 def _list_map_entries(table: dict[str, Any]) -> Iterator[tuple[tuple[str, ...], Any]]:
