@@ -62,3 +62,9 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
         blocks_apply,
         network_steps if new_links else {},
     )
+
+
+def forward_file(member: Node, node: str, path: str) -> bool:
+    """Copy a file from a member to a node that leaves, whose address the build lacks. Return whether that worked."""
+    folder, _, name = path.rpartition("/")
+    return member.ssh.run(build_remote_command("forward", node=node, file=path, folder=folder, name=name)).status == 0

@@ -14,7 +14,7 @@ from pvegen.errors import UserError
 from pvegen.receipts.parser import BrokenReceipt, Receipt, parse_receipt
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
-from pvegen.remote.change import ManualChange, find_manual_change
+from pvegen.remote.change import ManualChange, find_manual_change, forward_file
 from pvegen.remote.firewall import TRIAL_MARKER, confirm_firewall_change
 from pvegen.remote.join_access import grant_temporary_ssh_access
 from pvegen.remote.login import Login, check_login, explain_failed_logins
@@ -205,7 +205,9 @@ class Session:
             return True
         self.manual_steps = result.out.partition("pvegen-change\n")[2].rstrip() or result.err.strip()
         for name in change.removed_nodes if change.blocks_apply else ():
-            self.manual_steps += "\n\n" + run_message("carry", node=name, member=members[0].name, file=_CHANGE_SCRIPT)
+            if not forward_file(members[0], name, _CHANGE_SCRIPT):
+                advice = run_message("carry", node=name, member=members[0].name, file=_CHANGE_SCRIPT)
+                self.manual_steps += f"\n\n{advice}"
         self.is_blocked = change.blocks_apply
         return not change.blocks_apply
 

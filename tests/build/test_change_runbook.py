@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -122,3 +123,20 @@ def test_the_runbook_lists_all_scripts_to_copy_before_the_first_command(tmp_path
     assert "Build the new scripts" not in rest
     # A manual task without a command also gets a checkbox.
     assert "- [ ] **pve3**: reinstall the system with this host name and the address `10.0.0.33`" in rest
+
+
+@pytest.mark.parametrize(
+    ("tables", "steps"),
+    [("", []), ('[firewall]\nmanagement = ["10.0.5.0/24"]\n[web]\nallow = ["10.0.5.0/24"]\n', ["web", "firewall"])],
+)
+def test_a_member_admits_the_address_of_a_new_node_before_the_join(
+    tmp_path: Path, tables: str, steps: list[str]
+) -> None:
+    old, new = (
+        describe_cluster(*nodes, more=tables).replace("[network]", 'join = "api"\n[network]')
+        for nodes in ((1, 2), (1, 2, 3))
+    )
+    files = build_change_runbook(tmp_path, old, new)[1]
+    before_join = files[MARKDOWN].partition("sh pve3.sh apply")[0]
+    assert re.findall(r"sh pve1.sh apply --only (\w+)", before_join) == steps
+    assert " ".join(["join pve3 pve1", *steps]) + "\n" in files[SCRIPT]

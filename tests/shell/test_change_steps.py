@@ -78,6 +78,7 @@ def test_removing_a_user_or_storage_is_optional_and_depends_on_no_other_step(tmp
     assert pve.call("pve1", "3")[0] == 0
     status, out = pve.call("pve1")
     assert status == 0 and "All required steps are done." in out and "sh change.sh 6\n" in out
+    assert "This script covers only this change: the corosync links change, " in out
 
 
 def test_removing_a_dead_node_of_two_requires_it_to_be_off_and_recovers_its_guests(tmp_path: Path) -> None:

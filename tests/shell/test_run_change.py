@@ -88,3 +88,14 @@ def test_a_cluster_that_matches_the_build_needs_no_manual_steps(folder: Path) ->
     assert admin_host.run("apply").returncode == 0 and admin_host.list_calls() == {
         name: ["apply --quiet"] for name in NODES
     }
+
+
+def test_a_leaving_node_gets_the_new_change_script_from_a_member(folder: Path) -> None:
+    admin_host = set_up_cluster(folder, describe_cluster(1, 2), 3)
+    manifest = folder / "dist/mypve/manifest.toml"
+    data = tomllib.loads(manifest.read_text())
+    manifest.write_text(tomli_w.dumps({**data, "order": data["order"][:2], "script": data["script"][:2]}))
+    (admin_host.get_node_folder("pve3") / "root/change.sh").write_text("echo All steps are done.")
+    done = admin_host.run("apply")
+    assert done.returncode == 4 and "scp" not in done.stdout
+    assert read_change_script(admin_host, "pve3") == read_change_script(admin_host, "pve1")

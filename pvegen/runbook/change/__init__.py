@@ -46,12 +46,8 @@ def render_change_runbook(
     found = list_manual_change_operations(old, new, replaced)
     # Before version 3, corosync reads its links only at startup, so they must be changed manually.
     by_script = [part for part in found if part.kind != "links" or target.pve["corosync"] == 3]
-    network_steps = {
-        one.node: step.name
-        for one in plan_node_scripts(new, target)
-        for step in one.steps
-        if step.name in _NETWORK_STEPS
-    }
+    scripts = plan_node_scripts(new, target)
+    network_steps = {one.node: step.name for one in scripts for step in one.steps if step.name in _NETWORK_STEPS}
     steps_by_part = {
         id(part): one for part, one in zip(by_script, build_change_steps(by_script, network_steps), strict=True)
     }

@@ -11,7 +11,9 @@ from typing import Any, NamedTuple
 from pvegen.describe.derivation.views import View
 from pvegen.plan.certificate import format_install_command
 from pvegen.plan.qdevice import plan_qdevice_step as described_device
+from pvegen.plan.script import joins_through_api
 from pvegen.plan.update import can_upgrade_directly
+from pvegen.plan.web import plan_web_access
 from pvegen.pve.removal import load_removal_kinds
 from pvegen.review.dropped import DroppedObject, list_dropped_objects
 
@@ -75,6 +77,7 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
             by = node.member if node.member in members else members[0]
             members.append(node.name)
             facts = {"node": node.name, "by": by, "left": len(members), "others_left": bool(gone or rejoining)}
+            facts["opening_steps"] = _list_opening_steps(new)
             facts["certificate_command"] = format_install_command(node.name) if node.node.custom_certificate else ""
             found.append(
                 Part("comes", {**facts, "rejoins": node.name in rejoining, "address": str(node.host_address or "")})
@@ -83,6 +86,12 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
     if things := list(_list_removed_objects(old, new)):
         found.append(Part("things", {"by": stay[0], "things": things, "is_standalone": not old.is_cluster}))
     return found
+
+
+def _list_opening_steps(view: View) -> list[str]:
+    """Return the script steps with which a member admits the address of a node that is about to join."""
+    is_web_restricted = joins_through_api(view) and plan_web_access(view) is not None
+    return ["web"] * is_web_restricted + ["firewall"] * bool(view.description.firewall.management)
 
 
 def plan_node_removals(

@@ -98,6 +98,7 @@ def render_change_script(
         "kinds": "\n".join(functions),
         "calls": '    leaving) call_leaving "$anyway" ;;\n' if leaving else "",
         "cluster": f"{shlex.quote(cluster)}\n",
+        "subject": f"{shlex.quote(what)}\n",
         "standalone": f"{shlex.quote(standalone)}\n",
         "scripts": "'" + "\n".join(f"{node}={digest[:12]}" for node, digest in (digests or {}).items()) + "'\n",
     }
@@ -127,7 +128,7 @@ def _list_node_join_steps(facts: dict[str, Any], _: int) -> StepRows:
     node = facts["node"]
     if not facts["others_left"]:
         yield facts["by"], _change_message("no_device", node=node), "no_device", ("join", node)
-    yield node, _change_message("join", node=node), "join", (node,)
+    yield node, _change_message("join", node=node), "join", (node, facts["by"], *facts["opening_steps"])
 
 
 def _list_link_change_steps(facts: dict[str, Any], first: int) -> StepRows:

@@ -4,6 +4,8 @@ export PATH LC_ALL
 conf=/etc/pve/corosync.conf cluster=@cluster@
 # The node scripts that belong to this change, as NODE=DIGEST with the first 12 digits of the digest.
 scripts=@scripts@
+# What this change does. A node may still have the script of an earlier change.
+subject=@subject@
 # The node without a cluster on which the steps can run, if any.
 standalone_node=@standalone@
 
@@ -217,6 +219,7 @@ steps
 [ -z "$open" ] || printf '\n%s\n' "Open steps are optional, and can be run at any time: $open"
 if [ -z "$due" ]; then
     printf '\n%s\n' "All${open:+ required} steps are done. Now apply the new node scripts, as CHANGE.md describes."
+    echo "This script covers only this change: $subject. A later change needs its own change.sh."
     exit 0
 fi
 [ -z "$blockers" ] || printf '\n%s\n%s\n' "Step $due, on $due_on, needs this first:" "$blockers" | sed '3,$s/^/  /'
