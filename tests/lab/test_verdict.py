@@ -201,7 +201,7 @@ def test_zfs_node_joining_an_lvm_node_is_warned_about_its_storages(lab: MakeLab,
     nodes["pve1"].put("/etc/pve/storage.cfg", LOCAL + LVM)
     nodes["pve2"].put("/etc/pve/storage.cfg", LOCAL + ZFS)
     nodes.apply("pve1").expect(0)
-    assert 'id = "local-zfs"' in list_notes(nodes.call("pve2", "check").expect(2).stdout)
+    assert "removes storage local-zfs" in "".join(list_notes(nodes.call("pve2", "check").expect(2).stdout))
     if join == "ssh":
         joined = nodes.join("pve2")
     else:

@@ -13,30 +13,19 @@ from .nodes import PASSWORD, Nodes, plain_description
 
 pytestmark = pytest.mark.sandbox
 
-BTRFS = "btrfs: local-btrfs\n\tpath /var/lib/pve/local-btrfs\n\tcontent iso,images\n"
-THICK_LVM = "lvm: local-lvm\n\tvgname pve\n\tcontent images\n"
 
-
-def test_check_prints_the_lines_that_keep_the_storage(make: Make) -> None:
+def test_check_warns_without_suggesting_a_table(make: Make) -> None:
+    """check cannot know whether the member has the storage too. If it has, a table would disable it there."""
     box = make(plain_description("pve-9", 2), "pve2", nics={"eth0": ["10.0.0.252/24"]})
     box.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.252 pve2.example.org pve2\n")
     box.run("systemctl reset-failed pve-cluster; systemctl start pve-cluster").check()
-    box.put("/usr/sbin/zfs", "#!/bin/sh\n", 0o755)
-    for storage in (LVM, BTRFS, ZFS):
-        box.put("/etc/pve/storage.cfg", LOCAL + storage)
-        box.put("/root/pve2.sh", support.build(plain_description("pve-9", 2))["pve2"])
-        warning, *lines = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
-        assert storage.split()[1] in warning and 'nodes = ["pve2"]' in lines
-        box.put("/root/pve2.sh", support.build(plain_description("pve-9", 2, tables="\n".join(lines)))["pve2"])
-        assert list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout) == []
-    assert lines == [
-        "[[storage]]", 'id = "local-zfs"', 'type = "zfspool"', 'pool = "rpool/data"', "sparse = true",
-        'content = ["images", "rootdir"]', 'nodes = ["pve2"]',
-    ]  # fmt: skip
-    # The installer does not create this type.
-    box.put("/etc/pve/storage.cfg", LOCAL + THICK_LVM)
+    box.put("/etc/pve/storage.cfg", LOCAL + LVM)
+    box.put("/root/pve2.sh", support.build(plain_description("pve-9", 2))["pve2"])
     [warning] = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
-    assert warning.endswith("pvesm add lvm local-lvm --vgname pve --content images --nodes pve2")
+    assert "local-lvm" in warning
+    table = '[[storage]]\nid = "local-lvm"\ntype = "lvmthin"\nvgname = "pve"\nthinpool = "data"\nnodes = ["pve2"]'
+    box.put("/root/pve2.sh", support.build(plain_description("pve-9", 2, tables=table))["pve2"])
+    assert list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout) == []
 
 
 @pytest.mark.parametrize("join", ["ssh", "api"])

@@ -4,11 +4,11 @@
 # CHAPTER join-storages {{ digest }}
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
-# the member.
+# the member. It suggests no table: if the member has the storage too, one for this node would disable it there.
 warn_of_storages_at_risk() {
     for storage_id in $(list_installer_storages); do
         if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        advise_keeping_storage "$storage_id" {{ m("join.storage_at_risk", id=v("$storage_id"), member=v("$join_member")) }}
+        note "also: "{{ m("join.storage_at_risk", id=v("$storage_id"), member=v("$join_member")) }}
     done
 }
 
