@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from sandbox import workdir
+from scripts import support
 
 from . import leftovers, states
 from .adapt import adapt_description
@@ -40,7 +41,7 @@ def _get_log_path() -> Path:
 def serve(file: Path, *, formed: bool) -> None:
     """Runs the nodes of the description in FILE, and returns only after a `down` request."""
     file = file.absolute()
-    text, _ = adapt_description(file.read_text("utf-8"))
+    text = load_description_file(file)
     leftovers.clean()
     for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit(0))
@@ -59,6 +60,12 @@ def serve(file: Path, *, formed: bool) -> None:
                     pass
             finally:
                 path.unlink(missing_ok=True)
+
+
+def load_description_file(file: Path) -> str:
+    """Returns the description that the nodes' scripts are built from, and makes its source files available."""
+    support.use_source_folder(file.parent)
+    return adapt_description(file.read_text("utf-8"))[0]
 
 
 def _handle_connection(lab: Lab, file: Path, listener: socket.socket) -> bool:
@@ -86,7 +93,7 @@ def _execute_request(lab: Lab, file: Path, what: str, node: str = "", nic: str =
         # No host name has an underscore, so this is not the folder of a node.
         return {"words": lab.connect_workstation(), "home": str(lab.folder / "workstation_home")}
     if what == "install":
-        lab.reinstall(node, adapt_description(file.read_text("utf-8"))[0])
+        lab.reinstall(node, load_description_file(file))
         return {}
     if node not in lab.node:
         raise NoLab(f"there is no node {node}: {', '.join(lab.node)}")

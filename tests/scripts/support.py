@@ -61,17 +61,26 @@ def get_target(text: str) -> str:
     return str(tomllib.loads(text)["cluster"]["target"])
 
 
+_source_folder: Path | None = None
+
+
+def use_source_folder(folder: Path | None) -> None:
+    """Makes load_view and build read source files from this folder, as they are now. By default there are none."""
+    global _source_folder
+    _source_folder = folder
+    load_view.cache_clear()
+    build.cache_clear()
+
+
 @functools.cache
 def load_view(text: str) -> Any:
     """Returns the view of a description, with all derived values. Raises AssertionError with its errors if it is
     invalid.
     """
-    from pvegen.describe.load import load_description
+    from pvegen.describe.load import load_description_text
 
-    with tempfile.TemporaryDirectory() as folder:
-        path = os.path.join(folder, "cluster.toml")
-        Path(path).write_text(text, "utf-8")
-        loaded = load_description(path)
+    with tempfile.TemporaryDirectory() as empty:
+        loaded = load_description_text(os.path.join(_source_folder or empty, "cluster.toml"), text)
     assert loaded.view is not None, [str(error) for error in loaded.mistakes]
     return loaded.view
 
