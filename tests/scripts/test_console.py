@@ -61,10 +61,7 @@ def test_usage_errors_and_admit_failures_are_human_readable() -> None:
     with Nodes(description("pve-9"), ["pve1"]) as nodes:
         box = nodes["pve1"]
         done = run_on_console(box, "--only nothing")
-        assert (
-            done.status == 64
-            and "Unknown, repeated or invalid argument: --only" in done.stdout.rstrip().split("\n\n")[-1]
-        ), done
+        assert done.status == 64 and "This script has no step nothing." in done.stdout.rstrip().split("\n\n")[-1], done
         run_on_console(box, "apply")
         box.run("echo AllowUsers bob >>/etc/ssh/sshd_config").check()
         done = run_on_console(box, "admit")

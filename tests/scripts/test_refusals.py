@@ -313,7 +313,7 @@ def test_options_that_would_have_no_effect_are_usage_errors(make: Make) -> None:
     ):  # fmt: skip
         run = support.run(box, *words, tap=False)
         assert (run.status, run.stdout) == (64, ""), run
-        assert re.search("Unknown, repeated or invalid argument|does not accept", run.stderr), run
+        assert re.search("invalid argument|does not accept|has no step|needs the name of a step", run.stderr), run
     assert support.run(box, "-h", "apply", tap=False).expect(0).stdout == support.run(box, "help", tap=False).stdout
 
 

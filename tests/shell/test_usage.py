@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 import subprocess
 
+import pytest
 from helpers import workstation
+from helpers.runtime_support import run_runtime
 
 USAGE = re.compile(r"^# Run it as root .*?^#$", re.MULTILINE | re.DOTALL)
 
@@ -40,3 +42,17 @@ def test_the_checksum_test_fits_into_the_first_disk_block() -> None:
     """A full disk truncates a copy at a block boundary, and even the shortest such copy must refuse to run."""
     ends = {path: path.read_bytes().index(b"\nset -u\n") for path in workstation.list_example_scripts()}
     assert ends and {path: end for path, end in ends.items() if end >= 4000} == {}
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        ("apply --only brigde", "This script has no step brigde. Its steps: host time "),
+        ("apply --from", "--from needs the name of a step: host time "),
+        ("apply --activate now", "--activate accepts only the value reboot."),
+        ("apply --confirm-within soon", "--confirm-within takes a number of seconds"),
+    ],
+)
+def test_a_wrong_value_is_blamed_instead_of_its_option(arguments: str, message: str) -> None:
+    setup = "line_break=' ' again=x step_names='host time names' undo_steps=''\nend_call() { echo \"$1 $2\"; exit; }\n"
+    assert run_runtime(f"{setup}read_call {arguments}").startswith(f"64 {message}")

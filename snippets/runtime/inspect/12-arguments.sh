@@ -17,14 +17,14 @@ read_call() {
             --overwrite) overwrite=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
-            --only) is_word "$value" "$step_names $undo_steps" && [ -z "$only$from" ] && only=$value && shift ;;
-            --from) is_word "$value" "$step_names" && [ -z "$only$from" ] && from=$value && shift ;;
-            --confirm) [ "$value" = manual ] && confirm=manual && shift ;;
-            --activate) [ "$value" = reboot ] && activate=reboot && shift ;;
+            --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
+            --from) [ -z "$only$from" ] && accept_step_name "$1" "$value" '' && from=$value && shift ;;
+            --confirm) accept_value "$1" "$value" manual && confirm=manual && shift ;;
+            --activate) accept_value "$1" "$value" reboot && activate=reboot && shift ;;
             --confirm-within)
                 # systemd treats an overlong time limit as none, and would never roll back.
-                case $value in ???????*) wrong_call {{ m("call.within") }} ;; esac
-                case $value in '' | 0* | *[!0-9]*) false ;; *) confirm_within=$value && shift ;; esac
+                case $value in '' | 0* | *[!0-9]* | ???????*) wrong_call {{ m("call.within") }} ;; esac
+                confirm_within=$value && shift
                 ;;
             --receipt)
                 case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
@@ -64,6 +64,18 @@ read_call() {
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
         *) [ "$words" -le 1 ] ;;
     esac || wrong_call {{ m("call.options", call=v("$call")) }}
+}
+
+# accept_step_name OPTION VALUE FURTHER-STEPS: exits with a usage error unless VALUE names a step.
+accept_step_name() {
+    if is_word "$2" "$step_names $3"; then return 0; fi
+    case $2 in '' | -*) wrong_call {{ m("call.needs_step", option=v("$1"), steps=v("$step_names")) }} ;; esac
+    wrong_call {{ m("call.no_step", name=v("$2"), steps=v("$step_names")) }}
+}
+
+# accept_value OPTION VALUE VALID: exits with a usage error unless VALUE is the valid one.
+accept_value() {
+    [ "$2" = "$3" ] || wrong_call {{ m("call.only_value", option=v("$1"), valid=v("$3")) }}
 }
 
 # reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.

@@ -1,0 +1,135 @@
+"""Every command that a message quotes exists, with its options, its step and its key."""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import pytest
+from helpers.workstation import ROOT
+
+from pvegen.commands.explain import explain_topic
+from pvegen.main import COMMANDS, load_command
+from pvegen.shell.documented_functions import load_documented_functions
+from pvegen.shell.steps import load_step_metadata
+
+# A command ends at a quote or a bracket, or at a punctuation mark that is followed by a space.
+_ARGUMENTS = r"(?P<words>(?:(?![.,;:] |[.,;:]$)[^`\"'()\n])*)"
+# "pvegen" starts a command in backticks or after a colon. Elsewhere it may be the subject of a sentence.
+_PVEGEN = re.compile(rf"(?P<lead>`|: |\b[Rr]un )?\bpvegen (?P<name>[a-z][a-z-]*)\b{_ARGUMENTS}", re.MULTILINE)
+_SCRIPT = re.compile(rf"\bsh (?P<name>\S*\.sh|\{{again\}}|\{{script\}}) {_ARGUMENTS}", re.MULTILINE)
+_STEP = re.compile(r"--(?:only|from) (?!and\b|or\b)([a-z][a-z-]*)")
+# These words follow "pvegen" in a sentence, not in a command.
+_PROSE = {"again", "already", "can", "cannot", "does", "has", "is", "needs"}
+_OTHER_SCRIPTS = {
+    "update.sh": ["snippets/update/main.sh"],
+    "dead_cluster.sh": ["snippets/dead_cluster.sh"],
+    "qdevice_host.sh": ["snippets/qdevice_host.sh"],
+    "change.sh": ["pvegen/runbook/change/shell/frame.sh", "pvegen/runbook/change/steps.py"],
+}
+
+
+def list_strings(value: Any) -> Iterator[str]:
+    if isinstance(value, str):
+        yield value
+    for item in value.values() if isinstance(value, dict) else value if isinstance(value, list) else ():
+        yield from list_strings(item)
+
+
+def list_messages() -> Iterator[str]:
+    """Yields the catalogues' messages, and the reports and runbooks in which their placeholders are filled in."""
+    for folder in ("pvegen/messages/en", "snippets/messages/en", "pvegen/pve"):
+        for path in sorted((ROOT / folder).glob("*.toml")):
+            yield from list_strings(tomllib.loads(path.read_text("utf-8")))
+    for path in [*sorted(ROOT.glob("tests/errors/*.txt")), *sorted(ROOT.glob("dist/*/RUNBOOK.md"))]:
+        yield from (line for line in path.read_text("utf-8").split("\n") if not re.match(r" *\d+ \|", line))
+
+
+def is_literal(word: str) -> bool:
+    """Returns whether the word is no placeholder, such as {node} or TABLE."""
+    return re.fullmatch(r"PVE\d+|[a-z][a-z0-9_.-]*", word) is not None
+
+
+def list_options(words: list[str]) -> list[str]:
+    return [found[0] for word in words if (found := re.match(r"--[a-z][a-z-]*", word))]
+
+
+@cache
+def list_node_script_words() -> set[str]:
+    """Returns the commands and options of node scripts: the patterns of read_call, and those that chapters add."""
+    parser = (ROOT / "snippets/runtime/inspect/12-arguments.sh").read_text("utf-8").partition("call_typed=")[0]
+    words = {word for patterns in re.findall(r"(?m)^ {12}(\S[^)]*)\)", parser) for word in patterns.split(" | ")}
+    for path in ROOT.glob("snippets/**/*.sh"):
+        for kind, name in re.findall(r"(?m)^(call|option)_(\w+)\(\)", path.read_text("utf-8")):
+            words.add(("--" if kind == "option" else "") + name.replace("_", "-"))
+    return words
+
+
+def find_script_faults(script: str, words: list[str]) -> Iterator[str]:
+    """Yields the command and the options that the script lacks."""
+    used = [*filter(is_literal, words[:1]), *list_options(words)]
+    sources = _OTHER_SCRIPTS.get(Path(script).name)
+    if sources is None:
+        yield from (word for word in used if word not in list_node_script_words())
+        return
+    code = "".join((ROOT / source).read_text("utf-8") for source in sources)
+    yield from (word for word in used if not re.search(rf"(?m)(^ *|[|] |in |'  *){word}( [|]|\))", code))
+
+
+def find_pvegen_faults(name: str, words: list[str]) -> Iterator[str]:
+    """Yields the options, the action, the key or the function that the pvegen command lacks."""
+    command = load_command(name)
+    own, passed_on = (words[: words.index("--")], words[words.index("--") + 1 :]) if "--" in words else (words, [])
+    known = {"--help", *(option for one in command.params for option in (*one.opts, *one.secondary_opts))}
+    yield from (option for option in list_options(own) if option not in known)
+    yield from (option for option in list_options(passed_on) if option not in list_node_script_words())
+    if name == "runtime" and own[:1] == ["--function"] and is_literal(own[1]):
+        yield from {own[1]} - load_documented_functions().keys()
+    if name == "explain" and own and is_literal(own[0]) and explain_topic(own[0]) != 0:
+        yield own[0]
+
+
+def find_faults(message: str) -> Iterator[str]:
+    """Yields each word of the message's commands that does not exist."""
+    for found in _PVEGEN.finditer(message):
+        name, words = found["name"], found["words"].split()
+        if name in COMMANDS:
+            yield from find_pvegen_faults(name, words)
+            actions = load_command("run").params[0].type.choices
+            if name == "run" and found["lead"] and words and is_literal(words[0]) and words[0] not in actions:
+                yield words[0]
+        elif found["lead"] and name not in _PROSE:
+            yield name
+    for found in _SCRIPT.finditer(message):
+        yield from find_script_faults(found["name"], found["words"].split())
+    yield from (step for step in _STEP.findall(message) if step not in load_step_metadata())
+
+
+@pytest.mark.slow
+def test_every_quoted_command_exists() -> None:
+    messages = list(list_messages())
+    assert sum(len(_PVEGEN.findall(one)) + len(_SCRIPT.findall(one)) for one in messages) > 300
+    assert {message: faults for message in messages if (faults := list(find_faults(message)))} == {}
+
+
+@pytest.mark.parametrize(
+    ("message", "fault"),
+    [
+        ("Run `pvegen deploy`.", "deploy"),
+        ("Then: pvegen run install", "install"),
+        ("`pvegen build --force` helps.", "--force"),
+        ("`pvegen run apply -- --skip time`", "--skip"),
+        ("`pvegen explain ip_forward` shows an example.", "ip_forward"),
+        ("`pvegen runtime --function want_nothing`", "want_nothing"),
+        ("Run: sh {again} repair", "repair"),
+        ("Run: sh pve1.sh apply --force; then verify.", "--force"),
+        ("Run: sh {again} apply --only network", "network"),
+        ("Run: sh update.sh rollback", "rollback"),
+    ],
+)
+def test_a_word_that_does_not_exist_is_found(message: str, fault: str) -> None:
+    assert list(find_faults(message)) == [fault]
