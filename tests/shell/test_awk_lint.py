@@ -26,7 +26,7 @@ PROGRAMS = {
     "kernel-cmdline": ("kernel/cmdline",),
     "grub-entries": ("kernel/grub_entries",),
     "entry-faults": ("kernel/entry_faults",),
-    "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/filter"),
+    "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter"),
     "removals": ("common/harmless", *(f"removal/{name}" for name in REMOVAL)),
     "unsafe-packages": ("packages/unsafe",),
     "lacking-components": ("packages/components",),
