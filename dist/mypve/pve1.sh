@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='719d4e581ab49576f3c12ed58c46bc9a017d9b9e5dce678d4d35671874c60cdd'
+digest='f6e157e0624294f2d1b26553231ea78310616e22a683d6d0288fe527f70e26b1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -116,6 +116,10 @@ step_host() {
     need_no_rival NetworkManager systemd-networkd networking
     # need_cluster_build BUILD FIRST-NODE
     need_cluster_build d7ca2f952df1a348 pve1
+    # The plan of a later script names those of these objects that it no longer describes.
+    # set_described_objects <<END: reads this script's cluster-wide objects, as lines "NAME [COMMAND]"
+    set_described_objects <<'END'
+END
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
@@ -1277,7 +1281,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 2e65a6c9239e5c0025a7b630a50916f174e9b86e632fa5444d6695164b4ee6a3
+# RUNTIME 0.6.0 etcnet b0c5d8434a5acfe49e0c0619e34fc01c43ea7bac8cf1d2820598e4eb927e7369
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1285,7 +1289,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 7e67327994843d59d447376835c15369ccbeced39c816a5690e8c6e1a6a45c3d
+# HANDS cd4d2f33ed292d330900515e98bfd9b15e5df72484f82762200f8e8b1f4fbaf5
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1428,6 +1432,7 @@ save_plan() {
         rm -f "$new_plan" 2>/dev/null
         refuse "Cannot write the plan to $plan_to. Check that the directory exists, is writable and has free space."
     fi
+    warn_of_dropped_objects
     remark "Saved the plan to $plan_to. Its code: $plan_code"
     repeated_options="$repeated_options${overwrite:+ --overwrite} --plan $(as_typed "$plan_to")"
 }
@@ -2929,14 +2934,14 @@ read_call() {
             --overwrite) overwrite=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
-            --only) is_word "$value" "$step_names $undo_steps" && [ -z "$only$from" ] && only=$value && shift ;;
-            --from) is_word "$value" "$step_names" && [ -z "$only$from" ] && from=$value && shift ;;
-            --confirm) [ "$value" = manual ] && confirm=manual && shift ;;
-            --activate) [ "$value" = reboot ] && activate=reboot && shift ;;
+            --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
+            --from) [ -z "$only$from" ] && accept_step_name "$1" "$value" '' && from=$value && shift ;;
+            --confirm) accept_value "$1" "$value" manual && confirm=manual && shift ;;
+            --activate) accept_value "$1" "$value" reboot && activate=reboot && shift ;;
             --confirm-within)
                 # systemd treats an overlong time limit as none, and would never roll back.
-                case $value in ???????*) wrong_call '--confirm-within takes a number of seconds, at most 999999 (eleven days)' ;; esac
-                case $value in '' | 0* | *[!0-9]*) false ;; *) confirm_within=$value && shift ;; esac
+                case $value in '' | 0* | *[!0-9]* | ???????*) wrong_call '--confirm-within takes a number of seconds, at most 999999 (eleven days)' ;; esac
+                confirm_within=$value && shift
                 ;;
             --receipt)
                 case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
@@ -2976,6 +2981,18 @@ read_call() {
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
         *) [ "$words" -le 1 ] ;;
     esac || wrong_call "the command $call does not accept one of the given options"
+}
+
+# accept_step_name OPTION VALUE FURTHER-STEPS: exits with a usage error unless VALUE names a step.
+accept_step_name() {
+    if is_word "$2" "$step_names $3"; then return 0; fi
+    case $2 in '' | -*) wrong_call "$1 needs the name of a step: $step_names" ;; esac
+    wrong_call "This script has no step $2. Its steps: $step_names"
+}
+
+# accept_value OPTION VALUE VALID: exits with a usage error unless VALUE is the valid one.
+accept_value() {
+    [ "$2" = "$3" ] || wrong_call "$1 accepts only the value $3."
 }
 
 # reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.
@@ -3292,7 +3309,7 @@ people() {
     common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
         'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
-        all="Full details:  sh $again check --text | more" \
+        all="Full details:  sh $again check --text | more" at_line='at line' \
         awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" \
         -v columns="${terminal_size#* }" "$awk_tap"'
         BEGIN { width = (columns + 0 < 40 ? 80 : columns) - 1 }
@@ -3384,12 +3401,24 @@ people() {
             # The finding of an outdated plan has the same content as its diff.
             if (TapKey == "diff" && has_found && what ~ /^plan: /) has_details = 0
             has_found = has_found || TapKey == "found"
-            key = TapKey ":"; lines = 0
+            key = TapKey ":"; lines = has_hunk = 0
             next
         }
         TapKind == "detail" && has_details && key != "diff:" {
             put(sprintf("    %-12s ", key == "help:" && form != "tap" ? "Do" : key), TapText)
             key = ""
+        }
+        # The hunk headers are not shown, so a hidden line gets its number.
+        TapKind == "detail" && key == "diff:" {
+            if (split(TapText, hunk, /[ ,]/) > 3 && hunk[1] == "@@") {
+                old_line = -hunk[2] - 1
+                new_line = substr(TapText, index(TapText, "+") + 1) - 1
+                has_hunk = 1
+            }
+            old_line += TapText ~ /^[- ]/
+            new_line += TapText ~ /^[+ ]/
+            if (has_hunk && index(TapText, "(hidden)"))
+                TapText = TapText " " ENVIRON["at_line"] " " (TapText ~ /^-/ ? old_line : new_line)
         }
         TapKind == "detail" && TapText ~ /^[-+]/ && has_details && key == "diff:" {
             if (form == "all" || ++lines < 7) put("              ", TapText); else is_cut = 1
@@ -3762,8 +3791,10 @@ function hide_in_word(word,    at) {
 }
 
 # In a configuration file, a value extends to the end of its line.
-function hide_named_setting(text) {
-    if (!match(" " tolower(text), SecretName "[\"'\'']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
+function hide_named_setting(text,    lower) {
+    lower = " " tolower(text)
+    gsub(/nopasswd:/, "_________", lower)    # a tag in sudoers
+    if (!match(lower, SecretName "[\"'\'']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
         return text
     return substr(text, 1, RSTART + RLENGTH - 2) "(hidden)"
 }
@@ -3907,12 +3938,72 @@ function hide_rest(text,    done) {
     return done
 }
 
+# --- awk/secrets/places.awk
+# Finds the file and line of a quotation, so that the reader can look up what is hidden.
+#
+# A quotation is not a copy: it may be one command of a line, without quotes, and with the name of an interface in place
+# of $IFACE. Its line is the one that has most of its text, and the fewest other words.
+
+# Returns " at FILE:LINE", with each place if several are equally good. TEXT is as for the form "quote" of filter.awk.
+function format_places(text,    path, at, files, count, i) {
+    path = Path
+    if (path == "") {
+        at = index(text, ": ")
+        path = substr(text, 1, at - 1)
+        text = substr(text, at + 2)
+        if (path !~ /^(\/|a command of )/) return ""
+    }
+    Places = ""
+    BestScore = 0
+    if (path ~ /^\//) search_file(path, text)
+    count = split(ENVIRON["files"], files, "\n")
+    for (i = 1; i <= count; i++)
+        if (files[i] != path && files[i] != "") search_file(files[i], text)
+    return Places == "" ? "" : " at " substr(Places, 3)
+}
+
+# A line that ends in a backslash is also compared together with its continuation.
+function search_file(path, text,    line, number, joined, first) {
+    joined = ""
+    while ((getline line <path) > 0) {
+        number++
+        if (joined == "") first = number
+        compare_line(path ":" number, line, text)
+        joined = joined " " line
+        if (line ~ /\\[ \t\r]*$/) continue
+        if (first != number) compare_line(path ":" first, joined, text)
+        joined = ""
+    }
+    close(path)
+}
+
+function compare_line(place, line, text,    words, has, i, total, score) {
+    total = split_into_words(line, words)
+    for (i = 1; i <= total; i++) has[words[i]] = 1
+    for (i = split_into_words(text, words); i > 0; i--)
+        if (words[i] in has) score += length(words[i])
+    if (!score) return
+    score -= total / (total + 1)
+    if (score > BestScore) Places = ""
+    if (score < BestScore) return
+    BestScore = score
+    Places = Places ", " place
+}
+
+function split_into_words(text, words) {
+    gsub(/["'\'']/, "", text)
+    gsub(/[\001-\037?;&|\\]/, " ", text)
+    return split(text, words, " ")
+}
+
 # --- awk/secrets/filter.awk
-# The filter for everything that leaves a script. Each input line gives one output line. Form is one of:
-#   text    messages, commands and TAP
-#   plan    lines of a plan, which also lose their trailing spaces
-#   quote   lines "PLACE: LINE", or lines of the file $path
-#   diff    the hunks of a unified diff of the file $path
+# The filter for everything that leaves a script. Form is one of:
+#   text       messages, commands and TAP
+#   plan       lines of a plan, which also lose their trailing spaces. OwnSigns lists the first words of the lines that
+#              come from the description, with "+" for new values
+#   quote      lines "PLACE: LINE", or lines of the file $path. Such a line may also be in one of the $files
+#   diff       the hunks of a unified diff of the file $path
+#   plan-diff  like diff, but own lines and those of the file $files are shown in full, and the others are limited
 #
 # OwnSigns has the first characters of those diff lines that come from the script and not from the node. So does an
 # added line that is a part of $described. A line that has only been moved or disabled still comes from the node.
@@ -3924,26 +4015,60 @@ BEGIN {
 }
 
 Form == "text" { print hide_in_text($0) }
-Form == "plan" { print strip_trailing_spaces(/^change / ? $0 : hide_in_text($0)) }
-Form == "quote" { print hide_in_text(hide_in_quotation($0)) }
-Form == "diff" {
+Form == "plan" { print strip_trailing_spaces(is_safe_in_plan() ? $0 : hide_in_text($0)) }
+Form == "quote" { print_quotation($0) }
+Form ~ /diff$/ {
     DiffLine[++Count] = $0
     if (/^-/) IsRemoved[strip_comment_sign(substr($0, 2))] = 1
 }
 
-END { print_difference() }
+END { if (Form == "plan-diff") print_plan_difference(); else print_difference() }
 
-function print_difference(    i, sign, text) {
+# The diff of a file has already passed this filter.
+function is_safe_in_plan() {
+    if (/^change /) {
+        Kind = $3
+        IsInDiff = 0
+        return 1
+    }
+    if (Kind == "file" && /^[+][+][+] /) IsInDiff = 1
+    return IsInDiff || NF && index(" " OwnSigns " ", " " (/^[+]/ ? "+" : $1) " ")
+}
+
+function print_difference(    i) {
+    for (i = 1; i <= Count; i++) print hide_in_diff_line(substr(DiffLine[i], 1, 1), substr(DiffLine[i], 2))
+}
+
+# The limits are those of the shell function shorten_diff.
+function print_plan_difference(    earlier, i, sign, text, others) {
+    while (ENVIRON["files"] != "" && (getline text <ENVIRON["files"]) > 0) {
+        gsub(/[\001-\010\013-\037\177]/, "?", text)
+        earlier[text] = 1
+    }
     for (i = 1; i <= Count; i++) {
         sign = substr(DiffLine[i], 1, 1)
         text = substr(DiffLine[i], 2)
-        if (sign ~ /[-+ ]/) text = is_own_line(sign, text) ? hide_named_setting(text) : hide_in_line(Path, text)
-        print hide_in_text(sign text)
+        if (sign !~ /[-+ ]/ || index(OwnSigns, sign) || (text in earlier)) {
+            print sign text
+        } else if (++others <= 500) {
+            text = hide_in_diff_line(sign, text)
+            print (length(text) > 1000 ? substr(text, 1, 1000) "..." : text)
+        }
     }
+    if (others > 500) print "\\", ENVIRON["more"], others - 500
+}
+
+function hide_in_diff_line(sign, text) {
+    if (is_described_line(sign, text)) return sign text
+    if (sign ~ /[-+ ]/) text = is_own_line(sign, text) ? hide_named_setting(text) : hide_in_line(Path, text)
+    return hide_in_text(sign text)
 }
 
 function is_own_line(sign, text) {
-    if (index(OwnSigns, sign)) return OwnSigns != "+" || !(strip_comment_sign(text) in IsRemoved)
+    return index(OwnSigns, sign) && (OwnSigns != "+" || !(strip_comment_sign(text) in IsRemoved))
+}
+
+function is_described_line(sign, text) {
     sub(/^[ \t]+/, "", text)
     return sign == "+" && text != "" && index(ENVIRON["described"], text)
 }
@@ -3953,12 +4078,18 @@ function strip_comment_sign(text) {
     return text
 }
 
+function print_quotation(text,    shown) {
+    shown = hide_in_text(hide_in_quotation(text))
+    print shown (shown == text ? "" : format_places(text))
+}
+
 # A place that is neither a file nor a hook describes the running system (running/references.awk).
 function hide_in_quotation(text,    at) {
     if (Path != "") return hide_in_line(Path, text)
     at = index(text, ": ")
     if (text ~ /^a command of [^:]*: ((pre|post)-)?(up|down)[ \t]/)
         return substr(text, 1, at + 1) hide_in_line("/etc/network/interfaces", substr(text, at + 2))
+    if (text ~ /^a command of [^:]*: IFACE=[^ ]* \/[^ ]*$/) return text    # a script, without arguments
     if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
     if (text !~ /^\//) return text
     return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))
@@ -3971,11 +4102,28 @@ function strip_trailing_spaces(text,    size) {
 }
 '
 
-# hide_secrets text|plan|quote|diff [PATH [OWN-SIGNS]] <TEXT: hides secrets, and replaces control characters by "?". The
-# arguments are explained in filter.awk above.
+# hide_secrets text|plan|quote|diff|plan-diff [PATH [OWN-SIGNS [FILES]]] <TEXT: hides secrets, and replaces control
+# characters by "?". The arguments are explained in filter.awk above.
 hide_secrets() {
-    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} \
-        awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
+    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} files=${4:-} \
+        more='further lines:' awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
+}
+
+# hide_in_plan_diff PATH SIGNS <DIFF: filters a diff for a plan. The lines with these signs come from a description, and
+# are neither hidden nor cut. Nor are the lines that an earlier description has given the file.
+hide_in_plan_diff() {
+    hide_secrets plan-diff "$1" "$2" "$(print_described_copy "$1")"
+}
+
+# print_described_copy PATH: prints the name of the store's copy of the file, if all of that copy comes from a
+# description. Other copies can also have lines of the node.
+print_described_copy() {
+    if [ ! -f "$state_dir/written$1" ]; then return 0; fi
+    copy_record=" $(sum_of "$state_dir/written$1")$(print_path_pattern "$1")"
+    if is_generated_path "$1"; then copy_step='[a-z]*'; else copy_step='\(apt-\)\{0,1\}files'; fi
+    if grep -q -s -e "^$copy_step [^ ]*$copy_record" "$state_dir/paths"; then
+        printf '%s\n' "$state_dir/written$1"
+    fi
 }
 
 # may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
@@ -4018,12 +4166,17 @@ hide_in_change() {
 # is_generated_file PATH: returns whether all of the file comes from a description, whose plan has shown it.
 # Other files that the store lists can also have lines of the node.
 is_generated_file() {
+    is_generated_path "$1" && [ -f "$1" ] && ! is_private_file "$1" &&
+        grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
+}
+
+# is_generated_path PATH: returns whether this is one of the files of [kernel] and [sysctl].
+is_generated_path() {
     case $1 in
         /etc/default/grub.d/zz-pvegen.cfg | /etc/modprobe.d/zz-pvegen.conf) ;;
         /etc/modules-load.d/pvegen.conf | /etc/sysctl.d/zz-pvegen.conf) ;;
         *) return 1 ;;
     esac
-    [ -f "$1" ] && ! is_private_file "$1" && grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
 }
 
 # is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
@@ -4055,7 +4208,7 @@ add_checksum() {
 # clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
 # trailing spaces and control characters.
 clean_plan_text() {
-    hide_secrets plan
+    hide_secrets plan '' "${described_details:-}"
 }
 
 # --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
@@ -4251,7 +4404,7 @@ describe_content() {
         return 0
     fi
     content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines" |
-        hide_in_change "$1" "${3:-}" "${4:-}")
+        if is_generated_path "$1"; then hide_in_plan_diff "$1" '+ '; else hide_in_change "$1" "${3:-}" "${4:-}"; fi)
     if [ -n "$content_difference" ]; then printf '%s\n' "--- $shown_path" "+++ $shown_path" "$content_difference"; fi
 }
 
@@ -4273,6 +4426,7 @@ print_plan() {
         TapKind == "note" && sub(/^also: /, "", TapText) { add("note", TapText) }
         TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
+    explain_dropped_objects | sed 's/^/note undescribed: /'
     printf '%s\n' "$planned_changes"
 }
 
@@ -4555,6 +4709,59 @@ list_hidden_lines() {
 # hide_machine_id <TEXT: hides the salt of the checksums, which a file or a command may contain.
 hide_machine_id() {
     if has_machine_id; then sed "s/$(head -c 32 /etc/machine-id)/(hidden)/g"; else cat; fi
+}
+
+# --- Objects that the last applied script has described, and this one does not. "git revert" also reverts the built
+# scripts, so only the node knows them
+
+# set_described_objects <<END: reads this script's cluster-wide objects, as lines "NAME [COMMAND]". The command removes
+# the object. A line "PREFIX*" says that apply removes the other objects with this prefix.
+set_described_objects() {
+    if [ -n "$plan_to" ]; then described_objects=$(cat); fi
+}
+
+# list_dropped_objects: prints the line of each object that is no longer described, and that $planned_changes
+# does not remove. Only the first node's script has objects.
+list_dropped_objects() {
+    if [ -z "${described_objects+set}" ]; then return 0; fi
+    {
+        printf '%s\n' "$described_objects"
+        printf '%s\n' "$planned_changes" | sed -n 's/^change [^ ]* removal /with /; s,/|,/,; /^with /p'
+    } | awk '
+        function has_removed_prefix(name,    prefix) {
+            for (prefix in is_removed) if (index(name, prefix) == 1) return 1
+            return 0
+        }
+        # A removal includes the parts of an object, such as the rules of a firewall group, or the groups of a user.
+        part == "" && $1 == "with" {
+            is_handled[$2]
+            is_removed[$2 "/"]
+        }
+        part == "" && NF == 1 && /[*]$/ { is_removed[substr($1, 1, length($1) - 1)] }
+        part == "" { is_handled[$1]; next }
+        /^    set_described_objects <</ { is_inside = 1; next }
+        is_inside && /^END$/ { exit }
+        is_inside && $1 !~ /[*]$/ && !($1 in is_handled) && !has_removed_prefix($1) {
+            print
+            is_removed[$1 "/"]    # the lines are sorted, so its parts follow
+        }
+    ' - part=last "$(existing "$state_dir/newest.sh")"
+}
+
+# explain_dropped_objects: prints a warning for each line of list_dropped_objects.
+explain_dropped_objects() {
+    list_dropped_objects | while read -r dropped_name dropped_command; do
+        if [ -n "$dropped_command" ]; then
+            printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it: $dropped_command"
+        else
+            printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
+        fi
+    done
+}
+
+# warn_of_dropped_objects: outputs those warnings after a plan has been saved. With --quiet, only the plan has them.
+warn_of_dropped_objects() {
+    if [ -z "$quiet" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
 }
 
 # --- What this run will provide. A step that only tests or plans changes nothing, but later steps must be judged as if
@@ -5131,7 +5338,23 @@ describe_restore_path() {
         if [ -n "$restore_sum" ]; then restore_sum=$(print_salted_checksum "$restore_sum"); fi
         printf '%s %s\n' "${restore_side%% *}" "${restore_sum:-none}"
     done
-    if [ -n "$change_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$change_difference"; fi
+    # The checksums bind apply to the plan. The diff is only for its reader.
+    if [ -n "$plan_from" ]; then return 0; fi
+    restore_diff=$change_difference
+    if [ -n "$(print_described_copy "$1")" ] && cmp -s "$1" "$state_dir/written$1"; then
+        restore_diff=$(print_planned_restore_diff "$1")
+    fi
+    if [ -n "$restore_diff" ]; then printf '%s\n' "--- $1" "+++ $1" "$restore_diff"; fi
+}
+
+# print_planned_restore_diff PATH: prints the diff from a described content to the original, which may be secret.
+print_planned_restore_diff() {
+    original_file=$(existing "$state_dir/first$1")
+    if is_private_file "$original_file" || [ -L "$original_file" ]; then
+        printf '\\ %s (hidden)\n' 'original content'
+        original_file=/dev/null
+    fi
+    diff -u "$1" "$original_file" | tail -n +3 | hide_in_plan_diff "$1" '- '
 }
 
 # list_changed_services: prints the names, as given to on_change, that the step has yet to settle. The command "secret"
@@ -10425,7 +10648,7 @@ function check_socket(entry, state, endpoint,    address, program) {
 # print_broken_references OLD NEW: prints the lines that refer to the old one and have no counterpart for the new one.
 print_broken_references() {
     print_references "$1" "$2" | awk -v Old="$1" -v New="$2" "$awk_common$awk_firewall_rules$awk_references" |
-        hide_secrets quote
+        hide_secrets quote '' '' "$(list_hook_files)"
 }
 
 # print_unreachable_routes OLD: prints the undescribed routes whose router can be reached only through this address.
@@ -11164,6 +11387,13 @@ files_of() {
         if is_word "${owner##*/}" "$1 $2"; then continue; fi
         grep -s -H -e '' "$owner"/ipv?route "$owner"/ipv?rule
         grep -q -s -E -e '^TYPE=.?(ppp|iptun|ipsectun)' "$owner/options" && grep -H -e '^HOST=' "$owner/options"
+    done
+}
+
+# list_hook_files: prints the scripts that hooks call. files_of quotes their lines under the name of the hook.
+list_hook_files() {
+    grep -s -h -e '' /etc/net/ifaces/*/if*-p* | print_called_scripts | while read -r hook_file; do
+        if [ -f "$hook_file" ]; then printf '%s\n' "$hook_file"; fi
     done
 }
 

@@ -91,7 +91,7 @@ def test_described_values_of_an_object_are_not_hidden(step: str, differences: st
         step={step} makes=yes is_planning=yes planned_changes='' thing=user/a thing_create=add thing_change=set
         is_cluster_state_unknown() {{ false; }}; point() {{ :; }}; detail() {{ :; }}; defer_for_upgrade() {{ false; }}
         thing_lacks='-comment=pin={SECRET}\n+comment=key=7' thing_differs='{differences}\n--comment key=7'
-        make_thing; printf %s "$planned_changes\""""
+        make_thing; filter_recorded_changes; printf %s "$planned_changes\""""
     )
     assert plan.count("key=7") == shown and SECRET not in plan
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='719d4e581ab49576f3c12ed58c46bc9a017d9b9e5dce678d4d35671874c60cdd'
+digest='f6e157e0624294f2d1b26553231ea78310616e22a683d6d0288fe527f70e26b1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -116,6 +116,10 @@ step_host() {
     need_no_rival NetworkManager systemd-networkd networking
     # need_cluster_build BUILD FIRST-NODE
     need_cluster_build d7ca2f952df1a348 pve1
+    # The plan of a later script names those of these objects that it no longer describes.
+    # set_described_objects <<END: reads this script's cluster-wide objects, as lines "NAME [COMMAND]"
+    set_described_objects <<'END'
+END
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

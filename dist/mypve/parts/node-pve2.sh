@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='648ee88cc9753ae6c28222154a5069c889ba11a42e2a596fc6a2b696b66dd66b'
+digest='7dcdaf586066780525f5c1b778b6bd819ea660a902a4fd777541027a10f3a861'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 7e67327994843d59d447376835c15369ccbeced39c816a5690e8c6e1a6a45c3d
+# HANDS cd4d2f33ed292d330900515e98bfd9b15e5df72484f82762200f8e8b1f4fbaf5
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -15,6 +15,7 @@ save_plan() {
         rm -f "$new_plan" 2>/dev/null
         refuse "Cannot write the plan to $plan_to. Check that the directory exists, is writable and has free space."
     fi
+    warn_of_dropped_objects
     remark "Saved the plan to $plan_to. Its code: $plan_code"
     repeated_options="$repeated_options${overwrite:+ --overwrite} --plan $(as_typed "$plan_to")"
 }

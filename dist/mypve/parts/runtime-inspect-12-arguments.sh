@@ -17,14 +17,14 @@ read_call() {
             --overwrite) overwrite=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
-            --only) is_word "$value" "$step_names $undo_steps" && [ -z "$only$from" ] && only=$value && shift ;;
-            --from) is_word "$value" "$step_names" && [ -z "$only$from" ] && from=$value && shift ;;
-            --confirm) [ "$value" = manual ] && confirm=manual && shift ;;
-            --activate) [ "$value" = reboot ] && activate=reboot && shift ;;
+            --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
+            --from) [ -z "$only$from" ] && accept_step_name "$1" "$value" '' && from=$value && shift ;;
+            --confirm) accept_value "$1" "$value" manual && confirm=manual && shift ;;
+            --activate) accept_value "$1" "$value" reboot && activate=reboot && shift ;;
             --confirm-within)
                 # systemd treats an overlong time limit as none, and would never roll back.
-                case $value in ???????*) wrong_call '--confirm-within takes a number of seconds, at most 999999 (eleven days)' ;; esac
-                case $value in '' | 0* | *[!0-9]*) false ;; *) confirm_within=$value && shift ;; esac
+                case $value in '' | 0* | *[!0-9]* | ???????*) wrong_call '--confirm-within takes a number of seconds, at most 999999 (eleven days)' ;; esac
+                confirm_within=$value && shift
                 ;;
             --receipt)
                 case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
@@ -64,6 +64,18 @@ read_call() {
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
         *) [ "$words" -le 1 ] ;;
     esac || wrong_call "the command $call does not accept one of the given options"
+}
+
+# accept_step_name OPTION VALUE FURTHER-STEPS: exits with a usage error unless VALUE names a step.
+accept_step_name() {
+    if is_word "$2" "$step_names $3"; then return 0; fi
+    case $2 in '' | -*) wrong_call "$1 needs the name of a step: $step_names" ;; esac
+    wrong_call "This script has no step $2. Its steps: $step_names"
+}
+
+# accept_value OPTION VALUE VALID: exits with a usage error unless VALUE is the valid one.
+accept_value() {
+    [ "$2" = "$3" ] || wrong_call "$1 accepts only the value $3."
 }
 
 # reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.

@@ -11,7 +11,7 @@ people() {
     common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \
         'SKIP not as described; apply the script of @, or this one with --only @' | sed 's/@.*//') \
-        all="Full details:  sh $again check --text | more" \
+        all="Full details:  sh $again check --text | more" at_line='at line' \
         awk -v shown="${1:-0}" -v call="$call" -v form="${text:-tap}" -v quiet="$quiet" \
         -v columns="${terminal_size#* }" "$awk_tap"'
         BEGIN { width = (columns + 0 < 40 ? 80 : columns) - 1 }
@@ -103,12 +103,24 @@ people() {
             # The finding of an outdated plan has the same content as its diff.
             if (TapKey == "diff" && has_found && what ~ /^plan: /) has_details = 0
             has_found = has_found || TapKey == "found"
-            key = TapKey ":"; lines = 0
+            key = TapKey ":"; lines = has_hunk = 0
             next
         }
         TapKind == "detail" && has_details && key != "diff:" {
             put(sprintf("    %-12s ", key == "help:" && form != "tap" ? "Do" : key), TapText)
             key = ""
+        }
+        # The hunk headers are not shown, so a hidden line gets its number.
+        TapKind == "detail" && key == "diff:" {
+            if (split(TapText, hunk, /[ ,]/) > 3 && hunk[1] == "@@") {
+                old_line = -hunk[2] - 1
+                new_line = substr(TapText, index(TapText, "+") + 1) - 1
+                has_hunk = 1
+            }
+            old_line += TapText ~ /^[- ]/
+            new_line += TapText ~ /^[+ ]/
+            if (has_hunk && index(TapText, "(hidden)"))
+                TapText = TapText " " ENVIRON["at_line"] " " (TapText ~ /^-/ ? old_line : new_line)
         }
         TapKind == "detail" && TapText ~ /^[-+]/ && has_details && key == "diff:" {
             if (form == "all" || ++lines < 7) put("              ", TapText); else is_cut = 1

@@ -79,8 +79,10 @@ function hide_in_word(word,    at) {
 }
 
 # In a configuration file, a value extends to the end of its line.
-function hide_named_setting(text) {
-    if (!match(" " tolower(text), SecretName "[\"'\'']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
+function hide_named_setting(text,    lower) {
+    lower = " " tolower(text)
+    gsub(/nopasswd:/, "_________", lower)    # a tag in sudoers
+    if (!match(lower, SecretName "[\"'\'']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
         return text
     return substr(text, 1, RSTART + RLENGTH - 2) "(hidden)"
 }
@@ -224,12 +226,72 @@ function hide_rest(text,    done) {
     return done
 }
 
+# --- awk/secrets/places.awk
+# Finds the file and line of a quotation, so that the reader can look up what is hidden.
+#
+# A quotation is not a copy: it may be one command of a line, without quotes, and with the name of an interface in place
+# of $IFACE. Its line is the one that has most of its text, and the fewest other words.
+
+# Returns " at FILE:LINE", with each place if several are equally good. TEXT is as for the form "quote" of filter.awk.
+function format_places(text,    path, at, files, count, i) {
+    path = Path
+    if (path == "") {
+        at = index(text, ": ")
+        path = substr(text, 1, at - 1)
+        text = substr(text, at + 2)
+        if (path !~ /^(\/|a command of )/) return ""
+    }
+    Places = ""
+    BestScore = 0
+    if (path ~ /^\//) search_file(path, text)
+    count = split(ENVIRON["files"], files, "\n")
+    for (i = 1; i <= count; i++)
+        if (files[i] != path && files[i] != "") search_file(files[i], text)
+    return Places == "" ? "" : " at " substr(Places, 3)
+}
+
+# A line that ends in a backslash is also compared together with its continuation.
+function search_file(path, text,    line, number, joined, first) {
+    joined = ""
+    while ((getline line <path) > 0) {
+        number++
+        if (joined == "") first = number
+        compare_line(path ":" number, line, text)
+        joined = joined " " line
+        if (line ~ /\\[ \t\r]*$/) continue
+        if (first != number) compare_line(path ":" first, joined, text)
+        joined = ""
+    }
+    close(path)
+}
+
+function compare_line(place, line, text,    words, has, i, total, score) {
+    total = split_into_words(line, words)
+    for (i = 1; i <= total; i++) has[words[i]] = 1
+    for (i = split_into_words(text, words); i > 0; i--)
+        if (words[i] in has) score += length(words[i])
+    if (!score) return
+    score -= total / (total + 1)
+    if (score > BestScore) Places = ""
+    if (score < BestScore) return
+    BestScore = score
+    Places = Places ", " place
+}
+
+function split_into_words(text, words) {
+    gsub(/["'\'']/, "", text)
+    gsub(/[\001-\037?;&|\\]/, " ", text)
+    return split(text, words, " ")
+}
+
 # --- awk/secrets/filter.awk
-# The filter for everything that leaves a script. Each input line gives one output line. Form is one of:
-#   text    messages, commands and TAP
-#   plan    lines of a plan, which also lose their trailing spaces
-#   quote   lines "PLACE: LINE", or lines of the file $path
-#   diff    the hunks of a unified diff of the file $path
+# The filter for everything that leaves a script. Form is one of:
+#   text       messages, commands and TAP
+#   plan       lines of a plan, which also lose their trailing spaces. OwnSigns lists the first words of the lines that
+#              come from the description, with "+" for new values
+#   quote      lines "PLACE: LINE", or lines of the file $path. Such a line may also be in one of the $files
+#   diff       the hunks of a unified diff of the file $path
+#   plan-diff  like diff, but own lines and those of the file $files are shown in full, and the others are limited
 #
 # OwnSigns has the first characters of those diff lines that come from the script and not from the node. So does an
 # added line that is a part of $described. A line that has only been moved or disabled still comes from the node.
@@ -241,26 +303,60 @@ BEGIN {
 }
 
 Form == "text" { print hide_in_text($0) }
-Form == "plan" { print strip_trailing_spaces(/^change / ? $0 : hide_in_text($0)) }
-Form == "quote" { print hide_in_text(hide_in_quotation($0)) }
-Form == "diff" {
+Form == "plan" { print strip_trailing_spaces(is_safe_in_plan() ? $0 : hide_in_text($0)) }
+Form == "quote" { print_quotation($0) }
+Form ~ /diff$/ {
     DiffLine[++Count] = $0
     if (/^-/) IsRemoved[strip_comment_sign(substr($0, 2))] = 1
 }
 
-END { print_difference() }
+END { if (Form == "plan-diff") print_plan_difference(); else print_difference() }
 
-function print_difference(    i, sign, text) {
+# The diff of a file has already passed this filter.
+function is_safe_in_plan() {
+    if (/^change /) {
+        Kind = $3
+        IsInDiff = 0
+        return 1
+    }
+    if (Kind == "file" && /^[+][+][+] /) IsInDiff = 1
+    return IsInDiff || NF && index(" " OwnSigns " ", " " (/^[+]/ ? "+" : $1) " ")
+}
+
+function print_difference(    i) {
+    for (i = 1; i <= Count; i++) print hide_in_diff_line(substr(DiffLine[i], 1, 1), substr(DiffLine[i], 2))
+}
+
+# The limits are those of the shell function shorten_diff.
+function print_plan_difference(    earlier, i, sign, text, others) {
+    while (ENVIRON["files"] != "" && (getline text <ENVIRON["files"]) > 0) {
+        gsub(/[\001-\010\013-\037\177]/, "?", text)
+        earlier[text] = 1
+    }
     for (i = 1; i <= Count; i++) {
         sign = substr(DiffLine[i], 1, 1)
         text = substr(DiffLine[i], 2)
-        if (sign ~ /[-+ ]/) text = is_own_line(sign, text) ? hide_named_setting(text) : hide_in_line(Path, text)
-        print hide_in_text(sign text)
+        if (sign !~ /[-+ ]/ || index(OwnSigns, sign) || (text in earlier)) {
+            print sign text
+        } else if (++others <= 500) {
+            text = hide_in_diff_line(sign, text)
+            print (length(text) > 1000 ? substr(text, 1, 1000) "..." : text)
+        }
     }
+    if (others > 500) print "\\", ENVIRON["more"], others - 500
+}
+
+function hide_in_diff_line(sign, text) {
+    if (is_described_line(sign, text)) return sign text
+    if (sign ~ /[-+ ]/) text = is_own_line(sign, text) ? hide_named_setting(text) : hide_in_line(Path, text)
+    return hide_in_text(sign text)
 }
 
 function is_own_line(sign, text) {
-    if (index(OwnSigns, sign)) return OwnSigns != "+" || !(strip_comment_sign(text) in IsRemoved)
+    return index(OwnSigns, sign) && (OwnSigns != "+" || !(strip_comment_sign(text) in IsRemoved))
+}
+
+function is_described_line(sign, text) {
     sub(/^[ \t]+/, "", text)
     return sign == "+" && text != "" && index(ENVIRON["described"], text)
 }
@@ -270,12 +366,18 @@ function strip_comment_sign(text) {
     return text
 }
 
+function print_quotation(text,    shown) {
+    shown = hide_in_text(hide_in_quotation(text))
+    print shown (shown == text ? "" : format_places(text))
+}
+
 # A place that is neither a file nor a hook describes the running system (running/references.awk).
 function hide_in_quotation(text,    at) {
     if (Path != "") return hide_in_line(Path, text)
     at = index(text, ": ")
     if (text ~ /^a command of [^:]*: ((pre|post)-)?(up|down)[ \t]/)
         return substr(text, 1, at + 1) hide_in_line("/etc/network/interfaces", substr(text, at + 2))
+    if (text ~ /^a command of [^:]*: IFACE=[^ ]* \/[^ ]*$/) return text    # a script, without arguments
     if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
     if (text !~ /^\//) return text
     return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))
@@ -288,11 +390,28 @@ function strip_trailing_spaces(text,    size) {
 }
 '
 
-# hide_secrets text|plan|quote|diff [PATH [OWN-SIGNS]] <TEXT: hides secrets, and replaces control characters by "?". The
-# arguments are explained in filter.awk above.
+# hide_secrets text|plan|quote|diff|plan-diff [PATH [OWN-SIGNS [FILES]]] <TEXT: hides secrets, and replaces control
+# characters by "?". The arguments are explained in filter.awk above.
 hide_secrets() {
-    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} \
-        awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
+    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} files=${4:-} \
+        more='further lines:' awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
+}
+
+# hide_in_plan_diff PATH SIGNS <DIFF: filters a diff for a plan. The lines with these signs come from a description, and
+# are neither hidden nor cut. Nor are the lines that an earlier description has given the file.
+hide_in_plan_diff() {
+    hide_secrets plan-diff "$1" "$2" "$(print_described_copy "$1")"
+}
+
+# print_described_copy PATH: prints the name of the store's copy of the file, if all of that copy comes from a
+# description. Other copies can also have lines of the node.
+print_described_copy() {
+    if [ ! -f "$state_dir/written$1" ]; then return 0; fi
+    copy_record=" $(sum_of "$state_dir/written$1")$(print_path_pattern "$1")"
+    if is_generated_path "$1"; then copy_step='[a-z]*'; else copy_step='\(apt-\)\{0,1\}files'; fi
+    if grep -q -s -e "^$copy_step [^ ]*$copy_record" "$state_dir/paths"; then
+        printf '%s\n' "$state_dir/written$1"
+    fi
 }
 
 # may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
@@ -335,12 +454,17 @@ hide_in_change() {
 # is_generated_file PATH: returns whether all of the file comes from a description, whose plan has shown it.
 # Other files that the store lists can also have lines of the node.
 is_generated_file() {
+    is_generated_path "$1" && [ -f "$1" ] && ! is_private_file "$1" &&
+        grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
+}
+
+# is_generated_path PATH: returns whether this is one of the files of [kernel] and [sysctl].
+is_generated_path() {
     case $1 in
         /etc/default/grub.d/zz-pvegen.cfg | /etc/modprobe.d/zz-pvegen.conf) ;;
         /etc/modules-load.d/pvegen.conf | /etc/sysctl.d/zz-pvegen.conf) ;;
         *) return 1 ;;
     esac
-    [ -f "$1" ] && ! is_private_file "$1" && grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
 }
 
 # is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
@@ -372,6 +496,6 @@ add_checksum() {
 # clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
 # trailing spaces and control characters.
 clean_plan_text() {
-    hide_secrets plan
+    hide_secrets plan '' "${described_details:-}"
 }
 

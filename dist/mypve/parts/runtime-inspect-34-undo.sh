@@ -210,7 +210,23 @@ describe_restore_path() {
         if [ -n "$restore_sum" ]; then restore_sum=$(print_salted_checksum "$restore_sum"); fi
         printf '%s %s\n' "${restore_side%% *}" "${restore_sum:-none}"
     done
-    if [ -n "$change_difference" ]; then printf '%s\n' "--- $1" "+++ $1" "$change_difference"; fi
+    # The checksums bind apply to the plan. The diff is only for its reader.
+    if [ -n "$plan_from" ]; then return 0; fi
+    restore_diff=$change_difference
+    if [ -n "$(print_described_copy "$1")" ] && cmp -s "$1" "$state_dir/written$1"; then
+        restore_diff=$(print_planned_restore_diff "$1")
+    fi
+    if [ -n "$restore_diff" ]; then printf '%s\n' "--- $1" "+++ $1" "$restore_diff"; fi
+}
+
+# print_planned_restore_diff PATH: prints the diff from a described content to the original, which may be secret.
+print_planned_restore_diff() {
+    original_file=$(existing "$state_dir/first$1")
+    if is_private_file "$original_file" || [ -L "$original_file" ]; then
+        printf '\\ %s (hidden)\n' 'original content'
+        original_file=/dev/null
+    fi
+    diff -u "$1" "$original_file" | tail -n +3 | hide_in_plan_diff "$1" '- '
 }
 
 # list_changed_services: prints the names, as given to on_change, that the step has yet to settle. The command "secret"

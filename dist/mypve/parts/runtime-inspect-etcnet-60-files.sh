@@ -138,3 +138,10 @@ files_of() {
     done
 }
 
+# list_hook_files: prints the scripts that hooks call. files_of quotes their lines under the name of the hook.
+list_hook_files() {
+    grep -s -h -e '' /etc/net/ifaces/*/if*-p* | print_called_scripts | while read -r hook_file; do
+        if [ -f "$hook_file" ]; then printf '%s\n' "$hook_file"; fi
+    done
+}
+

@@ -1,14 +1,14 @@
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages e61b2509118257dada06361755380cbb8e9788e676553da719f112e6e49127aa
+# CHAPTER join-storages d5dc4bbda08d58389e32444da9f75e6327e9ba86e714a190977b63e66bc540c3
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
-# the member.
+# the member. It suggests no table: if the member has the storage too, one for this node would disable it there.
 warn_of_storages_at_risk() {
     for storage_id in $(list_installer_storages); do
         if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        advise_keeping_storage "$storage_id" "Joining removes storage $storage_id from this node, unless $join_member has it too."
+        note "also: ""Joining removes storage $storage_id from this node, unless $join_member has it too. Nodes that were installed on the same file system need no action. Otherwise apply shows how to keep the storage; its data stays on the disks."
     done
 }
 
@@ -30,7 +30,7 @@ warn_of_storage_changes() {
         if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
         storage_nodes=$(get_member_value members |
             parse_members | awk '$1 == "node" { printf "%s%s", (count++ ? "," : ""), $2 }')
-        note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it: pvesm set $storage_id --nodes $storage_nodes"
+        note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it, list only the nodes that have it: pvesm set $storage_id --nodes $storage_nodes"
     done
     show
 }
@@ -48,7 +48,7 @@ advise_keeping_storage() {
         note "also: $2 ""To keep the storage, run after the join: $storage_command"
         return 0
     fi
-    note "also: $2 "'To keep the storage, add these lines to the description, build again, and run apply on the first node:'
+    note "also: $2 "'To keep the storage, add these lines to the description, with every node that has it in nodes. Then build again, and run apply on the first node:'
     while read -r storage_line; do note "also: $storage_line"; done <<END
 $(format_storage_table "$1")
 END

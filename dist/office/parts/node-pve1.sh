@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='78d932c119893dc9465060133b4898a65d3160db23b34b2000bf0a04d2ea47a8'
+digest='d318faee16b8d6e4af9334d71f0a5cbae846ffa911aad15c6caf86189b01c631'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -113,6 +113,10 @@ step_host() {
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
     # need_cluster_build BUILD FIRST-NODE
     need_cluster_build d7ca2f952df1a348 pve1
+    # The plan of a later script names those of these objects that it no longer describes.
+    # set_described_objects <<END: reads this script's cluster-wide objects, as lines "NAME [COMMAND]"
+    set_described_objects <<'END'
+END
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.

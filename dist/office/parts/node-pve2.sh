@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='da7df2db53dfe4b09f6e0527468c0568c073c51368aad0c0a9e1c33fff8f8ec0'
+digest='86e5fb7e0ac3617c66876e6b98ee93449d32960105a0cbf36e775419ea0ae000'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b230ea4b9fc91f99294526d147024f3d408a85ee424df968377cf7811414165f'
+digest='71ba97e5409880821f302aa44e928d153f6df75b3b4597c123699d855a988b68'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

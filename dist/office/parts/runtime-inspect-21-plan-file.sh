@@ -16,6 +16,7 @@ print_plan() {
         TapKind == "note" && sub(/^also: /, "", TapText) { add("note", TapText) }
         TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
+    explain_dropped_objects | sed 's/^/note undescribed: /'
     printf '%s\n' "$planned_changes"
 }
 

@@ -89,6 +89,14 @@ files_of() {
     { query_interfaces unknown-commands; print_device_scripts "$1"; } | prefix_lines 'a command of the interface:'
 }
 
+# list_hook_files: prints the files from which files_of quotes hooks.
+list_hook_files() {
+    # shellcheck disable=SC2046 # the patterns are to be expanded
+    for hook_file in /etc/network/interfaces $(sourced_files); do
+        if [ -f "$hook_file" ]; then printf '%s\n' "$hook_file"; fi
+    done
+}
+
 # print_device_scripts NIC: prints "IFACE=NIC PATH" for each script that a hook of the NIC calls, if it takes its
 # interface from the environment and configures a device. After the move it would configure the heir instead.
 print_device_scripts() {

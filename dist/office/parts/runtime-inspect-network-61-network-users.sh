@@ -221,7 +221,7 @@ function check_socket(entry, state, endpoint,    address, program) {
 # print_broken_references OLD NEW: prints the lines that refer to the old one and have no counterpart for the new one.
 print_broken_references() {
     print_references "$1" "$2" | awk -v Old="$1" -v New="$2" "$awk_common$awk_firewall_rules$awk_references" |
-        hide_secrets quote
+        hide_secrets quote '' '' "$(list_hook_files)"
 }
 
 # print_unreachable_routes OLD: prints the undescribed routes whose router can be reached only through this address.
