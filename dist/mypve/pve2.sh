@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7dcdaf586066780525f5c1b778b6bd819ea660a902a4fd777541027a10f3a861'
+digest='9f49a9d36a55fac8c92c4da31c06b4d6bef300f7d4b8dc94d71c449f4ea9282d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1602,7 +1602,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet b0c5d8434a5acfe49e0c0619e34fc01c43ea7bac8cf1d2820598e4eb927e7369
+# RUNTIME 0.6.0 etcnet df5cb446eb9b5d465b504deb7a215cb75a45f8cfd584705b60ccd883a39926c7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5035,48 +5035,44 @@ hide_machine_id() {
 # --- Objects that the last applied script has described, and this one does not. "git revert" also reverts the built
 # scripts, so only the node knows them
 
-# set_described_objects <<END: reads this script's cluster-wide objects, as lines "NAME [COMMAND]". The command removes
-# the object. A line "PREFIX*" says that apply removes the other objects with this prefix.
+# set_described_objects <<END: reads the names of this script's cluster-wide objects. A line "all PREFIX" says that
+# apply removes the other objects with this prefix.
 set_described_objects() {
     if [ -n "$plan_to" ]; then described_objects=$(cat); fi
 }
 
-# list_dropped_objects: prints the line of each object that is no longer described, and that $planned_changes
-# does not remove. Only the first node's script has objects.
+# list_dropped_objects: prints the name of each object that is no longer described, and that $planned_changes does not
+# remove. Only the first node's script has objects.
 list_dropped_objects() {
     if [ -z "${described_objects+set}" ]; then return 0; fi
     {
         printf '%s\n' "$described_objects"
         printf '%s\n' "$planned_changes" | sed -n 's/^change [^ ]* removal /with /; s,/|,/,; /^with /p'
     } | awk '
-        function has_removed_prefix(name,    prefix) {
-            for (prefix in is_removed) if (index(name, prefix) == 1) return 1
+        function has_covered_prefix(name,    prefix) {
+            for (prefix in is_covered) if (index(name, prefix) == 1) return 1
             return 0
         }
-        # A removal includes the parts of an object, such as the rules of a firewall group, or the groups of a user.
+        # An object stands for its parts, such as the rules of a firewall group, or the groups of a user.
         part == "" && $1 == "with" {
             is_handled[$2]
-            is_removed[$2 "/"]
+            is_covered[$2 "/"]
         }
-        part == "" && NF == 1 && /[*]$/ { is_removed[substr($1, 1, length($1) - 1)] }
-        part == "" { is_handled[$1]; next }
+        part == "" && $1 == "all" { is_covered[$2] }
+        part == "" { is_handled[$0]; next }
         /^    set_described_objects <</ { is_inside = 1; next }
         is_inside && /^END$/ { exit }
-        is_inside && $1 !~ /[*]$/ && !($1 in is_handled) && !has_removed_prefix($1) {
+        is_inside && $1 != "all" && !($0 in is_handled) && !has_covered_prefix($0) {
             print
-            is_removed[$1 "/"]    # the lines are sorted, so its parts follow
+            is_covered[$0 "/"]    # the names are sorted, so its parts follow
         }
     ' - part=last "$(existing "$state_dir/newest.sh")"
 }
 
 # explain_dropped_objects: prints a warning for each line of list_dropped_objects.
 explain_dropped_objects() {
-    list_dropped_objects | while read -r dropped_name dropped_command; do
-        if [ -n "$dropped_command" ]; then
-            printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it: $dropped_command"
-        else
-            printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
-        fi
+    list_dropped_objects | while read -r dropped_name; do
+        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
     done
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='86e5fb7e0ac3617c66876e6b98ee93449d32960105a0cbf36e775419ea0ae000'
+digest='bd682b505d73d981700a0d31c5374c449d3a900cf51fd1ed1e10f97a926aadb5'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1537,7 +1537,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 7e60db95e110cb0856ee6d81a7ceff74f3087c929bbf16bdc0a49e82bfc68aab
+# RUNTIME 0.6.0 ifupdown2 9a9a5e1f9c40dd98baaedaf181fe6b642d84ba46a3e95d3afb1f7a985fc0ab85
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4973,48 +4973,44 @@ hide_machine_id() {
 # --- Objects that the last applied script has described, and this one does not. "git revert" also reverts the built
 # scripts, so only the node knows them
 
-# set_described_objects <<END: reads this script's cluster-wide objects, as lines "NAME [COMMAND]". The command removes
-# the object. A line "PREFIX*" says that apply removes the other objects with this prefix.
+# set_described_objects <<END: reads the names of this script's cluster-wide objects. A line "all PREFIX" says that
+# apply removes the other objects with this prefix.
 set_described_objects() {
     if [ -n "$plan_to" ]; then described_objects=$(cat); fi
 }
 
-# list_dropped_objects: prints the line of each object that is no longer described, and that $planned_changes
-# does not remove. Only the first node's script has objects.
+# list_dropped_objects: prints the name of each object that is no longer described, and that $planned_changes does not
+# remove. Only the first node's script has objects.
 list_dropped_objects() {
     if [ -z "${described_objects+set}" ]; then return 0; fi
     {
         printf '%s\n' "$described_objects"
         printf '%s\n' "$planned_changes" | sed -n 's/^change [^ ]* removal /with /; s,/|,/,; /^with /p'
     } | awk '
-        function has_removed_prefix(name,    prefix) {
-            for (prefix in is_removed) if (index(name, prefix) == 1) return 1
+        function has_covered_prefix(name,    prefix) {
+            for (prefix in is_covered) if (index(name, prefix) == 1) return 1
             return 0
         }
-        # A removal includes the parts of an object, such as the rules of a firewall group, or the groups of a user.
+        # An object stands for its parts, such as the rules of a firewall group, or the groups of a user.
         part == "" && $1 == "with" {
             is_handled[$2]
-            is_removed[$2 "/"]
+            is_covered[$2 "/"]
         }
-        part == "" && NF == 1 && /[*]$/ { is_removed[substr($1, 1, length($1) - 1)] }
-        part == "" { is_handled[$1]; next }
+        part == "" && $1 == "all" { is_covered[$2] }
+        part == "" { is_handled[$0]; next }
         /^    set_described_objects <</ { is_inside = 1; next }
         is_inside && /^END$/ { exit }
-        is_inside && $1 !~ /[*]$/ && !($1 in is_handled) && !has_removed_prefix($1) {
+        is_inside && $1 != "all" && !($0 in is_handled) && !has_covered_prefix($0) {
             print
-            is_removed[$1 "/"]    # the lines are sorted, so its parts follow
+            is_covered[$0 "/"]    # the names are sorted, so its parts follow
         }
     ' - part=last "$(existing "$state_dir/newest.sh")"
 }
 
 # explain_dropped_objects: prints a warning for each line of list_dropped_objects.
 explain_dropped_objects() {
-    list_dropped_objects | while read -r dropped_name dropped_command; do
-        if [ -n "$dropped_command" ]; then
-            printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it: $dropped_command"
-        else
-            printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
-        fi
+    list_dropped_objects | while read -r dropped_name; do
+        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
     done
 }
 

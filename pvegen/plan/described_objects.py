@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator
 from typing import NamedTuple
 
@@ -31,8 +30,8 @@ class FirewallObject(NamedTuple):
 def list_described_object_lines(view: View) -> list[str]:
     """Return the lines that the shell function `list_dropped_objects` compares.
 
-    An object is "NAME [COMMAND]". A line "PREFIX*" stands for a list that is described completely: apply removes the
-    other objects whose names have this prefix.
+    Each is the name of an object, or "all PREFIX" for a list that is described completely: apply removes the other
+    objects whose names have this prefix. There are no commands, because only [exclusive] brings any into a script.
     """
     lines = [*_list_object_lines(view), *_list_membership_lines(view.description)]
     if view.description.firewall.management:
@@ -61,25 +60,26 @@ def list_firewall_objects(description: Description, owners: Description) -> Iter
 
 def _list_object_lines(view: View) -> Iterator[str]:
     for one in (one for one in list_cluster_objects(view) if not one.is_built_in):
-        yield f"{one.name} {shlex.join(one.removal_command)}".rstrip()
+        yield one.name
         if one.kind.name == "acl":
             # The roles of a holder on a path are a list.
-            yield f"{one.name.rpartition(':')[0]}:*"
+            yield f"all {one.name.rpartition(':')[0]}:"
 
 
 def _list_membership_lines(description: Description) -> Iterator[str]:
     for user in (user for user in description.user if user.groups is not None):
-        for group in ("*", *(user.groups or ())):
-            yield f"user/{escape_non_ascii(user.name)}/group/{group}"
+        prefix = f"user/{escape_non_ascii(user.name)}/group/"
+        yield f"all {prefix}"
+        yield from (prefix + group for group in user.groups or ())
 
 
 def _list_firewall_lines(view: View) -> Iterator[str]:
     description = view.description
     for network in list_management_networks(view):
-        yield f"firewall/ipset/management/{network} pvesh delete /cluster/firewall/ipset/management/{network}"
+        yield f"firewall/ipset/management/{network}"
     if description.firewall.allow is not None:
-        yield f"{_OPEN_PORTS}/*"
+        yield f"all {_OPEN_PORTS}/"
     for line in list_allowed_lines(description.firewall):
         yield f"{_OPEN_PORTS}/{line.replace(' ', '_')}"
     for one in list_firewall_objects(description, description):
-        yield f"{one.name.replace('/|', '/')} {shlex.join(one.command)}".rstrip()
+        yield one.name.replace("/|", "/")

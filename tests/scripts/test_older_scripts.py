@@ -87,8 +87,8 @@ def test_the_plan_of_a_reverted_build_names_the_user_that_stays(make: Make) -> N
     support.apply(box).expect(0)
     [note] = [line for line in make_plan(box, path=OLD).splitlines() if line.startswith("note undescribed: ")]
     assert "user/petr@pve" in note
-    box.run(note.rpartition(": ")[2]).check()
-    assert "petr" not in box.read("/etc/pve/user.cfg")
+    support.apply(box, "--take-back", path=OLD).expect(0)
+    assert "petr@pve" in box.read("/etc/pve/user.cfg")
 
 
 def test_a_script_that_is_read_from_a_pipe_is_recorded_as_newer(make: Make) -> None:

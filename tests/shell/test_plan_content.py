@@ -118,11 +118,11 @@ def list_dropped(folder: Path, old: str, new: str, changes: str = "", node: int 
 @pytest.mark.parametrize(
     ("old", "new", "dropped"),
     [
-        (USER, "", ["user/ben@pve pveum userdel ben@pve"]),
+        (USER, "", ["user/ben@pve"]),
         (USER, USER + GROUP, []),
         (FIREWALL + 'allow = ["80/tcp"]\n', FIREWALL, [PORT]),
         (FIREWALL + 'allow = ["80/tcp"]\n', FIREWALL + "allow = []\n", []),
-        (GROUP + ACL, GROUP, ["acl//:@ops:PVEAuditor pveum acldel / --groups ops --roles PVEAuditor"]),
+        (GROUP + ACL, GROUP, ["acl//:@ops:PVEAuditor"]),
         (GROUP + ACL, GROUP + ACL.replace("Auditor", "VMUser"), []),
         (GROUP + USER + 'groups = ["ops"]\n', GROUP + USER, ["user/ben@pve/group/ops"]),
         (GROUP + USER + 'groups = ["ops"]\n', GROUP + USER + "groups = []\n", []),

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f6e157e0624294f2d1b26553231ea78310616e22a683d6d0288fe527f70e26b1'
+digest='3e37e035e61a3b1547d08e732a42ff35bca3a1583ce1746ef4cfdd222b64cb9b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -117,8 +117,7 @@ step_host() {
     # need_cluster_build BUILD FIRST-NODE
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
-    # set_described_objects <<END: reads this script's cluster-wide objects, as lines "NAME [COMMAND]"
-    set_described_objects <<'END'
+    set_described_objects <<'END' # reads the names of this script's cluster-wide objects
 END
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d318faee16b8d6e4af9334d71f0a5cbae846ffa911aad15c6caf86189b01c631'
+digest='4f5aecf109734bad52d4f465559be1b0274c15f8c6291f6f0b8b90100948d558'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -114,8 +114,7 @@ step_host() {
     # need_cluster_build BUILD FIRST-NODE
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
-    # set_described_objects <<END: reads this script's cluster-wide objects, as lines "NAME [COMMAND]"
-    set_described_objects <<'END'
+    set_described_objects <<'END' # reads the names of this script's cluster-wide objects
 END
 }
 

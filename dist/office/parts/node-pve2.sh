@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='86e5fb7e0ac3617c66876e6b98ee93449d32960105a0cbf36e775419ea0ae000'
+digest='bd682b505d73d981700a0d31c5374c449d3a900cf51fd1ed1e10f97a926aadb5'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

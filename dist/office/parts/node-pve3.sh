@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='71ba97e5409880821f302aa44e928d153f6df75b3b4597c123699d855a988b68'
+digest='48adf8961372903777ff69f311c6bc3aa09a7f65174321f4945c0502649c0168'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
