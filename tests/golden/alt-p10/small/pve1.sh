@@ -46,8 +46,7 @@ step_host() {
     # need_cluster_build BUILD FIRST-NODE
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
-    # set_described_objects <<END: reads the names of this script's cluster-wide objects
-    set_described_objects <<'END'
+    set_described_objects <<'END' # reads the names of this script's cluster-wide objects
 END
 }
 
