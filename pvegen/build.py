@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import sys
 from collections import deque
@@ -10,21 +11,20 @@ from functools import partial
 from pathlib import Path
 from typing import TextIO
 
-from pvegen import catalogue, output
+from pvegen import output
+from pvegen.compose import plan_node_scripts
+from pvegen.compose.auxiliary import plan_auxiliary_scripts
+from pvegen.compose.update import plan_update_script
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
-from pvegen.diagnostic import VerbatimText
-from pvegen.errors import EXIT_CHANGES, InternalError, UserError
+from pvegen.messages import catalogue
+from pvegen.messages.diagnostic import VerbatimText
+from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
 from pvegen.output import Difference, Folder, manifest, parts
 from pvegen.output.manifest import MANIFEST, SUMS
-from pvegen.plan import plan_node_scripts, site_steps
-from pvegen.plan.auxiliary import plan_auxiliary_scripts
-from pvegen.plan.update import plan_update_script
-from pvegen.report.dropped import format_dropped_objects_as_text
 from pvegen.review.built_folder import load_previous_description, open_built_folder
-from pvegen.review.dropped import list_dropped_objects
-from pvegen.review.dropped_host import list_dropped_host_entries
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.snippets import list_snippet_files
+from pvegen.tables.site_steps import plan as site_steps
 from pvegen.targets import Targets, get_builtin_targets
 
 _format, _make_error = partial(catalogue.format_message, "build"), partial(catalogue.make_user_error, "build")
@@ -81,17 +81,35 @@ def build_clusters(
         _warn_of_dropped_snippets(place / folder.name, _list_custom_snippets(snippets))
     if check:
         return _report_stale_files(place, folders, stream, diff=diff)
-    previous = [load_previous_description(place / folder.name, targets or get_builtin_targets()) for folder in folders]
+    previous = [_load_replaced_description(place, folder, targets or get_builtin_targets()) for folder in folders]
     output.write_folders(place, folders)
     for view, old, folder in zip(views, previous, folders, strict=True):
-        dropped = [*list_dropped_host_entries(old, view), *list_dropped_objects(old, view)] if old else []
         if not brief:
             _print_build_summary(place / folder.name, view, folder, stream)
-            if dropped:
-                print("", format_dropped_objects_as_text(dropped), sep="\n", file=stream)
-        elif staying := [one for one in dropped if one.fate not in ("undone", "removed")]:
-            print(format_dropped_objects_as_text(staying), end="\n\n", file=stream)
+        if old is not None:
+            _print_dropped_entries(old, view, stream, brief=brief)
     return 0
+
+
+def _load_replaced_description(place: Path, folder: Folder, targets: Targets) -> View | None:
+    """Returns the description of the build that this folder replaces, or None if there is none or it is the same."""
+    with contextlib.suppress(OSError):
+        if (place / folder.name / MANIFEST).read_bytes() == folder.files[MANIFEST]:
+            return None
+    return load_previous_description(place / folder.name, targets)
+
+
+def _print_dropped_entries(old: View, new: View, stream: TextIO | None, *, brief: bool) -> None:
+    """Prints the entries that only the old description has. With `brief`, only those that no plan removes."""
+    from pvegen.review.dropped import list_dropped_objects
+    from pvegen.review.dropped_host import list_dropped_host_entries
+    from pvegen.review.dropped_report import format_dropped_objects_as_text
+
+    dropped = [*list_dropped_host_entries(old, new), *list_dropped_objects(old, new)]
+    if dropped and not brief:
+        print("", format_dropped_objects_as_text(dropped), sep="\n", file=stream)
+    elif staying := [one for one in dropped if one.fate not in ("undone", "removed")]:
+        print(format_dropped_objects_as_text(staying), end="\n\n", file=stream)
 
 
 def _validate_snippets_folder(snippets: Path) -> None:

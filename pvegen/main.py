@@ -10,7 +10,8 @@ from importlib import import_module
 
 import click
 
-from pvegen import __version__, errors
+from pvegen import __version__
+from pvegen.messages import errors
 
 COMMANDS = {
     "init": ("init", "Create a description to start from."),
@@ -112,7 +113,7 @@ def _handle_shell_completion(instruction: str) -> int:
     """Prints the completion script or the completions that a shell requested, and returns the exit status."""
     from click.shell_completion import FishComplete, get_completion_class, shell_complete
 
-    from pvegen import catalogue
+    from pvegen.messages import catalogue
 
     # Click's template for fish would cut off a help text at its first comma.
     FishComplete.source_template = FishComplete.source_template.replace('split ","', 'split -m 1 ","')

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from pvegen import catalogue
+from pvegen.messages import catalogue
 
 format_bundle_message, make_bundle_error = (
     partial(catalogue.format_message, "bundle"),

@@ -7,12 +7,12 @@ import hashlib
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen import textfile
 from pvegen.bundle import make_bundle_error
 from pvegen.bundle.start import render_start_here
 from pvegen.output import lock
 from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_manifest
 from pvegen.output.parts import REVIEW_NAMES
+from pvegen.support import textfile
 
 START = "START-HERE.txt"
 

@@ -13,7 +13,7 @@ from typing import Any
 from pvegen.bundle import make_bundle_error
 from pvegen.bundle.archive import LARGEST, MADE
 from pvegen.bundle.contents import Bundle, read_manifest, sort_bundle_files
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.output.manifest import SUMS
 
 # The ISO 9660 signature follows 16 empty sectors.

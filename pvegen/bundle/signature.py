@@ -16,8 +16,8 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from pvegen import textfile
 from pvegen.bundle import make_bundle_error
+from pvegen.support import textfile
 
 NAMESPACE = "pvegen-bundle"
 PRINCIPAL = "pvegen"

@@ -6,9 +6,9 @@ import textwrap
 from collections.abc import Iterator, Sequence
 
 from pvegen.bundle import format_bundle_message as _format
+from pvegen.compose.auxiliary import DEAD_CLUSTER, QDEVICE_HOST
+from pvegen.compose.update import UPDATE
 from pvegen.output.manifest import Manifest, Script
-from pvegen.plan.auxiliary import DEAD_CLUSTER, QDEVICE_HOST
-from pvegen.plan.update import UPDATE
 from pvegen.runbook.task import Task
 
 _WIDTH = 72
@@ -94,10 +94,10 @@ def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
 
     They are the same as in the runbook. Old manifests do not record the cluster description, and get generic commands.
     """
+    from pvegen.compose import plan_node_scripts
     from pvegen.describe.derivation.views import derive_cluster_settings
     from pvegen.describe.document.source import Source
     from pvegen.describe.parsing.converter import convert_to_description
-    from pvegen.plan import plan_node_scripts
     from pvegen.runbook.content import list_node_tasks
     from pvegen.targets import get_builtin_targets
 

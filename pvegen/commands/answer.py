@@ -10,16 +10,17 @@ from typing import Any
 
 import click
 
-from pvegen import catalogue, textfile
-from pvegen.answers import RootLogin, render_answer_file
 from pvegen.bundle import file as files
 from pvegen.commands import options
 from pvegen.commands.diagnostics import load_description_or_exit
 from pvegen.commands.password import prompt_password
-from pvegen.crypt import hash_password, is_password_hash
 from pvegen.describe.checks.trust import is_valid_public_key
-from pvegen.describe.derivation.installation import derive_installation, is_installation_described
 from pvegen.describe.derivation.views import View
+from pvegen.messages import catalogue
+from pvegen.support import textfile
+from pvegen.tables.install.answers import RootLogin, render_answer_file
+from pvegen.tables.install.crypt import hash_password, is_password_hash
+from pvegen.tables.install.derivation import derive_installation, is_installation_described
 from pvegen.targets import Target, Targets
 
 _MIN_PASSWORD_LENGTH = 8

@@ -9,10 +9,10 @@ from typing import TextIO
 
 from click.exceptions import Exit
 
-from pvegen import catalogue, errors
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import DEFAULT, LoadResult, load_descriptions
-from pvegen.diagnostic import has_errors
+from pvegen.messages import catalogue, errors
+from pvegen.messages.diagnostic import has_errors
 from pvegen.targets import Targets
 
 

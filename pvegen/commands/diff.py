@@ -10,17 +10,16 @@ from typing import Any
 
 import click
 
-from pvegen import catalogue, errors
 from pvegen.bundle import file
 from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 from pvegen.describe.load import DEFAULT, load_description
 from pvegen.describe.model.spelling import spell_last_key
+from pvegen.messages import catalogue, errors
 from pvegen.output.manifest import MANIFEST
-from pvegen.plan import plan_node_scripts
 from pvegen.report import supports_colour
-from pvegen.report.changes import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
 from pvegen.review.added_code import find_added_code
 from pvegen.review.baseline import (
     Baseline,
@@ -28,18 +27,19 @@ from pvegen.review.baseline import (
     load_built_baseline,
     load_description_at_revision,
 )
+from pvegen.review.change_report import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
 from pvegen.review.compare import Comparison, compare_clusters
 from pvegen.review.defaults import drop_legacy_defaults
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.review.dropped_host import list_dropped_host_entries
 from pvegen.review.reverts import find_reverted_scripts
-from pvegen.review.rules.ceph import DATA_RISKS
 from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT
 from pvegen.shell.render import Renderer, read_script_digest
+from pvegen.support.wrapping import wrap_for_terminal
+from pvegen.tables.ceph.risks import DATA_RISKS
 from pvegen.targets import Targets
-from pvegen.wrapping import wrap_for_terminal
 
 
 @click.command("diff")

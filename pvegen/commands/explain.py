@@ -6,10 +6,10 @@ import re
 
 import click
 
-from pvegen import catalogue, errors
-from pvegen.catalogue import Catalogue, Entry
 from pvegen.commands import options
-from pvegen.diagnostic import is_warning
+from pvegen.messages import catalogue, errors
+from pvegen.messages.catalogue import Catalogue, Entry
+from pvegen.messages.diagnostic import is_warning
 
 _CODE = re.compile(r"(?:PVE.*|\d*)", re.IGNORECASE)
 

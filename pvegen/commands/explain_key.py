@@ -7,12 +7,12 @@ import textwrap
 from collections.abc import Mapping, Sequence
 from functools import partial
 
-from pvegen import catalogue, errors
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.spelling import spell_key
-from pvegen.spelling import find_closest_match
-from pvegen.table_reference import describe_default, describe_type
+from pvegen.messages import catalogue, errors
+from pvegen.reference.tables import describe_default, describe_type
+from pvegen.support.spelling import find_closest_match
 
 _format = partial(catalogue.format_message, "call")
 _WIDTH = 80

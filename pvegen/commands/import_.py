@@ -11,10 +11,10 @@ from typing import Any
 import click
 
 from pvegen.bundle import file
-from pvegen.catalogue import escape_unprintable
 from pvegen.commands import options
 from pvegen.commands.probe import host_option
-from pvegen.errors import UserError, print_error
+from pvegen.messages.catalogue import escape_unprintable
+from pvegen.messages.errors import UserError, print_error
 from pvegen.probe import import_message
 from pvegen.probe.description import format_description
 from pvegen.probe.facts import MAX_SIZE, BrokenFacts, Facts, parse_facts

@@ -9,10 +9,10 @@ from pathlib import Path
 
 import click
 
-from pvegen import catalogue, errors
 from pvegen.commands import options
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.writing.starter import ANSWERS, InitAnswers, format_file_argument, render_starter_description
+from pvegen.messages import catalogue, errors
 
 _ATTRIBUTES = "dist/** text eol=lf"
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from pvegen import catalogue, errors
+from pvegen.messages import catalogue, errors
 from pvegen.report import FORMATS
 
 if TYPE_CHECKING:

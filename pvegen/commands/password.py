@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 
-from pvegen import errors
+from pvegen.messages import errors
 
 
 def prompt_password(question: str) -> str:

@@ -11,14 +11,14 @@ import click
 from pvegen.commands import options
 from pvegen.commands.workflow.command_line import build_and_run, override_options, shared_options
 from pvegen.describe.load import DEFAULT
-from pvegen.errors import EXIT_FAILURE, UserError
-from pvegen.receipts.built import find_build, get_build_folder, load_build
-from pvegen.receipts.summary import Build
+from pvegen.messages.errors import EXIT_FAILURE, UserError
+from pvegen.results.built import find_build, get_build_folder, load_build
+from pvegen.results.plans import plan_message
+from pvegen.results.plans.parser import SUFFIX, SavedPlan, load_plan
+from pvegen.results.plans.reports import FORMATTERS
+from pvegen.results.plans.summary import summarize_plans
+from pvegen.results.receipts.summary import Build
 from pvegen.review.stale_build import warn_of_stale_build
-from pvegen.saved_plans import plan_message
-from pvegen.saved_plans.parser import SUFFIX, SavedPlan, load_plan
-from pvegen.saved_plans.reports import FORMATTERS
-from pvegen.saved_plans.summary import summarize_plans
 
 
 @click.command("plan")

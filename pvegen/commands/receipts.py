@@ -11,13 +11,14 @@ import click
 
 from pvegen.bundle import file
 from pvegen.commands import options
-from pvegen.errors import EXIT_FAILURE, UserError
-from pvegen.receipts import built as builds
-from pvegen.receipts import digest, json_report, text_report
-from pvegen.receipts.history import PastBuild, find_build_in_history
-from pvegen.receipts.html_report import format_summary_html
-from pvegen.receipts.parser import BrokenReceipt, Receipt, load_receipt
-from pvegen.receipts.summary import Build, Remark, summarize_receipts
+from pvegen.messages.errors import EXIT_FAILURE, UserError
+from pvegen.results import built as builds
+from pvegen.results import digest
+from pvegen.results.receipts import json_report, text_report
+from pvegen.results.receipts.history import PastBuild, find_build_in_history
+from pvegen.results.receipts.html_report import format_summary_html
+from pvegen.results.receipts.parser import BrokenReceipt, Receipt, load_receipt
+from pvegen.results.receipts.summary import Build, Remark, summarize_receipts
 from pvegen.review.stale_build import find_edited_description
 
 

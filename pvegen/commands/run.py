@@ -10,14 +10,12 @@ from typing import Any
 
 import click
 
-from pvegen import errors
 from pvegen.commands import options
 from pvegen.commands.bundle import find_only_built_folder
 from pvegen.commands.member_password import prompt_member_password
 from pvegen.commands.receipts import show_receipts
 from pvegen.commands.run_secret import SecretFiles, set_missing_secrets, set_named_secret
-from pvegen.receipts.built import load_build
-from pvegen.receipts.text_report import RemoteRun
+from pvegen.messages import errors
 from pvegen.remote import nodes, plans, removals, run_message
 from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.advice import Advice, format_options
@@ -27,10 +25,12 @@ from pvegen.remote.receipt_files import get_receipt_path, list_outdated_nodes, s
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
 from pvegen.remote.update import run_rolling_update
+from pvegen.results.built import load_build
+from pvegen.results.plans.reports import format_plans_as_text
+from pvegen.results.plans.summary import summarize_plans
+from pvegen.results.receipts.text_report import RemoteRun
 from pvegen.review.stale_build import require_current_build, warn_of_stale_build
-from pvegen.saved_plans.reports import format_plans_as_text
-from pvegen.saved_plans.summary import summarize_plans
-from pvegen.wrapping import print_wrapped
+from pvegen.support.wrapping import print_wrapped
 
 
 def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:

@@ -9,14 +9,15 @@ from typing import NamedTuple
 
 import click
 
-from pvegen import errors, textfile
 from pvegen.commands.password import prompt_password
+from pvegen.messages import errors
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.nodes import Node
 from pvegen.remote.secret_kinds import format_secret_command, get_secret_kind, list_secret_names
 from pvegen.remote.secret_transfer import SecretTask, SecretValue, find_missing_secrets, log_in_to_nodes, set_secret
-from pvegen.wrapping import print_wrapped
+from pvegen.support import textfile
+from pvegen.support.wrapping import print_wrapped
 
 # In bytes. The scripts have lower limits for some secrets.
 _MAX_SIZE = 1 << 20

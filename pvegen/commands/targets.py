@@ -9,8 +9,8 @@ from typing import Any
 
 import click
 
-from pvegen import catalogue, errors
 from pvegen.commands import options
+from pvegen.messages import catalogue, errors
 from pvegen.targets import Target, Targets
 from pvegen.targets.facts import Fact, format_os_property_value, parse_facts
 

@@ -10,14 +10,14 @@ from typing import Any
 
 import click
 
-from pvegen import catalogue, errors
 from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.describe.derivation.views import View
 from pvegen.describe.document.source import Source
 from pvegen.describe.document.toml import to_plain_value
 from pvegen.describe.model.spelling import spell_last_key
-from pvegen.errors import InternalError
+from pvegen.messages import catalogue, errors
+from pvegen.messages.errors import InternalError
 from pvegen.review import built_folder as beside
 from pvegen.review.trace import Influence, Trace, Tracer
 from pvegen.shell.render import Renderer

@@ -12,7 +12,7 @@ from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.document.source import Source
 from pvegen.describe.parsing.reader import Read, UnreadableDescription, parse_description_bytes, read_description_file
 from pvegen.describe.parsing.source_folder import DiskFolder
-from pvegen.diagnostic import Diagnostic, has_errors
+from pvegen.messages.diagnostic import Diagnostic, has_errors
 from pvegen.targets import Targets
 
 if TYPE_CHECKING:
@@ -116,7 +116,8 @@ def validate_description(
 
     converted = convert_to_description(source, data, targets, read_source)
     view = derive_cluster_settings(converted.description)
-    return view, converted.mistakes + checks.run_description_checks(view, source, converted.invalid_paths, targets)
+    found = checks.run_description_checks(view, source, converted.invalid_paths, targets, written=data)
+    return view, converted.mistakes + found
 
 
 def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets | None = None) -> list[LoadResult]:

@@ -18,8 +18,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen import catalogue
-from pvegen.diagnostic import VerbatimText
+from pvegen.messages import catalogue
+from pvegen.messages.diagnostic import VerbatimText
 from pvegen.output import integrity, lock, parts
 from pvegen.output.manifest import MANIFEST, list_built_files
 

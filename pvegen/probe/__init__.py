@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from pvegen import catalogue
+from pvegen.messages import catalogue
 
 import_message = partial(catalogue.format_message, "import")
 """Format a message of the [import] catalogue, given its key and its placeholders."""

@@ -8,31 +8,31 @@ from fnmatch import fnmatchcase
 from functools import partial
 from typing import Any
 
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.probe import corosync, import_message
-from pvegen.probe.access import (
+from pvegen.probe.corosync import CorosyncConfig, Member
+from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
+from pvegen.probe.facts import Facts
+from pvegen.probe.host import import_host_tables
+from pvegen.probe.invalid_settings import drop_invalid_settings
+from pvegen.probe.node import ImportedNode, import_node
+from pvegen.probe.persistence import filter_persistent_network_state
+from pvegen.probe.records import import_recorded_tables
+from pvegen.probe.sections import ImportedTable
+from pvegen.probe.tables import Notes, import_tables
+from pvegen.pve.harmless import load_declaration
+from pvegen.tables.access.probe import (
     import_realm_sync_jobs,
     import_realms,
     import_user_config,
     mark_users_without_password,
 )
-from pvegen.probe.acme import import_acme
-from pvegen.probe.collections import import_section_config_objects
-from pvegen.probe.corosync import CorosyncConfig, Member
-from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
-from pvegen.probe.facts import Facts
-from pvegen.probe.firewall import import_firewall
-from pvegen.probe.host import import_host_tables
-from pvegen.probe.invalid_settings import drop_invalid_settings
-from pvegen.probe.jobs import import_backup_jobs, import_datacenter_options
-from pvegen.probe.node import ImportedNode, import_node
-from pvegen.probe.persistence import filter_persistent_network_state
-from pvegen.probe.realm_sources import read_realm_sources
-from pvegen.probe.records import import_recorded_tables
-from pvegen.probe.sections import ImportedTable
-from pvegen.probe.storage import import_storages
-from pvegen.probe.tables import Notes, import_tables
-from pvegen.pve.harmless import load_declaration
+from pvegen.tables.access.realm_sources import read_realm_sources
+from pvegen.tables.acme.probe import import_acme
+from pvegen.tables.collections.probe import import_section_config_objects
+from pvegen.tables.firewall.probe import import_firewall
+from pvegen.tables.jobs.probe import import_backup_jobs, import_datacenter_options
+from pvegen.tables.storage.probe import import_storages
 from pvegen.targets import Targets
 
 # These node keys move to [network] if all nodes have the same value.

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pvegen.catalogue import escape_unprintable
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description_text
 from pvegen.describe.writing.commented_toml import dump_commented_toml
-from pvegen.errors import UserError
+from pvegen.messages.catalogue import escape_unprintable
+from pvegen.messages.errors import UserError
 from pvegen.probe import import_message
 from pvegen.probe.cluster import import_cluster
-from pvegen.probe.exclusive import add_exclusive_table
 from pvegen.probe.facts import Facts
 from pvegen.probe.host import list_collected_tables
 from pvegen.probe.records import list_undo_warnings
 from pvegen.probe.validation import format_error_reason
+from pvegen.tables.exclusive.probe import add_exclusive_table
 from pvegen.targets import Targets
 
 

@@ -8,7 +8,7 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from pvegen import textfile
+from pvegen.support import textfile
 
 FORMAT = 1
 MAX_SIZE = 1 << 20

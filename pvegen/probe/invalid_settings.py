@@ -10,7 +10,7 @@ from pvegen.describe.model.declarations import REQUIRED, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import MapOf
 from pvegen.describe.model.spelling import spell_key
-from pvegen.diagnostic import Diagnostic
+from pvegen.messages.diagnostic import Diagnostic
 from pvegen.probe import import_message
 from pvegen.probe.validation import format_error_reason, validate_imported_data
 from pvegen.pve.collections import load_cluster_object_kinds

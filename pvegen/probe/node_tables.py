@@ -16,14 +16,16 @@ def add_shared_table(name: str, tables: Sequence[dict[str, Any]], data: dict[str
             node.setdefault(name, {}).update(own)
 
 
-def add_node_entries(name: str, entries: Mapping[str, Sequence[dict[str, Any]]], data: dict[str, Any]) -> None:
-    """Adds one [[NAME]] for each variant of the nodes' entries, with `nodes` unless all nodes have it."""
+def add_node_entries(
+    name: str, entries: Mapping[str, Sequence[dict[str, Any]]], data: dict[str, Any], key: str = "name"
+) -> None:
+    """Adds one [[NAME]] for each variant of the nodes' entries, sorted by `key`, with `nodes` unless all have it."""
     variants: list[tuple[dict[str, Any], list[str]]] = []
     for node, tables in entries.items():
         for table in tables:
             if not any(table == known for known, _ in variants):
                 variants.append((table, []))
             next(names for known, names in variants if known == table).append(node)
-    variants.sort(key=lambda variant: variant[0]["name"])
+    variants.sort(key=lambda variant: variant[0][key])
     if variants:
         data[name] = [table | ({"nodes": names} if len(names) < len(entries) else {}) for table, names in variants]

@@ -7,8 +7,8 @@ import shlex
 from collections.abc import Collection
 from pathlib import Path
 
-from pvegen.probe.host import FACT, list_host_probe_files
-from pvegen.probe.tables import list_probe_files
+from pvegen.probe.host import FACT, list_host_probes
+from pvegen.probe.tables import list_table_probes
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell.awk import quote_awk_program
 from pvegen.shell.library import insert_library
@@ -20,14 +20,15 @@ def build_probe_script(host_tables: Collection[str] = ()) -> str:
     """Return the text of probe.sh, the read-only script that collects a node's configuration.
 
     Each `{{ awk("NAME", ...) }}` in its template is replaced by the named files of snippets/awk. The
-    other placeholders come from the folder tables and from pve/harmless.toml. `host_tables` are the
-    names of those in the folder host that it also collects.
+    other placeholders come from the tables and from pve/harmless.toml. `host_tables` are the
+    names of the optional probes that it also runs.
     """
     template = Path(__file__).with_name("probe.sh").read_text("utf-8")
-    tables = [*list_probe_files(), *list_host_probe_files(host_tables)]
-    calls = [f"print_{file.stem}" for file in tables] + [f"fact {FACT} {name}" for name in sorted(host_tables)]
-    files = [*(Path(__file__).with_name(name) for name in ("logins.sh", "records.sh")), *tables]
-    template = template.replace("{{ table_functions }}\n", "\n".join(file.read_text("utf-8") for file in files))
+    tables = [*list_table_probes(optional=False), *list_host_probes(host_tables)]
+    calls = [f"print_{probe.name}" for probe in tables] + [f"fact {FACT} {name}" for name in sorted(host_tables)]
+    functions = [Path(__file__).with_name(name).read_text("utf-8") for name in ("logins.sh", "records.sh")]
+    functions += [probe.read_shell_code() for probe in tables]
+    template = template.replace("{{ table_functions }}\n", "\n".join(functions))
     template = template.replace("{{ table_calls }}", "\n        ".join(calls))
     declaration = load_declaration()
     harmless_options = "\n".join(format_harmless_options(declaration["files"]))

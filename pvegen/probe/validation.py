@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from pvegen import catalogue
 from pvegen.describe.derivation.views import View
 from pvegen.describe.document.source import Path, Source
 from pvegen.describe.load import validate_description
-from pvegen.diagnostic import Diagnostic, LineReference
+from pvegen.messages import catalogue
+from pvegen.messages.diagnostic import Diagnostic, LineReference
 from pvegen.targets import Targets
 
 

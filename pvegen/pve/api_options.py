@@ -6,10 +6,10 @@ import os
 from functools import cache
 from typing import Any, NamedTuple
 
-from pvegen.cache import parse_toml_cached
 from pvegen.pve import datacenter
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.options import load_options
+from pvegen.support.cache import parse_toml_cached
 
 
 class ApiOption(NamedTuple):

@@ -10,8 +10,8 @@ from contextlib import suppress
 from functools import cache
 from typing import Any, NamedTuple
 
-from pvegen.cache import parse_toml_cached
 from pvegen.pve.versions import parse_version
+from pvegen.support.cache import parse_toml_cached
 
 
 class Key(NamedTuple):

@@ -8,8 +8,8 @@ from collections.abc import Iterable
 from functools import cache
 from typing import Any
 
-from pvegen.cache import parse_toml_cached
 from pvegen.pve.options import FILES, load_options
+from pvegen.support.cache import parse_toml_cached
 
 HIDDEN = "<hidden>"
 """The text that replaces a value that is not harmless. No form matches it."""

@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 from functools import cache
 from typing import NamedTuple
 
-from pvegen.cache import parse_toml_cached
+from pvegen.support.cache import parse_toml_cached
 
 _UNIT_PATH = re.compile(r"(?:/etc|/usr/local/lib)/systemd/system(?:\.control)?/([^/]+?)(?:\.d)?(?:/.*)?")
 

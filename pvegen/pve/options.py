@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any, NamedTuple
 
-from pvegen.cache import parse_toml_cached
 from pvegen.pve.text import escape_non_ascii
+from pvegen.support.cache import parse_toml_cached
 
 FILES = {
     "storage": "storage.cfg", "realm": "domains.cfg", "sync": "jobs.cfg", "backup": "jobs.cfg",

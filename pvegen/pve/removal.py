@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Any, NamedTuple
 
-from pvegen.cache import parse_toml_cached
 from pvegen.pve import access, storage
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.text import escape_non_ascii
+from pvegen.support.cache import parse_toml_cached
 
 
 class RemovalKind(NamedTuple):

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import TextIO
 
 from pvegen.remote import run_message
-from pvegen.wrapping import get_terminal_width, wrap_line
+from pvegen.support.wrapping import get_terminal_width, wrap_line
 
 # The rows and their details, as the shell function `people` prints them. In TAP they are comments.
 _ROW = re.compile(r"(?P<comment>(?:# )?)  (?:CHANGE |TO DO  |FAILED |skipped|also   ) (?P<step>\S+) +")

@@ -9,12 +9,12 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from pvegen import catalogue
 from pvegen.bundle.contents import read_build_folder, read_manifest
+from pvegen.messages import catalogue
 from pvegen.remote import run_error
 from pvegen.remote.shell import OTHER_RUN, build_remote_command
 from pvegen.remote.ssh import Ssh
-from pvegen.saved_plans.parser import SavedPlan
+from pvegen.results.plans.parser import SavedPlan
 
 # ssh would take a leading hyphen for an option, and accepts no spaces or control characters.
 _DESTINATION = re.compile(r"[^\s\x00-\x1f\x7f-][^\s\x00-\x1f\x7f]*")

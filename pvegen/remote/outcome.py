@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
-from pvegen import errors
-from pvegen.receipts import tasks
-from pvegen.receipts.parser import Receipt
+from pvegen.messages import errors
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
 from pvegen.remote.remaining_access import list_members_left_behind, list_nodes_with_access
 from pvegen.remote.session import CHANGES_PENDING, Session
+from pvegen.results.receipts import tasks
+from pvegen.results.receipts.parser import Receipt
 
 
 class Outcome(NamedTuple):

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
-from pvegen.receipts import tasks
-from pvegen.receipts.parser import Receipt
+from pvegen.results.receipts import tasks
+from pvegen.results.receipts.parser import Receipt
 
 _UNDESCRIBED = "exclusive.undescribed"
 _API_LOGINS = ("user/", "token/")

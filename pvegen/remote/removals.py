@@ -6,16 +6,16 @@ import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from pvegen import errors
-from pvegen.receipts.parser import Receipt
-from pvegen.receipts.tasks import ROOT_KEY
+from pvegen.messages import errors
 from pvegen.remote import run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.nodes import Cluster
 from pvegen.remote.session import Session
-from pvegen.saved_plans.parser import SavedPlan
-from pvegen.saved_plans.reports import format_plans_as_text
-from pvegen.saved_plans.summary import summarize_plans
+from pvegen.results.plans.parser import SavedPlan
+from pvegen.results.plans.reports import format_plans_as_text
+from pvegen.results.plans.summary import summarize_plans
+from pvegen.results.receipts.parser import Receipt
+from pvegen.results.receipts.tasks import ROOT_KEY
 
 
 def list_nodes_with_removals(receipts: Mapping[str, Receipt], first: str) -> list[str]:

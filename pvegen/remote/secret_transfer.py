@@ -8,8 +8,8 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
-from pvegen.catalogue import escape_unprintable
-from pvegen.errors import UserError
+from pvegen.messages.catalogue import escape_unprintable
+from pvegen.messages.errors import UserError
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.login import Login, check_login, explain_failed_logins
@@ -20,7 +20,7 @@ from pvegen.remote.secret_kinds import get_secret_kind, list_requested_secrets, 
 from pvegen.remote.session import CHANGES_PENDING
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
-from pvegen.wrapping import print_wrapped
+from pvegen.support.wrapping import print_wrapped
 
 # The pipes that programs/secret.sh provides.
 _VALUE_PIPES, _TOKEN_PIPE = ("/dev/stdin", "/dev/fd/4"), "/dev/fd/3"

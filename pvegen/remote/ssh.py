@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.remote import run_message
 
 # Never prompt, detect dead connections, and do not reuse a shared connection, which may already be dead.

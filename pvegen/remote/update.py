@@ -9,16 +9,16 @@ import time
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pvegen import errors
-from pvegen.catalogue import escape_unprintable
-from pvegen.plan.update import UPDATE
+from pvegen.compose.update import UPDATE
+from pvegen.messages import errors
+from pvegen.messages.catalogue import escape_unprintable
 from pvegen.remote import run_error, run_message
 from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
 from pvegen.remote.update_script import SCRIPT_PATH, Outcome, run_update_script
-from pvegen.wrapping import print_wrapped
+from pvegen.support.wrapping import print_wrapped
 
 # Released versions of update.sh print these lines too (print_next_command and survey_nodes in its status.sh).
 _NEXT = re.compile(r"^Next, on (\S+): sh update\.sh ([a-z]+)", re.MULTILINE)

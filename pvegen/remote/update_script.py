@@ -9,13 +9,13 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from typing import IO, NamedTuple
 
-from pvegen import errors
-from pvegen.plan.update import UPDATE
+from pvegen.compose.update import UPDATE
+from pvegen.messages import errors
 from pvegen.remote import run_message
 from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Node
 from pvegen.remote.shell import build_remote_command
-from pvegen.wrapping import print_wrapped
+from pvegen.support.wrapping import print_wrapped
 
 SCRIPT_PATH = f"/root/{UPDATE}"
 _OUTPUT_BEGINS = "pvegen-update"

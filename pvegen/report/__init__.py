@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TextIO
 from pvegen.describe.document.source import Place, Source
 
 if TYPE_CHECKING:
-    from pvegen.catalogue import Catalogue
-    from pvegen.diagnostic import Diagnostic
+    from pvegen.messages.catalogue import Catalogue
+    from pvegen.messages.diagnostic import Diagnostic
 
 FORMATS = ("text", "json", "github", "sarif")
 
@@ -59,7 +59,7 @@ def render_report(
     colour: bool = False,
 ) -> str:
     """Formats the errors and warnings of several files as one report. `form` is the output format, such as "json"."""
-    from pvegen import catalogue
+    from pvegen.messages import catalogue
 
     texts = catalogue.load_catalogue()
     findings: list[Finding] = []

@@ -8,11 +8,11 @@ from functools import cache, lru_cache
 
 from pvegen.describe.diagnostics.unknown_keys import SECRET_KEYS
 from pvegen.describe.document.source import Place
-from pvegen.describe.model.acme import AcmeAccount
 from pvegen.describe.model.spelling import spell_key
-from pvegen.diagnostic import Diagnostic, GlossaryTerm
+from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.harmless import load_declaration
+from pvegen.tables.acme.model import AcmeAccount
 
 # The user and password in a URL, which may contain "/"; the query of a URL; a password among mount options.
 _INSIDE_VALUE = (r"://([^\s\"]{1,1000})@", r"://[^\s\"'?]{0,1000}\?([^\s\"']+)", r"\bpass(?:word)?2?=([^\"']+)")

@@ -9,7 +9,7 @@ from __future__ import annotations
 import hashlib
 from collections import Counter
 
-from pvegen.catalogue import Catalogue, escape_unprintable
+from pvegen.messages.catalogue import Catalogue, escape_unprintable
 from pvegen.report import Finding, Report, text
 from pvegen.report.paths import make_relative_to_repository, use_forward_slashes
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 import json
 
 from pvegen import __version__
-from pvegen.catalogue import Catalogue
+from pvegen.messages.catalogue import Catalogue
 from pvegen.report import Finding, Report
 
 

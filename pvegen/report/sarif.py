@@ -9,9 +9,9 @@ import json
 from functools import cache
 
 from pvegen import __version__
-from pvegen.catalogue import Catalogue, Entry
 from pvegen.describe.document.source import Place
-from pvegen.diagnostic import is_warning
+from pvegen.messages.catalogue import Catalogue, Entry
+from pvegen.messages.diagnostic import is_warning
 from pvegen.report import Finding, Report
 from pvegen.report.fingerprints import compute_line_fingerprints
 from pvegen.report.paths import convert_path_to_uri, make_relative_to_repository

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import unicodedata
 
-from pvegen.catalogue import Catalogue, escape_unprintable
 from pvegen.describe.document.source import Place
+from pvegen.messages.catalogue import Catalogue, escape_unprintable
 from pvegen.report import Finding, Report
 
 _TAB = 4

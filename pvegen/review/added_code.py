@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
-from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import Renderer
 from pvegen.targets import Targets
 

@@ -8,18 +8,19 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen import __version__, textfile
-from pvegen.catalogue import escape_unprintable, make_user_error
+from pvegen import __version__
+from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import LoadResult, load_description_text
-from pvegen.git import read_committed_folder, run_git
+from pvegen.messages.catalogue import escape_unprintable, make_user_error
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.output.parts import assemble_script
-from pvegen.plan import Script, plan_node_scripts
 from pvegen.review.built_folder import load_recorded_description, open_built_folder
 from pvegen.review.committed_folder import CommittedFolder
 from pvegen.review.parts import PartChanges, compare_script_parts
 from pvegen.shell.render import Renderer
+from pvegen.support import textfile
+from pvegen.support.git import read_committed_folder, run_git
 from pvegen.targets import Targets
 
 

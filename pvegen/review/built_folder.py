@@ -10,14 +10,14 @@ import hashlib
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen import textfile
-from pvegen.catalogue import make_user_error
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.document.source import Source
 from pvegen.describe.load import LoadResult, load_description
 from pvegen.describe.parsing.converter import convert_to_description
-from pvegen.errors import UserError
+from pvegen.messages.catalogue import make_user_error
+from pvegen.messages.errors import UserError
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
+from pvegen.support import textfile
 from pvegen.targets import Targets
 
 _MAX_CANDIDATES = 200

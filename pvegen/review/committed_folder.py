@@ -8,7 +8,7 @@ from functools import cached_property
 from pathlib import Path
 
 from pvegen.describe.parsing.source_folder import SourceFolder
-from pvegen.git import run_git
+from pvegen.support.git import run_git
 
 
 class CommittedFolder(SourceFolder):

@@ -10,17 +10,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
+from pvegen.compose import Script, Step, plan_node_scripts
 from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
 from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
-from pvegen.plan import Script, Step, plan_node_scripts
 from pvegen.review import variants as vary
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.review.edit import ChangedStep, Edit, Side
 from pvegen.review.key_changes import find_description_changes
 from pvegen.review.main_bridge import correct_network_steps
 from pvegen.review.names import name_path
-from pvegen.review.permissions import PermissionChange, find_permission_changes
 from pvegen.review.removals import correct_removal_steps
 from pvegen.review.renames import find_renamed_nodes
 from pvegen.review.risks import get_rank
@@ -28,6 +27,7 @@ from pvegen.review.rules import assess_edit
 from pvegen.review.text_changes import list_changed_lines, summarize_value
 from pvegen.shell.render import Renderer
 from pvegen.shell.steps import get_step_metadata
+from pvegen.tables.access.permissions import PermissionChange, find_permission_changes
 from pvegen.targets import Target
 
 

@@ -14,13 +14,9 @@ from pvegen.describe.derivation.cluster_objects import (
 )
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
-from pvegen.plan.described_objects import list_firewall_objects
-from pvegen.plan.firewall import list_allowed_lines, list_management_networks, plan_firewall_step
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
-from pvegen.pve.firewall import BLACKLIST, LOCAL_NETWORK, OWN
 from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
-from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.pve.text import escape_non_ascii
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.review.variants import copy_with_value
@@ -72,8 +68,8 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
         if one.kind.name != "acl" or one.id.rpartition(":")[0] not in holders
     ]
     memberships = _list_dropped_memberships(old.description, description, dropped)
-    firewall = [*_list_dropped_management_networks(old, new), *_list_dropped_ports(old, new)]
-    return [*memberships, *dropped, *firewall, *_list_dropped_firewall(old, new)]
+    finders = [table.DECLARATION.list_dropped for table in old.tables]
+    return [*memberships, *dropped, *(one for find in filter(None, finders) for one in find(old, new))]
 
 
 def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
@@ -151,45 +147,3 @@ def _list_owners(one: ClusterObject) -> Iterator[ClusterObject]:
 def _lacks_feature(view: View, since: str, gone: str = "") -> bool:
     name, targets = view.description.cluster.target, get_builtin_targets()
     return name in targets.list_names() and target_lacks_feature(targets.load(name), since, gone)
-
-
-def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedObject]:
-    """Yield the networks that the firewall still lets in (PVE::API2::Firewall::IPSet, remove_ip)."""
-    kept = {*list_management_networks(new), *(str(node.host_address) for node in new.nodes)}
-    for network in (network for network in list_management_networks(old) if network not in kept):
-        name = f"ipset/management/{network}"
-        found = DroppedObject(MANAGEMENT, network, name, "stays", ("pvesh", "delete", f"/cluster/firewall/{name}"))
-        if "firewall" in new.description.exclusive.tables:
-            found = _decide_firewall_fate(found._replace(name=f"firewall/{name}"), new.description)
-        yield found
-
-
-def _list_dropped_ports(old: View, new: View) -> Iterator[DroppedObject]:
-    """Yield the ports that stay open because the key `allow` is gone. While it exists, any apply closes the others."""
-    planned = plan_firewall_step(new)
-    if planned["members"] and planned["are_all"]:
-        return
-    for line in list_allowed_lines(old.description.firewall):
-        if not planned["members"] or line not in planned["lines"]:
-            rule = line.replace(" ", "_")
-            found = DroppedObject(OPEN_PORT, rule, f"firewall/group/{OWN}/{rule}", "stays", ())
-            yield _decide_firewall_fate(found, new.description)
-
-
-def _list_dropped_firewall(old: View, new: View) -> Iterator[DroppedObject]:
-    """Yield the rules, groups, IP sets and aliases that only the old description has."""
-    kept = {one.name.replace("/|", "/") for one in list_firewall_objects(new.description, new.description)}
-    for one in list_firewall_objects(old.description, new.description):
-        if one.name.replace("/|", "/") not in kept:
-            yield _decide_firewall_fate(
-                DroppedObject(one.kind, one.id, one.name, "stays", one.command), new.description
-            )
-
-
-def _decide_firewall_fate(one: DroppedObject, new: Description) -> DroppedObject:
-    # Proxmox VE itself uses these, so [exclusive] leaves them.
-    if one.name in (f"firewall/alias/{LOCAL_NETWORK}", f"firewall/ipset/{BLACKLIST}"):
-        return one
-    if "firewall" not in new.exclusive.tables:
-        return one._replace(exclusive_tables=(*new.exclusive.tables, "firewall"))
-    return one._replace(fate="excepted" if matches_any_pattern(one.name, new.exclusive.exceptions) else "removed")

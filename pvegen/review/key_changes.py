@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from pvegen.describe.document.source import Path
-from pvegen.describe.model.access import Acl, Token
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.firewall import FirewallRule
-from pvegen.plan.firewall_lines import format_rule
 from pvegen.review import variants as vary
 from pvegen.review.trace import format_key_path
+from pvegen.tables.access.model import Acl, Token
+from pvegen.tables.firewall.lines import format_rule
+from pvegen.tables.firewall.model import FirewallRule
 
 
 class KeyChange(NamedTuple):

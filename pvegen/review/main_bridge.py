@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from pvegen.compose import Script
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
-from pvegen.plan import Script
 from pvegen.review.edit import ChangedStep, Edit
 
 _NETWORK_STEPS = ("", "host", "address", "bridge", "mirror")

@@ -5,16 +5,16 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.document.source import Path
-from pvegen.describe.model.access import Acl
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.firewall import FirewallRule
 from pvegen.describe.model.lookup import format_table_name
 from pvegen.describe.model.spelling import spell_key
-from pvegen.plan.firewall_lines import format_rule
 from pvegen.pve.collections import get_object_name, load_cluster_object_kinds
 from pvegen.pve.removal import load_removal_kinds
 from pvegen.review.key_changes import get_table_identifier
-from pvegen.review.permissions import list_holders
+from pvegen.tables.access.model import Acl
+from pvegen.tables.access.permissions import list_holders
+from pvegen.tables.firewall.lines import format_rule
+from pvegen.tables.firewall.model import FirewallRule
 
 
 def name_path(path: Path, description: Description) -> str:

@@ -9,12 +9,12 @@ from collections.abc import Sequence
 
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.model.description import Description
-from pvegen.plan.firewall import list_management_networks
 from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind, list_kinds_for_pattern
 from pvegen.review import variants as vary
 from pvegen.review.dropped import DroppedObject, list_dropped_objects
 from pvegen.review.edit import ChangedStep, Edit
+from pvegen.tables.firewall.plan import list_management_networks
 
 _STEP = "exclusive"
 

@@ -10,15 +10,15 @@ import subprocess
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
+from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description_text
 from pvegen.describe.model.source_file import SourceFile
-from pvegen.git import run_git
 from pvegen.output.manifest import hash_description
-from pvegen.plan import Script, plan_node_scripts
 from pvegen.review.committed_folder import CommittedFolder
 from pvegen.review.compare import compare_clusters
 from pvegen.review.variants import list_leaf_keys
+from pvegen.support.git import run_git
 from pvegen.targets import Targets
 
 # How many commits of the description are searched.

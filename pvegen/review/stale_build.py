@@ -5,15 +5,15 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from pvegen import textfile
-from pvegen.catalogue import format_message, make_user_error
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.document.source import Source
 from pvegen.describe.load import load_unchecked_description
 from pvegen.describe.parsing.converter import convert_to_description
-from pvegen.errors import print_error
+from pvegen.messages.catalogue import format_message, make_user_error
+from pvegen.messages.errors import print_error
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description
 from pvegen.review.built_folder import open_built_folder
+from pvegen.support import textfile
 
 
 def require_current_build(folder: Path) -> None:

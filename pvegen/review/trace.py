@@ -13,11 +13,11 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pvegen import catalogue
+from pvegen.compose import plan_node_script_by_index
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
-from pvegen.plan import plan_node_script_by_index
+from pvegen.messages import catalogue
 from pvegen.review import variants as vary
 from pvegen.review.variants import Leaf
 from pvegen.shell import library

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from functools import cache
 
+from pvegen.compose import Script
 from pvegen.describe.derivation.views import View
-from pvegen.plan import Script
 from pvegen.runbook.content import build_runbook_values
 from pvegen.runbook.renderer import PageRenderer
 from pvegen.shell.render import RenderedScript, Renderer

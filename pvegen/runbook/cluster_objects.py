@@ -7,14 +7,14 @@ from collections.abc import Iterator
 from ipaddress import ip_address
 from typing import Any
 
+from pvegen.compose import Script
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.plan import Script
-from pvegen.plan.acme import format_credentials_command
-from pvegen.plan.cluster import get_storage_server
-from pvegen.plan.firewall_lines import format_rule
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.storage import get_content_types
 from pvegen.runbook.tree import Row, load_diagram_labels
+from pvegen.tables.acme.derivation import format_credentials_command
+from pvegen.tables.firewall.lines import format_rule
+from pvegen.tables.storage.derivation import get_storage_server
 
 
 def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:

@@ -7,11 +7,9 @@ import shlex
 from typing import Any
 
 from pvegen import __version__
-from pvegen.describe.derivation.acme import list_acme_domains
-from pvegen.describe.derivation.local_pools import list_local_pools
+from pvegen.compose import Script
+from pvegen.compose.update import has_update_script
 from pvegen.describe.derivation.views import NodeView, View, sort_nodes_in_run_order
-from pvegen.plan import Script, certificate, qdevice
-from pvegen.plan.update import has_update_script
 from pvegen.runbook import cluster_objects
 from pvegen.runbook.diagram import draw_cluster_diagram
 from pvegen.runbook.messages import ScriptMessages
@@ -19,6 +17,10 @@ from pvegen.runbook.ports import list_required_ports
 from pvegen.runbook.task import Task
 from pvegen.runbook.tree import build_interface_tree, format_interface_tree, list_node_networks, load_diagram_labels
 from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.tables.acme.derivation import list_acme_domains
+from pvegen.tables.certificate import plan as certificate
+from pvegen.tables.disks.derivation import list_local_pools
+from pvegen.tables.qdevice import plan as qdevice
 from pvegen.targets import Target
 
 # The runtime's default for --confirm-within.

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from pvegen.catalogue import escape_unprintable
+from pvegen.messages.catalogue import escape_unprintable
 from pvegen.runbook.tree import Network, Row
 
 WIDTH = 340

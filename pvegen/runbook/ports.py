@@ -9,11 +9,11 @@ from __future__ import annotations
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
-from pvegen.describe.derivation.acme import uses_http_challenge
 from pvegen.describe.derivation.views import View
 from pvegen.pve.acme import HTTP_PORT
 from pvegen.runbook.cluster_objects import list_storage_servers
 from pvegen.shell.render import Renderer
+from pvegen.tables.acme.derivation import uses_http_challenge
 from pvegen.targets import Target
 
 # The keys select a label in the template.

@@ -11,9 +11,9 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from pvegen.cache import Cache
 from pvegen.shell.call_graph import find_mentioned_names, find_reachable_functions, split_functions
 from pvegen.shell.snippets import find_snippets_folder, list_folder, make_cache_key, read_normalized_bytes
+from pvegen.support.cache import Cache
 
 FOLDER = "shared"
 # A search for a line break is several times faster than one for "^".

@@ -16,9 +16,9 @@ from collections.abc import Iterable
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, NamedTuple
 
-from pvegen.cache import Cache
 from pvegen.shell.lint_input import build_lint_input
 from pvegen.shell.render import RenderedScript
+from pvegen.support.cache import Cache
 
 # Optional checks that are disabled. The reasons are in docs/development/decisions/shellcheck.md.
 LEFT_OFF = ("SC2249", "SC2250", "SC2312")

@@ -14,10 +14,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import jinja2
 
 from pvegen import __version__
-from pvegen.bytecode import TemplateCache
+from pvegen.compose import Script, Step
+from pvegen.compose.script import NO_NETWORK
 from pvegen.describe.model.description import Limits
-from pvegen.plan import Script, Step, site_steps
-from pvegen.plan.script import NO_NETWORK
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.pve.options import list_options_that_keep_volumes
 from pvegen.pve.units import NEEDED_UNITS
@@ -27,6 +26,9 @@ from pvegen.shell.call_graph import find_reachable_functions
 from pvegen.shell.library import insert_library
 from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder
 from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, find_snippets_folder, make_snippet_error
+from pvegen.support.bytecode import TemplateCache
+from pvegen.tables import list_undo_steps
+from pvegen.tables.site_steps import plan as site_steps
 
 if TYPE_CHECKING:
     from pvegen.shell.source_marks import SourceLine
@@ -227,6 +229,7 @@ class Renderer:
         """Renders one template file of the shared shell library or of an optional shell module."""
         values: dict[str, Any] = {"version": __version__, "manager": manager, "digest": digest}
         values["limits"] = _LIMITS
+        values["undo_steps"] = " ".join(list_undo_steps())
         values["needed_units"] = [quote.Sh(" | ".join(row)) for row in quote.wrap_words_into_rows(NEEDED_UNITS, 88)]
         return quote.remove_internal_markers(self._shared.get_template(name).render(values))
 

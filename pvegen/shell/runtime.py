@@ -17,13 +17,14 @@ from itertools import groupby
 from typing import Any, NamedTuple
 
 from pvegen import __version__
-from pvegen.cache import Cache
-from pvegen.plan.script import NO_NETWORK
+from pvegen.compose.script import NO_NETWORK
 from pvegen.shell import library
 from pvegen.shell.awk import list_awk_files
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import build_call_graph, find_reachable_functions, split_functions
 from pvegen.shell.snippets import Messages, list_folder, make_cache_key, read_normalized_bytes
+from pvegen.support.cache import Cache
+from pvegen.tables import list_undo_steps
 
 # The Python files that affect the rendered text. They are part of the cache key.
 _MAKERS = (
@@ -138,6 +139,7 @@ class RuntimeBuilder:
     def _read_cache_inputs(self, manager: str) -> Iterator[bytes]:
         package = os.path.dirname(os.path.abspath(__file__))
         yield from (read_normalized_bytes(os.path.join(package, name)) for name in _MAKERS)
+        yield " ".join(list_undo_steps()).encode()
         for name in (
             *self._list_shell_library_files(manager),
             *self._list_optional_module_files(),

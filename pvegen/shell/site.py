@@ -10,10 +10,11 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
-from pvegen import catalogue, textfile
+from pvegen.messages import catalogue
 from pvegen.shell.runtime import is_shared_snippet
 from pvegen.shell.snippets import FOLDERS, find_snippets_folder
-from pvegen.spelling import find_closest_match
+from pvegen.support import textfile
+from pvegen.support.spelling import find_closest_match
 
 # Custom messages may be in a single file, whereas the built-in ones are in a folder.
 _MESSAGES = {"messages/en.toml"}

@@ -6,11 +6,11 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from pvegen.catalogue import make_user_error
 from pvegen.describe.shell_outline import outline_script
-from pvegen.plan.script import Step
+from pvegen.messages.catalogue import make_user_error
 from pvegen.shell.quote import Sh
-from pvegen.spelling import find_closest_match
+from pvegen.support.spelling import find_closest_match
+from pvegen.tables.declaration import Step
 
 # The names that the declarative functions have.
 _DECLARATION = re.compile(r"(?:need|want|expect)_\w+")

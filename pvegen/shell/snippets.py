@@ -14,10 +14,11 @@ from typing import Any
 import jinja2
 from jinja2.loaders import split_template_path
 
-from pvegen import catalogue, textfile
-from pvegen.cache import Cache
-from pvegen.errors import InternalError, UserError
+from pvegen.messages import catalogue
+from pvegen.messages.errors import InternalError, UserError
 from pvegen.shell import quote
+from pvegen.support import textfile
+from pvegen.support.cache import Cache
 
 # The keys of steps/NAME.toml that scripts print.
 STEP_WORDS = ("title", "why")

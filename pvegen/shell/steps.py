@@ -10,9 +10,10 @@ import tomllib
 from functools import cache
 from typing import NamedTuple
 
-from pvegen.cache import Cache
-from pvegen.describe.model.site_step import STEP_PREFIX
 from pvegen.shell.snippets import find_snippets_folder, list_folder, make_cache_key, read_normalized_bytes
+from pvegen.support.cache import Cache
+from pvegen.tables import list_undo_steps
+from pvegen.tables.site_steps.model import STEP_PREFIX
 
 
 class Risk(NamedTuple):
@@ -34,7 +35,7 @@ class StepMetadata(NamedTuple):
     - `risk`: the risk level of changing the step on a running node, one of `review.risks.load_risks`.
     - `risks`: the risk levels that only this step has, as (name, risk).
     - `stays_if_omitted`: whether its settings stay on the node when the description no longer has the step.
-    - `undone_if_omitted`: whether the next apply undoes what the description no longer has.
+    - `undone_if_omitted`: whether the next apply undoes what the description no longer has, as its table declares.
     - `looks_at`: values that the step only checks, so that changing them is harmless.
     - `of_cluster`: whether one node applies the step for the whole cluster.
     - `member_undoes`: what rollback reverts on a cluster member: "files" or "units".
@@ -68,7 +69,7 @@ def load_step_metadata() -> dict[str, StepMetadata]:
         b"\0".join([*map(str.encode, sources), *sources.values()]),
         lambda: {file: tomllib.loads(source.decode()) for file, source in sources.items()},
     )
-    found = {}
+    found, undo_steps = {}, list_undo_steps()
     for file, facts in tables.items():
         snippet = file.removesuffix(".toml")
         name = facts.get("step", snippet.replace("_", "-"))
@@ -82,6 +83,6 @@ def load_step_metadata() -> dict[str, StepMetadata]:
             tuple(facts.get("member_undoes", [])),
             tuple((risk, Risk(**values)) for risk, values in facts.get("risks", {}).items()),
             facts.get("stays_if_omitted", False),
-            facts.get("undone_if_omitted", False),
+            name in undo_steps and not facts.get("stays_if_omitted", False),
         )
     return found

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any
 
-from pvegen import textfile
+from pvegen.support import textfile
 from pvegen.targets.facts import FILE, LATER, list_os_definition_files
 
 _FOLDER = os.path.dirname(__file__)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pvegen.spelling import find_closest_match
+from pvegen.support.spelling import find_closest_match
 from pvegen.targets import Targets
 
 

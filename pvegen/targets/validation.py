@@ -9,9 +9,10 @@ from datetime import date
 from functools import partial
 from typing import Any
 
-from pvegen import catalogue, textfile
 from pvegen.describe.model import kinds
-from pvegen.diagnostic import VerbatimText
+from pvegen.messages import catalogue
+from pvegen.messages.diagnostic import VerbatimText
+from pvegen.support import textfile
 from pvegen.targets import facts
 
 _format_message, _make_error = (

@@ -11,9 +11,9 @@ from helpers.import_facts_support import extend_facts, import_as_toml
 from scripts.nodes import description
 from scripts.support import load_view
 
-from pvegen.describe.model.accounts import compute_fingerprint
-from pvegen.plan import plan_node_scripts
+from pvegen.compose import plan_node_scripts
 from pvegen.runbook.cluster_objects import list_follow_up_commands
+from pvegen.tables.accounts.model import compute_fingerprint
 from pvegen.targets import load_builtin_target
 
 KEY, OTHER = make_key("anna"), make_key("other")

@@ -17,9 +17,9 @@ from scripts.support import build
 from pvegen.describe.load import load_description_text
 from pvegen.describe.model.node import Node
 from pvegen.describe.writing.expanded import expand_description
-from pvegen.probe.acme import import_acme
 from pvegen.probe.facts import Facts
 from pvegen.runbook.change import render_change_runbook
+from pvegen.tables.acme.probe import import_acme
 from pvegen.targets import load_builtin_target
 
 FINGERPRINT = f"fingerprint = {Node.KEYS['fingerprint'].example}\n"

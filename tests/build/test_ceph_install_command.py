@@ -8,7 +8,7 @@ import pytest
 from helpers import workstation
 
 from pvegen import targets
-from pvegen.plan.ceph import plan_ceph_step
+from pvegen.tables.ceph.plan import plan_ceph_step
 
 CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from pvegen.compose.table_steps import plan_stage
 from pvegen.describe.load import load_description_text
-from pvegen.plan.cluster import plan_cluster_steps
 from pvegen.targets import get_builtin_targets
 
 TEXT = """format = 1
@@ -24,7 +24,8 @@ node = [
 def plan_steps(*monitors: str) -> list[dict[str, dict[str, Any]]]:
     view = load_description_text("cluster.toml", TEXT.format(monitors=list(monitors))).view
     assert view
-    return [dict(plan_cluster_steps(view, get_builtin_targets().load("pve-9"), node)) for node in view.nodes]
+    target = get_builtin_targets().load("pve-9")
+    return [{step.name: step.values for step in plan_stage("cluster", view, target, node)} for node in view.nodes]
 
 
 def test_the_first_monitor_in_the_run_order_creates_pools_and_ceph_storages() -> None:

@@ -9,7 +9,7 @@ import pytest
 from helpers import workstation
 from helpers.change_support import QDEVICE, SECOND_LINK, STORAGE_AND_USER, build_change_runbook, describe_cluster
 
-from pvegen.plan.update import UPDATE, plan_update_script
+from pvegen.compose.update import UPDATE, plan_update_script
 from pvegen.runbook.change import HTML, MARKDOWN, SCRIPT
 from pvegen.targets import Targets
 

@@ -16,19 +16,20 @@ from helpers.diff_support import compare_views, flatten_effects, format_comparis
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, PLUGIN
 from scripts.disks_support import format_pool_table
 
-from pvegen import __version__, catalogue, targets
+from pvegen import __version__, targets
 from pvegen.describe.derivation.views import View, derive_cluster_settings
-from pvegen.describe.model.access import Realm
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.jobs import Backup, Datacenter
-from pvegen.describe.model.storage import Storage
-from pvegen.report.changes import DiffReport, format_diff_markdown, format_diff_text
+from pvegen.messages import catalogue
 from pvegen.review import variants as vary
 from pvegen.review.baseline import Baseline
+from pvegen.review.change_report import DiffReport, format_diff_markdown, format_diff_text
 from pvegen.review.compare import Change, Comparison, Effect
 from pvegen.review.risks import load_risks
 from pvegen.shell.steps import load_step_metadata
+from pvegen.tables.access.model import Realm
+from pvegen.tables.jobs.model import Backup, Datacenter
+from pvegen.tables.storage.model import Storage
 
 # Only pve-9 supports every key of this description.
 RICH = (workstation.ROOT / "tests" / "golden" / "rich.toml").read_text("utf-8").replace('"alt-p11"', '"pve-9"')

@@ -6,9 +6,9 @@ import pytest
 from helpers.diff_support import compare_views
 from helpers.removal_descriptions import load_view
 
-from pvegen.describe.model.accounts import LOGIN_KEY_EXAMPLE
-from pvegen.report.dropped import format_dropped_objects_as_text
 from pvegen.review.dropped_host import list_dropped_host_entries
+from pvegen.review.dropped_report import format_dropped_objects_as_text
+from pvegen.tables.accounts.model import LOGIN_KEY_EXAMPLE
 
 FAN = '[[service]]\nname = "fan"\n'
 OWN_FAN = FAN + 'state = "masked"\nnodes = ["pve2"]\n'

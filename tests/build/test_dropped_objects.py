@@ -21,9 +21,9 @@ from helpers.removal_descriptions import (
 
 from pvegen import targets
 from pvegen.describe.load import load_description_text
-from pvegen.plan.access import plan_access_control_step
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.runbook.change import render_change_runbook
+from pvegen.tables.access.plan import plan_access_control_step
 
 UNSYNCED = SYNCED.replace('sync_time = "04:00"\n', "")
 CLAIMING = '[[realm]]\nname = "sso"\ntype = "openid"\nissuer_url = "https://sso.example.org"\nclient_id = "pve"\n'

@@ -18,10 +18,11 @@ from typing import Any
 import pytest
 from helpers import workstation
 
-from pvegen import catalogue, targets
+from pvegen import targets
 from pvegen.commands.targets import find_differing_os_properties
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
-from pvegen.plan import plan_node_scripts
+from pvegen.messages import catalogue
 from pvegen.shell import lint
 from pvegen.shell.render import RenderedScript
 from pvegen.shell.snippets import find_snippets_folder

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from helpers import workstation
 
-from pvegen.plan import plan_node_scripts
+from pvegen.compose import plan_node_scripts
 from pvegen.targets import load_builtin_target
 
 CLUSTER = workstation.describe_small_cluster(target="pve-9") + '[watch]\n[[user]]\nname = "anna@pam"\n'

@@ -13,9 +13,9 @@ from helpers.diff_support import compare_views, format_comparison
 from helpers.removal_descriptions import declare_exclusive, load_view
 
 from pvegen.describe.load import load_description_text
-from pvegen.plan.firewall import plan_firewall_step
-from pvegen.report.dropped import format_dropped_objects_as_text
 from pvegen.review.dropped import list_dropped_objects
+from pvegen.review.dropped_report import format_dropped_objects_as_text
+from pvegen.tables.firewall.plan import plan_firewall_step
 from pvegen.targets import load_builtin_target
 
 FIREWALL = '[firewall]\nmanagement = ["10.0.5.0/24"]\n'

@@ -8,15 +8,15 @@ from helpers.properties import limit_examples
 from hypothesis import given
 from hypothesis import strategies as st
 
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description_text
-from pvegen.describe.model.accounts import compute_fingerprint
-from pvegen.errors import UserError
-from pvegen.plan import plan_node_scripts
+from pvegen.messages.errors import UserError
 from pvegen.probe.description import format_description
 from pvegen.probe.facts import parse_facts
 from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.shell.render import Renderer
+from pvegen.tables.accounts.model import compute_fingerprint
 from pvegen.targets import get_builtin_targets
 
 RENDERER = Renderer(None)

@@ -17,7 +17,7 @@ from scripts.support import build
 from pvegen.describe.load import load_description_text
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.probe.facts import Facts
-from pvegen.probe.tables.disks import import_local_disks
+from pvegen.tables.disks.probe import import_local_disks
 
 TANK = format_pool_table("zfs", "tank", "ab", raidlevel="mirror")
 THIN = format_pool_table("lvmthin", "thin", "c")

@@ -38,7 +38,7 @@ SOURCES = {
                 chapters/ha/10-services.sh chapters/objects/10-objects.sh awk/removal/verdicts.awk""",
             HANDLES: "awk/probe/options.awk chapters/sdn/10-sdn.sh dead_cluster.sh update/inspect/health.sh",
             "names GRUB's files": """chapters/kernel/10-kernel.sh runtime/inspect/19-secrets.sh
-                runtime/inspect/35-undo-kernel.sh pvegen/probe/host/kernel.sh chapters/kernel/12-effect.sh
+                runtime/inspect/35-undo-kernel.sh pvegen/tables/kernel/probe.sh chapters/kernel/12-effect.sh
                 runtime/inspect/47-boot-entries.sh runtime/change/47-condition-boot.sh""",
             "tests whether migration is insecure": "runtime/inspect/47-condition-logins.sh",
             "tests whether HA's command queue is empty": "update/inspect/ha.sh",

@@ -20,7 +20,7 @@ import pytest
 from helpers import workstation
 
 from pvegen import build, output
-from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE, UserError
+from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE, UserError
 from pvegen.output import Folder, lock
 from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.output.parts import REVIEW_NAMES

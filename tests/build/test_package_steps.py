@@ -11,9 +11,9 @@ from helpers import workstation
 from helpers.diff_support import compare_views
 
 from pvegen import targets
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description_text
 from pvegen.openpgp import armor_public_keys
-from pvegen.plan import plan_node_scripts
 
 KEY = (workstation.ROOT / "tests/unit/files/vendor.asc").read_text("utf-8")
 BINARY_KEY = base64.b64decode("".join(KEY.splitlines()[2:-2]))

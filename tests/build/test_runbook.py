@@ -21,8 +21,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pvegen import targets
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
-from pvegen.plan import plan_node_scripts
 from pvegen.runbook import HTML, MARKDOWN, render_runbook
 from pvegen.runbook.content import build_runbook_values
 from pvegen.runbook.diagram import CHAR, Tile, draw_cluster_diagram

@@ -12,7 +12,7 @@ from pvegen.describe import load as description
 from pvegen.describe.derivation.views import View
 from pvegen.describe.writing import commented_toml
 from pvegen.describe.writing.expanded import expand_description
-from pvegen.diagnostic import Diagnostic
+from pvegen.messages.diagnostic import Diagnostic
 
 DESCRIPTIONS = [*workstation.EXAMPLES, *workstation.FIXTURES]
 

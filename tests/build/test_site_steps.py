@@ -9,15 +9,15 @@ import pytest
 from helpers.site_step_support import write_description
 
 from pvegen.build import build_clusters
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description
-from pvegen.describe.model.site_step import SHELL_PREFIX, STEP_PREFIX
-from pvegen.errors import UserError
-from pvegen.plan import plan_node_scripts
+from pvegen.messages.errors import UserError
 from pvegen.review.compare import compare_clusters
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.snippets import find_snippets_folder
 from pvegen.shell.steps import load_step_metadata
+from pvegen.tables.site_steps.model import SHELL_PREFIX, STEP_PREFIX
 from pvegen.targets import get_builtin_targets
 
 TARGET = get_builtin_targets().load("pve-9")

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-from pvegen.git import run_git
+from pvegen.support.git import run_git
 
 TEXT = (
     workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])

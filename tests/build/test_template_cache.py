@@ -15,9 +15,9 @@ import pytest
 from helpers import workstation
 
 from pvegen import targets
-from pvegen.cache import Cache
-from pvegen.plan import plan_node_scripts
+from pvegen.compose import plan_node_scripts
 from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.support.cache import Cache
 
 DESCRIPTION = workstation.describe_small_cluster()
 
@@ -162,7 +162,7 @@ def test_a_relative_xdg_cache_home_is_ignored(tmp_path: Path, monkeypatch: pytes
 def test_nothing_is_cached_without_a_home_directory(tmp_path: Path) -> None:
     env = {"HOME": "", "XDG_CACHE_HOME": ""}
     code = (
-        "import os; os.path.expanduser = lambda path: path\nfrom pvegen.cache import Cache\n"
+        "import os; os.path.expanduser = lambda path: path\nfrom pvegen.support.cache import Cache\n"
         "print(Cache()._folder, os.listdir())"
     )
     done = workstation.run_python(code, env=env, cwd=tmp_path)

@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-from pvegen.plan.web import plan_web_access
+from pvegen import targets
+from pvegen.tables.web import plan_web_access
 
 
 @pytest.mark.parametrize(
@@ -23,10 +24,9 @@ from pvegen.plan.web import plan_web_access
 def test_networks_are_written_in_a_form_that_pveproxy_accepts(
     stated: str, allow: str, deny: str, policy: str, tmp_path: Path
 ) -> None:
-    made = plan_web_access(
-        workstation.load_view_from_text(f"{workstation.describe_small_cluster()}\n[web]\n{stated}\n", tmp_path)
-    )
-    assert made is not None
+    view = workstation.load_view_from_text(f"{workstation.describe_small_cluster()}\n[web]\n{stated}\n", tmp_path)
+    [step] = plan_web_access(view, targets.load_builtin_target(view.description.cluster.target), view.nodes[0])
+    made = step.values
     first, second, third = made["text"].splitlines()
     own = "127.0.0.0/8,::1/128"
     assert first.startswith(f'ALLOW_FROM="{own},{allow}') and (second, third) == (

@@ -7,8 +7,8 @@ import tempfile
 
 from helpers import workstation
 from pvegen import targets
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description_text
-from pvegen.plan import plan_node_scripts
 
 
 def sign_release(release: str) -> tuple[bytes, bytes]:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from helpers import workstation
 from pvegen import targets
 from pvegen.describe.derivation.views import View
-from pvegen.report.changes import DiffReport, format_diff_text
 from pvegen.review.baseline import Baseline
+from pvegen.review.change_report import DiffReport, format_diff_text
 from pvegen.review.compare import Comparison, compare_clusters
 
 

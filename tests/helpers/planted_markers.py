@@ -11,11 +11,11 @@ from base64 import b64decode, b64encode
 from collections.abc import Iterable
 from contextlib import suppress
 
-from pvegen.describe.model.access import Realm
-from pvegen.describe.model.storage import Storage
 from pvegen.pve import access, storage
 from pvegen.pve.collections import Collection, load_cluster_object_kinds
 from pvegen.pve.harmless import get_harmless_options
+from pvegen.tables.access.model import Realm
+from pvegen.tables.storage.model import Storage
 
 # Where Proxmox VE or its administrators put credentials, by section type. "{}" is the marker, "{base64}" its encoding.
 CREDENTIALS = {

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from pvegen import targets
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description
-from pvegen.plan import plan_node_scripts
 from pvegen.shell.library import link_library
 from pvegen.shell.render import Renderer
 

@@ -11,8 +11,8 @@ from pathlib import Path
 from helpers import workstation
 from helpers.awk_support import AWKS, get_awk_command
 from helpers.runtime_support import read_chapters
-from pvegen.plan.exclusive import plan_exclusive_step
 from pvegen.pve.removal import list_exclusive_tables
+from pvegen.tables.exclusive.plan import plan_exclusive_step
 
 ACCESS = ("user", "group", "token", "role", "acl")
 ALL = tuple(table for table in list_exclusive_tables() if table != "ha.group")

@@ -15,7 +15,7 @@ from sandbox.patience import LONGEST
 
 from helpers import preloaded_cli
 from helpers.workstation import ROOT, CommandResult
-from pvegen.receipts import digest
+from pvegen.results import digest
 
 # A mock ssh that runs commands in one folder per node. A file "cut" there drops one connection partway through.
 SSH = """#!/bin/sh

@@ -8,8 +8,8 @@ from typing import NamedTuple
 
 from helpers import workstation
 from pvegen import targets
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
-from pvegen.plan import plan_node_scripts
 from pvegen.runbook import MARKDOWN, render_runbook
 from pvegen.shell.render import RenderedScript
 

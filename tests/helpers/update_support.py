@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 from helpers import workstation
-from pvegen.plan.update import UPDATE, plan_update_script
+from pvegen.compose.update import UPDATE, plan_update_script
 from pvegen.targets import get_builtin_targets
 
 LOCK = "etc/pve/pvegen-update/pve1"

@@ -18,9 +18,9 @@ import pytest
 from helpers import preloaded_cli
 from pvegen import __version__, targets
 from pvegen.build import build_clusters
+from pvegen.compose import plan_node_scripts
 from pvegen.describe import load as description
 from pvegen.describe.derivation.views import View
-from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import RenderedScript, Renderer
 
 CommandResult = subprocess.CompletedProcess[str]

@@ -13,8 +13,8 @@ from helpers.import_facts_support import import_as_toml
 from scripts.nodes import PASSWORD
 from scripts.plan_support import parse_changes
 
-from pvegen.describe.model.accounts import compute_fingerprint
 from pvegen.probe.script import build_probe_script
+from pvegen.tables.accounts.model import compute_fingerprint
 
 from . import addons, real, states
 from .cluster import Lab

@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from pvegen.describe.model.acme import ALIAS, DOMAIN
-from pvegen.describe.model.ceph import FS_NAME, POOL_NAME
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.pve.acme import DNS_APIS
 from pvegen.pve.ha_rules import Rule, find_conflicts
+from pvegen.tables.acme.model import ALIAS, DOMAIN
+from pvegen.tables.ceph.model import FS_NAME, POOL_NAME
 
 from . import real
 

@@ -14,7 +14,11 @@ from scripts.firewall_support import CLUSTER_FW, GUARD, ON_TRIAL
 from scripts.import_cluster_support import PROBE
 from scripts.workstation import SSHWorkstation
 
-from pvegen.describe.model.firewall import (
+from pvegen.describe.writing import commented_toml
+from pvegen.probe.cluster import import_cluster
+from pvegen.probe.facts import parse_facts
+from pvegen.pve import firewall as known
+from pvegen.tables.firewall.model import (
     Firewall,
     FirewallAlias,
     FirewallGroup,
@@ -22,10 +26,6 @@ from pvegen.describe.model.firewall import (
     FirewallRule,
     NodeFirewall,
 )
-from pvegen.describe.writing import commented_toml
-from pvegen.probe.cluster import import_cluster
-from pvegen.probe.facts import parse_facts
-from pvegen.pve import firewall as known
 from pvegen.targets import get_builtin_targets
 
 from . import real

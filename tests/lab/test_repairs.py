@@ -10,7 +10,7 @@ from scripts import support
 from scripts.scheduled_check_support import WATCH, run_scheduled_check
 
 from pvegen import targets
-from pvegen.plan.auxiliary import DEAD_CLUSTER, plan_auxiliary_scripts
+from pvegen.compose.auxiliary import DEAD_CLUSTER, plan_auxiliary_scripts
 from pvegen.runbook.change import SCRIPT, render_change_runbook
 
 from . import real, states

@@ -15,8 +15,8 @@ from sandbox.machine import Result
 from sandbox.systems import load_system
 from scripts import support
 
-from pvegen.plan.update import UPDATE
-from pvegen.plan.update import plan_update_script as plan_update
+from pvegen.compose.update import UPDATE
+from pvegen.compose.update import plan_update_script as plan_update
 from pvegen.targets import get_builtin_targets
 
 from . import packages, rootfs, states, system

@@ -89,7 +89,7 @@ def load_view(text: str) -> Any:
 def build(text: str) -> dict[str, str]:
     """Returns {node: script} for a description. Raises AssertionError with its errors if it is invalid."""
     from pvegen import targets
-    from pvegen.plan import plan_node_scripts
+    from pvegen.compose import plan_node_scripts
 
     system = targets.load_builtin_target(load_view(text).description.cluster.target)
     return {

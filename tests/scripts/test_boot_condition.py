@@ -10,7 +10,7 @@ from helpers import workstation
 from sandbox import Sandbox
 from sandbox.boot_layouts import ESPS, LAYOUTS, ZFS_ROOT, build_layout_files
 
-from pvegen.receipts import tasks
+from pvegen.results.receipts import tasks
 
 from . import support
 from .support import Run

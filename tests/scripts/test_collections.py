@@ -12,10 +12,10 @@ from sandbox import Sandbox
 
 from pvegen import targets
 from pvegen.probe import import_message
-from pvegen.probe.collections import import_section_config_objects
 from pvegen.probe.facts import parse_facts
 from pvegen.pve.collections import Collection, load_cluster_object_kinds
 from pvegen.pve.versions import target_lacks_feature
+from pvegen.tables.collections.probe import import_section_config_objects
 from scripts.import_cluster_support import PROBE
 
 from .nodes import Nodes, plain_description

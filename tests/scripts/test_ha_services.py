@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pvegen import targets
-from pvegen.plan import plan_node_scripts
+from pvegen.compose import plan_node_scripts
 
 from . import support
 from .conftest import Make

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 import pytest
 from sandbox import Sandbox
 
-from pvegen.receipts import tasks
-from pvegen.receipts.parser import parse_receipt
+from pvegen.results.receipts import tasks
+from pvegen.results.receipts.parser import parse_receipt
 from pvegen.shell.render import insert_script_digest
 
 from . import support

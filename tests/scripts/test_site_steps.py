@@ -9,8 +9,8 @@ import pytest
 from helpers.site_step_support import write_description
 from sandbox import Sandbox
 
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description
-from pvegen.plan import plan_node_scripts
 from pvegen.targets import get_builtin_targets
 
 from . import support

@@ -18,7 +18,7 @@ from lab.descriptions import description
 from sandbox import Sandbox
 from sandbox.machine import Result
 
-from pvegen.plan.update import UPDATE, plan_update_script
+from pvegen.compose.update import UPDATE, plan_update_script
 from pvegen.targets import get_builtin_targets
 
 from . import support

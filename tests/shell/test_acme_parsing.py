@@ -13,11 +13,11 @@ from helpers import workstation
 from scripts.acme_support import ACCOUNT, BY_HTTP, DIRECTORY, PLUGIN, format_ca, make_certificate
 from scripts.support import build
 
-from pvegen.describe.model.acme import CERTIFICATE
 from pvegen.describe.model.kinds import is_valid_for_value_type
-from pvegen.probe.acme import import_acme, parse_node_settings
 from pvegen.probe.facts import Facts
 from pvegen.shell.call_graph import split_functions
+from pvegen.tables.acme.model import CERTIFICATE
+from pvegen.tables.acme.probe import import_acme, parse_node_settings
 
 
 def describe(second: str = "", tables: str = ACCOUNT + PLUGIN, target: str = "pve-9") -> str:

@@ -15,8 +15,8 @@ from helpers.workstation import describe_small_cluster
 
 from pvegen.commands import apply
 from pvegen.commands.workflow import application, deployment
-from pvegen.errors import run_with_error_handling
 from pvegen.main import run
+from pvegen.messages.errors import run_with_error_handling
 
 REMOVAL = "change exclusive removal user/eve@pve\ntitle user/eve@pve: remove\nrun pveum user delete eve@pve"
 PENDING_REMOVAL = "point not ok - user/eve@pve # TODO by plan: remove"

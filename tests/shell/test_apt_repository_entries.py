@@ -12,7 +12,7 @@ import pytest
 from helpers import workstation
 
 from pvegen import targets
-from pvegen.plan.packages import plan_apt_repositories
+from pvegen.tables.packages.plan import plan_apt_repositories
 
 SERVERS = {"PROXMOX-DOWNLOAD": "download.example.org", "PROXMOX-ENTERPRISE": "enterprise.example.org"}
 DEBIAN = [

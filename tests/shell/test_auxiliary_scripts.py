@@ -8,7 +8,7 @@ from pathlib import Path
 
 from helpers import workstation
 
-from pvegen.plan.auxiliary import plan_auxiliary_scripts
+from pvegen.compose.auxiliary import plan_auxiliary_scripts
 from pvegen.shell import lint
 
 DESCRIBED = (

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-from pvegen.plan.auxiliary import DEAD_CLUSTER, plan_auxiliary_scripts
+from pvegen.compose.auxiliary import DEAD_CLUSTER, plan_auxiliary_scripts
 
 DATE = "2026-12-21T074000Z"
 # The command line of sqlite3, as far as the script uses it.

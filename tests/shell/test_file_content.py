@@ -7,8 +7,8 @@ import subprocess
 import pytest
 from helpers.runtime_support import read_chapters
 
-from pvegen.plan.file_content import encode_content
 from pvegen.shell.quote import format_heredoc, remove_internal_markers
+from pvegen.tables.files.content import encode_content
 
 CONTENTS = {
     "text": [b"", b"\n\n", b"END\n| a\n|\n}\n# HANDS x\n", b"$(id) `id` \\x41 \\\n\t trailing \n", "größer\n".encode()],

@@ -9,7 +9,7 @@ from helpers.awk_support import run_awk
 from helpers.import_facts_support import extend_facts, import_as_toml
 from helpers.workstation import load_view_from_text
 
-from pvegen.plan.firewall import plan_firewall_step
+from pvegen.tables.firewall.plan import plan_firewall_step
 
 PROGRAM = ("common/words", "common/addresses", "pve_firewall/model", "pve_firewall/merge", "pve_firewall/effects")
 OBJECTS = ["[OPTIONS]", "enable: 1", "[ALIASES]", "lan 192.168.7.1/24", "[IPSET management]", "10.0.0.0/24"]

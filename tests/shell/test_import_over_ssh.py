@@ -9,7 +9,7 @@ import pytest
 from helpers.import_facts_support import FACTS
 
 from pvegen.commands.import_ import import_description
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 
 
 def test_import_probes_nodes_over_ssh(

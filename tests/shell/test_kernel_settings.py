@@ -12,8 +12,8 @@ from helpers.library_support import write_files
 from helpers.runtime_support import read_chapters, run_runtime
 from helpers.update_support import ScriptedNode
 
-from pvegen.plan.kernel import plan_kernel_step
 from pvegen.probe.script import build_probe_script
+from pvegen.tables.kernel.plan import plan_kernel_step
 from pvegen.targets import load_builtin_target
 
 MERGES = [

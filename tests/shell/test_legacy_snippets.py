@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-from pvegen.errors import EXIT_FAILURE
+from pvegen.messages.errors import EXIT_FAILURE
 from pvegen.shell import legacy
 from pvegen.shell.legacy import RELEASED, find_legacy_snippets
 

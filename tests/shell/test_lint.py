@@ -16,7 +16,7 @@ import pytest
 from helpers import workstation
 
 from pvegen.describe.model.description import Limits
-from pvegen.errors import EXIT_BUG, EXIT_FAILURE
+from pvegen.messages.errors import EXIT_BUG, EXIT_FAILURE
 from pvegen.shell import lint, quote, snippets
 from pvegen.shell.lint_input import build_lint_input, build_stub_function, scan_identifiers
 from pvegen.shell.render import RenderedScript

@@ -7,7 +7,7 @@ from helpers.account_support import make_key
 from helpers.library_support import run_library
 from helpers.runtime_support import mock_output, read_chapters, run_runtime
 
-from pvegen.describe.model.accounts import compute_fingerprint
+from pvegen.tables.accounts.model import compute_fingerprint
 
 KEY, OTHER = make_key("anna@laptop"), make_key("other")
 USED, UNUSED = compute_fingerprint(KEY), compute_fingerprint(OTHER)

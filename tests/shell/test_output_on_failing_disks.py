@@ -10,7 +10,7 @@ import pytest
 from helpers import workstation
 
 from pvegen import output
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.output import Folder
 from pvegen.output.manifest import MANIFEST, SUMS
 

@@ -11,7 +11,7 @@ import pytest
 from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
 
-from pvegen.errors import EXIT_CHANGES, EXIT_FAILURE
+from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE
 from pvegen.output.parts import assemble_script, is_script_part_file, split_scripts_into_part_files
 
 CHECK = ("build", "--no-lint", "--check")

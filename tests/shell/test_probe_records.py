@@ -8,8 +8,8 @@ from pathlib import Path
 
 from helpers.account_support import make_key
 
-from pvegen.describe.model.accounts import compute_fingerprint
 from pvegen.probe.script import build_probe_script
+from pvegen.tables.accounts.model import compute_fingerprint
 
 STORE = "var/lib/pvegen/lab"
 ANNA, OTHER = make_key("anna"), make_key("other")

@@ -25,13 +25,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pvegen import targets
+from pvegen.compose import Script, Step, plan_node_scripts
 from pvegen.describe import load as description
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Limits
 from pvegen.describe.writing import commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.output.manifest import hash_description
-from pvegen.plan import Script, Step, plan_node_scripts
 from pvegen.shell import lint
 from pvegen.shell.render import RenderedScript, Renderer, insert_script_digest
 from pvegen.shell.snippets import SnippetError

@@ -14,7 +14,7 @@ from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
 from history import LAST_RELEASE, export_release
 
-from pvegen.errors import EXIT_CHANGES
+from pvegen.messages.errors import EXIT_CHANGES
 
 CLUSTER = (
     workstation.describe_small_cluster("office", "pve-9")

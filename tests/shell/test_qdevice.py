@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-from pvegen.plan.auxiliary import QDEVICE_HOST, plan_auxiliary_scripts
+from pvegen.compose.auxiliary import QDEVICE_HOST, plan_auxiliary_scripts
 
 DESCRIBED = (
     workstation.describe_small_cluster(target="pve-9", nodes=("pve1", "pve2")) + '[qdevice]\naddress = "10.0.0.9"\n'

@@ -18,7 +18,7 @@ import pytest
 from helpers.run_support import NODES, MockSshWorkstation
 from sandbox.patience import LONGEST
 
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.remote import login, nodes, session
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import Ssh

@@ -9,10 +9,10 @@ import pytest
 from helpers.run_support import NODES, MockSshWorkstation, run_on_terminal, set_result
 from helpers.workstation import ROOT
 
-from pvegen.receipts import tasks
 from pvegen.remote.advice import Advice
 from pvegen.remote.node_printer import NodePrinter
-from pvegen.wrapping import wrap_line
+from pvegen.results.receipts import tasks
+from pvegen.support.wrapping import wrap_line
 
 REBOOT = f"id {tasks.PENDING_REBOOT}\npoint not ok - any text"
 UPGRADE = f"id {tasks.OTHER_RELEASE}\npoint not ok - host: any text"

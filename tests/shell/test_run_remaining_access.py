@@ -10,9 +10,9 @@ from helpers.run_plan_support import FOLDER, make_planning_workstation
 from helpers.run_support import NODES, MockSshWorkstation, set_result
 from helpers.workstation import CommandResult
 
-from pvegen.receipts.digest import compute_short_digest
-from pvegen.receipts.parser import parse_receipt
 from pvegen.remote.removals import list_nodes_with_removals
+from pvegen.results.digest import compute_short_digest
+from pvegen.results.receipts.parser import parse_receipt
 
 ALL = "pve1, pve2, pve3"
 NEW_KEY = "access root-key/SHA256:a\npoint not ok - root-key/SHA256:a # TODO by plan: remove"

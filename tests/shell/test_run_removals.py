@@ -9,7 +9,7 @@ import pytest
 from helpers.run_support import MockSshWorkstation, run_on_terminal
 from helpers.saved_plan_support import build_plan
 
-from pvegen.receipts.digest import compute_short_digest
+from pvegen.results.digest import compute_short_digest
 
 REMOVAL = """change exclusive removal acl//vms:ben@pve:NoAccess
 title acl//vms:ben@pve:NoAccess: remove

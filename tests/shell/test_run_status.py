@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from helpers.run_support import NODES, MockSshWorkstation
 
-from pvegen.receipts import digest
+from pvegen.results import digest
 
 
 @pytest.fixture

@@ -18,7 +18,7 @@ from helpers.run_support import MockSshWorkstation, run_on_terminal
 from sandbox.patience import LONGEST
 from sandbox.waiting import wait_until
 
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.remote import nodes, update
 from pvegen.remote.ssh import Ssh
 

@@ -16,10 +16,11 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-from pvegen import build, errors
+from pvegen import build
 from pvegen.bundle import archive, signature
 from pvegen.bundle.contents import create_bundle_from_folder
 from pvegen.main import run
+from pvegen.messages import errors
 
 pytestmark = [pytest.mark.needs("ssh-keygen"), pytest.mark.core]
 

@@ -10,7 +10,7 @@ from helpers.site_step_support import write_description
 
 from pvegen.build import build_clusters
 from pvegen.describe.load import load_description
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.shell.render import Renderer
 
 

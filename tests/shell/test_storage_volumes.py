@@ -11,9 +11,9 @@ from helpers.change_support import describe_cluster
 from helpers.diff_support import compare_views
 from helpers.runtime_support import read_chapters, run_runtime
 
-from pvegen.describe.model.storage import Storage
 from pvegen.pve.storage import KEEP, to_storage_option_name
-from pvegen.review.rules.storages import SAFE_KEYS
+from pvegen.tables.storage.model import Storage
+from pvegen.tables.storage.risks import SAFE_KEYS
 
 STORAGES = """\
 rbd: ceph

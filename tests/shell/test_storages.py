@@ -12,8 +12,8 @@ from pve import sections
 
 from pvegen import targets
 from pvegen.describe.load import load_description
-from pvegen.plan.cluster import get_storage_server
 from pvegen.pve import storage as known
+from pvegen.tables.storage.derivation import get_storage_server
 
 TYPES = {
     "dir": 'path = "/srv/data"',

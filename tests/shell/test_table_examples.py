@@ -11,7 +11,7 @@ from scripts.support import ROOT
 
 from pvegen.build import build_clusters
 from pvegen.describe.load import load_description
-from pvegen.table_reference import EXAMPLES
+from pvegen.reference.tables import EXAMPLES
 
 
 @pytest.mark.parametrize("path", sorted((ROOT / EXAMPLES).glob("*.toml")), ids=lambda path: path.stem)

@@ -11,7 +11,7 @@ from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
 
 from pvegen import output
-from pvegen.errors import EXIT_CHANGES
+from pvegen.messages.errors import EXIT_CHANGES
 
 CHECK = ("build", "--no-lint", "--check")
 

@@ -9,7 +9,7 @@ from helpers.workstation import describe_small_cluster
 
 from pvegen.commands import diagnostics
 from pvegen.describe.load import LoadResult, load_description_text
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 
 
 def load(accepted: str) -> LoadResult:

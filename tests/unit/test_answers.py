@@ -14,11 +14,12 @@ from typing import Any
 
 import pytest
 
-from pvegen import errors, targets
-from pvegen.answers import RootLogin, render_answer_file
-from pvegen.crypt import hash_password, is_password_hash
+from pvegen import targets
 from pvegen.describe.load import load_description_text
 from pvegen.main import run
+from pvegen.messages import errors
+from pvegen.tables.install.answers import RootLogin, render_answer_file
+from pvegen.tables.install.crypt import hash_password, is_password_hash
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo alice@desk"
 HASH = "$6$saltstring$svn8UoSVapNtMuq1ukKS4tPQd8iKwSMHWjl/O817G3uBnIFNjnQJuesI68u4OTLiBFdcbYEdFCoEOfaS35inz1"

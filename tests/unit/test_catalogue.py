@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 
 import pvegen
-from pvegen import catalogue
+from pvegen.messages import catalogue
 
 PACKAGE = Path(pvegen.__file__).parent
-FILES = sorted((PACKAGE / "messages" / "en").iterdir())
+FILES = sorted([*(PACKAGE / "messages" / "en").iterdir(), *(PACKAGE / "tables").rglob("*errors.toml")])
 ENTRIES = {name: entry for path in FILES for name, entry in tomllib.loads(path.read_text("utf-8")).items()}
 CODES = sorted(code for code in ENTRIES if code.startswith("PVE"))
 
@@ -56,7 +56,7 @@ def list_placeholders(template: str) -> set[str]:
 
 def test_huge_values_are_truncated_and_escaped_in_messages() -> None:
     from pvegen.describe.document.source import Source
-    from pvegen.diagnostic import Diagnostic
+    from pvegen.messages.diagnostic import Diagnostic
 
     diagnostic = Diagnostic("PVE113", Source("x", ""), facts={"value": 16**6000, "text": "\x1b[2J" + "x" * 500})
     shown = catalogue.load_catalogue("en").format_diagnostic("{value} {text}", diagnostic)

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
-from pvegen.plan import plan_node_scripts
+from pvegen.compose import plan_node_scripts
 from pvegen.targets import get_builtin_targets
 
 BASE = """format = 1

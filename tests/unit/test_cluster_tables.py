@@ -9,8 +9,8 @@ import pytest
 from helpers.storages_support import HEAD
 
 from pvegen import targets
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description
-from pvegen.plan import plan_node_scripts
 from pvegen.shell.render import Renderer
 
 COMMON_TABLES = """

@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 from scripts.support import ONE
 
-from pvegen import errors
 from pvegen.describe.model.lookup import list_tables
 from pvegen.main import run
+from pvegen.messages import errors
 
 ROOT = Path(__file__).parent.parent.parent
 EXAMPLE = os.fspath(ROOT / "examples" / "mypve.toml")
@@ -122,7 +122,7 @@ def test_show_prints_the_same_data_as_json_and_toml(capsys: pytest.CaptureFixtur
 
 def test_commands_load_only_what_they_need() -> None:
     program = (
-        "import sys\nfrom pvegen.errors import run_with_error_handling\nfrom pvegen.main import run\n"
+        "import sys\nfrom pvegen.messages.errors import run_with_error_handling\nfrom pvegen.main import run\n"
         "run_with_error_handling(run, sys.argv[1:])\n"
         "known = {'pvegen.commands', 'dataclasses', 'difflib', 'jinja2', 'tomli_w', 'tomllib', 'tree_sitter', 'unicodedata'}\n"
         "print(*sorted(known & set(sys.modules)), 'END')\n"
@@ -147,6 +147,9 @@ def test_a_build_loads_no_module_that_only_errors_or_other_commands_need(tmp_pat
     loaded = set(subprocess.run(words, cwd=ROOT, capture_output=True, text=True, check=True).stdout.split())
     assert "pvegen.build" in loaded
     assert not loaded & {"subprocess", "pvegen.describe.diagnostics.unknown_keys", "pvegen.review.baseline"}
+    # Nothing is checked or planned for a table that the description does not use.
+    assert not [name for name in loaded if name.startswith("pvegen.tables.") and name.endswith(".checks")]
+    assert not loaded & {f"pvegen.tables.{table}.plan" for table in ("ceph", "firewall", "storage", "access", "files")}
 
 
 def test_every_command_has_help_and_a_line_on_its_page() -> None:

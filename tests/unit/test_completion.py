@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import errors, main
+from pvegen import main
 from pvegen.main import run
+from pvegen.messages import errors
 
 ROOT = Path(__file__).parent.parent.parent
 

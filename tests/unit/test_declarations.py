@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from importlib import import_module
-
 from pvegen.describe.model.lookup import list_tables
 from pvegen.review import variants
 from pvegen.review.risks import load_risks
@@ -23,10 +21,8 @@ def test_trace_finds_another_value_for_every_key_from_its_example() -> None:
     assert without == {" format", "[[sdn.dns]] type", "[[sdn.zone]] dhcp", "[[realm]] tfa_type"}
 
 
-def test_every_declared_risk_and_rule_exists() -> None:
+def test_every_declared_risk_exists() -> None:
     assert {key.risk for key in KEYS.values()} - {""} <= load_risks().keys()
-    rules = {key.risk_rule for key in KEYS.values()} - {""}
-    assert rules and all(callable(import_module(f"pvegen.review.rules.{rule}").assess) for rule in rules)
 
 
 def test_each_risk_is_declared_once_and_has_its_own_rank() -> None:

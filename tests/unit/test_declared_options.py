@@ -8,9 +8,10 @@ import pytest
 from helpers import all_options, workstation
 from helpers.pve_values import load_view, plan_step_values
 
-from pvegen import answers, targets
+from pvegen import targets
 from pvegen.describe.load import load_description_text
 from pvegen.pve.immutable import is_immutable_setting
+from pvegen.tables.install import answers
 
 HEAD = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
 JOB = '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "02:00"\nkeep_last = 3\n'

@@ -12,9 +12,10 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import catalogue, report
+from pvegen import report
 from pvegen.describe import load as description
 from pvegen.describe.load import MOST_NODES, load_description, load_descriptions
+from pvegen.messages import catalogue
 
 GOOD = b"""format = 1
 [cluster]

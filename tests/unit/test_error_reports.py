@@ -10,8 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import catalogue, report
+from pvegen import report
 from pvegen.describe.load import load_description
+from pvegen.messages import catalogue
 
 FOLDER = Path(__file__).parents[1] / "errors"
 UNIT = Path(__file__).parent

@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 from helpers.import_facts_support import FACTS, extend_facts, import_as_toml
 
-from pvegen import errors
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.main import run
-from pvegen.plan import plan_node_scripts
+from pvegen.messages import errors
 from pvegen.review.compare import compare_clusters
 from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import SnippetError

@@ -13,8 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import catalogue, report, targets
+from pvegen import report, targets
 from pvegen.describe.load import load_description, load_descriptions
+from pvegen.messages import catalogue
 from pvegen.targets import Target
 
 GOOD = """format = 1
@@ -73,8 +74,8 @@ def deny_permission(*_: object, **__: object) -> None:
 def test_missing_unreadable_or_special_file_has_the_expected_message(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, make: Callable[[Path, pytest.MonkeyPatch], object], expected: str
 ) -> None:
-    from pvegen import catalogue
     from pvegen.describe.parsing import converter  # noqa: F401 - lazy imports must be loaded before open() fails
+    from pvegen.messages import catalogue
 
     catalogue.load_catalogue()
     make(tmp_path / "x.toml", monkeypatch)

@@ -11,10 +11,10 @@ from helpers.properties import limit_examples
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pvegen import errors
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.main import run
+from pvegen.messages import errors
 
 ROOT = Path(__file__).parent.parent.parent
 GOOD = [

@@ -6,7 +6,7 @@ import pytest
 
 from pvegen.describe.load import load_description_text
 from pvegen.describe.model.lookup import list_tables
-from pvegen.diagnostic import Diagnostic
+from pvegen.messages.diagnostic import Diagnostic
 from pvegen.pve.api_options import list_api_option_names
 
 HEADERS = {header.strip("[]"): header for header, _, _ in list_tables()}

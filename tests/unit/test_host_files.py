@@ -6,8 +6,8 @@ import pytest
 from helpers.workstation import describe_small_cluster
 
 from pvegen import report
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import LoadResult, load_description_text
-from pvegen.plan import plan_node_scripts
 from pvegen.pve.host_paths import find_reservation
 from pvegen.targets import list_builtin_target_names, load_builtin_target
 

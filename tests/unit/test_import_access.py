@@ -11,10 +11,10 @@ from helpers.account_support import make_key
 from helpers.import_facts_support import FACTS, extend_facts
 
 from pvegen.commands.import_ import import_description
-from pvegen.describe.model.accounts import compute_fingerprint
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.probe.description import ImportedDescription, format_description
 from pvegen.probe.facts import parse_facts
+from pvegen.tables.accounts.model import compute_fingerprint
 from pvegen.targets import get_builtin_targets
 
 ANNA, BEN, PROVIDER = map(make_key, ("anna", "ben", "provider"))

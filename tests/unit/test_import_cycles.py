@@ -25,10 +25,14 @@ def find_modules(package: Path) -> dict[str, Path]:
 def find_imports(name: str, path: Path, known: dict[str, Path]) -> set[str]:
     """Returns the modules that a module imports: at the top, inside functions, and for type checking only.
 
-    Python runs the enclosing packages before it imports a module, so they count too.
+    Python runs the enclosing packages before it imports a module, so they count too. There is one exception: a module
+    directly in pvegen/tables is loaded with the model, and may name the types of the engines that call its functions.
     """
+    tree = ast.parse(path.read_text("utf-8"))
+    if path.parent == PACKAGE / "tables":
+        tree.body = [one for one in tree.body if not ast.unparse(one).startswith("if TYPE_CHECKING:")]
     found = set()
-    for full in _iter_imported_names(ast.parse(path.read_text("utf-8"))):
+    for full in _iter_imported_names(tree):
         parts = full.split(".")
         found |= {".".join(parts[:length]) for length in range(1, len(parts) + 1)}
     return {one for one in found & known.keys() if one != name and not name.startswith(f"{one}.")}

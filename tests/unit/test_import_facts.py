@@ -17,11 +17,11 @@ from hypothesis import strategies as st
 from pvegen.commands.import_ import import_description
 from pvegen.commands.probe import write_probe_script
 from pvegen.describe.writing import commented_toml
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.probe.cluster import import_cluster
-from pvegen.probe.collections import import_section_config_objects
 from pvegen.probe.facts import BrokenFacts, parse_facts
-from pvegen.probe.storage import import_storages
+from pvegen.tables.collections.probe import import_section_config_objects
+from pvegen.tables.storage.probe import import_storages
 from pvegen.targets import get_builtin_targets
 
 

@@ -10,10 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import errors, targets
+from pvegen import targets
 from pvegen.commands.password import prompt_password
 from pvegen.describe.load import load_description
 from pvegen.main import run
+from pvegen.messages import errors
 
 ROOT = Path(__file__).parent.parent.parent
 

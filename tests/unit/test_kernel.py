@@ -9,12 +9,12 @@ import pytest
 from helpers import workstation
 from helpers.import_facts_support import FACTS, extend_facts, import_as_toml
 
-from pvegen.describe.derivation.kernel import derive_kernel_settings, derive_sysctl_settings
 from pvegen.describe.load import load_description
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.probe.facts import parse_facts
 from pvegen.probe.host import require_host_facts
 from pvegen.probe.script import build_probe_script
+from pvegen.tables.kernel.derivation import derive_kernel_settings, derive_sysctl_settings
 
 NODE = """
 format = 1

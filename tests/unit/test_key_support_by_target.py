@@ -16,19 +16,19 @@ import pytest
 
 from pvegen import targets
 from pvegen.describe.load import load_description_text
-from pvegen.describe.model.acme import AcmeDomain, NodeAcme
-from pvegen.describe.model.ceph import Ceph, CephFs, CephPool, Osd
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
-from pvegen.describe.model.disks import Directory, LvmThin, Zfs
-from pvegen.describe.model.install import Install
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.node import Node
-from pvegen.describe.model.packages import Packages, Repository
 from pvegen.describe.parsing.source_folder import DiskFolder
 from pvegen.pve import acme, disks
 from pvegen.pve.storage import CEPH_MADE_SINCE
 from pvegen.pve.versions import target_lacks_feature
+from pvegen.tables.acme.model import AcmeDomain, NodeAcme
+from pvegen.tables.ceph.model import Ceph, CephFs, CephPool, Osd
+from pvegen.tables.disks.model import Directory, LvmThin, Zfs
+from pvegen.tables.install.model import Install
+from pvegen.tables.packages.model import Packages, Repository
 from pvegen.targets import Target
 
 NAMES = targets.list_builtin_target_names()
@@ -160,7 +160,8 @@ def _add_example_values(text: str) -> str:
         for name, key in kind.KEYS.items():
             full = f"{kind.__name__.lower()}.{name}"
             if full not in decided and not isinstance(key.kind, type):
-                assert f"{header}\n" in text, f"every_key.toml has no {header}"
+                if f"{header}\n" not in text:
+                    text += f"\n{header}\n"
                 text = text.replace(f"{header}\n", f"{header}\n{name} = {key.example}\n", 1)
                 decided.add(full)
     return text

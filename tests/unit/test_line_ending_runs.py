@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from pvegen import textfile
-from pvegen.errors import UserError
-from pvegen.saved_plans.parser import MAX_SIZE, parse_plan
+from pvegen.messages.errors import UserError
+from pvegen.results.plans.parser import MAX_SIZE, parse_plan
+from pvegen.support import textfile
 
 
 def test_a_plan_of_the_largest_size_may_consist_of_carriage_returns() -> None:

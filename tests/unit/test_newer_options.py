@@ -10,9 +10,9 @@ from helpers.import_facts_support import extend_facts
 from helpers.workstation import describe_small_cluster
 
 from pvegen.describe.load import load_description_text
-from pvegen.plan.collections import plan_object_group
 from pvegen.probe.description import format_description
 from pvegen.probe.facts import parse_facts
+from pvegen.tables.collections.plan import plan_object_group
 from pvegen.targets import get_builtin_targets
 
 RULE = ("ha/rules.cfg", "node-affinity: avoid", "resources vm:100", "nodes pve1", "order 3")

@@ -20,14 +20,16 @@ from helpers.properties import limit_examples
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pvegen import build, errors
+from pvegen import build
 from pvegen.describe import load as description
 from pvegen.main import run
-from pvegen.receipts import built, digest, tasks, text_report
-from pvegen.receipts.html_report import format_summary_html
-from pvegen.receipts.json_report import format_summary_json
-from pvegen.receipts.parser import BrokenReceipt, Receipt, parse_receipt
-from pvegen.receipts.summary import Build, summarize_receipts
+from pvegen.messages import errors
+from pvegen.results import built, digest
+from pvegen.results.receipts import tasks, text_report
+from pvegen.results.receipts.html_report import format_summary_html
+from pvegen.results.receipts.json_report import format_summary_json
+from pvegen.results.receipts.parser import BrokenReceipt, Receipt, parse_receipt
+from pvegen.results.receipts.summary import Build, summarize_receipts
 
 ROOT = Path(__file__).parent.parent.parent
 FIXTURES = ROOT / "tests" / "fixtures"

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pvegen.receipts.history import find_build_in_history
+from pvegen.results.receipts.history import find_build_in_history
 
 A, B, C, D = (letter * 64 for letter in "abcd")
 GIT_OPTIONS = (

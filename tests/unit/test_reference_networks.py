@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from pvegen import targets
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description
-from pvegen.plan import plan_node_scripts
 
 PAGE = (Path(__file__).parents[2] / "docs" / "reference" / "description" / "network-examples.md").read_text("utf-8")
 BLOCKS = re.findall(r"^```toml\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL)

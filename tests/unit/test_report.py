@@ -13,7 +13,7 @@ import pytest
 from pvegen import report
 from pvegen.describe.document.source import Place, Source
 from pvegen.describe.load import load_description_text
-from pvegen.diagnostic import Diagnostic
+from pvegen.messages.diagnostic import Diagnostic
 from pvegen.report import fingerprints, paths
 from pvegen.report.text import compute_terminal_line_layout
 

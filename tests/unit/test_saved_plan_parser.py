@@ -10,10 +10,10 @@ from helpers.saved_plan_support import HOSTS, JOIN, build_plan, sign_plan
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pvegen.errors import UserError
-from pvegen.saved_plans.parser import MAX_SIZE, Change, parse_plan
-from pvegen.saved_plans.reports import FORMATTERS
-from pvegen.saved_plans.summary import summarize_plans
+from pvegen.messages.errors import UserError
+from pvegen.results.plans.parser import MAX_SIZE, Change, parse_plan
+from pvegen.results.plans.reports import FORMATTERS
+from pvegen.results.plans.summary import summarize_plans
 
 SEEDED = settings(max_examples=100, deadline=None, database=None, derandomize=True)
 HEADER = "options --only names\nnote join: keeps a backup\nmanual access: set a password\n"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description_text
-from pvegen.plan import plan_node_scripts
 from pvegen.pve.units import NEEDED_UNITS, OPTIONAL_UNITS, matches_unit
 from pvegen.targets import get_builtin_targets
 

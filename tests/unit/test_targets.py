@@ -11,9 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import errors, targets
+from pvegen import targets
 from pvegen.commands.targets import collect_capabilities, find_differing_os_properties, format_value_change
 from pvegen.main import run
+from pvegen.messages import errors
 from pvegen.shell.snippets import find_snippets_folder
 from pvegen.targets import Targets, validation
 from pvegen.targets.facts import CONFIDENCES, Fact, format_os_property_value, parse_facts

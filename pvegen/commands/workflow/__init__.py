@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from pvegen import catalogue
+from pvegen.messages import catalogue
 
 workflow_message = partial(catalogue.format_message, "workflow")
 workflow_error = partial(catalogue.make_user_error, "workflow")

@@ -6,22 +6,22 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen import errors
 from pvegen.commands.run_secret import ask_for_secrets
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment, UnreachableNodes
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
 from pvegen.commands.workflow.planning import load_reviewed_plans, print_summary
 from pvegen.commands.workflow.verification import verify_nodes
-from pvegen.receipts.parser import Receipt
+from pvegen.messages import errors
 from pvegen.remote import run_message
 from pvegen.remote.outcome import Outcome, add_remaining_access
 from pvegen.remote.removals import can_ask
 from pvegen.remote.secret_kinds import list_secrets_in_tasks
 from pvegen.remote.secret_transfer import group_secret_requests
 from pvegen.remote.session import PlansRefused, Session
-from pvegen.saved_plans.parser import SavedPlan
-from pvegen.wrapping import print_wrapped
+from pvegen.results.plans.parser import SavedPlan
+from pvegen.results.receipts.parser import Receipt
+from pvegen.support.wrapping import print_wrapped
 
 _MAX_ROUNDS = 3
 """A join can bring objects to remove, a secret can release other changes, and a removal can wait for another."""

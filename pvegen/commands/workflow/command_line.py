@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 import click
 
-from pvegen import errors
 from pvegen.commands import options
-from pvegen.wrapping import print_wrapped
+from pvegen.messages import errors
+from pvegen.support.wrapping import print_wrapped
 
 if TYPE_CHECKING:
     from pvegen.commands.workflow.deployment import Deployment

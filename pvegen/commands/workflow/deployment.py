@@ -13,18 +13,18 @@ from pvegen.commands.workflow.findings import format_findings
 from pvegen.commands.workflow.progress import ProgressMonitor
 from pvegen.commands.workflow.request import Request, WorkflowAdvice
 from pvegen.describe.derivation.views import View
-from pvegen.errors import UserError
+from pvegen.messages.errors import UserError
 from pvegen.output.manifest import MANIFEST
 from pvegen.output.parts import GITIGNORE
-from pvegen.receipts.built import get_build_folder, load_build
 from pvegen.remote.nodes import load_cluster
 from pvegen.remote.receipt_files import save_receipts
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import Ssh
+from pvegen.results.built import get_build_folder, load_build
+from pvegen.results.plans.parser import SavedPlan
 from pvegen.review.built_folder import open_built_folder
-from pvegen.saved_plans.parser import SavedPlan
+from pvegen.support.wrapping import print_wrapped
 from pvegen.targets import Targets
-from pvegen.wrapping import print_wrapped
 
 
 class UnreachableNodes(UserError):

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pvegen import errors
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
-from pvegen.receipts import tasks
+from pvegen.messages import errors
 from pvegen.remote.outcome import Outcome
 from pvegen.remote.session import Session
+from pvegen.results.receipts import tasks
 
 
 def describe_failure(deployment: Deployment, session: Session, action: str) -> Outcome:

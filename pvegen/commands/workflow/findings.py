@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from typing import NamedTuple
 
-from pvegen.catalogue import escape_unprintable
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.transcript import Finding, Transcript
+from pvegen.messages.catalogue import escape_unprintable
 
 _MAX_DETAIL_LINES = 8
 

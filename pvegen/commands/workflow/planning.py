@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from pvegen import errors
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
+from pvegen.messages import errors
 from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
 from pvegen.remote.outcome import Outcome
 from pvegen.remote.session import CHANGES_PENDING, Session
-from pvegen.saved_plans.parser import SavedPlan
-from pvegen.saved_plans.reports import format_plans_as_text
-from pvegen.saved_plans.summary import summarize_plans
-from pvegen.wrapping import print_wrapped
+from pvegen.results.plans.parser import SavedPlan
+from pvegen.results.plans.reports import format_plans_as_text
+from pvegen.results.plans.summary import summarize_plans
+from pvegen.support.wrapping import print_wrapped
 
 
 def save_new_plans(deployment: Deployment, folder: Path) -> Outcome:

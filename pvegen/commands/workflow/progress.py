@@ -5,10 +5,10 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Collection, Sequence
 
-from pvegen.catalogue import escape_unprintable
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.status_line import StatusLine
 from pvegen.commands.workflow.transcript import Transcript
+from pvegen.messages.catalogue import escape_unprintable
 from pvegen.remote.monitor import RoutineMessage
 
 

@@ -8,8 +8,8 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 
-from pvegen.catalogue import escape_unprintable
-from pvegen.wrapping import get_terminal_width, print_wrapped
+from pvegen.messages.catalogue import escape_unprintable
+from pvegen.support.wrapping import get_terminal_width, print_wrapped
 
 LOG_INTERVAL = 30.0
 """Seconds of silence after which the status is written to a pipe or a file."""

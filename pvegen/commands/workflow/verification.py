@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from pvegen import errors
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
-from pvegen.receipts import tasks
-from pvegen.receipts.parser import Receipt
-from pvegen.receipts.summary import Summary, summarize_receipts
-from pvegen.receipts.text_report import format_remarks, format_status_tables, format_verdict
+from pvegen.messages import errors
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
 from pvegen.remote.outcome import Outcome
 from pvegen.remote.receipt_files import list_outdated_nodes
 from pvegen.remote.remaining_access import list_members_left_behind, list_nodes_with_access
 from pvegen.remote.secret_kinds import list_secrets_in_tasks
-from pvegen.wrapping import print_wrapped
+from pvegen.results.receipts import tasks
+from pvegen.results.receipts.parser import Receipt
+from pvegen.results.receipts.summary import Summary, summarize_receipts
+from pvegen.results.receipts.text_report import format_remarks, format_status_tables, format_verdict
+from pvegen.support.wrapping import print_wrapped
 
 
 def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None = None) -> Outcome:

@@ -12,7 +12,7 @@ from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds import is_numeric_dns_label
-from pvegen.diagnostic import GlossaryTerm, LineReference
+from pvegen.messages.diagnostic import GlossaryTerm, LineReference
 
 Interfaces = ipaddress.IPv4Interface | ipaddress.IPv6Interface
 Address = ipaddress.IPv4Address | ipaddress.IPv6Address

@@ -12,7 +12,7 @@ from pvegen.describe.model.description import Description
 from pvegen.describe.model.lookup import find_tables_with_key
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.spelling import spell_key
-from pvegen.diagnostic import Diagnostic, LineReference
+from pvegen.messages.diagnostic import Diagnostic, LineReference
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Targets
 

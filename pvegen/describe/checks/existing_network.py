@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pvegen.describe.checks.context import CheckContext, truncate_names
-from pvegen.describe.derivation.installation import has_install_settings
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
-from pvegen.diagnostic import LineReference
+from pvegen.messages.diagnostic import LineReference
+from pvegen.tables.install.derivation import has_install_settings
 
 
 def check_nodes_without_nic(context: CheckContext) -> None:

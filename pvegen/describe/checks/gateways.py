@@ -9,7 +9,7 @@ from pvegen.describe.checks.addresses import explain_unusable_address, iter_prim
 from pvegen.describe.checks.context import CheckContext, truncate_names
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
-from pvegen.diagnostic import LineReference
+from pvegen.messages.diagnostic import LineReference
 
 
 def check_gateways(context: CheckContext) -> None:

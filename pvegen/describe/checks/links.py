@@ -8,7 +8,7 @@ from pvegen.describe.checks.addresses import iter_primary_addresses
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import MOST_LINKS, assign_link_numbers, find_addresses_in_network
 from pvegen.describe.document.source import Path
-from pvegen.diagnostic import LineReference
+from pvegen.messages.diagnostic import LineReference
 
 
 def check_corosync_links(context: CheckContext) -> None:

@@ -62,7 +62,7 @@ def _check_members_to_join_through(context: CheckContext) -> None:
 
 
 def _report_unknown_member(context: CheckContext, path: Path, member: str, names: list[str]) -> None:
-    from pvegen.spelling import find_closest_match
+    from pvegen.support.spelling import find_closest_match
 
     near = find_closest_match(member, names)
     if near is None:

@@ -8,7 +8,7 @@ from typing import Any
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.interface_view import ETHERNET_MTU, Interface
 from pvegen.describe.derivation.views import NodeView
-from pvegen.diagnostic import LineReference
+from pvegen.messages.diagnostic import LineReference
 
 # Maps an interface name to the interface that limits its packet size, and that interface's MTU in bytes.
 Limits = dict[str, tuple[Interface, int]]

@@ -17,7 +17,7 @@ _WINDOWS_DEVICES = frozenset(
     {"con", "prn", "aux", "nul", *(f"{port}{one}" for port in ("com", "lpt") for one in range(10))}
 )
 
-_ZONES = os.path.join(os.path.dirname(__file__), os.pardir, os.pardir, "timezones.txt")
+_ZONES = os.path.join(os.path.dirname(__file__), "timezones.txt")
 
 
 def check_names_and_timezone(context: CheckContext) -> None:
@@ -103,7 +103,7 @@ def _suggest_timezone(zone: str) -> str | None:
 
     Abbreviations and offsets get no suggestion, because a similar name can have another offset: Etc/GMT+3 is UTC-3.
     """
-    from pvegen.spelling import find_closest_match
+    from pvegen.support.spelling import find_closest_match
 
     places = sorted(name for name in list_timezones() if "/" in name and not name.startswith("Etc/"))
     city = zone.rpartition("/")[2].lower()

@@ -5,8 +5,8 @@ from __future__ import annotations
 from operator import attrgetter
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.checks.storage import check_node_is_described
 from pvegen.describe.document.source import Path
+from pvegen.tables.storage.checks import check_node_is_described
 
 
 def check_node_scope(context: CheckContext, table: str, key: str) -> None:

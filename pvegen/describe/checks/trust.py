@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
-from pvegen.diagnostic import LineReference
+from pvegen.messages.diagnostic import LineReference
 
 
 def check_ssh_trust_settings(context: CheckContext) -> None:

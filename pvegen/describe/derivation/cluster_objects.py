@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pvegen.describe.derivation.local_pools import find_pool_storages
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.pve.collections import get_object_name, list_described_objects, load_cluster_object_kinds
 from pvegen.pve.removal import ClusterObject, RemovalKind, load_removal_kinds
 from pvegen.pve.removal_patterns import matches_any_pattern
+from pvegen.tables.disks.derivation import find_pool_storages
 
 
 def list_cluster_objects(view: View) -> list[ClusterObject]:

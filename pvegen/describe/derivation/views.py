@@ -17,6 +17,8 @@ from pvegen.describe.derivation.network import derive_interfaces
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.node import Node
+from pvegen.tables import list_used_tables
+from pvegen.tables.declaration import TableKeys
 
 # Corosync supports links 0 to 7. Higher numbers are reported by the target checks.
 MOST_LINKS = 8
@@ -110,6 +112,11 @@ class View:
     def is_cluster(self) -> bool:
         """Whether the nodes form a cluster. A single node is a standalone installation."""
         return len(self.nodes) > 1
+
+    @cached_property
+    def tables(self) -> list[type[TableKeys]]:
+        """The tables that the description uses, in the order of their steps."""
+        return list_used_tables(self.description)
 
     def node(self, name: str) -> NodeView | None:
         """Return the node with this name, or None."""

@@ -10,7 +10,7 @@ from pvegen.describe.model.declarations import REQUIRED, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.lookup import SEVERAL, list_tables
 from pvegen.describe.model.spelling import spell_key
-from pvegen.spelling import find_closest_match
+from pvegen.support.spelling import find_closest_match
 
 _HEADER = re.compile(r"\s*\[{1,2}\s*([\w.-]+)\s*\]{1,2}\s*(?:#.*)?")
 _KEY = re.compile(r"\s*([\w-]+)\s*=")

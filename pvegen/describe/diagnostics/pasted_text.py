@@ -7,7 +7,7 @@ import re
 
 from pvegen.describe.document.source import Place, Source
 from pvegen.describe.model.lookup import find_tables_with_key
-from pvegen.diagnostic import Diagnostic, VerbatimText
+from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
 # Longer lines are not examined.
 _LONGEST = 1000

@@ -10,7 +10,7 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.characters import Fault
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.lookup import format_table_name, list_tables
-from pvegen.diagnostic import GlossaryTerm, VerbatimText
+from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
 from pvegen.pve.api_options import ApiOption, find_api_option, list_api_option_names, normalize_option_name
 
 # Names from configuration files and commands, in addition to those of the API, and the description's key for each.

@@ -8,7 +8,7 @@ from pvegen.describe.document.source import Place, Source
 from pvegen.describe.document.toml import is_toml_statement
 from pvegen.describe.model.kinds import Kind
 from pvegen.describe.model.lookup import collect_key_types, find_tables_with_key
-from pvegen.diagnostic import Diagnostic
+from pvegen.messages.diagnostic import Diagnostic
 
 # The characters that word processors and phones substitute for plain quotes.
 _TYPOGRAPHIC = "“”„‟‘’‚‛«»‹›"

@@ -15,7 +15,7 @@ from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.kinds import Kind, is_valid_for_value_type
 from pvegen.describe.model.lookup import format_table_name, list_tables, render_required_keys
 from pvegen.describe.model.spelling import spell_key
-from pvegen.diagnostic import GlossaryTerm, VerbatimText
+from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
 from pvegen.targets import Targets, suggestions
 
 # The maximum number of tables in one suggestion.

@@ -20,7 +20,7 @@ from pvegen.describe.document.source import Place, Source
 from pvegen.describe.document.toml import is_toml_statement
 from pvegen.describe.model.kinds import Kind, ListOf
 from pvegen.describe.model.lookup import SEVERAL, collect_key_types, find_tables_with_key
-from pvegen.diagnostic import Diagnostic, VerbatimText
+from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
 # The first words of tomllib's messages (CPython, Lib/tomllib/_parser.py) -> code.
 _CODES = (

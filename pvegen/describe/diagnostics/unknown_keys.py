@@ -24,7 +24,7 @@ from pvegen.describe.model.kinds import MapOf
 from pvegen.describe.model.lookup import SEVERAL, find_tables_with_key, format_table_name
 from pvegen.describe.model.placeholders import AGAIN
 from pvegen.describe.model.spelling import spell_key
-from pvegen.diagnostic import GlossaryTerm, VerbatimText
+from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
 from pvegen.targets import Targets
 
 # The maximum number of tables that a message lists.

@@ -12,7 +12,7 @@ from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.describe.model.kinds_cluster import MAIL
 from pvegen.describe.model.lookup import SEVERAL, format_table_name
 from pvegen.describe.model.placeholders import AGAIN
-from pvegen.diagnostic import GlossaryTerm, VerbatimText
+from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
 
 _GUESTS = "vm vms guest guests ct cts container containers lxc qemu kvm"
 _ADDRESSES = "address address6 addresses ip cidr"

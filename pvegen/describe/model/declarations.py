@@ -23,7 +23,6 @@ class Key(NamedTuple):
     - `derived`: for the reference manual, what happens if the key is omitted and has no default value.
     - `is_unmanaged_if_omitted`: whether omitting the key leaves the node's current setting unchanged.
     - `risk`: for `pvegen diff`, the risk of changing the key, if it is not the usual one of its step.
-    - `risk_rule`: the module in review/rules that decides the risk for this key and all keys below it.
     """
 
     kind: Kind | ListOf | MapOf | type
@@ -35,7 +34,6 @@ class Key(NamedTuple):
     many: bool = False
     is_unmanaged_if_omitted: bool = False
     risk: str = ""
-    risk_rule: str = ""
 
     def parse_example(self) -> Any:
         """Returns the example as a TOML value."""
@@ -45,9 +43,9 @@ class Key(NamedTuple):
 class Table:
     """One immutable table of a description, with its values as attributes.
 
-    A subclass declares its keys with the declare_* functions, and KEYS collects them. These are plain classes because
-    creating a frozen dataclass for each table would take longer than reading a description. The constructor raises
-    TypeError for unknown or missing keys.
+    A subclass declares its keys with the declare_* functions, and KEYS collects them, followed by those of its base
+    classes. These are plain classes because creating a frozen dataclass for each table would take longer than reading a
+    description. The constructor raises TypeError for unknown or missing keys.
     """
 
     KEYS: ClassVar[dict[str, Key]] = {}
@@ -59,7 +57,9 @@ class Table:
     """Further keys, which are generated from data. They follow the table's own."""
 
     def __init_subclass__(cls) -> None:
-        cls.KEYS = {name: value for name, value in vars(cls).items() if isinstance(value, Key)} | cls.OPTIONS
+        own = {name: value for name, value in vars(cls).items() if isinstance(value, Key)}
+        inherited = {name: key for base in cls.__bases__ if issubclass(base, Table) for name, key in base.KEYS.items()}
+        cls.KEYS = own | inherited | cls.OPTIONS
         for name, known in cls.KEYS.items() if cls.FILE else ():
             if not known.lands.startswith("`/"):
                 cls.KEYS[name] = known._replace(lands=cls.FILE + (known.lands or f"`{name}`"))
@@ -98,7 +98,6 @@ def declare_toml_key(
     derived: str = "",
     unmanaged: bool = False,
     risk: str = "",
-    risk_rule: str = "",
 ) -> Any:
     """Declare a TOML key of the cluster description that holds a value.
 
@@ -106,7 +105,7 @@ def declare_toml_key(
     """
     if unmanaged:
         derived = f"{UNMANAGED}; {derived}" if derived else UNMANAGED
-    return Key(kind, default, doc, lands, example, derived, False, unmanaged, risk, risk_rule)
+    return Key(kind, default, doc, lands, example, derived, False, unmanaged, risk)
 
 
 def declare_optional_key(
@@ -123,11 +122,11 @@ def declare_optional_key(
     return declare_toml_key(kind, doc, lands, example, default=default, derived=derived, unmanaged=unmanaged)
 
 
-def declare_table(kind: type[Table], doc: str, *, required: bool = False, risk_rule: str = "") -> Any:
+def declare_table(kind: type[Table], doc: str, *, required: bool = False) -> Any:
     """Declare a key that holds a table."""
-    return Key(kind, REQUIRED if required else None, doc, "", "", risk_rule=risk_rule)
+    return Key(kind, REQUIRED if required else None, doc, "", "")
 
 
-def declare_table_array(kind: type[Table], doc: str, *, required: bool = False, risk_rule: str = "") -> Any:
+def declare_table_array(kind: type[Table], doc: str, *, required: bool = False) -> Any:
     """Declare a key that holds an array of tables."""
-    return Key(kind, REQUIRED if required else (), doc, "", "", many=True, risk_rule=risk_rule)
+    return Key(kind, REQUIRED if required else (), doc, "", "", many=True)

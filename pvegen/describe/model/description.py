@@ -1,7 +1,7 @@
 """The top-level tables of a format 1 description.
 
-The tables in this package are the only definition of the keys. The converter, the JSON Schema, `pvegen explain` and the
-reference in docs/ are all generated from them.
+The tables in this package and in `pvegen.tables` are the only definition of the keys. The converter, the JSON Schema,
+`pvegen explain` and the reference in docs/ are all generated from them.
 """
 
 from __future__ import annotations
@@ -9,28 +9,12 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.model import kinds
-from pvegen.describe.model.access import Acl, Group, Pool, Realm, Role, Token, User
-from pvegen.describe.model.accounts import LOGIN_KEY, LOGIN_KEY_EXAMPLE, Account
-from pvegen.describe.model.acme import Acme
-from pvegen.describe.model.ceph import Ceph
-from pvegen.describe.model.collections import declare_cluster_object_tables as collection
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
-from pvegen.describe.model.exclusive import Exclusive
-from pvegen.describe.model.files import File
-from pvegen.describe.model.firewall import Firewall
-from pvegen.describe.model.install import Install
-from pvegen.describe.model.jobs import Backup, Datacenter
-from pvegen.describe.model.kernel import Kernel, declare_sysctl_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.node import Node
-from pvegen.describe.model.packages import Packages
-from pvegen.describe.model.qdevice import Qdevice
-from pvegen.describe.model.service import Service
-from pvegen.describe.model.site_step import SiteStep
-from pvegen.describe.model.storage import Storage
-from pvegen.describe.model.watch import Watch
-from pvegen.describe.model.web import Web
+from pvegen.tables import AllTableKeys
+from pvegen.tables.accounts.model import LOGIN_KEY, LOGIN_KEY_EXAMPLE
 
 SECONDS = "seconds"
 
@@ -246,7 +230,7 @@ class Link(Table):
     )
 
 
-class Description(Table):
+class Description(AllTableKeys):
     """An entire description as written in the file, without derived values."""
 
     format: int = declare_toml_key(
@@ -255,9 +239,7 @@ class Description(Table):
         "the available keys",
         "1",
     )
-    cluster: Cluster = declare_table(
-        Cluster, "Settings that are the same on every node.", required=True, risk_rule="cluster"
-    )
+    cluster: Cluster = declare_table(Cluster, "Settings that are the same on every node.", required=True)
     network: Network = declare_table(Network, "Network settings that all nodes share.")
     time: Time = declare_table(Time, "Time synchronization.")
     ssh: Ssh = declare_table(Ssh, "How administrators log in over SSH, and root from one node to another.")
@@ -266,52 +248,5 @@ class Description(Table):
         Link, "Corosync links in addition to the one over the nodes' main addresses."
     )
     node: tuple[Node, ...] = declare_table_array(
-        Node, "One table for each node. The first node creates the cluster.", required=True, risk_rule="nodes"
-    )
-    qdevice: Qdevice = declare_table(Qdevice, "The QDevice, an external vote for quorum.")
-    install: Install = declare_table(Install, "Settings for the Proxmox VE installer, used by `pvegen answer`.")
-    packages: Packages = declare_table(Packages, "Packages and APT repositories.", risk_rule="packages")
-    service: tuple[Service, ...] = declare_table_array(
-        Service, "The state of systemd services, timers and other units."
-    )
-    account: tuple[Account, ...] = declare_table_array(Account, "Linux accounts, with their SSH keys and sudo.")
-    kernel: Kernel = declare_table(Kernel, "Kernel parameters and modules.")
-    sysctl: Any = declare_sysctl_key("Settings of the running kernel, by the names that `sysctl -a` shows.")
-    web: Web = declare_table(Web, "Access rules for the web interface.")
-    file: tuple[File, ...] = declare_table_array(File, "Files and directories on the nodes.", risk_rule="files")
-    watch: Watch = declare_table(
-        Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."
-    )
-    ceph: Ceph = declare_table(
-        Ceph, "Ceph on the cluster's own nodes. Without this table, Ceph is left unchanged.", risk_rule="ceph"
-    )
-    storage: tuple[Storage, ...] = declare_table_array(
-        Storage, "Cluster-wide storages. The available keys depend on the type.", risk_rule="storages"
-    )
-    realm: tuple[Realm, ...] = declare_table_array(
-        Realm, "Authentication realms, in addition to the built-in `pam` and `pve`."
-    )
-    role: tuple[Role, ...] = declare_table_array(Role, "Custom roles.")
-    group: tuple[Group, ...] = declare_table_array(Group, "Groups of users with the same permissions.")
-    user: tuple[User, ...] = declare_table_array(User, "Users: people and programs that log in.")
-    token: tuple[Token, ...] = declare_table_array(Token, "API tokens.")
-    pool: tuple[Pool, ...] = declare_table_array(Pool, "Resource pools: guests and storages that share permissions.")
-    acl: tuple[Acl, ...] = declare_table_array(Acl, "Permissions.")
-    datacenter: Datacenter = declare_table(Datacenter, "Datacenter options.")
-    backup: tuple[Backup, ...] = declare_table_array(Backup, "Backup jobs.")
-    firewall: Firewall = declare_table(
-        Firewall, "The host firewall of all nodes. Without this table, the firewall is left unchanged."
-    )
-    mapping: Any = collection("mapping", "Resource mappings: node devices and directories for guests.")
-    metrics: Any = collection("metrics", "External metric servers.")
-    notifications: Any = collection("notifications", "Notification targets and matchers.")
-    ha: Any = collection("ha", "High availability: guests that the cluster keeps running.")
-    replication: Any = collection("replication")
-    sdn: Any = collection("sdn", "Software-defined networks, for guests.")
-    acme: Acme = declare_table(
-        Acme, "ACME accounts and DNS plugins, for the certificates of the web interface.", risk_rule="acme"
-    )
-    step: tuple[SiteStep, ...] = declare_table_array(SiteStep, "Steps of your own, for what no table describes.")
-    exclusive: Exclusive = declare_table(
-        Exclusive, "The tables whose undescribed objects are removed. Without this table, nothing is removed."
+        Node, "One table for each node. The first node creates the cluster.", required=True
     )

@@ -9,7 +9,7 @@ from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ListOf, MapOf
 from pvegen.describe.model.spelling import spell_key
-from pvegen.diagnostic import GlossaryTerm
+from pvegen.messages.diagnostic import GlossaryTerm
 
 SEVERAL = frozenset(name for name, key in Description.KEYS.items() if key.many)
 """The top-level tables that can be repeated."""

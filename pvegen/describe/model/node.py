@@ -6,14 +6,7 @@ import ipaddress
 from typing import Any
 
 from pvegen.describe.model import kinds, kinds_cluster
-from pvegen.describe.model.accounts import NodeSsh
-from pvegen.describe.model.acme import AcmeDomain, NodeAcme
-from pvegen.describe.model.ceph import Osd
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
-from pvegen.describe.model.disks import ARC_SIZE, Directory, LvmThin, Zfs
-from pvegen.describe.model.firewall import NodeFirewall
-from pvegen.describe.model.install import Install
-from pvegen.describe.model.kernel import Kernel, declare_sysctl_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.network import (
     ETCNET_ADDRESS,
@@ -26,7 +19,14 @@ from pvegen.describe.model.network import (
     Route,
     Vlan,
 )
-from pvegen.describe.model.packages import NodePackages
+from pvegen.tables.accounts.model import NodeSsh
+from pvegen.tables.acme.model import AcmeDomain, NodeAcme
+from pvegen.tables.ceph.model import Osd
+from pvegen.tables.disks.model import ARC_SIZE, Directory, LvmThin, Zfs
+from pvegen.tables.firewall.model import NodeFirewall
+from pvegen.tables.install.model import Install
+from pvegen.tables.kernel.model import Kernel, declare_sysctl_key
+from pvegen.tables.packages.model import NodePackages
 
 
 def declare_node_override(name: str, doc: str = "") -> Any:
@@ -179,9 +179,8 @@ class Node(Table):
         "`pveceph osd create` for each of them",
         '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
         default=(),
-        risk_rule="ceph",
     )
-    osd: tuple[Osd, ...] = declare_table_array(Osd, "A Ceph OSD with a device class or encryption.", risk_rule="ceph")
+    osd: tuple[Osd, ...] = declare_table_array(Osd, "A Ceph OSD with a device class or encryption.")
     zfs_arc_max: int | None = declare_toml_key(
         ARC_SIZE,
         "Limit of the memory that ZFS uses as a cache (the ARC).",
@@ -189,7 +188,6 @@ class Node(Table):
         '"8GiB"',
         default=None,
         unmanaged=True,
-        risk_rule="disks",
         risk="zfs_tuning",
     )
     sysctl: Any = declare_sysctl_key(
@@ -203,25 +201,16 @@ class Node(Table):
     bridge: tuple[Bridge, ...] = declare_table_array(Bridge, "Additional bridges of this node.")
     interface: tuple[Interface, ...] = declare_table_array(Interface, "NICs of this node that have their own address.")
     route: tuple[Route, ...] = declare_table_array(Route, "Static routes of this node.")
-    zfs: tuple[Zfs, ...] = declare_table_array(Zfs, "ZFS pools on this node's own disks.", risk_rule="disks")
-    lvmthin: tuple[LvmThin, ...] = declare_table_array(
-        LvmThin, "LVM thin pools on this node's own disks.", risk_rule="disks"
-    )
-    directory: tuple[Directory, ...] = declare_table_array(
-        Directory, "Directory storages on this node's own disks.", risk_rule="disks"
-    )
+    zfs: tuple[Zfs, ...] = declare_table_array(Zfs, "ZFS pools on this node's own disks.")
+    lvmthin: tuple[LvmThin, ...] = declare_table_array(LvmThin, "LVM thin pools on this node's own disks.")
+    directory: tuple[Directory, ...] = declare_table_array(Directory, "Directory storages on this node's own disks.")
     ssh: NodeSsh = declare_table(NodeSsh, "SSH settings of this node, which override those in `[ssh]`.")
-    acme: NodeAcme = declare_table(
-        NodeAcme, "This node's ACME account, and its domains for the http-01 challenge.", risk_rule="acme"
-    )
+    acme: NodeAcme = declare_table(NodeAcme, "This node's ACME account, and its domains for the http-01 challenge.")
     acmedomain: tuple[AcmeDomain, ...] = declare_table_array(
         AcmeDomain,
         "Further domains of this node's ACME certificate, each with its own plugin; at most six.",
-        risk_rule="acme",
     )
-    packages: NodePackages = declare_table(
-        NodePackages, "This node's packages, in addition to those in `[packages]`.", risk_rule="packages"
-    )
+    packages: NodePackages = declare_table(NodePackages, "This node's packages, in addition to those in `[packages]`.")
     firewall: NodeFirewall = declare_table(NodeFirewall, "The firewall options and rules of this node.")
     install: Install = declare_table(Install, "Installer settings for this node, which override those in `[install]`.")
 

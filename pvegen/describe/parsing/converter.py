@@ -26,7 +26,7 @@ from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, M
 from pvegen.describe.model.lookup import find_tables_with_key, format_declared_key, format_table_name
 from pvegen.describe.model.placeholders import AGAIN, BROKEN, make_placeholder_table, make_placeholder_value
 from pvegen.describe.model.source_file import MAX_TOTAL_SIZE, SOURCE_FILE, SourceFile, reject_private_key
-from pvegen.diagnostic import Diagnostic, GlossaryTerm, VerbatimText
+from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm, VerbatimText
 from pvegen.targets import Targets, get_builtin_targets
 
 if TYPE_CHECKING:

@@ -7,10 +7,10 @@ import stat
 import sys
 from typing import Any
 
-from pvegen import textfile
 from pvegen.describe.document.source import Place, Source
 from pvegen.describe.document.toml import parse_toml
-from pvegen.diagnostic import Diagnostic, GlossaryTerm
+from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
+from pvegen.support import textfile
 
 LIMIT = 1024 * 1024
 # The memory that tomllib needs grows with the square of the number of parts in a dotted key.

@@ -17,7 +17,7 @@ from pvegen.describe.document.source import Place, Source
 from pvegen.describe.document.toml import is_toml_statement, parse_toml
 from pvegen.describe.model.lookup import SEVERAL
 from pvegen.describe.model.placeholders import AGAIN, BROKEN
-from pvegen.diagnostic import Diagnostic, VerbatimText
+from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
 # Each repair parses the whole text again, so limit the number of repairs and the total characters parsed.
 _MAX_REPAIRS = 150

@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from pvegen import catalogue
-from pvegen.describe.derivation.acme import list_acme_domains
 from pvegen.describe.derivation.interface_view import Interface
-from pvegen.describe.derivation.local_pools import POOL_KINDS
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS, list_static_routes
 from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers, sort_nodes_in_run_order
 from pvegen.describe.document.source import Path
 from pvegen.describe.document.toml import to_plain_value
 from pvegen.describe.model.declarations import Table
+from pvegen.messages import catalogue
+from pvegen.tables.acme.derivation import list_acme_domains
+from pvegen.tables.disks.derivation import POOL_KINDS
 from pvegen.targets import Targets, get_builtin_targets
 
 

@@ -6,11 +6,11 @@ import ipaddress
 import re
 from collections.abc import Iterator
 
-from pvegen import catalogue
-from pvegen.catalogue import escape_unprintable
 from pvegen.describe.document.toml import format_toml_value
 from pvegen.describe.load import DEFAULT, load_description_text
-from pvegen.errors import UserError
+from pvegen.messages import catalogue
+from pvegen.messages.catalogue import escape_unprintable
+from pvegen.messages.errors import UserError
 from pvegen.targets import get_builtin_targets
 
 ANSWERS = ("target", "name", "network", "gateway", "nodes", "nic", "domain", "timezone")

@@ -1,23 +1,24 @@
 """Decides the risk of an edit for each step that it changes.
 
-A step's usual risk is in its metadata. A key can declare another `risk`. Where the risk depends on the values, the key
-or its table names a `risk_rule`: a module in this package, whose function `assess` returns the steps of an `Edit` with
-their risks, or None if the general rules apply.
+A step's usual risk is in its metadata. A key can declare another `risk`. Where the risk depends on the values, the
+table declares `assess_risk`. This package has those rules for [cluster] and [[node]].
 """
 
 from __future__ import annotations
 
-from importlib import import_module
-
 from pvegen.pve.immutable import is_immutable_setting
 from pvegen.review.edit import ChangedStep, Edit
+from pvegen.review.rules import cluster, nodes
+from pvegen.tables import TABLES
+from pvegen.tables.declaration import owns_path
 
 
 def assess_edit(edit: Edit) -> list[ChangedStep]:
     """Returns the steps that an edit changes, with their risks. The innermost rule that gives an answer decides."""
-    for name in (key.risk_rule for key in edit.list_keys() if key.risk_rule):
-        steps: list[ChangedStep] | None = import_module(f"{__name__}.{name}").assess(edit)
-        if steps is not None:
+    rules = [table.DECLARATION.assess_risk for table in TABLES if owns_path(table, edit.path)]
+    rules.append({"cluster": cluster.assess, "node": nodes.assess}.get(str(edit.path[0])))
+    for rule in filter(None, rules):
+        if (steps := rule(edit)) is not None:
             return steps
     return _assess_by_declaration(edit)
 

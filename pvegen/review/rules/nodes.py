@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from pvegen.review.edit import ChangedStep, Edit
-from pvegen.review.rules import ceph, disks
+from pvegen.tables.ceph import risks as ceph
+from pvegen.tables.disks import risks as disks
 
 
 def assess(edit: Edit) -> list[ChangedStep] | None:

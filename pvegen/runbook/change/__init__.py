@@ -10,8 +10,8 @@ import shlex
 from collections.abc import Mapping, Sequence
 
 from pvegen import __version__
+from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
-from pvegen.plan import plan_node_scripts
 from pvegen.review.dropped import list_dropped_objects
 from pvegen.runbook.change.acme import list_acme_commands
 from pvegen.runbook.change.certificates import list_new_certificates

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pvegen.describe.derivation.acme import list_acme_domains
 from pvegen.describe.derivation.views import View
-from pvegen.plan.acme import format_credentials_command
+from pvegen.tables.acme.derivation import format_credentials_command, list_acme_domains
 
 
 def list_acme_commands(old: View, new: View) -> Iterator[tuple[str, str, str]]:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import NamedTuple
 
-from pvegen.describe.derivation.acme import list_acme_domains
 from pvegen.describe.derivation.views import View
-from pvegen.plan.certificate import format_install_command
+from pvegen.tables.acme.derivation import list_acme_domains
+from pvegen.tables.certificate.plan import format_install_command
 
 
 class NewCertificate(NamedTuple):

@@ -8,14 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from pvegen.compose.script import joins_through_api
+from pvegen.compose.update import can_upgrade_directly
 from pvegen.describe.derivation.views import View
-from pvegen.plan.certificate import format_install_command
-from pvegen.plan.qdevice import plan_qdevice_step as described_device
-from pvegen.plan.script import joins_through_api
-from pvegen.plan.update import can_upgrade_directly
-from pvegen.plan.web import plan_web_access
 from pvegen.pve.removal import load_removal_kinds
 from pvegen.review.dropped import DroppedObject, list_dropped_objects
+from pvegen.tables.certificate.plan import format_install_command
+from pvegen.tables.qdevice.plan import plan_qdevice_step as described_device
 
 
 class Part(NamedTuple):
@@ -90,7 +89,7 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
 
 def _list_opening_steps(view: View) -> list[str]:
     """Return the script steps with which a member admits the address of a node that is about to join."""
-    is_web_restricted = joins_through_api(view) and plan_web_access(view) is not None
+    is_web_restricted = joins_through_api(view) and view.description.web.is_restricted
     return ["web"] * is_web_restricted + ["firewall"] * bool(view.description.firewall.management)
 
 

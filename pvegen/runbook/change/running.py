@@ -7,9 +7,9 @@ import re
 from collections.abc import Collection
 
 from pvegen.describe.derivation.views import View
-from pvegen.plan.qdevice import plan_qdevice_step as described_device
 from pvegen.probe.corosync import parse_corosync_conf
 from pvegen.runbook.change.parts import Part, plan_link_changes, plan_node_removals, plan_qdevice_change
+from pvegen.tables.qdevice.plan import plan_qdevice_step as described_device
 
 
 def find_removed_node_leftovers(configuration: str, folders: Collection[str], new: View) -> list[Part]:

@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pvegen import catalogue
+from pvegen.messages import catalogue
 from pvegen.runbook.change.parts import LinkChange, Part
 from pvegen.shell.library import insert_library
 

@@ -2,7 +2,7 @@
 # that the store records for the step, except KEPT. The step itself passes what is still described. If the script has no
 # such step, and in a rollback, nothing is kept.
 
-undo_steps='units sysctl kernel files password-login root-keys accounts install repositories apt-files'
+undo_steps='{{ undo_steps | sh }}'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.

@@ -75,7 +75,7 @@ def _build_update_script(target: str) -> str:
     from scripts import support
 
     from lab.descriptions import description
-    from pvegen.plan.update import UPDATE, plan_update_script
+    from pvegen.compose.update import UPDATE, plan_update_script
     from pvegen.targets import get_builtin_targets
 
     return support.get_renderer().render_auxiliary_script(

@@ -1,0 +1,109 @@
+"""Decides which steps each node script has, in which order, and with which values.
+
+All decisions are made here; the snippets only render them as shell. The result is plain data (strings, numbers, lists,
+dicts), so that it can be shown, compared and tested.
+"""
+
+from __future__ import annotations
+
+from pvegen.compose import membership, network
+from pvegen.compose import node as own
+from pvegen.compose.membership import needs_ssh_trust
+from pvegen.compose.script import NO_NETWORK, Script, joins_through_api
+from pvegen.compose.table_steps import collect_secret_names, plan_stage
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.tables.certificate.plan import list_certificate_nodes, list_joiners_with_certificates
+from pvegen.tables.declaration import Step
+from pvegen.targets import Target
+
+__all__ = ["Script", "Step", "plan_node_script_by_index", "plan_node_scripts"]
+
+
+def plan_node_scripts(view: View, target: Target) -> list[Script]:
+    """Decide the steps and template values of every node's setup script, in the order of the description."""
+    return [_plan_node_script(view, target, node) for node in view.nodes]
+
+
+def plan_node_script_by_index(view: View, target: Target, number: int) -> Script:
+    """Decide the steps and template values of one node's setup script, given the node's index in the description."""
+    return _plan_node_script(view, target, view.nodes[number])
+
+
+def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
+    description = view.description
+    steps = [own.plan_host_checks(view, target, node), own.plan_time_sync(view, target, node)]
+    steps += network.plan_network_steps(view, target, node)
+    steps.append(own.plan_host_names(view, target, node))
+    steps += plan_stage("apt", view, target, node)
+    steps += plan_stage("packages", view, target, node)
+    if view.is_cluster:
+        steps.append(membership.plan_ssh_config_step(target))
+    # Before pve-cluster 5.0-16, which includes every release with corosync 2, merely starting pve-cluster sets
+    # PermitRootLogin (PVE/CLI/pvecm.pm, updatecerts). In later releases, creating or joining a cluster does.
+    if view.is_cluster or target.pve["corosync"] == 2 or description.ssh.root_login != "keep":
+        steps.append(Step("root-login", "root_login", membership.plan_ssh_root_login_step(view, target)))
+    if target.rrdcached["sysconfig"]:
+        steps.append(Step("rrdcached", "rrdcached", dict(target.rrdcached)))
+    if target.corosync["stub"]:
+        steps.append(Step("stub", "stub", {}))
+    steps.append(Step("services", "services", own.plan_systemd_services_step(view, target, node)))
+    if view.is_cluster:
+        # This follows the services step, because root's authorized_keys may be a link into /etc/pve.
+        if needs_ssh_trust(view):
+            steps.append(membership.plan_ssh_trust(view, target, node))
+        steps.append(
+            membership.plan_cluster_creation(view, target, node)
+            if node.creates
+            else membership.plan_cluster_join(view, target, node)
+        )
+    # The join replaces /etc/pve, and the manager step expects that pveproxy has loaded its certificate.
+    steps += plan_stage("joined", view, target, node)
+    steps.append(own.plan_pve_manager_step(view, target, node))
+    steps += plan_stage("host", view, target, node)
+    steps += plan_stage("cluster", view, target, node)
+    # A step that is planned again moves to the later position.
+    last_steps = plan_stage("last", view, target, node)
+    steps = [step for step in steps if all(step.name != later.name for later in last_steps)] + last_steps
+    limits = description.limits
+    secrets = collect_secret_names(view, node)
+    values = {
+        "node": node.name,
+        "cluster": description.cluster.name,
+        "target": target.name,
+        "manager": target.network["manager"] if node.managed_interfaces else NO_NETWORK,
+        "title": target.title,
+        "is_cluster": view.is_cluster,
+        "creates": node.creates,
+        "member": node.member or "",
+        "trust": description.ssh.trust,
+        "has_trust": needs_ssh_trust(view),
+        "fingerprints": view.is_cluster and joins_through_api(view),
+        "by_api": view.is_cluster and joins_through_api(view) and not node.creates,
+        "admits": bool(node.joined_by) and description.ssh.trust == "password" and not joins_through_api(view),
+        "secrets": " ".join(name for names in secrets.values() for name in names),
+        "has_acme_plugins": bool(secrets["acme-plugins"]),
+        "has_accounts": bool(secrets["accounts"]),
+        "has_storage_keys": any(storage.encrypt for storage in description.storage),
+        "has_file_secrets": bool(secrets["files"]),
+        "has_object_secrets": bool(secrets["objects"]),
+        "has_custom_certificate": bool(secrets["certificate"]),
+        "certified_joiners": " ".join(list_joiners_with_certificates(view)) if node.creates else "",
+        "certificate_nodes": " ".join(list_certificate_nodes(view)),
+        "watches": any(step.name == "watch" for step in steps),
+        "others": " ".join(f"{other.name}={other.host or other.name}" for other in view.nodes if other is not node),
+        "open_minutes": description.ssh.open_minutes,
+        "ssh_dir": target.ssh["config"],
+        "ssh_unit": target.ssh["unit"],
+        "root_by_key": target.ssh["root_by_key"],
+        "packages_by": target.release["package_manager"],
+        "units": " ".join(dict.fromkeys(_list_systemd_units(target))),
+        "limits": {name: getattr(limits, name) for name in limits.KEYS},
+    }
+    return Script(node.name, steps, values)
+
+
+def _list_systemd_units(target: Target) -> list[str]:
+    """Return all systemd units whose state a node's setup script inspects."""
+    services = target.services
+    found = [*target.network["rivals"], *target.time["services"], *target.network["boot_units"], target.ssh["unit"]]
+    return found + [unit for part in ("before", "cluster", "boot", "after", "onboot") for unit in services[part]]

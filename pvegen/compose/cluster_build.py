@@ -1,0 +1,31 @@
+"""Identifies the part of a build that all nodes of a cluster must agree on."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+
+from pvegen.compose.table_steps import plan_stage
+from pvegen.describe.derivation.views import View
+from pvegen.tables import exclusive
+from pvegen.tables.declaration import Deferred
+from pvegen.targets import Target
+
+_ID_LENGTH = 16
+_plan_exclusive_step = Deferred(exclusive.__name__, "plan.plan_exclusive_step")
+
+
+def compute_cluster_build(view: View, target: Target) -> str:
+    """Return a checksum of the cluster-wide settings and of who may log in. It is the same for all nodes.
+
+    Other settings do not count, so that an edit for one node leaves the scripts of the others unchanged.
+    """
+    description, first = view.description, view.nodes[0]
+    shared: list[object] = [
+        first.name,
+        [(step.name, step.values) for step in plan_stage("cluster", view, target, first)],
+        _plan_exclusive_step(view) if exclusive.Keys in view.tables else {},
+        description.ssh.root_keys,
+        [(account.name, account.nodes, account.keys, account.groups, account.sudo) for account in description.account],
+    ]
+    return hashlib.sha256(json.dumps(shared, sort_keys=True).encode()).hexdigest()[:_ID_LENGTH]

@@ -1,0 +1,124 @@
+"""The steps that make a node a member: ssh, trust, creating the cluster or joining it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.compose.script import joins_through_api
+from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers
+from pvegen.tables.declaration import Step
+from pvegen.targets import Target
+
+_INSTALLER_STORAGES = ("local-lvm", "local-zfs", "local-btrfs")
+
+
+def needs_ssh_trust(view: View) -> bool:
+    """Return whether root needs SSH access between nodes before a join. In an API join, pvecm sets that up."""
+    return view.is_cluster and (view.description.ssh.trust == "keys" or not joins_through_api(view))
+
+
+def plan_ssh_config_step(target: Target) -> Step:
+    values = {
+        "sshd_config": f"{target.ssh['config']}/sshd_config",
+        "ssh_config": f"{target.ssh['config']}/ssh_config",
+        "unit": target.ssh["unit"],
+        "environment": target.ssh["environment"],
+    }
+    return Step("ssh", "ssh", values)
+
+
+def plan_ssh_trust(view: View, target: Target, node: NodeView) -> Step:
+    others = [n for n in view.nodes if n is not node]
+    user_keys = [f"{n.node.ssh_user_key}\n" for n in others if n.node.ssh_user_key]
+    host_keys = [
+        f"{','.join(filter(None, [n.name, n.fqdn, n.host]))} {' '.join(key.split()[:2])}\n"
+        for n in others
+        for key in n.node.ssh_host_keys
+    ]
+    values = {
+        "trust": view.description.ssh.trust,
+        "joins": bool(node.member),  # when it creates a cluster, pvecm generates root's key itself
+        "user_keys": "".join(user_keys),
+        "host_keys": "".join(host_keys),
+        "missing": " ".join(n.name for n in others if not (n.node.ssh_user_key and n.node.ssh_host_keys)),
+    }
+    return Step("trust", "trust", values)
+
+
+def _build_pvecm_options(view: View, target: Target, node: NodeView, creates: bool) -> list[str]:
+    """Return the options of `pvecm create` or `pvecm add`: node ID, votes and links."""
+    syntax = target.pvecm
+    options: list[str] = []
+    if node.node.nodeid is not None:
+        options += ["--nodeid", str(node.node.nodeid)]
+    if node.node.votes is not None:
+        options += ["--votes", str(node.node.votes)]
+    links = [(link.number, link.address, link.priority) for link in node.links]
+    if not links and syntax["link_always"] and node.host_address is not None:
+        links = [(0, node.host_address, None)]
+    networks = dict(zip(assign_link_numbers(view.description), view.description.link, strict=True))
+    for number, address, priority in links:
+        suffix = f",priority={priority}" if priority is not None and creates else ""
+        options += [syntax["link"].format(number), f"{address}{suffix}"]
+        if creates and syntax["network"] and number in networks:
+            options += [syntax["network"].format(number), str(networks[number].network.network_address)]
+    if creates and view.description.cluster.token_coefficient is not None:
+        options += ["--token-coefficient", str(view.description.cluster.token_coefficient)]
+    return options
+
+
+def _get_min_version_for_links(target: Target, node: NodeView) -> str:
+    """Return the pve-cluster version that the node's number of links requires, or "" if any version will do."""
+    last = max((link.number for link in node.links), default=0)
+    return str(target.corosync["many_links_from"]) if last >= target.corosync["few_links"] else ""
+
+
+def plan_cluster_creation(view: View, target: Target, node: NodeView) -> Step:
+    values = {
+        "cluster": view.description.cluster.name,
+        "options": _build_pvecm_options(view, target, node, creates=True),
+        "coefficient_from": target.corosync["token_coefficient_from"]
+        if view.description.cluster.token_coefficient is not None
+        else "",
+        "coefficient": view.description.cluster.token_coefficient,
+        **_plan_common_membership_values(view, target, node),
+    }
+    return Step("create", "create", values)
+
+
+def plan_cluster_join(view: View, target: Target, node: NodeView) -> Step:
+    member = view.node(node.member or "")
+    if member is None:
+        raise ValueError(f"{node.name} has no member to join through")
+    options = ["--use_ssh", "1"] if target.pvecm["use_ssh"] and not joins_through_api(view) else []
+    values = {
+        "cluster": view.description.cluster.name,
+        "member": member.name,
+        "address": member.host_address or member.name,
+        "fingerprint": member.node.fingerprint or "",
+        "options": options + _build_pvecm_options(view, target, node, creates=False),
+        "rsync_from": target.pvecm["rsync_from"],
+        "link_numbers": " ".join(str(link.number) for link in node.links) or "0",
+        "storages": " ".join(one.id for one in view.description.storage if one.id in _INSTALLER_STORAGES),
+        **_plan_common_membership_values(view, target, node),
+    }
+    return Step("join", "join", values)
+
+
+def _plan_common_membership_values(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+    """Return the template values that the `create` and `join` steps share."""
+    return {
+        "boot": target.services["boot"],
+        "corosync": target.pve["corosync"],
+        "own_address": node.host_address,
+        "links": " ".join(f"{link.number}={link.address}" for link in node.links),
+        "many_links_from": _get_min_version_for_links(target, node),
+    }
+
+
+def plan_ssh_root_login_step(view: View, target: Target) -> dict[str, Any]:
+    policy = view.description.ssh.root_login
+    return {
+        "login": target.ssh["root_by_key"] if policy == "prohibit-password" else policy,
+        "unit": target.ssh["unit"],
+    }

@@ -1,0 +1,89 @@
+"""The steps that concern a single node: host identity, time, host names and services."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+
+from pvegen import network
+from pvegen.compose.cluster_build import compute_cluster_build
+from pvegen.compose.described_objects import list_described_object_lines
+from pvegen.compose.network import list_main_nics
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.tables.declaration import Step
+from pvegen.targets import Target
+
+EPOCH = date(1970, 1, 1)
+
+
+def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
+    values = {
+        "release_file": target.release["file"],
+        "release_pattern": target.release["pattern"],
+        "series": " ".join(target.pve["series"]),
+        "packages": target.release["packages"],
+        # Another network manager is a problem only if the script configures interfaces.
+        "rivals": target.network["rivals"] if node.managed_interfaces else [],
+        "written": ["/etc", "/root", "/var/lib", "/var/log"],
+        "mac": node.node.mac,
+        "mac_nics": network.replace_macs_with_nic_names(list_main_nics(node), network.list_nic_macs(node)),
+        "machine_id": node.node.machine_id,
+        "cluster_build": [compute_cluster_build(view, target), view.nodes[0].name] if view.is_cluster else [],
+        "lists_objects": node is view.nodes[0],
+        "described_objects": list_described_object_lines(view) if node is view.nodes[0] else [],
+    }
+    return Step("host", "host", values)
+
+
+def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
+    released = target.pve["released"]
+    values = {
+        "timezone": view.description.cluster.timezone,
+        "timezone_file": target.time["timezone_file"],
+        "services": target.time["services"],
+        "masked": " ".join(target.time["mask"]),
+        "config_of": list(target.time["config"].items()),
+        "servers": list(view.description.time.servers),
+        "released": (released - EPOCH).days * 86400,
+        "released_day": released.isoformat(),
+    }
+    # If the description has no time zone, the node's time zone is left unchanged.
+    return Step("time", "time" if view.description.cluster.timezone else "time_service", values)
+
+
+def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
+    known = [n for n in view.nodes if n.host]
+    lines = {n.name: f"{n.host} {n.fqdn} {n.name}\n" for n in known}
+    values = {
+        "own": node.name,
+        "own_address": node.host or "",
+        # Only a kept address needs checking: the network step has already verified a described one.
+        "kept": node.node.address == "keep",
+        "hosts": view.description.cluster.names == "hosts",
+        "text": "".join(lines.values()),
+        "further": " ".join(f"{n.name}={address}" for n in known for address in n.sibling_addresses),
+        "own_line": lines.get(node.name, ""),
+        "other_lines": "".join(line for name, line in lines.items() if name != node.name),
+        "names": " ".join(f"{n.name} {n.fqdn}" for n in known),
+        "unknown": [{"name": n.name, "fqdn": n.fqdn} for n in view.nodes if not n.host],
+    }
+    return Step("names", "names", values)
+
+
+def plan_systemd_services_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+    # Older RPM packages may have left corosync's example configuration. Targets that always ship it use the stub step.
+    example = target.release["package_manager"] == "rpm" and not target.corosync["stub"]
+    described = {service.name for service in select_node_entries(view.description.service, node.name, "name")}
+    before = [unit for unit in target.services["before"] if unit not in described]
+    return {**target.services, "before": before, "alone": not view.is_cluster, "example": example}
+
+
+def plan_pve_manager_step(view: View, target: Target, node: NodeView) -> Step:
+    values = {
+        "after": target.services["after"],
+        "onboot": target.services["onboot"],
+        "address": node.host_address or node.name,
+        "others": len(view.nodes) - 1,
+    }
+    return Step("manager", "manager", values)

@@ -1,0 +1,184 @@
+"""Loads and formats the messages of the `pvegen` command from `messages/<language>/*.toml`.
+
+The English texts of the codes that belong to one table are in its `errors.toml`. Each error or warning has a code
+whose meaning never changes. Codes from PVE900 on are warnings. A code has four texts, which may contain {placeholders}:
+
+- `title`: a few words, for lists.
+- `what`: the problem.
+- `do`: the fix, with the corrected line if it is known.
+- `explain`: the text of `pvegen explain CODE`.
+
+Files are read on first use. To add a language, add a folder named by its two-letter code. Missing messages fall back to
+English.
+"""
+
+from __future__ import annotations
+
+import fnmatch
+import os
+from collections.abc import Sequence
+from functools import cache
+from typing import Any, NamedTuple
+
+from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm, LineReference, VerbatimText
+from pvegen.messages.errors import UserError
+from pvegen.support.cache import parse_toml_cached
+
+_MESSAGES = os.path.dirname(__file__)
+_ENGLISH = os.path.join(_MESSAGES, "en")
+_TABLES = os.path.join(os.path.dirname(_MESSAGES), "tables")
+_ERRORS = "errors-*"
+_MAX_VALUE_LENGTH = 120
+FORMER = ("PVE007", "PVE008", "PVE155", "PVE668", "PVE843")
+"""Retired codes. They are no longer reported, but `pvegen explain` still explains them."""
+
+
+class Entry(NamedTuple):
+    """The texts of one diagnostic code: its title, the problem, the fix and the long explanation."""
+
+    code: str
+    title: str
+    what: str
+    do: str
+    explain: str
+
+
+class Catalogue:
+    """All messages of one language, loaded on demand from a list of folders. Earlier folders take precedence."""
+
+    def __init__(self, folders: list[str]) -> None:
+        self._folders = folders
+
+    def get_message_section(self, name: str) -> dict[str, Any]:
+        """Returns the messages of one topic, such as the [run] table of run.toml."""
+        return self._merge_message_table(name, name)
+
+    @property
+    def codes(self) -> list[str]:
+        """All diagnostic codes, in ascending order."""
+        return sorted(_read_message_tables(self._folders[-1], _ERRORS))
+
+    def get_diagnostic_texts(self, code: str) -> Entry:
+        """Returns the texts of a diagnostic code. Raises KeyError for an unknown code."""
+        if found := self._merge_message_table(_ERRORS, code):
+            return Entry(code, **found)
+        raise KeyError(code)
+
+    def _merge_message_table(self, files: str, name: str) -> dict[str, Any]:
+        """Returns a message table merged from all folders, so that untranslated messages fall back to English."""
+        found: dict[str, Any] = {}
+        for folder in reversed(self._folders):
+            found |= _read_message_tables(folder, files).get(name, {})
+        return found
+
+    def format_count(self, name: str, number: int) -> str:
+        """Formats a number with the correct singular or plural noun, such as "3 errors"."""
+        import gettext
+
+        report = self.get_message_section("report")
+        return str(report[name][gettext.c2py(report["plural"])(number)].format(n=number))
+
+    def format_diagnostic(self, template: str, diagnostic: Diagnostic) -> str:
+        """Fills the placeholders of a message template with the values of a diagnostic."""
+        facts = {name: self._format_placeholder_value(value, diagnostic) for name, value in diagnostic.facts.items()}
+        return template.format_map(facts)
+
+    def _format_placeholder_value(self, value: object, diagnostic: Diagnostic) -> str:
+        if isinstance(value, VerbatimText):
+            return _escape_multiline_text(value)
+        if isinstance(value, GlossaryTerm):
+            return str(self.get_message_section("words")[value])
+        if isinstance(value, LineReference):
+            line = diagnostic.source.locate(value.path, value.part).line
+            return str(self.get_message_section("words")["line"].format(n=line))
+        if isinstance(value, list | tuple):
+            return ", ".join(self._format_placeholder_value(item, diagnostic) for item in value)
+        return escape_unprintable(_truncate_value(value))
+
+
+def _truncate_value(value: object) -> str:
+    """Converts a value to a string that is short enough for a message."""
+    try:
+        text = str(value)
+    except ValueError:  # the integer has more digits than Python converts
+        text = hex(value)[:_MAX_VALUE_LENGTH] if isinstance(value, int) else "?"
+    if mapped := getattr(value, "ipv4_mapped", None):  # Python before 3.13 formats these addresses differently
+        text = f"::ffff:{mapped}{''.join(text.partition('/')[1:])}"
+    return text if len(text) <= _MAX_VALUE_LENGTH else text[: _MAX_VALUE_LENGTH - 3] + "..."
+
+
+def escape_unprintable(text: str) -> str:
+    """Replaces control characters and invisible characters with escapes, such as \\x1b or \\u202e."""
+    if text.isprintable():
+        return text
+    return "".join(c if c.isprintable() else c.encode("unicode_escape").decode() for c in text)
+
+
+def _escape_multiline_text(sample: VerbatimText) -> str:
+    """Escapes the unprintable characters of a text, but keeps its line breaks."""
+    return "\n".join(map(escape_unprintable, sample.split("\n")))
+
+
+def format_message(topic: str, text: str, /, **facts: object) -> str:
+    """Looks up the message named `text` in the catalogue section `topic`, and fills in its placeholders.
+
+    Unprintable characters in the values are escaped. An OSError is shown as its `strerror`.
+    """
+    values = {
+        name: _escape_multiline_text(fact)
+        if isinstance(fact, VerbatimText)
+        else escape_unprintable(str(getattr(fact, "strerror", None) or fact))
+        for name, fact in facts.items()
+    }
+    return str(load_catalogue().get_message_section(topic)[text].format(**values)).strip("\n")
+
+
+def format_suggestion(word: str, known: Sequence[str], likeness: float = 0.6) -> str:
+    """Returns " Did you mean X?" for the known word that is closest to an unknown one, or "" if none is close."""
+    from pvegen.support.spelling import find_closest_match
+
+    near = find_closest_match(word, known, likeness)
+    return format_message("call", "hint", nearest=near) if near else ""
+
+
+def make_user_error(topic: str, text: str, /, **facts: object) -> UserError:
+    """Returns a UserError with a message from the catalogue, for the caller to raise."""
+    return UserError(format_message(topic, text, **facts))
+
+
+def list_languages() -> list[str]:
+    """Returns the codes of all languages that have a message catalogue."""
+    return sorted(fnmatch.filter(os.listdir(_MESSAGES), "[a-z][a-z]"))
+
+
+@cache
+def load_catalogue(language: str | None = None) -> Catalogue:
+    """Returns the message catalogue of a language. The default comes from LC_ALL, LC_MESSAGES or LANG."""
+    language = language or _detect_language()
+    wanted = [language] if language != "en" and language in list_languages() else []
+    return Catalogue([os.path.join(_MESSAGES, name) for name in [*wanted, "en"]])
+
+
+def _detect_language() -> str:
+    stated = os.environ.get("LC_ALL") or os.environ.get("LC_MESSAGES") or os.environ.get("LANG") or "en"
+    return stated[:2].lower()
+
+
+@cache
+def _read_message_tables(folder: str, files: str) -> dict[str, Any]:
+    """Parses all message files in a folder whose names match a glob pattern."""
+    paths = [os.path.join(folder, name) for name in fnmatch.filter(sorted(os.listdir(folder)), f"{files}.toml")]
+    if (folder, files) == (_ENGLISH, _ERRORS):
+        paths += _list_error_files_of_tables()
+    source = b""
+    for path in paths:
+        with open(path, "rb") as stream:
+            source += stream.read() + b"\n"
+    return parse_toml_cached(f"{os.path.basename(folder)}-{files.rstrip('-*')}", source)
+
+
+def _list_error_files_of_tables() -> list[str]:
+    """Returns tables/NAME/errors.toml for each table that is a package, and tables/NAME.errors.toml for a module."""
+    paths = [os.path.join(_TABLES, name) for name in sorted(os.listdir(_TABLES))]
+    paths = [path if path.endswith(".errors.toml") else os.path.join(path, "errors.toml") for path in paths]
+    return [path for path in paths if os.path.isfile(path)]

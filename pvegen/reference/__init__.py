@@ -1,0 +1,97 @@
+"""Generates the pages in docs/reference/: description keys, diagnostics, script messages and shell functions.
+
+Run `python -m pvegen.reference` to update them. A test fails if they are out of date.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from pvegen.messages import catalogue
+from pvegen.messages.catalogue import Catalogue
+from pvegen.reference.tables import TABLE_PAGES, render_description_pages
+from pvegen.report import json as json_format
+from pvegen.runbook.messages import ScriptMessages
+from pvegen.shell.call_comments import parse_function_comment
+from pvegen.shell.documented_functions import load_documented_functions
+from pvegen.shell.render import Renderer
+from pvegen.shell.snippets import DO, FAILED
+from pvegen.support.markdown import escape_markdown, format_code_span
+
+FOLDER = Path("docs", "reference")
+# The text above this line of a page is written manually, and the text below it is generated.
+_MARKER = "<!-- Made by `python -m pvegen.reference`. -->\n"
+
+
+def render_errors_page(texts: Catalogue) -> str:
+    """Returns the generated part of docs/reference/errors.md, which explains every diagnostic code."""
+    lines = [
+        "```text",
+        (json_format.__doc__ or "").strip(),
+        "```",
+        "",
+    ]
+    for code in texts.codes:
+        entry = texts.get_diagnostic_texts(code)
+        lines += [f"## {code}: {entry.title}", "", f"> {entry.what}", ">"]
+        lines += [f"> {line}".rstrip() for line in entry.do.strip().splitlines()]
+        lines += ["", "```text", entry.explain.strip(), "```", ""]
+    return "\n".join(lines)
+
+
+# These messages have advice, but only name a feature in the failure text of `need_version`.
+_NOT_FAULTS = {"access.version", "backup.version", "cluster.coefficient", "cluster.many_links", "storage.version"}
+
+
+def render_messages_page() -> str:
+    """Returns the generated part of docs/reference/messages.md: each script failure with its fix."""
+    renderer = Renderer()
+    format_text, known = ScriptMessages(renderer, {}), renderer.messages.fields
+    rows = [
+        f"| {escape_markdown(format_text(message + FAILED if message + FAILED in known else message))} "
+        f"| {escape_markdown(format_text(name))} |"
+        for name in known
+        if name.endswith(DO) and (message := name.removesuffix(DO)) in known and message not in _NOT_FAULTS
+    ]
+    return "\n".join(["| Message | What to do |", "|---|---|", *rows, ""])
+
+
+def render_functions_page() -> str:
+    """Returns the generated part of docs/reference/words.md: the shell functions that steps can call."""
+    rows = []
+    for name, function in load_documented_functions().items():
+        call, summary = parse_function_comment(name, function)
+        rows.append(f"| {format_code_span(call)} | {escape_markdown(summary)} |")
+    return "\n".join(["| Function | What it does |", "|---|---|", *rows, ""])
+
+
+def render_reference_pages(project: Path) -> dict[str, str]:
+    """Returns {path in docs/reference/: generated text} for all reference pages."""
+    return {
+        **render_description_pages(project),
+        "errors.md": render_errors_page(catalogue.load_catalogue("en")),
+        "messages.md": render_messages_page(),
+        "words.md": render_functions_page(),
+    }
+
+
+def replace_generated_part(page: Path, generated: str) -> str:
+    """Returns the text of a page with a new generated part. The manually written introduction is kept."""
+    introduction = page.read_text("utf-8").partition(_MARKER)[0] if page.exists() else ""
+    return introduction + _MARKER + "\n" + generated
+
+
+def find_obsolete_pages(docs: Path, pages: dict[str, str]) -> list[Path]:
+    """Returns the generated pages in docs/reference/description/ whose tables no longer exist."""
+    others = [page for page in (docs / TABLE_PAGES).glob("*.md") if f"{TABLE_PAGES}/{page.name}" not in pages]
+    return [page for page in others if _MARKER in page.read_text("utf-8")]
+
+
+def main() -> None:
+    """Updates all reference pages in the working directory, and removes those of tables that no longer exist."""
+    pages = render_reference_pages(Path())
+    for page in find_obsolete_pages(FOLDER, pages):
+        page.unlink()
+    for name, generated in pages.items():
+        page = FOLDER / name
+        page.write_text(replace_generated_part(page, generated), encoding="utf-8")

@@ -1,0 +1,5 @@
+"""The entry point of `python -m pvegen.reference`."""
+
+from pvegen.reference import main
+
+main()

@@ -1,0 +1,95 @@
+"""The tables of a description, each in one package or module. The network and the membership are not among them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import cast, get_args
+
+from pvegen.describe.model.declarations import Table
+from pvegen.tables import (
+    access,
+    accounts,
+    acme,
+    ceph,
+    certificate,
+    collections,
+    disks,
+    exclusive,
+    files,
+    firewall,
+    install,
+    jobs,
+    kernel,
+    packages,
+    qdevice,
+    services,
+    site_steps,
+    storage,
+    watch,
+    web,
+)
+from pvegen.tables.declaration import Planner, Stage, TableKeys, list_key_paths
+
+
+class AllTableKeys(
+    install.Keys,
+    packages.Keys,
+    certificate.Keys,
+    # An account may own a file.
+    accounts.Keys,
+    # Files precede the modules and services that read them.
+    files.Keys,
+    kernel.Keys,
+    services.Keys,
+    # The site's own steps can rely on all of the above.
+    site_steps.Keys,
+    web.Keys,
+    disks.Keys,
+    ceph.Keys,
+    storage.Keys,
+    access.Keys,
+    jobs.Keys,
+    collections.Keys,
+    firewall.Keys,
+    qdevice.Keys,
+    # The firewall must let the ACME server in.
+    acme.Keys,
+    watch.Keys,
+    # Removals follow all additions, so that a renamed object is never missing.
+    exclusive.Keys,
+):
+    """The only list of tables, in the order of their steps. It is a class, so that the type checker knows all keys."""
+
+
+TABLES = cast("tuple[type[TableKeys], ...]", AllTableKeys.__bases__)
+
+
+def list_used_tables(description: Table, written: Collection[str] = ()) -> list[type[TableKeys]]:
+    """Returns the tables of which a description sets a key, or whose top-level key is among `written`."""
+    return [
+        table
+        for table in TABLES
+        if any(key in written for key in table.KEYS)
+        or any(_is_set(description, key) for key in (*list_key_paths(table), *table.DECLARATION.also_used_by))
+    ]
+
+
+def _is_set(table: Table, path: str) -> bool:
+    """Returns whether the key at a dotted path differs from its default. In an array of tables, any entry counts."""
+    name, _, rest = path.partition(".")
+    key, value = table.KEYS[name], getattr(table, name)
+    if rest:
+        return any(_is_set(inner, rest) for inner in (value if key.many else [value]))
+    if isinstance(value, Table):
+        return any(_is_set(value, inner) for inner in value.KEYS)
+    return bool(value != key.default)
+
+
+def list_planners(stage: Stage, tables: Collection[type[TableKeys]] = TABLES) -> list[Planner]:
+    """Returns the planners of one stage, in the order of their steps."""
+    return [planner for table in tables for planner in table.DECLARATION.planners if planner.stage == stage]
+
+
+def list_undo_steps() -> list[str]:
+    """Returns the steps that undo deleted entries, in the order of undoing: the reverse of their order in a script."""
+    return [step for stage in get_args(Stage) for planner in list_planners(stage) for step in planner.undo_steps][::-1]

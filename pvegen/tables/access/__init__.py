@@ -1,0 +1,34 @@
+"""Access control of Proxmox VE: realms, roles, groups, users, tokens, pools and permissions."""
+
+from __future__ import annotations
+
+from pvegen.describe.model.declarations import declare_table_array
+from pvegen.tables.access.model import Acl, Group, Pool, Realm, Role, Token, User
+from pvegen.tables.declaration import Declaration, Deferred, Deletion, Planner, Secrets, TableKeys
+
+
+class Keys(TableKeys):
+    realm: tuple[Realm, ...] = declare_table_array(
+        Realm, "Authentication realms, in addition to the built-in `pam` and `pve`."
+    )
+    role: tuple[Role, ...] = declare_table_array(Role, "Custom roles.")
+    group: tuple[Group, ...] = declare_table_array(Group, "Groups of users with the same permissions.")
+    user: tuple[User, ...] = declare_table_array(User, "Users: people and programs that log in.")
+    token: tuple[Token, ...] = declare_table_array(Token, "API tokens.")
+    pool: tuple[Pool, ...] = declare_table_array(Pool, "Resource pools: guests and storages that share permissions.")
+    acl: tuple[Acl, ...] = declare_table_array(Acl, "Permissions.")
+
+    DECLARATION = Declaration(
+        deletions=(
+            Deletion("realm", "exclusive"),
+            Deletion("role", "exclusive"),
+            Deletion("group", "exclusive"),
+            Deletion("user", "exclusive"),
+            Deletion("token", "exclusive"),
+            Deletion("pool", "exclusive"),
+            Deletion("acl", "exclusive"),
+        ),
+        checks=(Deferred(__name__, "checks.check_access_control"),),
+        planners=(Planner("cluster", Deferred(__name__, "plan.plan_access_step")),),
+        secrets=Secrets("objects", Deferred(__name__, "plan.list_access_secrets")),
+    )

@@ -1,0 +1,287 @@
+"""Checks users, realms, roles and permissions for unknown references and for features that the target lacks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.kinds_cluster import NEVER
+from pvegen.messages.diagnostic import LineReference
+from pvegen.pve import access as known
+from pvegen.pve.versions import get_version_range, parse_version
+from pvegen.tables.access.model import Acl, Pool, Realm, User
+from pvegen.tables.disks.derivation import find_pool_storages
+
+_TABLES = ("realm", "role", "group", "user", "pool")
+
+
+def check_access_control(context: CheckContext) -> None:
+    """Check each access control table and its references to other tables."""
+    for table in _TABLES:
+        check_unique_names(
+            context, table, (((table, i), one.name) for i, one in enumerate(getattr(context.description, table)))
+        )
+    tokens = [(("token", i, "name"), f"{t.user}!{t.name}") for i, t in enumerate(context.description.token)]
+    check_unique_names(context, "token", ((path[:-1], name) for path, name in tokens))
+    for number, realm in enumerate(context.description.realm):
+        _check_realm(context, ("realm", number), realm)
+    _check_single_default_realm(context)
+    _check_roles(context)
+    for number, user in enumerate(context.description.user):
+        _check_user(context, ("user", number), user)
+    _check_api_tokens(context)
+    for number, acl in enumerate(context.description.acl):
+        _check_acl(context, ("acl", number), acl)
+    _check_acl_propagation_conflicts(context)
+    for number, pool in enumerate(context.description.pool):
+        ids = {storage.id for storage in context.description.storage} | {"local", *find_pool_storages(context.view)}
+        warn_about_undescribed_names(context, ("pool", number, "storages"), pool.storages, ids, "storage")
+        _check_nested_resource_pool(context, ("pool", number), pool)
+
+
+def _check_nested_resource_pool(context: CheckContext, here: Path, pool: Pool) -> None:
+    """Check that a nested resource pool's parent is described, and that the Proxmox VE version supports nesting."""
+    outer, path = pool.name.rpartition("/")[0], (*here, "name")
+    if not outer or not context.is_valid(path):
+        return
+    if context.target_lacks_feature(known.NESTED_SINCE):
+        context.report("PVE606", path, key=pool.name, since=known.NESTED_SINCE)
+    elif outer not in {one.name for one in context.description.pool}:
+        context.report_undescribed_object(path, "pool", outer)
+
+
+def check_unique_names(context: CheckContext, table: str, named: Iterable[tuple[Path, str]], key: str = "name") -> None:
+    """Report tables of one kind that have the same name."""
+    first: dict[str, Path] = {}
+    for here, name in named:
+        path = (*here, key)
+        if context.is_valid(path):
+            context.check_unique(first, name, path, "PVE626", table=f"[[{table}]]")
+
+
+def warn_about_undescribed_names(
+    context: CheckContext, path: Path, names: Iterable[str], described: set[str], table: str
+) -> None:
+    """Report references to objects that the cluster description does not define."""
+    for number, name in enumerate(names):
+        here = (*path, number)
+        if name not in described and context.is_valid(here):
+            context.report_undescribed_object(here, table, name)
+
+
+def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
+    """Check that an authentication realm has the settings that its type requires, and no others.
+
+    The Proxmox VE version must also support each setting.
+    """
+    if not context.is_valid((*here, "type")):
+        return
+    kind = known.REALMS[realm.type]
+    takes = {"name", "type", "comment", "default", *kind.needs, *kind.takes}
+    for name in realm.list_explicit_keys():
+        if name not in takes:
+            shown = [key for key in (*kind.needs, *kind.takes, "comment", "default") if key]
+            context.report("PVE627", (*here, name), "key", key=name, type=realm.type, takes=shown)
+    missing = [
+        name for name in kind.needs if name not in realm.list_explicit_keys() and context.is_valid((*here, name))
+    ]
+    if missing:
+        context.report("PVE628", here, "key", type=realm.type, keys=missing)
+    for name in known.SYNC[1:]:
+        if getattr(realm, name) is not None and realm.sync_time is None and context.is_valid((*here, "sync_time")):
+            context.report("PVE641", (*here, name), "key", key=name)
+    # The built-in realms pam and pve are each the only realm of their type.
+    own = {"pam", "pve"} & {realm.name, realm.type}
+    if own and realm.name != realm.type and context.is_valid((*here, "name")):
+        context.report("PVE629", (*here, "name"), value=realm.name, type=realm.type)
+    if context.target_lacks_feature(kind.since):
+        context.report("PVE630", (*here, "type"), value=realm.type, since=kind.since)
+        return
+    for name in realm.list_explicit_keys():
+        if context.target_lacks_feature(since := known.get_realm_setting_min_version(realm, name)):
+            part, key = ("value", realm.mode) if name == "mode" else ("key", name)
+            context.report("PVE606", (*here, name), part, key=key, since=since)
+
+
+def _check_single_default_realm(context: CheckContext) -> None:
+    """Check that at most one realm is the default."""
+    first: Path | None = None
+    for number, realm in enumerate(context.description.realm):
+        path = ("realm", number, "default")
+        if realm.default and context.is_valid(path):
+            if first is not None:
+                context.report("PVE631", path, first=LineReference(first))
+            first = first or path
+
+
+def _check_roles(context: CheckContext) -> None:
+    """Check that custom roles use no reserved names, and only privileges that the Proxmox VE version has."""
+    for number, role in enumerate(context.description.role):
+        here: Path = ("role", number)
+        if context.is_valid((*here, "name")) and (role.name in known.ROLES or role.name.upper().startswith("PVE")):
+            context.report("PVE632", (*here, "name"), value=role.name)
+        for index, privilege in enumerate(role.privileges):
+            path = (*here, "privileges", index)
+            if not context.is_valid(path):
+                continue
+            since, gone = known.PRIVILEGES[privilege]
+            if context.target_lacks_feature(since):
+                context.report("PVE606", path, key=privilege, since=since)
+            elif context.target_lacks_feature(since, gone):
+                context.report("PVE633", path, value=privilege, gone=gone)
+
+
+def _list_known_realms(context: CheckContext) -> set[str]:
+    return {realm.name for realm in context.description.realm} | {"pam", "pve"}
+
+
+def _check_user(context: CheckContext, here: Path, user: User) -> None:
+    """Check a user's realm and groups. Proxmox VE accepts an unknown realm but may then fail to delete the user."""
+    if not context.is_valid((*here, "name")):
+        return
+    if user.name == "root@pam" and (user.groups or user.enable is False or user.expire not in (None, NEVER)):
+        context.report("PVE634", (*here, "name"))
+    realm = user.name.rpartition("@")[2]
+    if realm not in _list_known_realms(context) and context.is_valid(("realm",)):
+        context.report(
+            "PVE635", (*here, "name"), value=user.name, realm=realm, known=sorted(_list_known_realms(context))
+        )
+    if user.needs_password is not None and realm != "pve":
+        context.report("PVE684", (*here, "needs_password"), "key", value=user.name)
+    insensitive = {one.name for one in context.description.realm if one.case_sensitive is False}
+    if (
+        realm in insensitive
+        and context.target
+        and get_version_range(context.target)[0] < parse_version(known.CASE_SINCE)
+    ):
+        context.report("PVE957", (*here, "name"), value=user.name, realm=realm, since=known.CASE_SINCE)
+    groups = {group.name for group in context.description.group}
+    warn_about_undescribed_names(context, (*here, "groups"), user.groups or (), groups, "group")
+    _check_keys_that_realms_set(context, here, user)
+
+
+def _check_keys_that_realms_set(context: CheckContext, here: Path, user: User) -> None:
+    """Warn about a `groups` or `expire` that a realm changes, because each apply would revert that change.
+
+    See login in PVE::API2::OpenId, and update_users and update_groups in PVE::API2::Domains.
+    """
+    if not context.is_valid(("realm",), (*here, "groups"), (*here, "expire")):
+        return
+    for realm in context.description.realm:
+        is_own = user.name.endswith(f"@{realm.name}")
+        # A realm without a sync job can still be synced manually.
+        fills_groups = realm.type in ("ad", "ldap") or bool(realm.groups_claim)
+        is_filled = fills_groups and any(group.endswith(f"-{realm.name}") for group in user.groups or ())
+        if is_filled or (is_own and user.groups is not None and realm.overwrites_groups):
+            context.report("PVE975", (*here, "groups"), "key", key="groups", value=user.name, realm=realm.name)
+        is_dropped = realm.removes_properties and user.expire != NEVER
+        if is_own and user.expire is not None and (is_dropped or "expire" in realm.synced_properties):
+            context.report("PVE975", (*here, "expire"), "key", key="expire", value=user.name, realm=realm.name)
+
+
+def _check_api_tokens(context: CheckContext) -> None:
+    """Check that the Proxmox VE version supports API tokens, and that each token has a user and permissions."""
+    acls = [acl for acl in context.description.acl if _grants_access(acl)]
+    described = {user.name: user for user in context.description.user}
+    users = {*described, "root@pam"}
+    for number, token in enumerate(context.description.token):
+        here: Path = ("token", number)
+        if context.target_lacks_feature(known.TOKENS_SINCE):
+            context.report("PVE636", here, "key", since=known.TOKENS_SINCE)
+            continue
+        if not context.is_valid((*here, "name"), (*here, "user"), ("acl",)):
+            continue
+        if token.user not in users:
+            context.report_undescribed_object((*here, "user"), "user", token.user)
+        name = f"{token.user}!{token.name}"
+        own = [acl for acl in acls if name in acl.tokens]
+        if token.privsep is not False and not own:
+            context.report("PVE637", here, "key", value=name)
+        elif token.user in described and token.user != "root@pam":
+            user = described[token.user]
+            user_acls = [acl for acl in acls if user.name in acl.users or set(user.groups or ()) & set(acl.groups)]
+            if not (
+                any(_do_acl_paths_overlap(a, b) for a in own for b in user_acls)
+                if token.privsep is not False
+                else user_acls
+            ):
+                context.report("PVE952", here, "key", value=name, user=token.user)
+
+
+def _grants_access(acl: Acl) -> bool:
+    """Return whether an ACL grants anything. NoAccess cancels all other roles (roles in PVE::AccessControl)."""
+    return "NoAccess" not in acl.roles
+
+
+def _do_acl_paths_overlap(one: Acl, other: Acl) -> bool:
+    """Return whether two ACLs apply to at least one common path."""
+    upper, lower = sorted((one, other), key=lambda acl: len(acl.path))
+    below = lower.path.startswith(upper.path.rstrip("/") + "/")
+    return upper.path == lower.path or (below and upper.propagate is not False)
+
+
+def _iter_acl_subjects(acl: Acl) -> Iterator[tuple[str, int, str]]:
+    for key in ("groups", "users", "tokens"):
+        for number, name in enumerate(getattr(acl, key)):
+            yield key, number, name
+
+
+def _check_acl_propagation_conflicts(context: CheckContext) -> None:
+    """Report ACLs that give the same subject the same role on a path with different propagate settings."""
+    first: dict[tuple[str, str, str, str], tuple[bool, Path]] = {}
+    for number, acl in enumerate(context.description.acl):
+        here = ("acl", number, "propagate")
+        for key, _, name in _iter_acl_subjects(acl):
+            for role in acl.roles:
+                below, path = first.setdefault((acl.path, key, name, role), (acl.propagate is not False, here))
+                if below != (acl.propagate is not False) and context.is_valid(here, path):
+                    facts = {"value": name, "role": role, "where": acl.path, "first": LineReference(path[:-1])}
+                    context.report("PVE642", here[:-1], "key", **facts)
+
+
+def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
+    """Check that the Proxmox VE version supports permissions on the ACL's path."""
+    target, path = context.target, (*here, "path")
+    if target is None or not context.is_valid(path) or get_version_range(target)[0] < parse_version(known.PATHS_SINCE):
+        return
+    since, gone = known.get_acl_path_versions(acl.path)
+    if context.target_lacks_feature(since):
+        context.report("PVE606", path, key=acl.path, since=since)
+    elif context.target_lacks_feature(since, gone):
+        context.report("PVE633", path, value=acl.path, gone=gone)
+
+
+def _check_acl(context: CheckContext, here: Path, acl: Acl) -> None:
+    """Check that an ACL has at least one subject, and that its subjects and roles exist."""
+    _check_acl_path(context, here, acl)
+    if not any(True for _ in _iter_acl_subjects(acl)) and context.is_valid(
+        *((*here, key) for key in ("groups", "users", "tokens"))
+    ):
+        context.report("PVE638", here, "key", where=acl.path)
+    for key, number, name in _iter_acl_subjects(acl):
+        # Root's tokens are allowed: with privilege separation, a token has only its own permissions.
+        if name == "root@pam":
+            context.report("PVE639", (*here, key, number), value=name)
+    description = context.description
+    groups = {group.name for group in description.group}
+    # A directory sync names its groups NAME-REALM.
+    synced = tuple(f"-{realm.name}" for realm in description.realm if realm.type in ("ad", "ldap", "openid"))
+    warn_about_undescribed_names(
+        context, (*here, "groups"), acl.groups, groups | {g for g in acl.groups if g.endswith(synced)}, "group"
+    )
+    warn_about_undescribed_names(
+        context, (*here, "users"), acl.users, {user.name for user in description.user} | {"root@pam"}, "user"
+    )
+    tokens = {f"{token.user}!{token.name}" for token in description.token}
+    warn_about_undescribed_names(context, (*here, "tokens"), acl.tokens, tokens, "token")
+    own = {role.name for role in description.role}
+    for number, role in enumerate(acl.roles):
+        path = (*here, "roles", number)
+        since = known.ROLES.get(role, "")
+        if not context.is_valid(path, ("role",)):
+            continue
+        if not since and role not in own:
+            context.report("PVE640", path, value=role, known=[*sorted(own), *known.ROLES])
+        elif since and context.target_lacks_feature(since):
+            context.report("PVE606", path, key=role, since=since)

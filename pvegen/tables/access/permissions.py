@@ -1,0 +1,85 @@
+"""Finds who gets or loses which role on which path, directly or as a member of a group."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from pvegen.describe.model.description import Description
+from pvegen.pve.text import escape_non_ascii
+from pvegen.tables.access.model import Acl
+
+
+class Grant(NamedTuple):
+    """A role on a path. `holder` is a user, a token or "@GROUP". A user may have it through `group`."""
+
+    holder: str
+    role: str
+    path: str
+    group: str = ""
+
+
+class PermissionChange(NamedTuple):
+    """A grant that only one of two descriptions has.
+
+    `fate` is "gets", "loses", or "keeps" if it is no longer described but no script takes it away.
+    """
+
+    fate: str
+    grant: Grant
+
+
+def list_holders(acl: Acl) -> list[str]:
+    """Returns the groups, users and tokens of an [[acl]], as user.cfg and plans write them."""
+    return [*(f"@{group}" for group in acl.groups), *acl.users, *acl.tokens]
+
+
+def find_permission_changes(old: Description, new: Description, dropped: dict[str, str]) -> list[PermissionChange]:
+    """Returns the grants that differ, the new ones first. `dropped` has the fate of each dropped object, by name.
+
+    A member is named only if the membership changes; the line of a group stands for its other members.
+    """
+    before, after = _list_grants(old), _list_grants(new)
+    gained = [grant for grant in after if grant not in before]
+    lost = [grant for grant in before if grant not in after]
+    old_members, new_members = _list_memberships(old), _list_memberships(new)
+    gained += _inherit_grants(after, [member for member in new_members if member not in old_members])
+    lost += _inherit_grants(before, [member for member in old_members if member not in new_members])
+    return [
+        *(PermissionChange("gets", grant) for grant in gained),
+        *(PermissionChange("loses" if _is_revoked(grant, dropped) else "keeps", grant) for grant in lost),
+    ]
+
+
+def _list_grants(description: Description) -> dict[Grant, None]:
+    return dict.fromkeys(
+        Grant(holder, role, acl.path) for acl in description.acl for holder in list_holders(acl) for role in acl.roles
+    )
+
+
+def _list_memberships(description: Description) -> dict[tuple[str, str], None]:
+    return dict.fromkeys((user.name, group) for user in description.user for group in user.groups or ())
+
+
+def _inherit_grants(grants: dict[Grant, None], memberships: list[tuple[str, str]]) -> list[Grant]:
+    by_holder: dict[str, list[Grant]] = {}
+    for grant in grants:
+        by_holder.setdefault(grant.holder, []).append(grant)
+    return [
+        Grant(user, grant.role, grant.path, group)
+        for user, group in memberships
+        for grant in by_holder.get(f"@{group}", [])
+    ]
+
+
+def _is_revoked(grant: Grant, dropped: dict[str, str]) -> bool:
+    """Returns whether a grant that only the old description has is taken away.
+
+    If neither it nor its holder is among the dropped objects, any apply does that.
+    """
+    if grant.group:
+        if dropped.get(f"group/{grant.group}") == "removed":
+            return True
+        names = [f"member/{grant.group}:{grant.holder}", f"user/{grant.holder}"]
+    else:
+        names = [f"acl/{grant.path}:{grant.holder}:{grant.role}"]
+    return all(dropped.get(escape_non_ascii(name), "removed") == "removed" for name in names)

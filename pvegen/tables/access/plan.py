@@ -1,0 +1,195 @@
+"""Template values for the `access` step: realms, roles, groups, users, tokens, pools and ACLs."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.kinds_cluster import parse_epoch_seconds
+from pvegen.pve import access as known
+from pvegen.pve.options import format_options
+from pvegen.pve.text import escape_non_ascii, format_option_value
+from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
+from pvegen.tables.access.model import Acl, Realm, User
+from pvegen.tables.declaration import Step
+from pvegen.targets import Target
+
+TABLES = ("realm", "role", "group", "user", "token", "pool", "acl")
+
+
+def plan_access_step(view: View, target: Target, node: NodeView) -> list[Step]:
+    """Return the step `access`, if the description has any of its tables."""
+    is_needed = any(getattr(view.description, table) for table in TABLES)
+    return [Step("access", "access", plan_access_control_step(view, target))] if is_needed else []
+
+
+def list_access_secrets(view: View, _: NodeView) -> Iterator[str]:
+    """Yield the names of the objects whose password or token is set with the script's `secret` command."""
+    description = view.description
+    yield from (f"realm/{realm.name}" for realm in description.realm if realm.bind_dn or realm.type == "openid")
+    yield from (f"user/{escape_non_ascii(user.name)}" for user in description.user if user.name.endswith("@pve"))
+    yield from (f"token/{escape_non_ascii(token.user)}!{token.name}" for token in description.token)
+
+
+def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
+    """Return the template values for the script step that sets up realms, roles, groups, users, tokens and ACLs."""
+    description = view.description
+    return {
+        "maker": view.nodes[0].name,
+        "needs": list(_list_version_requirements(view, target)),
+        "lost": list(_list_removed_privileges(view, target)),
+        "realms": [_plan_realm(realm, target) for realm in description.realm],
+        "secrets": [f"realm/{realm.name}" for realm in description.realm if realm.bind_dn],
+        "client_keys": [f"realm/{realm.name}" for realm in description.realm if realm.type == "openid"],
+        "syncs": [_plan_realm_sync(realm) for realm in description.realm if realm.sync_time],
+        "roles": [{"name": one.name, "has": [f"privs={','.join(sorted(one.privileges))}"]} for one in description.role],
+        "groups": [{"name": one.name, "has": _list_pve_options(one)} for one in description.group],
+        "users": [
+            {
+                "name": escape_non_ascii(one.name),
+                "has": _list_user_options(view, one),
+                "secret": get_password_requirement(view, one),
+            }
+            for one in description.user
+        ],
+        "tokens": [
+            {"user": escape_non_ascii(one.user), "name": one.name, "has": _list_pve_options(one, "user")}
+            for one in description.token
+        ],
+        "pools": [
+            {"name": one.name, "has": _list_pve_options(one, "storages"), "storages": sorted(one.storages)}
+            # A nested pool is created after its parent.
+            for one in sorted(description.pool, key=lambda pool: pool.name.count("/"))
+        ],
+        "rights": _plan_acl_entries(description.acl),
+    }
+
+
+def get_password_requirement(view: View, user: User) -> str:
+    """Return whether a Proxmox VE user needs a password.
+
+    - "needed": the user needs a password.
+    - "optional": the description says so, or the user has an API token.
+    - "": Proxmox VE does not store this user's password.
+    """
+    if not user.name.endswith("@pve"):
+        return ""
+    if user.needs_password is not None:
+        return "needed" if user.needs_password else "optional"
+    return "optional" if any(token.user == user.name for token in view.description.token) else "needed"
+
+
+def _list_pve_options(table: Any, *excluded: str) -> list[str]:
+    """Return the settings of a description table as Proxmox VE options (KEY=VALUE).
+
+    The object's name, unspecified settings and excluded settings are left out.
+    """
+    stated = {name: getattr(table, name) for name in table.KEYS if name not in ("name", *excluded)}
+    return [
+        f"{name}={parse_epoch_seconds(value) if name == 'expire' else format_option_value(table, name)}"
+        for name, value in stated.items()
+        if value is not None
+    ]
+
+
+def _list_user_options(view: View, user: User) -> list[str]:
+    """Return a user's options. If groups are exclusive, they only add memberships: a plan removes the others."""
+    options = _list_pve_options(user, "needs_password")
+    if "group" not in view.description.exclusive.tables:
+        return options
+    return [re.sub("^groups=", "groups+=", option) for option in options if option != "groups="]
+
+
+def _plan_realm(realm: Realm, target: Target) -> dict[str, Any]:
+    fixed = known.REALMS[realm.type].fixed
+    stated = {
+        name: getattr(realm, name) for name in realm.KEYS if name not in ("name", "type", *known.SYNC, *realm.OPTIONS)
+    }
+    words = {
+        known.to_realm_option_name(name): format_option_value(realm, name)
+        for name, value in stated.items()
+        if value is not None
+    }
+    if realm.mode and target_lacks_feature(target, known.MODE_SINCE):
+        words["secure"] = str(int(words.pop("mode") == "ldaps"))
+    change = f"pvesh set /access/domains/{realm.name}"
+    create = f"pvesh create /access/domains --realm {realm.name} --type {realm.type}"
+    return {
+        "type": realm.type,
+        "name": realm.name,
+        # These two realms are built in.
+        "create": change if realm.name in ("pam", "pve") else create,
+        "change": change,
+        "fixed": [f"{name}={value}" for name, value in words.items() if name.replace("-", "_") in fixed],
+        "has": [f"{name}={value}" for name, value in words.items() if name.replace("-", "_") not in fixed]
+        + format_options("realm", realm),
+    }
+
+
+def _plan_realm_sync(realm: Realm) -> dict[str, Any]:
+    """Return the values of the job that synchronizes a realm's users and groups."""
+    words = [f"schedule={realm.sync_time}", f"scope={realm.sync_scope}" if realm.sync_scope else "scope?=both"]
+    if realm.sync_removes is not None:
+        words.append(f"remove-vanished={';'.join(sorted(realm.sync_removes)) or 'none'}")
+    return {"name": realm.name, "words": words + format_options("sync", realm)}
+
+
+def _plan_acl_entries(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:
+    """Merge the described ACLs into one entry for each combination of path and user, group or token.
+
+    Each entry has two lists of roles:
+
+    - `roles`: the roles as they are created, with "ROLE=0" for a role that does not propagate.
+    - `stated`: the same, but with "ROLE=1" where the description explicitly enables propagation.
+    """
+    found: dict[tuple[str, str, str], dict[str, str]] = {}
+    for acl in acls:
+        propagation = "" if acl.propagate is None else f"={int(acl.propagate)}"
+        for of in ("groups", "users", "tokens"):
+            for who in getattr(acl, of):
+                roles = found.setdefault((acl.path, of, who), {})
+                roles.update({role: propagation or roles.get(role, "") for role in acl.roles})
+    return [
+        {
+            "path": path,
+            "of": of,
+            "who": escape_non_ascii(who),
+            "roles": [role + propagation.removesuffix("=1") for role, propagation in sorted(roles.items())],
+            "stated": [role + propagation for role, propagation in sorted(roles.items())],
+        }
+        for (path, of, who), roles in found.items()
+    ]
+
+
+def _list_removed_privileges(view: View, target: Target) -> Iterator[dict[str, str]]:
+    """Yield the privileges in the description that were removed in a newer Proxmox VE version for the nodes' OS."""
+    for role in view.description.role:
+        for name in role.privileges:
+            gone = known.PRIVILEGES[name][1]
+            if gone and parse_version(gone) <= get_version_range(target)[1]:
+                yield {"role": role.name, "privilege": name, "gone": gone}
+
+
+def _list_version_requirements(view: View, target: Target) -> Iterator[dict[str, str]]:
+    """Yield the minimum Proxmox VE version for each access control feature that the nodes may be too old for."""
+    found: dict[str, str] = {}
+    for realm in view.description.realm:
+        since = [known.get_realm_setting_min_version(realm, name) for name in realm.list_explicit_keys()]
+        # Targets without the "mode" option get the older "secure" option, which has no minimum version.
+        if realm.mode and not target_lacks_feature(target, known.MODE_SINCE):
+            since.append(known.MODE_SINCE)
+        found[f"realm {realm.name}"] = max(since, key=parse_version)
+    for role in view.description.role:
+        found[f"role {role.name}"] = max((known.PRIVILEGES[name][0] for name in role.privileges), key=parse_version)
+    for acl in view.description.acl:
+        found |= {f"role {role}": known.ROLES[role] for role in acl.roles if role in known.ROLES}
+        if get_version_range(target)[0] >= parse_version(known.PATHS_SINCE):
+            found[f"permissions on {acl.path}"] = known.get_acl_path_versions(acl.path)[0]
+    found |= {f"pool {pool.name}": known.NESTED_SINCE for pool in view.description.pool if "/" in pool.name}
+    if view.description.token:
+        found["tokens"] = known.TOKENS_SINCE
+    for what, introduced in found.items():
+        if since_ := get_min_version_to_check_on_node(target, introduced):
+            yield {"what": what, "since": since_}

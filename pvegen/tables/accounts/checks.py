@@ -1,0 +1,65 @@
+"""Checks [[account]], root's keys, and that somebody can still log in without passwords."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pvegen.describe.checks.context import CheckContext, truncate_names
+from pvegen.describe.checks.node_scope import check_node_scope
+from pvegen.describe.checks.trust import is_valid_public_key
+from pvegen.describe.document.source import Path
+from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts
+from pvegen.tables.accounts.model import SYSTEM_ACCOUNTS
+
+
+def check_accounts(context: CheckContext) -> None:
+    """Check the accounts and keys with which administrators log in."""
+    _check_keys(context, ("ssh", "root_keys"), context.description.ssh.root_keys)
+    check_node_scope(context, "account", "name")
+    for number, account in enumerate(context.description.account):
+        if context.is_valid(("account", number, "name")) and account.name in SYSTEM_ACCOUNTS:
+            context.report("PVE554", ("account", number, "name"), value=account.name)
+        _check_keys(context, ("account", number, "keys"), account.keys)
+    _check_uids(context)
+    _check_remaining_logins(context)
+
+
+def _check_keys(context: CheckContext, path: Path, keys: Sequence[str]) -> None:
+    first: dict[str, Path] = {}
+    for number, key in enumerate(keys if context.is_valid(path) else ()):
+        kind, body = key.split(" ")[:2]
+        if is_valid_public_key(kind, body):
+            context.check_unique(first, body, (*path, number), "PVE556")
+        else:
+            context.report("PVE555", (*path, number), kind=kind)
+
+
+def _check_uids(context: CheckContext) -> None:
+    accounts = context.description.account
+    for node in context.view.nodes:
+        first: dict[int, Path] = {}
+        for account in list_node_accounts(context.description, node.name):
+            here: Path = ("account", accounts.index(account))
+            if account.uid is not None and context.is_valid(*((*here, key) for key in ("uid", "name", "nodes"))):
+                context.check_unique(first, account.uid, (*here, "uid"), "PVE557")
+
+
+def _check_remaining_logins(context: CheckContext) -> None:
+    """Report nodes that accept no passwords and have no described key."""
+    description = context.description
+    keys: list[Path] = [("account", number, "keys") for number in range(len(description.account))]
+    if description.ssh.root_keys or not context.is_valid(("ssh", "root_keys"), ("account",), *keys):
+        return
+    closed = [
+        node
+        for node in context.view.nodes
+        if are_passwords_disabled(description, node.node)
+        and not any(account.keys for account in list_node_accounts(description, node.name))
+    ]
+    if not closed:
+        return
+    table: Path = (*closed[0].path, "ssh") if closed[0].node.ssh.disable_password_login else ("ssh",)
+    is_certain = "ssh.root_keys" in description.exclusive.tables and not description.exclusive.exceptions
+    context.report(
+        "PVE558" if is_certain else "PVE985", (*table, "disable_password_login"), nodes=truncate_names(closed)
+    )

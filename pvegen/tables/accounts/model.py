@@ -1,0 +1,124 @@
+"""The [[account]] table, and the SSH keys with which administrators log in."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model.declarations import Table, declare_toml_key
+from pvegen.describe.model.kinds import ListOf
+from pvegen.describe.model.node_scope import declare_nodes_key
+
+LOGIN_KEY = kinds.make_regex_value_type(
+    "SSH public key",
+    r"(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-nistp(?:256|384|521)|sk-(?:ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com)"
+    r" AAAA[A-Za-z0-9+/]{36,}={0,2}(?: .{1,200})?",
+    "PVE550",
+)
+LOGIN_KEY_EXAMPLE = '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGFubmEtZXhhbXBsZS1rZXktbm90LWEtcmVhbC1vbmUu anna@laptop"]'
+# The names that the shadow tools of both Debian and ALT accept (is_valid_name in chkname.c).
+_NAME = "[a-z_][a-z0-9_.-]*"
+ACCOUNT_NAME = kinds.make_regex_value_type("account name", _NAME, "PVE551", 32)
+GROUP_NAME = kinds.make_regex_value_type("Linux group name", _NAME, "PVE551", 32)
+SHELL = kinds.make_regex_value_type("absolute path", "(?:/[A-Za-z0-9_.+-]+)+", "PVE552", 200)
+_COMMENT = kinds.make_regex_value_type("text without a colon", "[^:]+", "PVE553", 80)._replace(free=True)
+UID = kinds.make_integer_value_type(500, 60000)
+# The accounts of Debian's base-passwd, and those that Proxmox VE adds. The script refuses any other system account.
+SYSTEM_ACCOUNTS = frozenset((
+    "root", "daemon", "bin", "sys", "sync", "games", "man", "lp", "mail", "news", "uucp", "proxy", "www-data", "backup",
+    "list", "irc", "nobody", "sshd", "postfix", "ceph",
+))  # fmt: skip
+
+
+def compute_fingerprint(key: str) -> str:
+    """Return the fingerprint of a public key, as `ssh-keygen -l` prints it."""
+    digest = hashlib.sha256(base64.b64decode(key.split()[1] + "==")).digest()
+    return "SHA256:" + base64.b64encode(digest).decode().rstrip("=")
+
+
+class NodeSsh(Table):
+    """SSH settings of one node, which override those in `[ssh]`."""
+
+    disable_password_login: bool | None = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether this node's sshd rejects passwords.",
+        "a block in `sshd_config`",
+        "false",
+        default=None,
+        derived="`ssh.disable_password_login`",
+    )
+
+
+class Account(Table):
+    """A Linux account. When it leaves the description, it expires, loses its keys and sudo, and keeps its home."""
+
+    name: str = declare_toml_key(
+        ACCOUNT_NAME,
+        "The login name. An existing account is taken over, unless it is a system account. It is also the Proxmox VE "
+        "user `NAME@pam`, if you describe that.",
+        "`useradd`",
+        '"anna"',
+    )
+    keys: tuple[str, ...] = declare_toml_key(
+        ListOf(LOGIN_KEY),
+        "The SSH public keys that can log in, without options. A key that you delete is revoked. Keys that were never "
+        "described stay while the account is described.",
+        "`~/.ssh/authorized_keys`, written with the account's own permissions",
+        LOGIN_KEY_EXAMPLE,
+        default=(),
+    )
+    sudo: bool = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether the account may run any command with sudo, without a password. It needs the package `sudo`. On ALT "
+        "the account also joins `wheel`, which may start `sudo` and `su`. For sudo with a password, use `groups` and "
+        "`needs_password` instead.",
+        "`/etc/sudoers.d/pvegen-NAME`",
+        "true",
+        default=False,
+    )
+    groups: tuple[str, ...] = declare_toml_key(
+        ListOf(GROUP_NAME),
+        "Existing Linux groups to join. The account leaves a group that you delete, and stays in those that were never "
+        "described.",
+        "`usermod -a -G`",
+        '["adm"]',
+        default=(),
+    )
+    shell: str | None = declare_toml_key(
+        SHELL,
+        "The login shell.",
+        "`/etc/passwd`",
+        '"/bin/bash"',
+        default=None,
+        derived="a new account gets `/bin/bash`",
+        unmanaged=True,
+    )
+    uid: int | None = declare_toml_key(
+        UID,
+        "The user ID, at least `UID_MIN` of the node's `/etc/login.defs`. An existing account with another one "
+        "is refused.",
+        "`useradd -u`",
+        "1500",
+        default=None,
+        derived="the next free one on each node",
+    )
+    comment: str | None = declare_toml_key(
+        _COMMENT, "The full name, or another comment.", "`/etc/passwd`", '"Anna Berg"', default=None, unmanaged=True
+    )
+    needs_password: bool | None = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether `verify` fails until the account has a password. Set it on each node with "
+        "`sh <node>.sh secret account/NAME`.",
+        "`chpasswd`",
+        "true",
+        default=None,
+        derived="true if the user `NAME@pam` is described and has no described token",
+    )
+    nodes: tuple[str, ...] = declare_nodes_key()
+
+
+def split_login_key(line: str) -> tuple[str, str]:
+    """Return the key itself, and its comment or else its last characters."""
+    _, key, *comment = line.split(maxsplit=2)
+    return key, comment[0] if comment else f"...{key[-12:]}"

@@ -1,0 +1,93 @@
+"""The steps that decide who can log in to a node: accounts, root's keys and password logins."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.description import Description
+from pvegen.pve.removal import HOST_KINDS
+from pvegen.pve.removal_patterns import can_match_host_kind
+from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts, needs_password
+from pvegen.tables.accounts.model import Account, compute_fingerprint
+from pvegen.tables.declaration import Step
+from pvegen.targets import Target
+
+
+def plan_login_steps(view: View, target: Target, node: NodeView) -> list[Step]:
+    """Return the node's steps for logins. Passwords are disabled last, when the keys are in place."""
+    description = view.description
+    accounts = list_node_accounts(description, node.name)
+    steps = []
+    if accounts or "account" in description.exclusive.tables:
+        steps.append(Step("accounts", "accounts", _plan_accounts(description, target, accounts)))
+    if description.ssh.root_keys or "ssh.root_keys" in description.exclusive.tables:
+        steps.append(Step("root-keys", "root_keys", _plan_root_keys(view)))
+    if are_passwords_disabled(description, node.node):
+        steps.append(Step("password-login", "password_login", {"unit": target.ssh["unit"]}))
+    return steps
+
+
+def list_account_secrets(view: View, node: NodeView) -> list[str]:
+    """Return the names by which the script's `secret` command sets the passwords of the node's accounts."""
+    return [f"account/{account.name}" for account in list_node_accounts(view.description, node.name)]
+
+
+def _plan_accounts(description: Description, target: Target, accounts: list[Account]) -> dict[str, Any]:
+    # ALT's sudo.spec: sudoers files have the mode 0400, and "control sudo" lets only the group wheel start sudo.
+    is_alt = target.release["package_manager"] == "rpm"
+    planned = [
+        {
+            "name": account.name,
+            "uid": str(account.uid or ""),
+            "shell": account.shell or "",
+            "comment": account.comment or "",
+            "groups": list(dict.fromkeys([*account.groups, *["wheel"] * (is_alt and account.sudo)])),
+            "ssh_keys": _plan_keys(account.keys),
+            "sudo": account.sudo,
+            "needs_password": needs_password(description, account),
+        }
+        for account in accounts
+    ]
+    return {
+        "accounts": planned,
+        "sudoers_mode": "400" if is_alt else "440",
+        "kept": [entry for account in planned for entry in _list_store_entries(account)],
+        **_plan_exclusive(description, "account"),
+    }
+
+
+def _list_store_entries(account: dict[str, Any]) -> list[str]:
+    """Return the entries that the store may have for a described account (see `undo_accounts`)."""
+    parts = [
+        *("-s", "-c"),
+        *(f"group/{group}" for group in account["groups"]),
+        *(f"key/{key['fingerprint']}" for key in account["ssh_keys"]),
+    ]
+    return [account["name"], *(f"{account['name']}/{part}" for part in parts)]
+
+
+def _plan_root_keys(view: View) -> dict[str, Any]:
+    keys = view.description.ssh.root_keys
+    exclusive = _plan_exclusive(view.description, "ssh.root_keys")
+    node_keys = [node.node.ssh_user_key for node in view.nodes if node.node.ssh_user_key]
+    return {
+        "maker": view.nodes[0].name,
+        "ssh_keys": _plan_keys(keys),
+        "kept": [compute_fingerprint(key) for key in (*keys, *node_keys) if exclusive["is_exclusive"]],
+        **exclusive,
+    }
+
+
+def _plan_keys(keys: Iterable[str]) -> list[dict[str, str]]:
+    return [{"fingerprint": compute_fingerprint(key), "line": key} for key in keys]
+
+
+def _plan_exclusive(description: Description, table: str) -> dict[str, Any]:
+    is_exclusive = table in description.exclusive.tables
+    patterns = description.exclusive.exceptions if is_exclusive else ()
+    return {
+        "is_exclusive": is_exclusive,
+        "exceptions": [pattern for pattern in patterns if can_match_host_kind(pattern, HOST_KINDS[table])],
+    }

@@ -1,0 +1,106 @@
+"""Imports the nodes' regular Linux accounts."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.kinds import is_valid_for_value_type
+from pvegen.probe import import_message
+from pvegen.probe.facts import Facts
+from pvegen.probe.node_tables import add_node_entries, add_shared_table
+from pvegen.probe.tables import Notes
+from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts
+from pvegen.tables.accounts.model import ACCOUNT_NAME, GROUP_NAME, SHELL, SYSTEM_ACCOUNTS, UID, compute_fingerprint
+from pvegen.tables.accounts.probe_root_keys import convert_keys
+
+AccountFacts = dict[str, list[str]]
+
+
+def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+    """Adds one [[account]] for each variant of an account, with `nodes` unless all nodes have it."""
+    tables: dict[str, list[dict[str, Any]]] = {facts.node: [] for facts in nodes}
+    notes: list[str] = []
+    users = {user["name"] for user in data.get("user", ())}
+    for facts in nodes:
+        for name, values in _group_facts(facts).items():
+            if values["expired"]:
+                notes.append(import_message("account_expired", name=name))
+            elif name in SYSTEM_ACCOUNTS or not is_valid_for_value_type(ACCOUNT_NAME, name):
+                notes.append(import_message("account_skipped", name=name))
+            else:
+                table = _build_account(name, values, {other.get("uid", 0) for other in tables[facts.node]})
+                if f"{name}@pam" in users and not values["password"]:
+                    table["needs_password"] = False
+                tables[facts.node].append(table)
+                notes += _list_skipped_settings(table, values)
+    add_node_entries("account", tables, data)
+    return {("account",): list(dict.fromkeys(notes))}
+
+
+def list_open_accounts(facts: Facts) -> list[str]:
+    """Returns the names of the accounts that can log in, or that still have keys or sudo."""
+    return [name for name, values in _group_facts(facts).items() if "closed" not in values["expired"]]
+
+
+def _group_facts(facts: Facts) -> dict[str, AccountFacts]:
+    accounts: dict[str, AccountFacts] = defaultdict(lambda: defaultdict(list))
+    # A recorded account is printed twice if all accounts were requested.
+    for line in dict.fromkeys(facts.lines["linux-account"]):
+        name, kind, value = [*line.split(" ", 2), "", ""][:3]
+        accounts[name][kind].append(value)
+    return accounts
+
+
+def _build_account(name: str, values: AccountFacts, uids: set[int]) -> dict[str, Any]:
+    """Returns the table of an account. `uids` are those that the node's earlier accounts have."""
+    uid = next((int(text) for text in values["uid"] if text.isdecimal() and len(text) < 11), 0)
+    table = {
+        "name": name,
+        "uid": uid if uid not in uids and is_valid_for_value_type(UID, uid) else None,
+        "shell": next((shell for shell in values["shell"] if is_valid_for_value_type(SHELL, shell)), None),
+        "groups": sorted({group for group in values["group"] if is_valid_for_value_type(GROUP_NAME, group)}),
+        "sudo": bool(values["sudo"]),
+        "keys": convert_keys(values["key"])[0],
+    }
+    return {key: value for key, value in table.items() if value}
+
+
+def _list_skipped_settings(table: dict[str, Any], values: AccountFacts) -> Iterator[str]:
+    """Yields a comment for each kind of setting that the account has, and that its table lacks."""
+    skipped = {
+        "keys_skipped": convert_keys(values["key"])[1],
+        "keys_shared": [record.partition(" ")[0] for record in values["shared"]],
+        "keys_unseen": values["unseen"],
+        "account_sudoers": values["sudoers"],
+        "account_settings": [
+            *(f"{key} {value}" for key in ("uid", "shell") if key not in table for value in values[key] if value),
+            *(f"group {group}" for group in values["group"] if group not in table.get("groups", ())),
+            *(import_message("account_expiry") for _ in values["expires"]),
+        ],
+    }
+    for message, names in skipped.items():
+        if names:
+            yield import_message(message, owner=table["name"], names=", ".join(names))
+
+
+def import_records(nodes: Sequence[Facts], data: dict[str, Any]) -> None:
+    """Adds the password logins that node scripts have disabled to `data`."""
+    logins = [{"disable_password_login": True} if facts.get_records("password-login") else {} for facts in nodes]
+    add_shared_table("ssh", logins, data)
+
+
+def list_records(view: View, node: NodeView) -> dict[str, set[str]]:
+    """Returns the keys of the records that the node's script keeps, by their kind."""
+    accounts = list_node_accounts(view.description, node.name)
+    return {
+        "accounts": {
+            *(account.name for account in accounts),
+            *(f"{account.name}/group/{group}" for account in accounts for group in account.groups),
+            *(f"{account.name}/key/{compute_fingerprint(key)}" for account in accounts for key in account.keys),
+        },
+        "root-keys": {compute_fingerprint(key) for key in view.description.ssh.root_keys},
+        "password-login": {"disabled"} if are_passwords_disabled(view.description, node.node) else set(),
+    }

@@ -1,0 +1,160 @@
+"""Checks that the Ceph description is complete and refers only to described nodes."""
+
+from __future__ import annotations
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
+from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
+from pvegen.pve.storage import CEPH_MANAGER_POOL, SEVERAL_CEPHFS_SINCE
+from pvegen.tables.ceph.model import Ceph, CephPool
+from pvegen.tables.storage.checks import check_node_is_described
+
+# From this version on, Proxmox VE has only Ceph 17 and later.
+_MANAGER_POOL_SINCE = "8.0"
+
+
+def check_ceph(context: CheckContext) -> None:
+    """Check the [ceph] table and the nodes' Ceph disks."""
+    ceph = context.description.ceph
+    here: Path = ("ceph",)
+    stated = ceph.list_explicit_keys()
+    disks: list[Path] = [(*node.path, "ceph_disks") for node in context.view.nodes if node.node.ceph_disks]
+    disks += [(*node.path, "osd", 0) for node in context.view.nodes if node.node.osd]
+    if not stated and not disks:
+        return
+    place = here if stated else disks[0]
+    if context.target_lacks_feature(SINCE):
+        context.report("PVE841", place, "key", since=SINCE)
+        return
+    if missing := [key for key in ("network", "monitors") if key not in stated and context.is_valid((*here, key))]:
+        context.report("PVE842", place, "key", keys=missing)
+    for key in ("monitors", "managers", "metadata_servers"):
+        for number, name in enumerate(getattr(ceph, key)):
+            check_node_is_described(context, (*here, key, number), name)
+    for number, name in enumerate(ceph.metadata_servers):
+        if name[:1].isdigit():  # createmds in PVE::API2::Ceph::MDS
+            context.report("PVE694", (*here, "metadata_servers", number), value=name)
+    if len(ceph.monitors) == 2:
+        context.report("PVE930", (*here, "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
+    _check_pool_names(context)
+    _check_pool_sizes(context)
+    _check_placement_groups(context)
+    _check_device_classes(context)
+    _check_file_systems(context)
+    if not missing:
+        _check_nodes_with_disks(context)
+        _check_storages(context)
+
+
+def _check_pool_names(context: CheckContext) -> None:
+    """Report a pool or a file system that is described twice."""
+    ceph = context.description.ceph
+    names: dict[str, Path] = {}
+    for number, fs in enumerate(ceph.fs):
+        if context.is_valid(path := ("ceph", "fs", number, "name")):
+            context.check_unique(names, fs.name, path, "PVE873")
+    listed: dict[str, Path] = {name: ("ceph", "pools", number) for number, name in enumerate(ceph.pools)}
+    for fs in ceph.fs:
+        for name in listed.keys() & set(fs.list_pool_names()):
+            context.report("PVE874", listed[name], pool=name, fs=fs.name)
+    for number, pool in enumerate(ceph.pool):
+        if context.is_valid(path := ("ceph", "pool", number, "name")):
+            context.check_unique(listed, pool.name, path, "PVE873")
+
+
+def _check_pool_sizes(context: CheckContext) -> None:
+    """Report a min_size above size, and warn about sizes that risk data or availability."""
+    ceph = context.description.ceph
+    tables: list[tuple[Path, str, Ceph | CephPool]] = [(("ceph",), "(default)", ceph)]
+    tables += [(("ceph", "pool", number), pool.name, pool) for number, pool in enumerate(ceph.pool)]
+    usual_size, usual_min_size = ceph.get_new_pool_sizes()
+    for here, name, table in tables:
+        size_path, min_size_path = (*here, "size"), (*here, "min_size")
+        if not context.is_valid(size_path, min_size_path, ("ceph", "size"), ("ceph", "min_size")):
+            continue
+        size = table.size or usual_size
+        if table.min_size and table.min_size > size:
+            context.report("PVE875", min_size_path, min_size=table.min_size, size=size)
+        elif table.size and not table.min_size and usual_min_size > size:
+            context.report("PVE875", size_path, min_size=usual_min_size, size=size)
+        elif table.min_size == 1:
+            context.report("PVE933", min_size_path, pool=name)
+        elif table.size == 2:
+            context.report("PVE934", size_path, pool=name)
+        elif table.min_size == size:
+            context.report("PVE935", min_size_path, pool=name, size=size)
+
+
+def _check_placement_groups(context: CheckContext) -> None:
+    for number, pool in enumerate(context.description.ceph.pool):
+        if pool.pg_num and pool.pg_num < (pool.pg_num_min or 0):
+            context.report("PVE646", ("ceph", "pool", number, "pg_num"), pg_num=pool.pg_num)
+
+
+def _check_device_classes(context: CheckContext) -> None:
+    """Warn if only some pools have a device class. The autoscaler skips pools whose CRUSH roots overlap."""
+    ceph = context.description.ceph
+    keys = [("ceph", "pool", number, key) for number in range(len(ceph.pool)) for key in ("name", "device_class")]
+    if not context.is_valid(*keys) or not (classed := [pool for pool in ceph.pool if pool.device_class]):
+        return
+    names = [
+        *ceph.pools,
+        *(pool.name for pool in ceph.pool),
+        *(name for fs in ceph.fs for name in fs.list_pool_names()),
+    ]
+    if set(names) <= {pool.name for pool in ceph.pool if pool.pg_autoscale_mode == "off"}:
+        return
+    if not context.target_lacks_feature(_MANAGER_POOL_SINCE):
+        names.append(CEPH_MANAGER_POOL)
+    if others := [name for name in dict.fromkeys(names) if name not in {pool.name for pool in classed}]:
+        path = ("ceph", "pool", ceph.pool.index(classed[0]), "device_class")
+        context.report("PVE945", path, "key", pool=classed[0].name, others=others)
+
+
+def _check_nodes_with_disks(context: CheckContext) -> None:
+    """Warn about pools that have more copies than there are nodes with disks."""
+    ceph, nodes = context.description.ceph, context.view.nodes
+    if not nodes or not all(context.is_valid((*node.path, "ceph_disks")) for node in nodes):
+        return
+    usual, _ = ceph.get_new_pool_sizes()
+    copies: dict[Path, int] = {("ceph", "pools"): usual} if ceph.pools else {}
+    for number, pool in enumerate(ceph.pool):
+        if context.is_valid(("ceph", "pool", number, "size")):
+            copies["ceph", "pool", number, "size" if pool.size else "name"] = pool.size or usual
+    for number, fs in enumerate(ceph.fs):
+        if not set(fs.list_pool_names()) <= {pool.name for pool in ceph.pool}:
+            copies["ceph", "fs", number, "name"] = usual
+    count = sum(bool(node.node.osd_disks) for node in nodes)
+    for path, needed in copies.items():
+        if count < needed and context.is_valid(path):
+            context.report("PVE931", path, copies=needed, count=count)
+
+
+def _check_file_systems(context: CheckContext) -> None:
+    """Check that the target supports the file systems, and that they have metadata servers."""
+    ceph = context.description.ceph
+    if len(ceph.fs) > 1 and context.target_lacks_feature(SEVERAL_CEPHFS_SINCE):
+        context.report("PVE877", ("ceph", "fs", 1, "name"), since=SEVERAL_CEPHFS_SINCE)
+    if not ceph.fs or not context.is_valid(servers := ("ceph", "metadata_servers")):
+        return
+    if not ceph.metadata_servers:
+        context.report("PVE876", ("ceph", "fs", 0, "name"))
+    elif len(ceph.metadata_servers) <= len(ceph.fs):
+        context.report("PVE936", servers, count=len(ceph.metadata_servers), needed=len(ceph.fs) + 1)
+
+
+def _check_storages(context: CheckContext) -> None:
+    """Warn about storages whose pool or file system will not be created."""
+    ceph = context.description.ceph
+    names = [("ceph", key, number, "name") for key in ("pool", "fs") for number in range(len(getattr(ceph, key)))]
+    if not context.is_valid(("ceph", "pools"), ("ceph", "pool"), ("ceph", "fs"), *names):
+        return
+    pools, file_systems = {*ceph.pools, *(pool.name for pool in ceph.pool)}, [fs.name for fs in ceph.fs]
+    pools -= {CEPH_MANAGER_POOL, *(name for fs in ceph.fs for name in fs.list_pool_names())}
+    for number, storage in enumerate(context.description.storage):
+        if storage.monhost or storage.disable:
+            continue
+        if storage.type == "rbd" and storage.pool and storage.pool not in pools:
+            context.report("PVE932", ("storage", number, "pool"), id=storage.id, pool=storage.pool)
+        elif storage.type == "cephfs" and file_systems and storage.fs_name not in (None, *file_systems):
+            context.report("PVE937", ("storage", number, "fs_name"), id=storage.id, fs=storage.fs_name)

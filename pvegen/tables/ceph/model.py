@@ -1,0 +1,230 @@
+"""The [ceph] table, with its pools and file systems."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model.declarations import Table, declare_table_array, declare_toml_key
+from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
+from pvegen.describe.model.named_kinds import make_decimal_value_type
+from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
+from pvegen.tables.disks.model import SIZE, parse_size
+
+_FILE = "`/etc/pve/ceph.conf`: "
+
+
+# Ceph accepts these characters (MonCommands.h, "osd crush set-device-class"). "-" alone means no class in the scripts.
+DEVICE_CLASS = kinds.make_regex_value_type("device class", "[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE871", 40)
+POOL_NAME = kinds.make_regex_value_type("Ceph pool name", "[.]mgr|[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE602", 100)
+# The fs-name option of a storage must be able to name it (pve-configid in PVE::JSONSchema).
+FS_NAME = kinds.make_regex_value_type("CephFS name", "[A-Za-z][A-Za-z0-9_-]+", "PVE872", 80)
+_SIZE_FORM = 'size such as "2TiB", or bytes'
+_LARGEST_SIZE = 1 << 60
+
+
+def _parse_target_size(value: int | str) -> int:
+    if not 0 <= (size := parse_size(value)) <= _LARGEST_SIZE:
+        raise InvalidValue("PVE670", value=str(value), form=_SIZE_FORM)
+    return size
+
+
+TARGET_SIZE = Kind(
+    _SIZE_FORM,
+    "integer or string",
+    _parse_target_size,
+    {"type": ["integer", "string"], "minimum": 0, "maximum": _LARGEST_SIZE, "pattern": f"^(?:{SIZE})$"},
+)
+
+
+def _declare_setting(kind: kinds.Kind, doc: str, lands: str, example: str, initial: str) -> Any:
+    return declare_toml_key(kind, doc, lands, example, default=None, derived=initial, unmanaged=True)
+
+
+class CephPool(Table):
+    """A replicated pool. Its keys, except for `device_class`, are the parameters of `pveceph pool create`."""
+
+    name: str = declare_toml_key(
+        POOL_NAME,
+        "Name of the pool. `NAME_data` and `NAME_metadata` are the pools of the file system `NAME`, and `.mgr` is the "
+        "pool that Ceph 17 and later create for the managers. Any other pool is for guest disks.",
+        "`pveceph pool create`",
+        '"fast"',
+    )
+    size: int | None = _declare_setting(
+        kinds.make_integer_value_type(2, 7, code="PVE870"),
+        "Number of copies, each on another node. Lowering it deletes copies, and raising it moves data.",
+        "`--size`; `ceph osd pool set` for an existing pool",
+        "3",
+        "`size` of `[ceph]` for a new pool",
+    )
+    min_size: int | None = _declare_setting(
+        kinds.make_integer_value_type(1, 7),
+        "Number of copies that must be available for reads and writes. **1 can lose data**.",
+        "`--min_size`; `ceph osd pool set` for an existing pool",
+        "2",
+        "`min_size` of `[ceph]` for a new pool",
+    )
+    pg_autoscale_mode: str | None = _declare_setting(
+        kinds.make_enum_value_type("on", "off", "warn"),
+        "Whether Ceph adjusts the number of placement groups, or only warns.",
+        "`--pg_autoscale_mode`; `ceph osd pool set` for an existing pool",
+        '"on"',
+        '"on" for a new pool',
+    )
+    device_class: str | None = _declare_setting(
+        DEVICE_CLASS,
+        "The class of the OSDs that hold the pool, as `ceph osd tree` shows it. Changing it moves the pool's data.",
+        "`--crush_rule`, with the rule `replicated_<class>` unless an equal one exists",
+        '"ssd"',
+        "a new pool uses all OSDs",
+    )
+    pg_num: int | None = _declare_setting(
+        kinds.make_integer_value_type(1, 32768),
+        'Number of placement groups, best a power of two. An existing pool gets it only with `pg_autoscale_mode` "off" '
+        'or "warn", which moves data.',
+        "`--pg_num`; `ceph osd pool set` for an existing pool",
+        "128",
+        "32 for a new pool, or `pg_num_min` if that is more",
+    )
+    pg_num_min: int | None = _declare_setting(
+        kinds.make_integer_value_type(0, 32768),
+        "The fewest placement groups that the autoscaler leaves. An existing pool must already have that many.",
+        "`ceph osd pool set`",
+        "16",
+        "none for a new pool",
+    )
+    target_size: int | None = _declare_setting(
+        TARGET_SIZE,
+        "How much data the autoscaler expects in the pool; 0 removes the estimate.",
+        "`ceph osd pool set`: `target_size_bytes`",
+        '"2TiB"',
+        "none for a new pool",
+    )
+    target_size_ratio: str | None = _declare_setting(
+        make_decimal_value_type(0, 1000),
+        "The pool's expected size in relation to other pools with this key. It overrides `target_size`.",
+        "`ceph osd pool set`",
+        "0.5",
+        "none for a new pool",
+    )
+
+    def get_settings(self) -> dict[str, Any]:
+        """Returns the settings that the description specifies."""
+        return {key: getattr(self, key) for key in self.list_explicit_keys() if key != "name"}
+
+
+class Osd(Table):
+    """An OSD with settings. Its keys are the parameters of `pveceph osd create`."""
+
+    ID_KEY = "dev"
+
+    dev: str = declare_toml_key(
+        own.CEPH_DISK,
+        "The disk, as in `ceph_disks`, where it is then not listed.",
+        "`pveceph osd create`",
+        '"/dev/disk/by-id/nvme-Samsung_PM9A3_S64HNE0T"',
+    )
+    crush_device_class: str | None = _declare_setting(
+        DEVICE_CLASS,
+        "The device class. For an existing OSD, the script only reports a difference.",
+        "`--crush-device-class`",
+        '"nvme"',
+        "Ceph detects the class of a new OSD",
+    )
+    encrypted: bool | None = _declare_setting(
+        kinds.BOOLEAN,
+        "Whether the disk is encrypted with a key that the monitors keep. It cannot be changed later.",
+        "`--encrypted`",
+        "true",
+        "a new OSD is not encrypted",
+    )
+
+
+class CephFs(Table):
+    """A CephFS file system."""
+
+    name: str = declare_toml_key(
+        FS_NAME,
+        "Name of the file system. A new one gets the pools `<name>_data` and `<name>_metadata`, whose settings "
+        "`[[ceph.pool]]` can describe.",
+        "`pveceph fs create --name`",
+        '"cephfs"',
+    )
+
+    def list_pool_names(self) -> tuple[str, str]:
+        """Returns the names of the pools that pveceph creates for it (PVE/API2/Ceph/FS.pm, createfs)."""
+        return f"{self.name}_data", f"{self.name}_metadata"
+
+
+class Ceph(Table):
+    """Ceph on the cluster's own nodes. The scripts set it up and extend it, but never remove anything."""
+
+    network: Any = declare_toml_key(
+        kinds.NETWORK,
+        "The Ceph public network. Every node that runs a Ceph service needs an address in it.",
+        _FILE + "`public_network`",
+        '"10.10.10.0/24"',
+        default=None,
+    )
+    cluster_network: Any = declare_toml_key(
+        kinds.NETWORK,
+        "The network for replication between OSDs.",
+        _FILE + "`cluster_network`",
+        '"10.10.20.0/24"',
+        default=None,
+        unmanaged=True,
+        derived="a new Ceph cluster uses `network`",
+    )
+    size: int | None = _declare_setting(
+        kinds.make_integer_value_type(2, 7, code="PVE870"),
+        "Number of copies in new pools. For an existing Ceph cluster, the script only reports a difference.",
+        _FILE + "`osd_pool_default_size`",
+        "3",
+        "3 for a new Ceph cluster",
+    )
+    min_size: int | None = _declare_setting(
+        kinds.make_integer_value_type(1, 7),
+        "Number of copies that new pools need for reads and writes. **1 can lose data**.",
+        _FILE + "`osd_pool_default_min_size`",
+        "2",
+        "2 for a new Ceph cluster",
+    )
+    monitors: tuple[str, ...] = declare_toml_key(
+        ListOf(kinds.NODE_NAME),
+        "The nodes that run a monitor. More than half of them must be up, so use at least three.",
+        "`pveceph mon create` on each of them",
+        '["pve1", "pve2", "pve3"]',
+        default=(),
+    )
+    managers: tuple[str, ...] = declare_toml_key(
+        ListOf(kinds.NODE_NAME),
+        "The nodes that run a manager. One is active, and the others are on standby.",
+        "`pveceph mgr create` on each of them",
+        '["pve1", "pve2"]',
+        default=(),
+        derived="the nodes with a monitor",
+    )
+    pools: tuple[str, ...] = declare_toml_key(
+        ListOf(own.CEPH_POOL),
+        "The pools for guest disks. Storages of type `rbd` refer to them. For settings, use `[[ceph.pool]]`.",
+        "`pveceph pool create`",
+        '["guests"]',
+        default=(),
+    )
+    metadata_servers: tuple[str, ...] = declare_toml_key(
+        ListOf(kinds.NODE_NAME),
+        "The nodes that run a CephFS metadata server. Each file system uses one, and the others are on standby.",
+        "`pveceph mds create` on each of them",
+        '["pve1", "pve2"]',
+        default=(),
+    )
+    pool: tuple[CephPool, ...] = declare_table_array(
+        CephPool, "A replicated Ceph pool with its settings. Settings that you do not specify are left unchanged."
+    )
+    fs: tuple[CephFs, ...] = declare_table_array(CephFs, "A CephFS file system. It needs `metadata_servers`.")
+
+    def get_new_pool_sizes(self) -> tuple[int, int]:
+        """Returns `size` and `min_size` of a new pool that specifies neither."""
+        return self.size or CEPH_COPIES, self.min_size or CEPH_MIN_COPIES

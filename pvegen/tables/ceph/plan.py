@@ -1,0 +1,105 @@
+"""Template values for the `ceph` step. One node initializes Ceph, and each node creates its own services."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View, find_addresses_in_network, sort_nodes_in_run_order
+from pvegen.pve.storage import CEPH_MANAGER_POOL
+from pvegen.pve.versions import get_version_range
+from pvegen.tables.ceph.model import Ceph, Osd
+from pvegen.tables.declaration import Step
+from pvegen.tables.storage.model import Storage
+from pvegen.targets import Target
+
+
+def plan_ceph_steps(view: View, target: Target, node: NodeView) -> list[Step]:
+    """Return the step `ceph`, if the node has a role in Ceph."""
+    values = plan_ceph_step(view, target, node)
+    return [Step("ceph", "ceph", values)] if values else []
+
+
+def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+    """Return the template values for the script step that sets up Ceph, or nothing if the node has no role in Ceph."""
+    stated, disks = view.description.ceph, node.node.osd_disks
+    has = {"mon": stated.monitors, "mgr": stated.managers or stated.monitors, "mds": stated.metadata_servers}
+    daemons = [daemon for daemon, nodes in has.items() if node.name in nodes]
+    if stated.network is None or not (daemons or disks):
+        return {}
+    maker, order = find_ceph_maker(view), [one.name for one in sort_nodes_in_run_order(view.nodes)]
+    used = [stated.network]
+    if disks and stated.cluster_network is not None:
+        used.append(stated.cluster_network)
+    first = "quincy" if get_version_range(target)[0] >= (8, 0) else "nautilus"
+    # Before Quincy, ceph-volume is part of the ceph-osd package.
+    packages = "ceph ceph-volume" if (view.description.packages.ceph_release or first) >= "quincy" else "ceph"
+    return {
+        "maker": maker,
+        "precedes_maker": order.index(node.name) < order.index(maker),
+        "network": str(stated.network),
+        "cluster_network": str(stated.cluster_network or ""),
+        # Described addresses are configured by an earlier step, so only the other networks need a check.
+        "address_in": [str(network) for network in used if not find_addresses_in_network(node, network)],
+        "daemons": daemons,
+        "disks": list(disks),
+        "osds": {osd.dev: _plan_osd_settings(osd) for osd in node.node.osd},
+        "size": str(stated.size or ""),
+        "min_size": str(stated.min_size or ""),
+        "pools": list(stated.pools) if node.name == maker else [],
+        # Every Ceph node has these, because it may have to complete them.
+        "pool_settings": _list_pool_settings(stated),
+        "file_systems": [fs.name for fs in stated.fs],
+        "metadata_servers": list(stated.metadata_servers),
+        "by_apt": target.release["package_manager"] == "dpkg",
+        # Since Proxmox VE 8, the default is the enterprise repository (PVE/CLI/pveceph.pm, install).
+        "install": "pveceph install"
+        + (" --repository no-subscription" if get_version_range(target)[0] >= (8, 0) else ""),
+        "volume_packages": ["ceph-volume"] if "ceph-volume" in packages else ["ceph-volume", "ceph-osd"],
+        "packages": packages + (" ceph-mds" if "mds" in daemons else ""),
+    }
+
+
+def find_ceph_maker(view: View) -> str:
+    """Return the node that initializes Ceph and creates its pools and storages: the first monitor in the run order."""
+    names = [node.name for node in sort_nodes_in_run_order(view.nodes)]
+    return next((name for name in names if name in view.description.ceph.monitors), names[0])
+
+
+def is_on_own_ceph(storage: Storage) -> bool:
+    """Return whether a storage uses the cluster's own Ceph."""
+    return storage.type in ("rbd", "cephfs") and not storage.monhost
+
+
+def _plan_osd_settings(osd: Osd) -> dict[str, Any]:
+    """Return an OSD's described settings, "" for those that are not, and the options of `pveceph osd create`."""
+    options = ["--crush-device-class", osd.crush_device_class] if osd.crush_device_class else []
+    return {
+        "crush_device_class": osd.crush_device_class or "",
+        "encrypted": "" if osd.encrypted is None else str(int(osd.encrypted)),
+        "options": options + (["--encrypted", "1"] if osd.encrypted else []),
+    }
+
+
+def _format_pool_setting(key: str, value: Any) -> str:
+    """Return a pool's setting as KEY=VALUE. Ceph prints a ratio with six significant digits."""
+    return f"{key}={float(value):g}" if key == "target_size_ratio" else f"{key}={value}"
+
+
+def _list_pool_settings(ceph: Ceph) -> list[dict[str, Any]]:
+    """Return the arguments of the shell function `want_ceph_pool_settings` for each [[ceph.pool]]."""
+    applications = {name: "cephfs" for fs in ceph.fs for name in fs.list_pool_names()} | {CEPH_MANAGER_POOL: "mgr"}
+    return [
+        {
+            "name": pool.name,
+            "application": applications.get(pool.name, "rbd"),
+            "words": [_format_pool_setting(key, value) for key, value in pool.get_settings().items()],
+        }
+        for pool in ceph.pool
+    ]
+
+
+def find_file_system(ceph: Ceph, storage: Storage) -> str:
+    """Return the described CephFS that an enabled storage uses, or "". Without `fs_name`, that is the first one."""
+    if storage.type != "cephfs" or storage.monhost or storage.disable:
+        return ""
+    return next((fs.name for fs in ceph.fs if storage.fs_name in (None, fs.name)), "")

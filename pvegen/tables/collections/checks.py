@@ -1,0 +1,105 @@
+"""Checks the objects declared in collections.toml, such as HA rules, notification targets and SDN zones."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.spelling import spell_key
+from pvegen.pve.collections import (
+    Collection,
+    Key,
+    list_described_objects,
+    list_object_kinds_with_prefix,
+    load_cluster_object_kinds,
+)
+from pvegen.tables.access.checks import check_unique_names
+from pvegen.tables.collections.checks_ha_groups import advise_on_group_key, advise_on_ha_group
+
+
+def check_cluster_objects(context: CheckContext) -> None:
+    """Check the described objects of the kinds defined in collections.toml, such as HA rules and SDN zones."""
+    for collection in load_cluster_object_kinds().values():
+        head: Path = tuple(collection.name.split("."))
+        tables = list_described_objects(context.description, collection.name)
+        check_unique_names(
+            context,
+            collection.name,
+            (((*head, i), str(getattr(table, collection.id))) for i, table in enumerate(tables)),
+            collection.id,
+        )
+        for number, table in enumerate(tables):
+            if _check_version_supports_object(context, collection, (*head, number), table):
+                _check_object_keys(context, collection, (*head, number), table)
+
+
+def _check_version_supports_object(context: CheckContext, collection: Collection, here: Path, table: Any) -> bool:
+    """Return whether the Proxmox VE version supports this kind of object, and report an error if it does not."""
+    gone, instead = collection.until
+    since = collection.types.get(getattr(table, "type", ""), {}).get("since", collection.since)
+    if gone and context.target_lacks_feature(collection.since, gone):
+        advice = advise_on_ha_group(context, here, table)
+        context.report("PVE673", here, "key", key=f"[[{collection.name}]]", gone=gone, instead=instead, advice=advice)
+    elif context.target_lacks_feature(collection.since):
+        context.report("PVE606", here, "key", key=f"[[{collection.name}]]", since=collection.since)
+    elif context.target_lacks_feature(since):
+        context.report("PVE606", (*here, "type"), key=table.type, since=since)
+    else:
+        return True
+    return False
+
+
+def _check_object_keys(context: CheckContext, collection: Collection, here: Path, table: Any) -> None:
+    """Check the settings of a cluster object, such as an SDN zone.
+
+    Each setting must be valid for the object's type and the Proxmox VE version, and no required one may be missing.
+    """
+    kind = getattr(table, "type", "")
+    takes = (
+        collection.list_settings_for_object_type(kind) if context.is_valid((*here, "type")) else collection.keys.keys()
+    )
+    for name in (
+        name for name in table.list_explicit_keys() if name in collection.keys and context.is_valid((*here, name))
+    ):
+        known, path = collection.keys[name], (*here, name)
+        if name not in takes:
+            context.report("PVE671", path, "key", key=name, table=collection.name, type=kind, takes=sorted(takes))
+        elif known.until and context.target_lacks_feature(known.since, known.until):
+            advice = advise_on_group_key(context, table)
+            context.report("PVE673", path, "key", key=name, gone=known.until, instead="[[ha.rule]]", advice=advice)
+        elif context.target_lacks_feature(since := collection.get_key_min_version(kind, name)):
+            context.report("PVE606", path, "key", key=name, since=since)
+        else:
+            _check_object_references(context, collection, path, known, getattr(table, name))
+    needs = collection.types.get(kind, {}).get("needs", [])
+    missing = [name for name in needs if getattr(table, name) is None and context.is_valid((*here, name))]
+    if collection.any and all(
+        getattr(table, name) is None and context.is_valid((*here, name)) for name in collection.any
+    ):
+        missing.append(" or ".join(map(spell_key, collection.any)))
+    if missing:
+        context.report("PVE672", here, "key", table=collection.name, type=kind or collection.type, keys=missing)
+
+
+def _check_object_references(context: CheckContext, collection: Collection, path: Path, known: Key, value: Any) -> None:
+    """Check that the cluster description defines the nodes and objects that a setting refers to."""
+    items = [((*path, i), item) for i, item in enumerate(value)] if isinstance(value, tuple) else [(path, value)]
+    refers = collection.refers.get(str(path[-1]), "")
+    names = set(_iter_known_object_names(context, refers)) if refers else set()
+    nodes = [node.name for node in context.view.nodes]
+    for place, item in items:
+        if collection.type == "subnet" and refers and item not in names:
+            context.report("PVE674", place, value=item)
+        elif refers and item not in names:
+            context.report_undescribed_object(place, refers, item)
+        if nodes and known.kind.split(" ")[-1] in ("node", "node:priority") and item.partition(":")[0] not in nodes:
+            context.report("PVE609", place, value=item, known=nodes[:20])
+
+
+def _iter_known_object_names(context: CheckContext, refers: str) -> Iterator[str]:
+    """Yield the names of all built-in and described objects of one kind (such as SDN zones) or group of kinds."""
+    for other in list_object_kinds_with_prefix(refers):
+        yield from other.built_in
+        yield from (str(getattr(table, other.id)) for table in list_described_objects(context.description, other.name))

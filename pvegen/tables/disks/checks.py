@@ -1,0 +1,132 @@
+"""Checks of pools on a node's own disks: their names, their number of disks, and that each disk has only one use."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.document.source import Path
+from pvegen.messages.diagnostic import LineReference
+from pvegen.pve import disks
+from pvegen.pve.storage import OWN
+from pvegen.tables.disks.derivation import LocalPool, list_local_pools
+from pvegen.tables.disks.model import Zfs
+from pvegen.tables.install.derivation import derive_installation, locate_install_key
+
+
+class _DiskUse(NamedTuple):
+    """A disk of a pool or an OSD, with its node and its position in the description."""
+
+    identity: disks.DiskIdentity
+    node: str
+    path: Path
+
+
+def check_local_disks(context: CheckContext) -> None:
+    """Checks each node's pools, and that their storages agree across the cluster."""
+    storages: dict[str, LocalPool] = {}
+    uses: list[_DiskUse] = []
+    for node in context.view.nodes:
+        pools = list_local_pools(context.view, node)
+        if context.target_lacks_feature(disks.SINCE):
+            for pool in pools:
+                context.report("PVE863", pool.path, "key", since=disks.SINCE)
+            continue
+        names: dict[str, Path] = {}
+        for pool in pools:
+            if context.is_valid((*pool.path, "name")) and _check_name(context, pool, names):
+                _check_storage_id(context, pool, storages)
+            if isinstance(pool.table, Zfs):
+                _check_zfs_options(context, pool.path, pool.table)
+        _check_disk_uses(context, node, pools, uses)
+        _check_installer_disks(context, node, pools)
+
+
+def _check_name(context: CheckContext, pool: LocalPool, names: dict[str, Path]) -> bool:
+    """Reports a reserved name, or one that another pool of the node has. Returns whether the name is usable."""
+    path = (*pool.path, "name")
+    if (reserved := disks.RESERVED_NAMES.get(pool.kind)) and reserved.fullmatch(pool.name):
+        context.report("PVE864", path, value=pool.name, program="ZFS" if pool.kind == "zfs" else "LVM")
+        return False
+    first = names.setdefault(f"{pool.kind} {pool.name}", path)
+    if first != path:
+        context.report("PVE865", path, value=pool.name, first=LineReference(first))
+    return first == path
+
+
+def _check_storage_id(context: CheckContext, pool: LocalPool, storages: dict[str, LocalPool]) -> None:
+    """Reports a pool whose storage would get the ID of a storage that lies somewhere else."""
+    if pool.storage is None or not context.is_valid((*pool.path, "add_storage")):
+        return
+    path = (*pool.path, "name")
+    numbers = [number for number, storage in enumerate(context.description.storage) if storage.id == pool.name]
+    first = storages.setdefault(pool.name, pool)
+    if pool.name in OWN:
+        context.report("PVE864", path, value=pool.name, program="Proxmox VE")
+    elif numbers:
+        here: Path = ("storage", numbers[0])
+        if context.is_valid(*((*here, key) for key in ("type", "nodes", *pool.storage.location))):
+            context.report("PVE866", path, value=pool.name, first=LineReference((*here, "id")))
+    elif first.kind != pool.kind:
+        context.report("PVE866", path, value=pool.name, first=LineReference((*first.path, "name")))
+
+
+def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
+    """Reports a number of disks that the RAID level cannot use, and a compression that the target lacks."""
+    if zfs.compression == "zstd" and context.target_lacks_feature(disks.ZSTD_SINCE):
+        context.report("PVE606", (*path, "compression"), key="zstd", since=disks.ZSTD_SINCE)
+    if not context.is_valid((*path, "raidlevel"), (*path, "devices")):
+        return
+    count, least = len(zfs.devices), disks.MINIMUM_DISKS[zfs.raidlevel]
+    if count < least or (zfs.raidlevel == "single" and count > 1) or (zfs.raidlevel == "raid10" and count % 2):
+        context.report("PVE867", (*path, "devices"), raidlevel=zfs.raidlevel, count=count)
+
+
+def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPool], uses: list[_DiskUse]) -> None:
+    """Reports each disk of the node that is among the earlier USES of any node, and adds the others to them."""
+    named: dict[Path, str] = {}
+    if context.is_valid((*node.path, "ceph_disks")):
+        named = {(*node.path, "ceph_disks", number): disk for number, disk in enumerate(node.node.ceph_disks)}
+    for number, osd in enumerate(node.node.osd):
+        if context.is_valid((*node.path, "osd", number, "dev")):
+            named[*node.path, "osd", number, "dev"] = osd.dev
+    for path, disk in (named | _list_valid_disks(context, pools)).items():
+        identity = disks.identify_disk(disk)
+        visible = (use for use in uses if use.node == node.name or identity.is_unique)
+        if not (first := next((use for use in visible if use.identity.overlaps(identity)), None)):
+            uses.append(_DiskUse(identity, node.name, path))
+        elif first.node == node.name:
+            context.report("PVE868", path, value=disk, first=LineReference(first.path))
+        else:
+            context.report("PVE859", path, value=disk, node=first.node, first=LineReference(first.path))
+
+
+def _list_valid_disks(context: CheckContext, pools: list[LocalPool]) -> dict[Path, str]:
+    """Returns the disks of the pools by their positions, except those of a key that has an error."""
+    return {
+        path: disk
+        for pool in pools
+        for path, disk in pool.disks.items()
+        if context.is_valid(path[: len(pool.path) + 1])
+    }
+
+
+def _check_installer_disks(context: CheckContext, node: NodeView, pools: list[LocalPool]) -> None:
+    """Reports a disk of a pool that is among the installer's disks."""
+    system_disks = derive_installation(context.view, node).disks if pools else ()
+    for path, disk in _list_valid_disks(context, pools).items():
+        if any(_is_installer_disk(disk, selector) for selector in system_disks):
+            first = LineReference(locate_install_key(context.view, node, "disks"))
+            context.report("PVE869", path, value=disk, first=first)
+
+
+def _is_installer_disk(disk: str, selector: str) -> bool:
+    """Returns whether udev derives this by-id name from a selector like ID_SERIAL=X (60-persistent-storage.rules)."""
+    key, _, value = selector.partition("=")
+    bus, _, name = disk.rpartition("/")[2].partition("-")
+    # An NVMe disk has a second name that ends with its namespace.
+    names = {name.removesuffix("_1"), name.removesuffix("_1") + "_1"} if bus == "nvme" else {name}
+    if key == "ID_SERIAL_SHORT":
+        return any(one == value or one.endswith(f"_{value}") for one in names)
+    return key in ("ID_SERIAL", "ID_WWN_WITH_EXTENSION") and value in names

@@ -1,0 +1,56 @@
+"""The values of the step `disks`: a node's ZFS pools, thin pools and directories, and its ZFS ARC limit."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.pve.disks import describe_pool_storage, is_storage_on_pool
+from pvegen.tables.declaration import Step
+from pvegen.tables.disks.derivation import LocalPool, list_local_pools
+from pvegen.tables.disks.model import Directory, Zfs
+from pvegen.tables.storage.model import Storage
+from pvegen.targets import Target
+
+
+def plan_disks_step(view: View, _: Target, node: NodeView) -> list[Step]:
+    """Returns the step, if the node has a pool or a limit for the ARC."""
+    pools = list_local_pools(view, node)
+    if not pools and node.node.zfs_arc_max is None:
+        return []
+    disks = [disk for pool in pools for disk in pool.disks.values()]
+    values = {
+        "maker": view.nodes[0].name,
+        "arc_max": node.node.zfs_arc_max,
+        "pools": [_plan_pool(pool) for pool in pools],
+        "distinct": [*disks, *node.node.osd_disks] if disks else [],
+        "storages": [pool.name for pool in pools if pool.storage],
+    }
+    return [Step("disks", "disks", values)]
+
+
+def is_provided_by_pool(storage: Storage, view: View, node: NodeView) -> bool:
+    """Returns whether the step `disks` creates the place where this storage keeps its data on the node."""
+    for pool in list_local_pools(view, node):
+        if is_storage_on_pool(vars(storage), pool.kind, pool.name, node.name):
+            location = describe_pool_storage(pool.kind, pool.name).location
+            # The step creates no ZFS dataset, and mounts nothing below a directory.
+            if pool.kind == "directory" and isinstance(storage.is_mountpoint, str):
+                return storage.is_mountpoint == location["path"]
+            return all(getattr(storage, key) == value for key, value in location.items())
+    return False
+
+
+def _plan_pool(pool: LocalPool) -> dict[str, Any]:
+    values: dict[str, Any] = {"kind": pool.kind, "name": pool.name, "disks": list(pool.disks.values()), "options": []}
+    if isinstance(pool.table, Zfs):
+        stated = {"ashift": pool.table.ashift, "compression": pool.table.compression}
+        values["options"] = [pool.table.raidlevel, *(f"{key}={value}" for key, value in stated.items() if value)]
+    elif isinstance(pool.table, Directory) and pool.table.filesystem:
+        values["options"] = [pool.table.filesystem]
+    values["storage"] = pool.storage and {
+        "type": pool.storage.type,
+        "location": [f"{key}={value}" for key, value in pool.storage.location.items()],
+        "options": [f"content={','.join(pool.storage.content)}", *(["is_mountpoint=1"] * (pool.kind == "directory"))],
+    }
+    return values

@@ -1,0 +1,24 @@
+"""The risks of changes to a node's ZFS pools, thin pools and directories."""
+
+from __future__ import annotations
+
+from pvegen.compose import Script
+from pvegen.review.edit import ChangedStep, Edit
+
+STEP = "disks"
+
+
+def assess(edit: Edit) -> list[ChangedStep]:
+    """Returns the changed steps for an added or removed pool, one of its keys, or `zfs_arc_max`."""
+    if edit.now is None or edit.now is False:
+        risk = "left"
+    elif edit.kind == "added":
+        risk = "formats"
+    else:
+        risk = edit.list_keys()[0].risk or "pool_differs"
+    return edit.set_risk(risk, lambda step: step.step == STEP)
+
+
+def has_local_pools(script: Script) -> bool:
+    """Returns whether a node's script creates pools on the node's own disks."""
+    return any(step.name == STEP and step.values["pools"] for step in script.steps)

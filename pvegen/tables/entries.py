@@ -1,0 +1,34 @@
+"""Lists the entries that a node gets from a key of a host table."""
+
+from __future__ import annotations
+
+from functools import reduce
+from typing import Any
+
+from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.node import Node
+from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.tables.declaration import Deletion
+
+
+def list_node_entries(deletion: Deletion, description: Description, node: Node) -> list[tuple[str, str]]:
+    """Returns the identity of each entry of the deletion's key, and its name in reports."""
+    value = _look_up(description, deletion.key)
+    if isinstance(value, tuple) and value and isinstance(value[0], Table):
+        identifier = getattr(value[0], "ID_KEY", "name")
+        items = [str(getattr(entry, identifier)) for entry in select_node_entries(value, node.name, identifier)]
+    else:
+        items = list_node_items(deletion.key, description, node)
+    return [deletion.name_item(item) if deletion.name_item else (item, item) for item in items]
+
+
+def list_node_items(path: str, description: Description, node: Node) -> list[str]:
+    """Returns the items of a list or a map, with those of the node's key of the same name. A boolean has none."""
+    values = (_look_up(description, path), _look_up(node, path))
+    return [item for value in values if not isinstance(value, bool) for item in value]
+
+
+def _look_up(table: object, path: str) -> Any:
+    """Returns the value at a dotted path, or an empty tuple if the table has none."""
+    return reduce(lambda value, name: getattr(value, name, None), path.split("."), table) or ()

@@ -1,0 +1,141 @@
+"""Checks the [[file]] entries."""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.node_scope import check_node_scope
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.messages.diagnostic import LineReference
+from pvegen.pve import host_paths
+from pvegen.pve.units import NEEDED_UNITS, SHUTDOWN_UNITS, matches_unit
+from pvegen.tables.files.model import File
+
+_KINDS = ("source", "content", "secret", "directory")
+# The needed units that guests and the cluster do not notice when they are reloaded or restarted.
+_RELOADABLE = (
+    "ssh", "sshd", "pveproxy", "pvedaemon", "pvestatd", "spiceproxy", "pvescheduler", "cron", "crond",
+    "chrony*", "*ntp*", "systemd-timesyncd", "systemd-journald", "systemd-udevd",
+)  # fmt: skip
+
+
+def check_files(context: CheckContext) -> None:
+    """Check each entry, and the entries of each node against each other."""
+    files = context.description.file
+    check_node_scope(context, "file", "path")
+    for number, file in enumerate(files):
+        here: Path = ("file", number)
+        _check_kind(context, here, file)
+        if context.is_valid((*here, "path")) and _check_path(context, (*here, "path"), file):
+            _check_login_file(context, here, file)
+            _check_boot_file(context, here, file)
+        _check_reload_and_restart(context, here, file)
+        if file.secret and file.mode and file.mode[-1] != "0":
+            context.report("PVE780", (*here, "mode"), value=file.mode)
+    places: dict[File, Path] = {file: ("file", number, "path") for number, file in enumerate(files)}
+    for node in context.view.nodes if files else ():
+        own = [file for file in select_node_entries(files, node.name, "path") if context.is_valid(places[file])]
+        _check_nesting(context, own, places)
+        _check_apt_hooks(context, own, places)
+
+
+def _check_kind(context: CheckContext, here: Path, file: File) -> None:
+    """Check that an entry has exactly one kind of content."""
+    given = [key for key in _KINDS if key in file.list_explicit_keys()]
+    if len(given) > 1:
+        context.report("PVE775", (*here, given[1]), "key", first=given[0], second=given[1])
+    elif not given and context.is_valid(*((*here, key) for key in _KINDS)):
+        context.report("PVE774", here)
+
+
+def _check_path(context: CheckContext, path: Path, file: File) -> bool:
+    """Check that nothing else manages the path, and return whether that is so."""
+    if reserved := host_paths.find_reservation(file.path):
+        context.report(
+            "PVE776" if reserved.use else "PVE777", path, value=file.path, use=reserved.use, owner=reserved.owner
+        )
+    elif host_paths.is_system_directory(file.path):
+        context.report("PVE778", path, value=file.path)
+    elif unit := _find_overridden_unit(host_paths.get_configured_unit(file.path)):
+        context.report("PVE779", path, value=file.path, unit=unit)
+    else:
+        return True
+    return False
+
+
+def _find_overridden_unit(name: str) -> str:
+    """Return a needed unit that a unit file or drop-in directory of this name affects, or else "".
+
+    Drop-ins for "service" apply to all services, and those for "pve-.service" to that prefix (systemd.unit(5)).
+    """
+    stem, _, kind = name.rpartition(".")
+    if stem and not stem.endswith("-"):
+        return name if matches_unit(name.removesuffix(".service"), NEEDED_UNITS) else ""
+    needed = (unit if "." in unit else f"{unit}.service" for unit in NEEDED_UNITS)
+    return next((unit for unit in needed if unit.startswith(stem) and unit.endswith(f".{kind}")), "")
+
+
+def _check_reload_and_restart(context: CheckContext, here: Path, file: File) -> None:
+    """Check that a file has only one of these keys, and that it cannot interrupt guests, the network or the cluster."""
+    key, unit = ("restart", file.restart) if file.restart else ("reload", file.reload)
+    if unit is None:
+        return
+    name = unit.removesuffix(".service")
+    if file.directory or (file.reload and file.restart):
+        context.report("PVE775", (*here, key), "key", first="directory" if file.directory else "reload", second=key)
+    elif host_paths.get_boot_follow_up(file.path):
+        context.report("PVE787", (*here, key), value=file.path, name=key)
+    elif matches_unit(name, (*NEEDED_UNITS, *SHUTDOWN_UNITS)) and not matches_unit(name, _RELOADABLE):
+        context.report("PVE781", (*here, key), value=unit, name=key)
+
+
+def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
+    """Check that a file for sshd or sudo can be validated, is read, and can be changed only by root."""
+    program = host_paths.get_validating_program(file.path)
+    if not program:
+        return
+    folder, _, name = file.path.rpartition("/")
+    if program == "sshd" and context.target and not file.path.startswith(context.target.ssh["config"] + "/"):
+        right = re.sub("^/etc/[a-z]+", context.target.ssh["config"], file.path)
+        context.report("PVE782", (*here, "path"), value=file.path, program=program, right=right)
+    elif folder == "/etc/sudoers.d" and "." in name:
+        # read_dir_files in sudo's toke.l skips these names.
+        right = f"{folder}/{name.replace('.', '-')}"
+        context.report("PVE782", (*here, "path"), value=file.path, program=program, right=right)
+    if file.secret and (program == "sudo" or "/sshd_config" in file.path):
+        context.report("PVE783", (*here, "secret"), program=program)
+    if file.owner not in (None, "root", "0"):
+        context.report("PVE784", (*here, "owner"), program=program)
+    if file.mode and int(file.mode, 8) & 0o022:
+        context.report("PVE784", (*here, "mode"), program=program)
+
+
+def _check_boot_file(context: CheckContext, here: Path, file: File) -> None:
+    """Check that a source of the boot files leaves blacklisting to [kernel]."""
+    follow_up = host_paths.get_boot_follow_up(file.path)
+    if follow_up == "initramfs" and re.search(rb"(?m)^[ \t]*blacklist[ \t]", file.data):
+        context.report("PVE788", (*here, "path"), value=file.path)
+
+
+def _check_nesting(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:
+    """Check that no entry of a node is below a file, or is another spelling of the same path."""
+    first: dict[str, File] = {}
+    for file in sorted(files, key=lambda file: host_paths.normalize_path(file.path)):
+        path = host_paths.normalize_path(file.path)
+        parents = (first.get(path[: slash.start()]) for slash in re.finditer("/", path))
+        if other := first.get(path) or next((one for one in parents if one and not one.directory), None):
+            context.report(
+                "PVE785", places[file], value=file.path, other=other.path, first=LineReference(places[other])
+            )
+        first.setdefault(path, file)
+
+
+def _check_apt_hooks(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:
+    """Check that APT's configuration names no described file that is written only after the packages are installed."""
+    later = [file for file in files if not host_paths.is_apt_path(file.path) and not file.directory]
+    for hook in (file for file in files if file.path.startswith("/etc/apt/apt.conf")):
+        words = set(re.findall(r"/[^\s\"';|&)]+", hook.data.decode(errors="replace")))
+        for file in (file for file in later if file.path in words):
+            context.report("PVE786", places[file], value=file.path, hook=hook.path)

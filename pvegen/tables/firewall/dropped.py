@@ -1,0 +1,64 @@
+"""Finds the firewall's networks, ports, rules and objects that a new description no longer has."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pvegen.describe.derivation.views import View
+from pvegen.describe.model.description import Description
+from pvegen.pve.firewall import BLACKLIST, LOCAL_NETWORK, OWN
+from pvegen.pve.removal_patterns import matches_any_pattern
+from pvegen.review.dropped import MANAGEMENT, OPEN_PORT, DroppedObject
+from pvegen.tables.firewall.objects import list_firewall_objects
+from pvegen.tables.firewall.plan import list_allowed_lines, list_management_networks, plan_firewall_step
+
+
+def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
+    """Return all that only the old description's firewall has."""
+    return [
+        *_list_dropped_management_networks(old, new),
+        *_list_dropped_ports(old, new),
+        *_list_dropped_firewall(old, new),
+    ]
+
+
+def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedObject]:
+    """Yield the networks that the firewall still lets in (PVE::API2::Firewall::IPSet, remove_ip)."""
+    kept = {*list_management_networks(new), *(str(node.host_address) for node in new.nodes)}
+    for network in (network for network in list_management_networks(old) if network not in kept):
+        name = f"ipset/management/{network}"
+        found = DroppedObject(MANAGEMENT, network, name, "stays", ("pvesh", "delete", f"/cluster/firewall/{name}"))
+        if "firewall" in new.description.exclusive.tables:
+            found = _decide_firewall_fate(found._replace(name=f"firewall/{name}"), new.description)
+        yield found
+
+
+def _list_dropped_ports(old: View, new: View) -> Iterator[DroppedObject]:
+    """Yield the ports that stay open because the key `allow` is gone. While it exists, any apply closes the others."""
+    planned = plan_firewall_step(new)
+    if planned["members"] and planned["are_all"]:
+        return
+    for line in list_allowed_lines(old.description.firewall):
+        if not planned["members"] or line not in planned["lines"]:
+            rule = line.replace(" ", "_")
+            found = DroppedObject(OPEN_PORT, rule, f"firewall/group/{OWN}/{rule}", "stays", ())
+            yield _decide_firewall_fate(found, new.description)
+
+
+def _list_dropped_firewall(old: View, new: View) -> Iterator[DroppedObject]:
+    """Yield the rules, groups, IP sets and aliases that only the old description has."""
+    kept = {one.name.replace("/|", "/") for one in list_firewall_objects(new.description, new.description)}
+    for one in list_firewall_objects(old.description, new.description):
+        if one.name.replace("/|", "/") not in kept:
+            yield _decide_firewall_fate(
+                DroppedObject(one.kind, one.id, one.name, "stays", one.command), new.description
+            )
+
+
+def _decide_firewall_fate(one: DroppedObject, new: Description) -> DroppedObject:
+    # Proxmox VE itself uses these, so [exclusive] leaves them.
+    if one.name in (f"firewall/alias/{LOCAL_NETWORK}", f"firewall/ipset/{BLACKLIST}"):
+        return one
+    if "firewall" not in new.exclusive.tables:
+        return one._replace(exclusive_tables=(*new.exclusive.tables, "firewall"))
+    return one._replace(fate="excepted" if matches_any_pattern(one.name, new.exclusive.exceptions) else "removed")

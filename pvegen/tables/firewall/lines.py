@@ -1,0 +1,87 @@
+"""Formats the described firewall as lines of cluster.fw and host.fw (save_clusterfw_conf in PVE::Firewall).
+
+snippets/awk/pve_firewall/model.awk reads them, and explains the lines that start with "@".
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.description import Description
+from pvegen.pve.text import escape_non_ascii
+from pvegen.tables.firewall.kinds import format_network, is_reference
+from pvegen.tables.firewall.model import FirewallRule
+
+RULE_OPTIONS = {
+    "iface": "-i", "source": "-source", "dest": "-dest", "proto": "-p", "dport": "-dport", "sport": "-sport",
+    "log": "-log", "icmp_type": "-icmp-type",
+}  # fmt: skip
+
+
+def list_described_lines(description: Description, scope: str, first_rules: Sequence[str] = ()) -> Iterator[str]:
+    """Yield the lines of the described options, objects and rules. `scope` precedes each name of an alias or IP set.
+
+    `first_rules` precede the rules of the cluster, and of each node that has rules.
+    """
+    firewall = description.firewall
+    yield from _format_section("[OPTIONS]", _list_options(firewall, "management", "allow", "enable"))
+    aliases = [_add_comment(f"{one.name} {format_network(one.cidr)}", one.comment) for one in firewall.alias]
+    yield from _format_section("[ALIASES]", aliases)
+    for ipset in firewall.ipset:
+        yield _add_comment(f"[IPSET {ipset.name.lower()}]", ipset.comment)
+        if ipset.cidr is not None:
+            yield from ("@complete", *(_add_scope(member, scope) for member in ipset.cidr))
+    for group in firewall.group:
+        yield _add_comment(f"[group {group.name.lower()}]", group.comment)
+        yield from _list_rules(group.rule, scope)
+    yield from _format_section("[RULES]", _list_rules(firewall.rule, scope, first_rules))
+    for node in description.node:
+        options = _format_section("[OPTIONS]", _list_options(node.firewall))
+        rules = _list_rules(node.firewall.rule, scope, first_rules) if node.firewall.rule else []
+        yield from _format_section(f"@file node/{node.name}", options + _format_section("[RULES]", rules))
+    if "firewall" in description.exclusive.tables:
+        yield "@exclusive"
+        yield from (f"@except {escape_non_ascii(pattern)}" for pattern in description.exclusive.exceptions)
+
+
+def format_rule(rule: FirewallRule, scope: str = "") -> str:
+    """Format a rule without its comment. Proxmox VE finds a security group or IP set only by its name in lower case."""
+    action = rule.action.lower() if rule.type == "group" else rule.action
+    words = [("" if rule.enable else "|") + rule.type.upper(), f"{rule.macro}({action})" if rule.macro else action]
+    for key, option in RULE_OPTIONS.items():
+        if (value := getattr(rule, key)) not in (None, "nolog"):
+            words += [option, _add_scope(value, scope) if key in ("source", "dest") else value]
+    return " ".join(words)
+
+
+def _list_rules(rules: tuple[FirewallRule, ...], scope: str, first_rules: Sequence[str] = ()) -> list[str]:
+    # A described rule takes the place of an equal one, also if it is disabled.
+    described = {format_rule(rule, scope).removeprefix("|") for rule in rules}
+    first = [line for line in first_rules if line not in described]
+    return [*first, *(_add_comment(format_rule(rule, scope), rule.comment) for rule in rules)]
+
+
+def _list_options(table: Table, *skipped: str) -> list[str]:
+    keys = [key for key in table.list_explicit_keys() if key not in skipped and not table.KEYS[key].many]
+    values = {key: getattr(table, key) for key in keys}
+    return [
+        f"{key}: {','.join(value) if isinstance(value, tuple) else int(value) if isinstance(value, bool) else value}"
+        for key, value in values.items()
+    ]
+
+
+def _format_section(header: str, lines: list[str]) -> list[str]:
+    return [header, *lines] if lines else []
+
+
+def _add_scope(text: str, scope: str) -> str:
+    if not is_reference(text):
+        return text
+    name = text.lstrip("+!")
+    return text.removesuffix(name) + scope + name.lower()
+
+
+def _add_comment(line: str, comment: str | None) -> str:
+    text = " ".join((comment or "").split())
+    return f"{line} # {escape_non_ascii(text.replace('%', '%25'))}" if text else line

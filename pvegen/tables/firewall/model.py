@@ -1,0 +1,219 @@
+"""The [firewall] and [node.firewall] tables."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model.declarations import (
+    REQUIRED,
+    Table,
+    declare_optional_key,
+    declare_table_array,
+    declare_toml_key,
+)
+from pvegen.describe.model.kinds import Kind, ListOf, make_enum_value_type, make_integer_value_type
+from pvegen.pve.firewall import HELPERS, SINCE
+from pvegen.tables.firewall import kinds as kinds_firewall
+from pvegen.tables.firewall.kinds import LOG_LEVEL, POLICY
+
+_FILE = "`/etc/pve/firewall/cluster.fw`: "
+_LARGEST = 2**31 - 1
+
+
+def _declare_field(kind: Kind, doc: str, example: str, lands: str, default: Any = None) -> Any:
+    """Declare a key that is part of a rule's line."""
+    return declare_toml_key(kind, doc, f"the rule's line: {lands}", example, default=default)
+
+
+def _declare_comment() -> Any:
+    return declare_optional_key(own.TEXT, "A comment.", '"monitoring"', "after `#`")
+
+
+def _add_versions(table: type[Table]) -> None:
+    """Add the version that introduced it to the documentation of each key."""
+    for name in table.KEYS.keys() & SINCE.keys():
+        key = table.KEYS[name]
+        table.KEYS[name] = key._replace(doc=f"{key.doc} Since Proxmox VE {SINCE[name]}.")
+
+
+class FirewallRule(Table):
+    """A rule. The first rule that matches a new connection decides."""
+
+    type: str = _declare_field(
+        make_enum_value_type("in", "out", "forward", "group"),
+        "The direction, or `group` to use a security group. `forward` needs Proxmox VE 8.3 and `nftables`.",
+        '"in"',
+        "the first word",
+        REQUIRED,
+    )
+    action: str = _declare_field(
+        kinds_firewall.ACTION, "The verdict, or the name of the group.", '"ACCEPT"', "the second word", REQUIRED
+    )
+    macro: str | None = _declare_field(
+        kinds_firewall.MACRO, "A predefined service, in place of `proto` and ports.", '"Ping"', "`MACRO(ACTION)`"
+    )
+    iface: str | None = _declare_field(kinds_firewall.INTERFACE, "The interface; not in a group.", '"vmbr0"', "`-i`")
+    source: str | None = _declare_field(kinds_firewall.ADDRESSES, "The source.", '"10.0.5.0/24"', "`-source`")
+    dest: str | None = _declare_field(kinds_firewall.ADDRESSES, "The destination.", '"10.0.0.0/24"', "`-dest`")
+    proto: str | None = _declare_field(
+        kinds_firewall.PROTOCOL, 'The protocol, such as "tcp", "udp" or "icmp".', '"tcp"', "`-p`"
+    )
+    dport: str | None = _declare_field(kinds_firewall.PORTS, "The destination ports.", '"80,443"', "`-dport`")
+    sport: str | None = _declare_field(kinds_firewall.PORTS, "The source ports.", '"1024:65535"', "`-sport`")
+    log: str | None = _declare_field(LOG_LEVEL, "The level at which matches are logged.", '"info"', "`-log`")
+    icmp_type: str | None = _declare_field(
+        kinds_firewall.ICMP_TYPE, "The type of ICMP or ICMPv6 messages.", '"echo-request"', "`-icmp-type`"
+    )
+    enable: bool = _declare_field(kinds.BOOLEAN, "Whether the rule is in effect.", "false", "a leading bar", True)
+    comment: str | None = _declare_comment()
+
+
+class FirewallAlias(Table):
+    """A name for a network or an address. The alias `local_network` always has management access."""
+
+    name: str = declare_toml_key(kinds_firewall.NAME, "The name.", _FILE + "`[ALIASES]`", '"office"')
+    cidr: Any = declare_toml_key(own.NETWORK_OR_HOST, "The network or address.", _FILE + "`[ALIASES]`", '"10.0.5.0/24"')
+    comment: str | None = _declare_comment()
+
+
+class FirewallIpset(Table):
+    """A set of networks and addresses. Rules refer to it as `+NAME`."""
+
+    name: str = declare_toml_key(kinds_firewall.NAME, "The name.", _FILE + "`[IPSET NAME]`", '"monitors"')
+    cidr: tuple[str, ...] | None = declare_optional_key(
+        ListOf(kinds_firewall.MEMBER),
+        "All members. Any other member is removed.",
+        '["10.0.6.0/24", "!10.0.6.9"]',
+        _FILE + "`[IPSET NAME]`",
+    )
+    comment: str | None = _declare_comment()
+
+
+class FirewallGroup(Table):
+    """A security group: rules that the cluster, nodes and guests can use together."""
+
+    name: str = declare_toml_key(kinds_firewall.GROUP_NAME, "The name.", _FILE + "`[group NAME]`", '"web"')
+    comment: str | None = _declare_comment()
+    rule: tuple[FirewallRule, ...] = declare_table_array(FirewallRule, "The rules of this group, in order.")
+
+
+class Firewall(Table):
+    """The host firewall of the nodes. It allows only the listed ports and those that the cluster needs."""
+
+    management: tuple[Any, ...] = declare_toml_key(
+        ListOf(own.NETWORK_OR_HOST),
+        "The networks that can use SSH, the web interface and consoles. Proxmox VE adds the alias `local_network`, "
+        "or without it the node's subnet.",
+        _FILE + "`[IPSET management]`",
+        '["10.0.0.0/24"]',
+        default=(),
+        unmanaged=True,
+    )
+    allow: tuple[Any, ...] | None = declare_toml_key(
+        ListOf(own.PORT),
+        "Additional open ports on the nodes, for all sources or for one network or host. They precede all rules.",
+        _FILE + "`[group pvegen]`",
+        '["9100/tcp from 10.0.5.0/24"]',
+        default=None,
+        unmanaged=True,
+        derived="the ports that the cluster needs are always open",
+    )
+    enable: bool | None = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether the firewall is enabled.",
+        _FILE + "`enable`",
+        "false",
+        default=None,
+        unmanaged=True,
+        derived="a firewall that was never configured is enabled",
+    )
+    policy_in: str | None = declare_optional_key(
+        POLICY, "The verdict on incoming connections that match no rule.", '"DROP"', _FILE + "`policy_in`"
+    )
+    policy_out: str | None = declare_optional_key(
+        POLICY, "The verdict on outgoing connections that match no rule.", '"ACCEPT"', _FILE + "`policy_out`"
+    )
+    policy_forward: str | None = declare_optional_key(
+        make_enum_value_type("ACCEPT", "DROP"),
+        "The verdict on forwarded connections that match no rule; only with `nftables`.",
+        '"ACCEPT"',
+        _FILE + "`policy_forward`",
+    )
+    log_ratelimit: str | None = declare_optional_key(
+        kinds_firewall.RATE_LIMIT,
+        "The limit on logged packets.",
+        '"enable=1,rate=5/second,burst=10"',
+        _FILE + "`log_ratelimit`",
+    )
+    ebtables: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "Whether guests are also filtered on layer 2.", "true", _FILE + "`ebtables`"
+    )
+    alias: tuple[FirewallAlias, ...] = declare_table_array(FirewallAlias, "Names for networks and addresses.")
+    ipset: tuple[FirewallIpset, ...] = declare_table_array(FirewallIpset, "IP sets.")
+    group: tuple[FirewallGroup, ...] = declare_table_array(FirewallGroup, "Security groups.")
+    rule: tuple[FirewallRule, ...] = declare_table_array(FirewallRule, "The rules of all nodes, in order.")
+
+
+class NodeFirewall(Table):
+    """The firewall of one node. It needs `management` in `[firewall]`."""
+
+    FILE = "`/etc/pve/nodes/NODE/host.fw`: "
+
+    enable: bool | None = declare_optional_key(kinds.BOOLEAN, "Whether this node's own traffic is filtered.", "true")
+    nftables: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "Whether proxmox-firewall, a preview, filters in place of iptables.", "false"
+    )
+    log_level_in: str | None = declare_optional_key(
+        LOG_LEVEL, "The log level of incoming packets that the policy blocks.", '"info"'
+    )
+    log_level_out: str | None = declare_optional_key(
+        LOG_LEVEL, "The log level of outgoing packets that the policy blocks.", '"info"'
+    )
+    log_level_forward: str | None = declare_optional_key(
+        LOG_LEVEL, "The log level of forwarded packets that the policy blocks.", '"info"'
+    )
+    ndp: bool | None = declare_optional_key(kinds.BOOLEAN, "Whether IPv6 neighbour discovery is allowed.", "true")
+    nosmurfs: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "Whether packets from broadcast addresses are dropped.", "true"
+    )
+    smurf_log_level: str | None = declare_optional_key(LOG_LEVEL, "The log level of `nosmurfs`.", '"info"')
+    tcpflags: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "Whether packets with illegal TCP flags are dropped.", "true"
+    )
+    tcp_flags_log_level: str | None = declare_optional_key(LOG_LEVEL, "The log level of `tcpflags`.", '"info"')
+    protection_synflood: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "Whether new TCP connections are limited for each source.", "true"
+    )
+    protection_synflood_rate: int | None = declare_optional_key(
+        make_integer_value_type(1, _LARGEST), "That limit, per second.", "200"
+    )
+    protection_synflood_burst: int | None = declare_optional_key(
+        make_integer_value_type(1, _LARGEST), "The burst that may exceed it.", "1000"
+    )
+    log_nf_conntrack: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "Whether tracked connections are logged.", "false"
+    )
+    nf_conntrack_allow_invalid: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "Whether invalid packets are forwarded.", "false"
+    )
+    nf_conntrack_helpers: tuple[str, ...] | None = declare_optional_key(
+        ListOf(make_enum_value_type(*HELPERS), 1), "The protocols whose related connections are tracked.", '["ftp"]'
+    )
+    nf_conntrack_max: int | None = declare_optional_key(
+        make_integer_value_type(32768, _LARGEST), "The maximum number of tracked connections.", "262144"
+    )
+    nf_conntrack_tcp_timeout_established: int | None = declare_optional_key(
+        make_integer_value_type(7875, _LARGEST, "seconds"), "How long an idle connection is tracked.", "432000"
+    )
+    nf_conntrack_tcp_timeout_syn_recv: int | None = declare_optional_key(
+        make_integer_value_type(30, 60, "seconds"), "How long a half-open connection is tracked.", "60"
+    )
+    rule: tuple[FirewallRule, ...] = declare_table_array(
+        FirewallRule, "The rules of this node, in order. They precede the cluster's."
+    )
+
+
+for _table in (FirewallRule, Firewall, NodeFirewall):
+    _add_versions(_table)

@@ -1,0 +1,155 @@
+"""Checks that the installer gets all the settings that it requires and none that it rejects."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.lookup import format_table_name
+from pvegen.describe.model.network import Network
+from pvegen.messages.diagnostic import LineReference, VerbatimText
+from pvegen.tables.install.derivation import (
+    LEAST_DISKS,
+    LVM,
+    Installation,
+    derive_installation,
+    has_install_settings,
+    is_installation_described,
+    list_lower_interfaces,
+    locate_install_key,
+)
+from pvegen.tables.install.kinds import NicName
+from pvegen.tables.install.model import ZFS_OPTIONS, Install
+
+# Properties that identify one physical disk. ID_PATH identifies a port, so nodes can share it.
+_SERIAL = ("ID_SERIAL", "ID_WWN")
+
+
+def check_installer_settings(context: CheckContext) -> None:
+    """Check that the nodes' OS has an automated installer, and that each node's installer settings are valid."""
+    view = context.view
+    if not is_installation_described(view) or context.target is None:
+        return
+    if not context.target.release["answers_from"]:
+        tables: list[Path] = [("install",), *((*node.path, "install") for node in view.nodes)]
+        stated = [view.description.install, *(node.node.install for node in view.nodes)]
+        path = next(path for path, table in zip(tables, stated, strict=True) if has_install_settings(table))
+        context.report("PVE800", path, "key")
+        return
+    serials: dict[str, int] = {}
+    macs: dict[str, Path] = {}
+    for node in view.nodes:
+        found = derive_installation(view, node)
+        _check_required_install_keys(context, node, found)
+        _check_installer_network(context, node)
+        _check_install_disks(context, node, found, serials)
+        _check_zfs_options(context, node, found)
+        _check_nic_names(context, node, found, macs)
+
+
+def _are_install_keys_valid(context: CheckContext, node: NodeView, *names: str) -> bool:
+    """Return whether these installer settings were parsed without errors, in both [install] and [node.install]."""
+    return context.is_valid(*((*table, name) for name in names for table in (("install",), (*node.path, "install"))))
+
+
+def _check_required_install_keys(context: CheckContext, node: NodeView, found: Installation) -> None:
+    """Report the settings that the installer requires and the description lacks."""
+    wanted: list[tuple[Path, object]] = [
+        (locate_install_key(context.view, node, name), getattr(found, name)) for name in ("country", "mailto", "disks")
+    ]
+    wanted.append((("network", "gateway"), node.main.gateway or node.main.keep))
+    wanted.append((("network", "nameservers"), context.description.network.nameservers))
+    for path, value in wanted:
+        if not value and context.is_valid(path):
+            _report_missing_install_keys(context, path)
+
+
+def _report_missing_install_keys(context: CheckContext, path: Path) -> None:
+    key = str(path[-1])
+    example = (Network if path[0] == "network" else Install).KEYS[key].example
+    context.report(
+        "PVE806", path, key=key, table=format_table_name(path[:-1]), example=VerbatimText(f"{key} = {example}")
+    )
+
+
+def _check_installer_network(context: CheckContext, node: NodeView) -> None:
+    """Check that the Proxmox VE installer can set up the node's network: it supports one address on one plain NIC."""
+    path: Path = (*node.path, "address")
+    if node.main.keep and context.is_valid(path):
+        context.report("PVE807", path, node=node.name)
+    for interface in list_lower_interfaces(node):
+        tagged = interface.kind == "vlan"
+        if tagged or interface.bond_mode == "802.3ad":
+            context.report(
+                "PVE970", path, node=node.name, name=interface.name, nic=list_lower_interfaces(node)[-1].name
+            )
+            return
+
+
+def _check_install_disks(context: CheckContext, node: NodeView, found: Installation, serials: dict[str, int]) -> None:
+    path = locate_install_key(context.view, node, "disks")
+    if not found.disks or not _are_install_keys_valid(context, node, "disks"):
+        return
+    properties = [disk.partition("=")[0] for disk in found.disks if "=" in disk]
+    if properties and len(properties) < len(found.disks):
+        context.report("PVE808", path)
+    elif len(set(properties)) < len(properties):
+        again = next(name for number, name in enumerate(properties) if name in properties[:number])
+        context.report("PVE809", path, name=again)
+    _check_raid_disk_count(context, node, found, path)
+    for number, disk in enumerate(found.disks):
+        if disk.startswith(_SERIAL) and serials.setdefault(disk, node.index) != node.index:
+            context.report("PVE810", (*path, number), value=disk)
+
+
+def _check_raid_disk_count(context: CheckContext, node: NodeView, found: Installation, disks: Path) -> None:
+    """Check that the file system supports the RAID level and the number of disks."""
+    path = locate_install_key(context.view, node, "raid")
+    if not _are_install_keys_valid(context, node, "raid", "filesystem"):
+        return
+    count = len(found.disks)
+    facts: dict[str, Any] = {"filesystem": found.filesystem, "raid": found.raid, "count": count}
+    if found.filesystem in LVM:
+        if found.raid:
+            context.report("PVE811", path, **facts)
+        elif count > 1:
+            context.report("PVE812", disks, **facts)
+    elif found.raid is None:
+        _report_missing_install_keys(context, (*disks[:-1], "raid"))
+    elif found.filesystem == "btrfs" and found.raid.startswith("raidz"):
+        context.report("PVE811", path, **facts)
+    elif count < LEAST_DISKS[found.raid] or (found.raid == "raid10" and count % 2):
+        context.report("PVE813", disks, least=LEAST_DISKS[found.raid], **facts)
+
+
+def _check_zfs_options(context: CheckContext, node: NodeView, found: Installation) -> None:
+    """Report the options of ZFS on a node that is installed on another file system."""
+    if found.filesystem == "zfs" or not _are_install_keys_valid(context, node, "filesystem"):
+        return
+    for key in (key for key in ZFS_OPTIONS if key in found.disk_options):
+        path = locate_install_key(context.view, node, key)
+        context.report("PVE647", path, "key", key=key, filesystem=found.filesystem)
+
+
+def _check_nic_names(context: CheckContext, node: NodeView, found: Installation, macs: dict[str, Path]) -> None:
+    """Check that nic_names covers every NIC that the node uses, with no duplicate names or MAC addresses."""
+    path = locate_install_key(context.view, node, "nic_names")
+    if not found.nic_names or not _are_install_keys_valid(context, node, "nic_names"):
+        return
+    assert context.target is not None
+    if not context.target.release["pins_nics_from"]:
+        context.report("PVE814", path, "key")
+        return
+    names: dict[str, Path] = {}
+    for number, one in enumerate(found.nic_names):
+        assert isinstance(one, NicName)
+        here: Path = (*path, number)
+        for value, known in ((one.name, names), (one.mac, macs)):
+            if value in known:
+                context.report("PVE815", here, value=value, first=LineReference(known[value]))
+            known.setdefault(value, here)
+    used = [one.name for one in node.interfaces if one.kind == "nic" and ":" not in one.name]
+    if without := [name for name in used if name not in names]:
+        context.report("PVE816", path, node=node.name, names=without)

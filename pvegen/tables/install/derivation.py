@@ -1,0 +1,101 @@
+"""Derives a node's installer settings from `[install]` and the node's own `[node.install]` table."""
+
+from __future__ import annotations
+
+from typing import Any, NamedTuple
+
+from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.document.source import Path
+from pvegen.tables.install.model import ZFS_OPTIONS, Install
+
+LVM = ("ext4", "xfs")
+# get_min_disks of proxmox-installer-common.
+LEAST_DISKS = {"raid0": 1, "raid1": 2, "raid10": 4, "raidz-1": 3, "raidz-2": 4, "raidz-3": 5}
+
+
+def has_install_settings(table: Install | None) -> bool:
+    """Return whether an install table sets any key."""
+    return table is not None and bool(table.list_explicit_keys())
+
+
+def is_installation_described(view: View) -> bool:
+    """Return whether the description has installer settings for any node."""
+    return any(map(has_install_settings, (view.description.install, *(node.node.install for node in view.nodes))))
+
+
+class Installation(NamedTuple):
+    """The Proxmox VE installer settings of one node.
+
+    - `nic`: the name or MAC address of the NIC that has the node's IP address until the node's setup script has run.
+    - `disks`: device names or PROPERTY=VALUE filters.
+    - `raid`: the RAID level; None if the description must set it, and "" if the file system has no RAID.
+    - `disk_options`: the described options of the file system.
+    """
+
+    country: str | None
+    keyboard: str
+    mailto: str | None
+    filesystem: str
+    raid: str | None
+    disks: tuple[str, ...]
+    nic: str
+    nic_names: tuple[Any, ...]
+    first_boot: str | None
+    disk_options: dict[str, Any]
+
+
+def derive_installation(view: View, node: NodeView) -> Installation:
+    """Return a node's installer settings with the defaults filled in."""
+    found = {name: _get_install_value(view, node, name) for name in Install.KEYS}
+    filesystem = found["filesystem"] or "ext4"
+    usual = "" if filesystem in LVM else {1: "raid0", 2: "raid1"}.get(len(found["disks"]))
+    return Installation(
+        found["country"],
+        found["keyboard"] or "en-us",
+        found["mailto"],
+        filesystem,
+        found["raid"] or usual,
+        found["disks"],
+        _select_installer_nic(node, found["nic_names"]),
+        found["nic_names"],
+        found["first_boot"],
+        {name: found[name] for name in ("hdsize", *ZFS_OPTIONS) if found[name] is not None},
+    )
+
+
+def locate_install_key(view: View, node: NodeView, key: str) -> Path:
+    """Return the description key path at which a node's installer setting is defined, or should be added."""
+    own = node.node.install
+    if has_install_settings(own) and (
+        getattr(own, key) not in (None, ()) or not has_install_settings(view.description.install)
+    ):
+        return (*node.path, "install", key)
+    return ("install", key)
+
+
+def _get_install_value(view: View, node: NodeView, key: str) -> Any:
+    table = node.node.install if locate_install_key(view, node, key)[0] == "node" else view.description.install
+    return getattr(table, key) if table is not None else Install.KEYS[key].default
+
+
+def list_lower_interfaces(node: NodeView) -> list[Interface]:
+    """Return the stack of interfaces that carries a node's main IP address, such as bridge, bond, first NIC.
+
+    The list ends early if an invalid description stacks the interfaces in a loop.
+    """
+    found: list[Interface] = []
+    interface: Interface | None = node.main
+    while interface is not None and interface not in found:
+        found.append(interface)
+        lower = interface.bond_primary or next(iter(interface.lowers), "")
+        interface = node.interface(lower)
+    return found
+
+
+def _select_installer_nic(node: NodeView, names: tuple[Any, ...]) -> str:
+    """Return the installer's NIC, preferably as a MAC address because the installer may use other names."""
+    if node.node.mac:
+        return node.node.mac
+    name = list_lower_interfaces(node)[-1].name
+    return next((one.mac for one in names if one.name == name), name)

@@ -1,0 +1,168 @@
+"""Checks datacenter options and backup jobs, including their storage and retention."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import find_addresses_in_network
+from pvegen.describe.document.source import Path
+from pvegen.messages.diagnostic import LineReference
+from pvegen.pve import datacenter as known
+from pvegen.pve import storage as storages
+from pvegen.tables.access.checks import check_unique_names
+from pvegen.tables.disks.derivation import LocalPool, find_pool_storages
+from pvegen.tables.jobs.model import Backup
+from pvegen.tables.storage.checks import check_node_is_described, check_retention_support
+
+# vzdump.cron supports prune-backups since this version. Version 6.3 corrupts it (command_line).
+_CRON_RETENTION_SINCE = "6.4"
+# The default MAC prefix since Proxmox VE 8.0.5, which is never written to datacenter.cfg.
+_DEFAULT_MAC_PREFIX = "BC:24:11"
+
+
+def check_options_and_backup_jobs(context: CheckContext) -> None:
+    """Check the datacenter options and each backup job."""
+    _check_datacenter_options(context)
+    _check_rebalancing_options(context)
+    jobs = context.description.backup
+    check_unique_names(context, "backup", ((("backup", number), job.id) for number, job in enumerate(jobs)), "id")
+    for number, job in enumerate(jobs):
+        here: Path = ("backup", number)
+        _check_backup_schedule(context, here, job)
+        _check_backup_job(context, here, job)
+        _check_backup_storage(context, here, job)
+
+
+def _check_datacenter_options(context: CheckContext) -> None:
+    options = context.description.datacenter
+    for name in options.list_explicit_keys():
+        value = getattr(options, name)
+        since = known.get_datacenter_setting_min_version(name, value)
+        if not context.target_lacks_feature(since):
+            continue
+        if context.target_lacks_feature(known.OPTIONS[name].since):
+            context.report("PVE606", ("datacenter", name), "key", key=name, since=since)
+        elif name == "language":
+            context.report("PVE955", ("datacenter", name), value=value, since=since)
+        else:
+            context.report("PVE606", ("datacenter", name), key=value, since=since)
+    path: Path = ("datacenter", "mac_prefix")
+    if options.mac_prefix == _DEFAULT_MAC_PREFIX and context.is_valid(path):
+        context.report("PVE663", path, value=_DEFAULT_MAC_PREFIX)
+    path = ("datacenter", "next_id_upper")
+    lower = options.next_id_lower or 100
+    if options.next_id_upper is not None and options.next_id_upper <= lower and context.is_valid(path):
+        context.report("PVE664", path, value=options.next_id_upper, lower=lower)
+    for name in ("migration_network", "replication_network"):
+        _check_transfer_network(context, ("datacenter", name), getattr(options, name))
+
+
+def _check_transfer_network(context: CheckContext, path: Path, network: Any) -> None:
+    """Check that each node has exactly one address in the network for migration or replication."""
+    if network is None or not context.is_valid(path):
+        return
+    for node in context.view.nodes:
+        if node.host_address and len(find_addresses_in_network(node, network)) != 1 and context.is_valid(node.path):
+            context.report("PVE665", path, value=network, node=node.name)
+            return
+
+
+def _check_rebalancing_options(context: CheckContext) -> None:
+    """Check that the tuning values of automatic rebalancing come with its switch, as Proxmox VE requires."""
+    options, switch = context.description.datacenter, "crs_ha_auto_rebalance"
+    if options.crs_ha_auto_rebalance is not None or not context.is_valid(("datacenter", switch)):
+        return
+    for name in options.list_explicit_keys():
+        if name.startswith(f"{switch}_"):
+            context.report("PVE851", ("datacenter", name), "key", key=name)
+
+
+def _check_backup_schedule(context: CheckContext, here: Path, job: Backup) -> None:
+    """Check that a job says when it runs, in exactly one of the two forms."""
+    if job.schedule is not None:
+        for name in ("time", "days"):
+            if getattr(job, name) is not None:
+                context.report("PVE881", (*here, name), "key", key=name)
+    elif job.time is None and context.is_valid((*here, "time"), (*here, "schedule")):
+        context.report("PVE882", here, "key")
+
+
+def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
+    """Check that a backup job's settings are consistent, and that the Proxmox VE version supports them."""
+    chosen = [name for name in ("guests", "pool") if getattr(job, name)]
+    if len(chosen) > 1:
+        context.report("PVE666", (*here, "pool"), "key", other="guests")
+    elif chosen and job.exclude:
+        context.report("PVE666", (*here, "exclude"), "key", other=chosen[0])
+    if job.node is not None:
+        check_node_is_described(context, (*here, "node"), job.node)
+    pools = {pool.name for pool in context.description.pool}
+    if job.pool is not None and job.pool not in pools and context.is_valid((*here, "pool")):
+        context.report_undescribed_object((*here, "pool"), "pool", job.pool)
+    if context.target is None:
+        return
+    for name in job.list_explicit_keys():
+        min_version = known.get_backup_setting_min_version(job, name)
+        if context.target_lacks_feature(min_version):
+            shown, part = ("zstd", "value") if name == "compress" else (name, "key")
+            context.report("PVE606", (*here, name), part, key=shown, since=min_version)
+    if (
+        not context.target_lacks_feature(known.NAMED_JOBS_SINCE)
+        and context.is_valid((*here, "id"))
+        and not known.is_valid_backup_job_id(job.id)
+    ):
+        context.report("PVE615", (*here, "id"), value=job.id)
+    check_retention_support(context, here, job)
+    for name in storages.KEEP:
+        if (
+            getattr(job, name) is not None
+            and context.target_lacks_feature(_CRON_RETENTION_SINCE)
+            and not context.target_lacks_feature(storages.PRUNE_SINCE)
+        ):
+            context.report("PVE956", (*here, name), "key", key=name)
+
+
+def _may_have_backup_retention(context: CheckContext, here: Path, table: object) -> bool:
+    """Return whether a backup job or storage has a retention setting such as `keep_last`, even an invalid one."""
+    return any(getattr(table, name) is not None or not context.is_valid((*here, name)) for name in storages.KEEP)
+
+
+def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> None:
+    """Check that a job's storage accepts backups on all nodes that run the job, and that old backups are pruned."""
+    path = (*here, "storage")
+    if not context.is_valid(path, ("storage",)):
+        return
+    has_retention = _may_have_backup_retention(context, here, job)
+    number, storage = next(
+        ((i, one) for i, one in enumerate(context.description.storage) if one.id == job.storage), (0, None)
+    )
+    if storage is None:
+        if pools := find_pool_storages(context.view).get(job.storage):
+            _check_backup_storage_on_local_disks(context, path, job, pools)
+        elif job.storage not in storages.OWN:
+            context.report_undescribed_object(path, "storage", job.storage)
+        if not has_retention:
+            context.report("PVE958", here, "key", value=job.storage)
+        return
+    where: Path = ("storage", number)
+    if context.is_valid((*where, "type"), (*where, "content")) and "backup" not in storages.get_content_types(storage):
+        context.report("PVE667", path, value=job.storage, first=LineReference((*where, "id")))
+    if not has_retention and not _may_have_backup_retention(context, where, storage):
+        context.report("PVE958", here, "key", value=job.storage)
+    job_nodes = [job.node] if job.node else [node.name for node in context.view.nodes]
+    without = [name for name in job_nodes if storage.nodes and name not in storage.nodes]
+    if without:
+        context.report("PVE669", path, value=job.storage, nodes=without[:10])
+
+
+def _check_backup_storage_on_local_disks(
+    context: CheckContext, path: Path, job: Backup, pools: dict[str, LocalPool]
+) -> None:
+    """Check a backup job's storage on local disks: it must be a directory storage on each node that runs the job."""
+    first = next(iter(pools.values()))
+    if first.kind != "directory":
+        context.report("PVE667", path, value=job.storage, first=LineReference((*first.path, "name")))
+    runners = [job.node] if job.node else [node.name for node in context.view.nodes]
+    if without := [name for name in runners if name not in pools]:
+        context.report("PVE669", path, value=job.storage, nodes=without[:10])

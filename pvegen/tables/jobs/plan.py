@@ -1,0 +1,140 @@
+"""Template values for the `datacenter` and `backup` steps."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.pve import datacenter as known
+from pvegen.pve.options import format_options
+from pvegen.pve.storage import format_backup_retention
+from pvegen.pve.text import format_option_value
+from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version, target_lacks_feature
+from pvegen.tables.declaration import Step
+from pvegen.tables.jobs.model import Backup, Datacenter
+from pvegen.targets import Target
+
+
+def plan_job_steps(view: View, target: Target, node: NodeView) -> Iterator[Step]:
+    """Yield the steps of the tables that the description has."""
+    if view.description.datacenter.list_explicit_keys():
+        yield Step("datacenter", "datacenter", plan_datacenter_step(view, target))
+    if view.description.backup:
+        yield Step("backup", "backup", plan_backup_jobs_step(view, target, node))
+
+
+def plan_datacenter_step(view: View, target: Target) -> dict[str, Any]:
+    """Return the template values for the script step that sets the options in datacenter.cfg."""
+    options, stated = view.description.datacenter, view.description.datacenter.list_explicit_keys()
+    introduced = [known.get_datacenter_setting_min_version(name, getattr(options, name)) for name in stated]
+    # An option that no release of the target supports has only caused a warning, and sets no minimum version.
+    since = max((one for one in introduced if not target_lacks_feature(target, one)), key=parse_version, default="4.0")
+    return {
+        "maker": view.nodes[0].name,
+        "since": get_min_version_to_check_on_node(target, since),
+        "words": _format_datacenter_options(options, [name for name in stated if name not in options.OPTIONS])
+        + format_options("datacenter", options),
+    }
+
+
+def _format_datacenter_options(options: Datacenter, stated: list[str]) -> list[str]:
+    """Return the datacenter.cfg options as arguments for the shell function `want_thing`, which applies them.
+
+    A property string includes only the properties that the description specifies.
+    """
+    found: dict[str, str] = {}
+    parts: dict[str, list[str]] = {}
+    for name in stated:
+        definition, value = known.OPTIONS[name], format_option_value(options, name)
+        if definition.part:
+            parts.setdefault(definition.name, []).append(f"{definition.part}={value}")
+            found[f"{definition.name}+"] = ",".join(sorted(parts[definition.name]))
+        else:
+            found[definition.name] = value
+    return [f"{name}={value}" for name, value in found.items()]
+
+
+def plan_backup_jobs_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+    """Return the template values for the script step that sets up the backup jobs."""
+    jobs = view.description.backup
+    has_names = not target_lacks_feature(target, known.NAMED_JOBS_SINCE)
+    introduced = [known.get_backup_setting_min_version(job, name) for job in jobs for name in job.list_explicit_keys()]
+    if has_names:
+        introduced.append(known.NAMED_JOBS_SINCE)
+    return {
+        "maker": view.nodes[0].name,
+        "since": get_min_version_to_check_on_node(target, max(introduced, key=parse_version)),
+        "has_names": has_names,
+        "jobs": [
+            _plan_jobs_cfg_backup_job(job, target) if has_names else _plan_vzdump_cron_job(job, target) for job in jobs
+        ],
+        "storages": sorted({job.storage for job in jobs if job.enabled is not False and job.node in (None, node.name)}),
+    }
+
+
+def _format_guest_selection(job: Backup) -> str:
+    """Return the option that selects a job's guests, or "" if the description selects none."""
+    if job.guests:
+        return f"vmid={','.join(sorted(map(str, job.guests)))}"
+    return f"pool={job.pool}" if job.pool else ""
+
+
+def _format_job_options(job: Backup, target: Target) -> list[str]:
+    """Return the backup job options that are the same for jobs in jobs.cfg and in vzdump.cron."""
+    found = [f"compress?={known.choose_default_compression(target)}"] if job.compress is None else []
+    if job.exclude is not None:
+        found.append(f"exclude={','.join(sorted(map(str, job.exclude)))}")
+    for name in ("mode", "compress", "node", "mailto", "comment", "notes_template", "enabled"):
+        if getattr(job, name) is not None:
+            found.append(f"{name.replace('_', '-')}={format_option_value(job, name)}")
+    return found + format_options("backup", job) + format_backup_retention(job, target)
+
+
+def _format_weekdays(job: Backup) -> str:
+    """Return the job's days in weekday order, or "" if it runs every day."""
+    days = [day for day in known.DAYS if day in (job.days or ())]
+    return ",".join(days) if len(days) < len(known.DAYS) else ""
+
+
+def _format_schedule(job: Backup) -> str:
+    """Return the schedule option of a job in jobs.cfg. A time without days keeps the existing days."""
+    if job.schedule is not None:
+        return f"schedule={job.schedule}"
+    if job.days is None:
+        return f"schedule+={job.time}"
+    return "schedule=" + f"{_format_weekdays(job)} {job.time}".lstrip()
+
+
+def _plan_jobs_cfg_backup_job(job: Backup, target: Target) -> dict[str, Any]:
+    """Return the template values for a backup job in jobs.cfg.
+
+    If no weekdays are specified, an existing job keeps its current weekdays.
+    """
+    words = [
+        _format_schedule(job),
+        f"storage={job.storage}",
+        _format_guest_selection(job) or "all?=1",
+        *_format_job_options(job, target),
+    ]
+    return {
+        "id": job.id,
+        "words": words,
+        "may_ignore_mailto": bool(job.mailto) and job.notification_mode is None,
+    }
+
+
+def _plan_vzdump_cron_job(job: Backup, target: Target) -> dict[str, Any]:
+    """Return the template values for a backup job in vzdump.cron, identified by its time, days, storage and guests."""
+    words = [
+        f"starttime={job.time}",
+        f"dow={_format_weekdays(job)}",
+        f"storage={job.storage}",
+        _format_guest_selection(job) or "all=1",
+    ]
+    words += _format_job_options(job, target)
+    # All releases that use vzdump.cron accept maxfiles, but only 6.4 accepts prune-backups.
+    last = (f"prune-backups+=keep-last={job.keep_last}", "prune-backups=keep-all=1")
+    if job.keep_last is not None and words[-1] in last:
+        words[-1] = f"maxfiles={job.keep_last}"
+    return {"id": job.id, "words": words}

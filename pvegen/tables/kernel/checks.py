@@ -1,0 +1,133 @@
+"""Checks that kernel and sysctl settings leave each node bootable, and agree with its network and firewall."""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.document.source import Path
+from pvegen.network.common import list_forwarding_sysctls
+from pvegen.tables.kernel.derivation import (
+    KernelSettings,
+    derive_kernel_settings,
+    derive_sysctl_settings,
+    get_parameter_name,
+    get_sysctl_interface,
+)
+
+# The kernel, initramfs-tools' init, make-initrd and systemd find the system and decide what to start by these.
+_BOOT_PARAMETERS = re.compile(
+    r"root|rootflags|rootfstype|ro|rw|boot|BOOT_IMAGE|init|rdinit|initrd|noinitrd|resume|resume_offset|nfsroot|ip"
+    r"|cryptopts|cryptdevice|luks(\..*)?|fstab|rd\..*|break|single|emergency|rescue|[0-6sS]|nomodules?"
+    r"|systemd\.(unit|mask|run|volatile|hostname|machine_id)"
+)
+_NIC_NAMING_PARAMETERS = ("net.ifnames", "net.naming_scheme", "biosdevname")
+_BLACKLIST_PARAMETERS = ("module_blacklist", "modprobe.blacklist")
+# pmxcfs is a FUSE file system. Guests are connected through bridges, tap devices and veth pairs.
+_ESSENTIAL_MODULES = ("fuse", "bridge", "tun", "veth")
+_INTERFACE_MODULES = {"bond": "bonding", "vlan": "8021q"}
+# These modules are loaded on demand, after systemd-sysctl has run (sysctl.d(5)).
+_SYSCTL_MODULES = {
+    "net.netfilter.nf_conntrack_": "nf_conntrack",
+    "net.nf_conntrack_max": "nf_conntrack",
+    "net.bridge.": "br_netfilter",
+    "net.ipv4.vs.": "ip_vs",
+    "net.sctp.": "sctp",
+    "sunrpc.": "sunrpc",
+}
+# The values that pve-firewall sets every ten seconds (apply_ruleset in PVE::Firewall). None is one from host.fw.
+FIREWALL_SYSCTLS = {
+    "net.bridge.bridge-nf-call-iptables": "1",
+    "net.bridge.bridge-nf-call-ip6tables": "1",
+    "net.ipv4.tcp_syncookies": "1",
+    "net.nf_conntrack_max": None,
+    "net.netfilter.nf_conntrack_max": None,
+    "net.netfilter.nf_conntrack_tcp_timeout_established": None,
+    "net.netfilter.nf_conntrack_tcp_timeout_syn_recv": None,
+}
+
+
+def check_kernel_settings(context: CheckContext) -> None:
+    """Checks [kernel] and [sysctl] as they apply to each node."""
+    for node in context.view.nodes:
+        kernel = derive_kernel_settings(context.description, node)
+        _check_parameters(context, node, kernel)
+        _check_modules(context, node, kernel)
+        for key, setting in derive_sysctl_settings(context.description, node).items():
+            # Without quotes, TOML reads the key as nested tables.
+            nested = (*setting.path[:-1], *key.split("."))
+            path = nested if context.is_written(nested) else setting.path
+            _check_sysctl(context, node, kernel, key, setting.value, path)
+
+
+def _check_parameters(context: CheckContext, node: NodeView, kernel: KernelSettings) -> None:
+    for parameter, path in kernel.parameters.items():
+        name, value = get_parameter_name(parameter), parameter.partition("=")[2]
+        if not context.is_valid(path):
+            continue
+        if _BOOT_PARAMETERS.fullmatch(name):
+            context.report("PVE745", path, value=parameter)
+        elif name in _NIC_NAMING_PARAMETERS:
+            context.report("PVE746", path, value=parameter)
+        elif name in ("ipv6.disable", "ipv6.disable_ipv6") and value != "0" and _list_ipv6_interfaces(node):
+            context.report("PVE747", path, value=parameter, node=node.name)
+        elif name in _BLACKLIST_PARAMETERS:
+            for module in value.replace("-", "_").split(","):
+                _check_blacklisted_module(context, node, kernel, module, path)
+
+
+def _check_modules(context: CheckContext, node: NodeView, kernel: KernelSettings) -> None:
+    for module, path in kernel.blacklist.items():
+        if context.is_valid(path):
+            _check_blacklisted_module(context, node, kernel, module, path)
+    for option, path in kernel.options.get("zfs", {}).items():
+        if get_parameter_name(option) == "zfs_arc_max" and node.node.zfs_arc_max is not None:
+            context.report("PVE750", path, node=node.name)
+
+
+def _check_blacklisted_module(
+    context: CheckContext, node: NodeView, kernel: KernelSettings, module: str, path: Path
+) -> None:
+    needed = {*_ESSENTIAL_MODULES, *(_INTERFACE_MODULES.get(interface.kind) for interface in node.interfaces)}
+    if module in kernel.modules:
+        context.report("PVE748", path, value=module)
+    elif module in needed or (module == "zfs" and node.node.zfs):
+        context.report("PVE749", path, value=module, node=node.name)
+
+
+def _check_sysctl(
+    context: CheckContext, node: NodeView, kernel: KernelSettings, key: str, value: str, path: Path
+) -> None:
+    firewall = context.description.firewall
+    has_firewall = firewall.enable is not False and bool(firewall.list_explicit_keys())
+    has_valid_modules = context.is_valid(("kernel", "modules"), (*node.path, "kernel", "modules"))
+    module = next((name for prefix, name in _SYSCTL_MODULES.items() if key.startswith(prefix)), None)
+    if key == "kernel.hostname" or (key == "kernel.modules_disabled" and value != "0"):
+        context.report("PVE751", path, "key", key=key)
+    elif _cuts_network(node, key, value):
+        context.report("PVE747", path, value=f"{key} = {value}", node=node.name)
+    elif has_firewall and FIREWALL_SYSCTLS.get(key, value) != value:
+        context.report("PVE752", path, "key", key=key)
+    elif module and module not in kernel.modules and has_valid_modules:
+        context.report("PVE753", path, "key", key=key, module=module)
+
+
+def _cuts_network(node: NodeView, key: str, value: str) -> bool:
+    """Returns whether the setting turns off what the node's described network needs."""
+    interface, name = get_sysctl_interface(key), key.rpartition(".")[2]
+    if name == "disable_ipv6":
+        names = _list_ipv6_interfaces(node)
+        return value != "0" and bool(names) and interface in ("all", "default", *names)
+    if name == "arp_ignore":
+        return value == "8" and interface in ("all", "default", *(one.name for one in node.interfaces if one.address))
+    # Both of these keys name one setting (devinet_sysctl_forward in devinet.c).
+    key = "net.ipv4.ip_forward" if key == "net.ipv4.conf.all.forwarding" else key
+    needed = {path for one in node.interfaces for path in list_forwarding_sysctls(node, one)}
+    if name == "forwarding" and interface in ("default", *(one.name for one in node.interfaces)):
+        return value == "0" and key.startswith("net.ipv4.") and "net/ipv4/ip_forward" in needed
+    return value != "1" and key.translate(str.maketrans("./", "/.")) in needed
+
+
+def _list_ipv6_interfaces(node: NodeView) -> list[str]:
+    return [one.name for one in node.interfaces if any(address.version == 6 for address in one.all_addresses)]

@@ -1,0 +1,120 @@
+"""Combines the cluster's [kernel] and [sysctl] with those of a node, which win in a conflict."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.description import Description
+from pvegen.tables.kernel.model import Kernel
+
+# A further parameter of these names adds to the earlier ones (kernel-parameters.txt).
+_CUMULATIVE = frozenset(
+    {"acpi_osi", "console", "initcall_blacklist", "memmap", "modprobe.blacklist", "pci", "video"},
+)
+# Both keys name one setting (devinet_sysctl_forward in devinet.c).
+FORWARDING_SYSCTLS = ("net.ipv4.ip_forward", "net.ipv4.conf.all.forwarding")
+
+
+class KernelSettings(NamedTuple):
+    """The kernel settings of one node. Each name maps to its key path in the description."""
+
+    parameters: dict[str, Path]
+    modules: dict[str, Path]
+    blacklist: dict[str, Path]
+    options: dict[str, dict[str, Path]]
+
+
+class SysctlSetting(NamedTuple):
+    """The value of a sysctl key as the kernel shows it, and its key path in the description."""
+
+    value: str
+    path: Path
+
+
+def get_parameter_name(parameter: str) -> str:
+    """Returns the name of a parameter or module option. The kernel treats "-" like "_" (parameq in params.c)."""
+    return parameter.partition("=")[0].replace("-", "_")
+
+
+def get_parameter_selector(parameter: str) -> str:
+    """Returns what a parameter replaces: all of its name, or only an identical one if such parameters add up."""
+    name = get_parameter_name(parameter)
+    return parameter if name in _CUMULATIVE else name
+
+
+def derive_kernel_settings(description: Description, node: NodeView) -> KernelSettings:
+    """Returns the parameters, modules and module options of a node."""
+    found = KernelSettings({}, {}, {}, {})
+    tables: list[tuple[Path, Kernel]] = [
+        (("kernel",), description.kernel),
+        ((*node.path, "kernel"), node.node.kernel),
+    ]
+    for path, table in tables:
+        _replace_parameters(found.parameters, _locate_items(table.parameters, (*path, "parameters")))
+        for name in table.modules:
+            found.blacklist.pop(name, None)
+        for name in table.blacklist:
+            found.modules.pop(name, None)
+        found.modules.update(_locate_items(table.modules, (*path, "modules")))
+        found.blacklist.update(_locate_items(table.blacklist, (*path, "blacklist")))
+        for module, text in (table.options or {}).items():
+            options = dict.fromkeys(text.split(), (*path, "options", module))
+            _replace_parameters(found.options.setdefault(module, {}), options)
+    return found
+
+
+def derive_sysctl_settings(description: Description, node: NodeView) -> dict[str, SysctlSetting]:
+    """Returns the sysctl settings of a node, sorted by key, except that each follows the keys that reset it."""
+    found: dict[str, SysctlSetting] = {}
+    for path, table in ((("sysctl",), description.sysctl), ((*node.path, "sysctl"), node.node.sysctl)):
+        found |= {key: SysctlSetting(str(value), (*path, key)) for key, value in (table or {}).items()}
+    keys = sorted(found)
+    ordered: dict[str, SysctlSetting] = {}
+
+    def add(key: str) -> None:
+        for earlier in keys:
+            if earlier not in ordered and resets_sysctl(earlier, key):
+                add(earlier)
+        ordered[key] = found[key]
+
+    for key in keys:
+        add(key)
+    return ordered
+
+
+def resets_sysctl(key: str, other: str) -> bool:
+    """Returns whether the kernel may overwrite the other setting when this one changes.
+
+    See inet_forward_change and devinet_copy_dflt_conf in devinet.c, and addrconf_forward_change and its like in
+    addrconf.c.
+    """
+    if key in FORWARDING_SYSCTLS:
+        is_forwarding = other.startswith("net.ipv4.conf.") and other.endswith(".forwarding")
+        return other == "net.ipv4.conf.all.accept_redirects" or (is_forwarding and other not in FORWARDING_SYSCTLS)
+    source, receiver = get_sysctl_interface(key), get_sysctl_interface(other)
+    if source not in ("all", "default") or receiver in (None, "all", source):
+        return False
+    parts, other_parts = key.split("."), other.split(".")
+    return (parts[:3], parts[4]) == (other_parts[:3], other_parts[4])
+
+
+def get_sysctl_interface(key: str) -> str | None:
+    """Returns the interface that a sysctl key belongs to, which may be "all" or "default"."""
+    parts = key.split(".")
+    is_of_interface = len(parts) == 5 and parts[0] == "net" and parts[2] in ("conf", "neigh")
+    return parts[3].replace("/", ".") if is_of_interface else None
+
+
+def _locate_items(items: Sequence[str], path: Path) -> dict[str, Path]:
+    return {item: (*path, number) for number, item in enumerate(items)}
+
+
+def _replace_parameters(parameters: dict[str, Path], later: dict[str, Path]) -> None:
+    """Appends the later parameters, and removes those that they replace."""
+    replaced = set(map(get_parameter_selector, later))
+    for parameter in [one for one in parameters if get_parameter_selector(one) in replaced]:
+        del parameters[parameter]
+    parameters.update(later)

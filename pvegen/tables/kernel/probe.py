@@ -1,0 +1,77 @@
+"""Imports the kernel parameters and modules of the nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.probe import import_message
+from pvegen.probe.facts import Facts
+from pvegen.probe.node_tables import add_shared_table
+from pvegen.probe.tables import Notes
+from pvegen.tables.kernel.derivation import derive_kernel_settings, derive_sysctl_settings, get_parameter_selector
+
+# The facts that name what the probe has skipped, and the message for each.
+_SKIPPED = {"hidden": "host_hidden", "inactive": "host_inactive", "unsupported": "host_unsupported"}
+
+
+def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+    """Adds [kernel] for the keys on which all nodes agree, and [node.kernel] for the others."""
+    add_shared_table("kernel", [_read_kernel_table(facts) for facts in nodes], data)
+    notes = list_skipped_settings(nodes, "kernel")
+    notes += [
+        import_message("kernel_unnamed", node=facts.node, count=count)
+        for facts in nodes
+        for count in facts.lines["kernel-unnamed"]
+    ]
+    return {("kernel",): notes}
+
+
+def list_skipped_settings(nodes: Sequence[Facts], table: str) -> list[str]:
+    """Returns a comment for each reason why the probe has skipped settings of this table."""
+    return [
+        import_message(message, names=", ".join(names))
+        for reason, message in _SKIPPED.items()
+        if (names := sorted({name for facts in nodes for name in facts.lines[f"{table}-{reason}"]}))
+    ]
+
+
+def _read_kernel_table(facts: Facts) -> dict[str, Any]:
+    """Returns a node's settings. The recorded ones replace the others, as they do on the node."""
+    options: dict[str, dict[str, str]] = {}
+    found = [line.partition(" ") for line in facts.lines["kernel-option"]]
+    for module, _, option in [*found, *(one.partition(".") for one in _list_recorded(facts, "module-option"))]:
+        # The node's key zfs_arc_max describes this one.
+        if not option.startswith("zfs_arc_max="):
+            options.setdefault(module, {})[option.partition("=")[0]] = option
+    recorded = _list_recorded(facts, "parameter")
+    replaced = set(map(get_parameter_selector, recorded))
+    parameters = [one for one in facts.lines["kernel-parameter"] if get_parameter_selector(one) not in replaced]
+    loaded = _list_recorded(facts, "module")
+    blacklist = sorted({*facts.lines["kernel-blacklist"], *_list_recorded(facts, "blacklist")} - {*loaded})
+    modules = dict.fromkeys(name.replace("-", "_") for name in (*loaded, *facts.lines["kernel-module"]))
+    table = {
+        "parameters": list(dict.fromkeys([*parameters, *recorded])),
+        "modules": [name for name in modules if name not in blacklist],
+        "blacklist": blacklist,
+        "options": {module: " ".join(found.values()) for module, found in sorted(options.items())},
+    }
+    return {key: value for key, value in table.items() if value}
+
+
+def _list_recorded(facts: Facts, kind: str) -> list[str]:
+    """Returns the recorded settings of this kind, except those whose value the probe has withheld."""
+    return [setting for setting, mark in facts.get_records(kind).items() if mark]
+
+
+def list_records(view: View, node: NodeView) -> dict[str, set[str]]:
+    """Returns the keys of the records that the node's script keeps, by their kind."""
+    kernel = derive_kernel_settings(view.description, node)
+    return {
+        "sysctl": set(derive_sysctl_settings(view.description, node)),
+        "parameter": set(kernel.parameters),
+        "module": set(kernel.modules),
+        "blacklist": set(kernel.blacklist),
+        "module-option": {f"{module}.{option}" for module, options in kernel.options.items() for option in options},
+    }

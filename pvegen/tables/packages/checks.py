@@ -1,0 +1,81 @@
+"""Checks the described packages and APT repositories."""
+
+from __future__ import annotations
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.node_scope import check_node_scope
+from pvegen.describe.document.source import Path
+from pvegen.messages.diagnostic import LineReference
+from pvegen.openpgp import armor_public_keys
+from pvegen.tables.packages.model import NodePackages, Packages, Repository
+
+# Besides the packages that the target requires. The node script knows the dependencies, and refuses many more.
+_VITAL_PACKAGES = ("proxmox-ve", "corosync", "etcnet", "ifupdown", "ifupdown2", "systemd", "proxmox-default-kernel")
+
+
+def check_apt_repositories(context: CheckContext) -> None:
+    """Check that each APT repository and the Ceph release are available for the nodes' OS and Proxmox VE version."""
+    stated = context.description.packages
+    if context.target is None:
+        return
+    known = context.target.packages
+    for name in ("proxmox", "ceph", "ceph_release", "system", "security"):
+        path: Path = ("packages", name)
+        if getattr(stated, name) is None or not context.is_valid(path):
+            continue
+        if known["form"] == "" or (known["form"] == "rpm" and name != "system"):
+            context.report("PVE821", path, "key", key=name)
+    if stated.ceph is None or known["form"] in ("", "rpm"):
+        return
+    release: Path = ("packages", "ceph_release")
+    if stated.ceph_release is None and "/" not in stated.ceph.at:
+        context.report("PVE822", ("packages", "ceph"), known=known["ceph"])
+    elif stated.ceph_release is not None and stated.ceph_release not in known["ceph"] and context.is_valid(release):
+        context.report("PVE823", release, value=stated.ceph_release, known=known["ceph"])
+
+
+def check_packages(context: CheckContext) -> None:
+    """Check the package lists and components of the cluster and of each node, and the further repositories."""
+    _check_package_lists(context, ("packages",), context.description.packages)
+    for number, node in enumerate(context.description.node):
+        _check_package_lists(context, ("node", number, "packages"), node.packages)
+    check_node_scope(context, "packages.repository", "name")
+    for number, repository in enumerate(context.description.packages.repository):
+        _check_repository(context, ("packages", "repository", number), repository)
+
+
+def _check_package_lists(context: CheckContext, path: Path, stated: Packages | NodePackages) -> None:
+    vital = [*_VITAL_PACKAGES, *(context.target.release["packages"] if context.target else ())]
+    for number, name in enumerate(stated.remove):
+        here: Path = (*path, "remove", number)
+        if not context.is_valid(here):
+            continue
+        if name in vital:
+            context.report("PVE724", here, value=name)
+        elif name in stated.install and context.is_valid((*path, "install")):
+            context.report("PVE723", here, value=name, first=LineReference((*path, "install")))
+    if context.target is None:
+        return
+    form = context.target.packages["form"]
+    if stated.components and form == "" and context.is_valid((*path, "components")):
+        context.report("PVE821", (*path, "components"), "key", key="components")
+    if stated.backports and form in ("", "rpm") and context.is_valid((*path, "backports")):
+        context.report("PVE821", (*path, "backports"), "key", key="backports")
+
+
+def _check_repository(context: CheckContext, path: Path, repository: Repository) -> None:
+    if context.target is None or not context.is_valid(*((*path, key) for key in repository.KEYS)):
+        return
+    form = context.target.packages["form"]
+    needed, unknown = ("signer", "key") if form == "rpm" else ("key", "signer")
+    flat = [suite.endswith("/") for suite in repository.suites]
+    if form == "":
+        context.report("PVE821", (*path, "name"), key=repository.name)
+    elif getattr(repository, unknown) is not None:
+        context.report("PVE726", (*path, unknown), "key", key=unknown, other=needed)
+    elif getattr(repository, needed) is None:
+        context.report("PVE725", (*path, "name"), value=repository.name, key=needed)
+    elif repository.key is not None and armor_public_keys(repository.key.data) is None:
+        context.report("PVE727", (*path, "key"))
+    if any(flat) and (repository.components or not all(flat) or form == "rpm"):
+        context.report("PVE728", (*path, "suites"))

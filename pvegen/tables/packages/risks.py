@@ -1,0 +1,31 @@
+"""The risks of changes to [packages] and [node.packages]."""
+
+from __future__ import annotations
+
+from pvegen.compose import Script
+from pvegen.review.edit import ChangedStep, Edit
+
+
+def assess(edit: Edit) -> list[ChangedStep] | None:
+    """Returns the changed steps for a package list, a component or a further repository."""
+    if "repository" in edit.path:
+        return edit.set_risk("harmless" if edit.kind == "removed" else "repository")
+    if edit.path[-1] in ("components", "backports"):
+        return edit.set_risk("harmless")
+    if edit.path[-1] not in ("install", "remove"):
+        return None
+    return [
+        step._replace(risk="packages" if _has_new_entry(edit, step.node) else "packages_stay") for step in edit.steps
+    ]
+
+
+def _has_new_entry(edit: Edit, node: str) -> bool:
+    """Returns whether the node's script is to install or remove a package that it did not before."""
+    old, new = _list_entries(edit.old.scripts.get(node)), _list_entries(edit.new.scripts.get(node))
+    edited = {*(edit.was or ())} ^ {*(edit.now or ())}
+    return any(name in edited for _, name in new - old)
+
+
+def _list_entries(script: Script | None) -> set[tuple[str, str]]:
+    values = next((step.values for step in script.steps if step.name == "install"), {}) if script else {}
+    return {(action, name) for action, names in values.items() for name in names}

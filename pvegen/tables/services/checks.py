@@ -1,0 +1,39 @@
+"""Checks [[service]]. The node checks the rest: aliases, and the dependencies between its units."""
+
+from __future__ import annotations
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.node_scope import check_node_scope
+from pvegen.pve.units import NEEDED_UNITS, OPTIONAL_UNITS, SHUTDOWN_UNITS, matches_unit
+from pvegen.tables.services.model import Service
+
+
+def check_services(context: CheckContext) -> None:
+    """Report the entries that would break a node, or contradict another step of its script."""
+    check_node_scope(context, "service", "name")
+    for number, service in enumerate(context.description.service):
+        path = ("service", number, "name")
+        if context.is_valid(path, ("service", number, "state")) and (code := _find_error(context, service)):
+            context.report(code, path, value=service.name, state=service.state)
+
+
+def _find_error(context: CheckContext, service: Service) -> str:
+    """Return the code of the entry's error, or "" if it has none."""
+    if matches_unit(service.name, _list_managed_units(context)):
+        return "PVE706" if service.state == "running" or not matches_unit(service.name, NEEDED_UNITS) else "PVE705"
+    if service.state != "running":
+        return "PVE705" if matches_unit(service.name, NEEDED_UNITS) else ""
+    if matches_unit(service.name, SHUTDOWN_UNITS):
+        return "PVE707"
+    nodes = [node for node in context.view.nodes if node.name in (service.nodes or (node.name,))]
+    is_rival = context.target is not None and service.name in context.target.network["rivals"]
+    return "PVE708" if is_rival and any(node.managed_interfaces for node in nodes) else ""
+
+
+def _list_managed_units(context: CheckContext) -> list[str]:
+    """Return the patterns of the units whose state the built-in steps decide."""
+    units = ["pvegen-*"]
+    if target := context.target:
+        units += [*target.time["services"], target.ssh["unit"]]
+        units += [unit for part in ("before", "cluster", "boot", "after", "onboot") for unit in target.services[part]]
+    return [unit for unit in units if unit not in OPTIONAL_UNITS]

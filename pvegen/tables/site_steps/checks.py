@@ -1,0 +1,87 @@
+"""Checks that the script of each [[step]] can run inside a node script without disturbing it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.node_scope import check_node_scope
+from pvegen.describe.document.source import Path
+from pvegen.describe.shell_outline import Command, Outline, Unbalanced, outline_script
+from pvegen.support import textfile
+from pvegen.tables.site_steps.model import SHELL_PREFIX
+
+# The special built-in commands of POSIX that change the whole shell, and the regular ones that do.
+_SHELL_WIDE_COMMANDS = frozenset({"alias", "cd", "exec", "exit", "set", "trap", "ulimit", "umask"})
+# A test of `need` or `expect` reports what it has found in this variable.
+_OPEN_VARIABLES = frozenset({"actual", "_"})
+# The environment that the frame of a node script sets.
+_ENVIRONMENT = frozenset({"PATH", "HOME", "TMPDIR"})
+# The functions that mark the change of the command after them.
+_PLAN_PREFIXES = frozenset({"irreversible", "conditionally"})
+
+
+def check_site_steps(context: CheckContext) -> None:
+    """Report the faults in the script of each [[step]]."""
+    check_node_scope(context, "step", "name")
+    for number, step in enumerate(context.description.step):
+        path: Path = ("step", number, "script")
+        if not context.is_valid(path):
+            continue
+        faults: dict[str, list[str]] = {}
+        for code, line, word in _find_faults(step.script.data):
+            faults.setdefault(code, []).append(f"{word} in line {line}")
+        for code, found in faults.items():
+            context.report(code, path, value=step.script.path, found=found[:5] + ["..."] * (len(found) > 5))
+        if not faults and _is_plain_shell(step.script.data):
+            context.report("PVE990", path, value=step.script.path)
+
+
+def _is_plain_shell(data: bytes) -> bool:
+    """Return whether a valid script has commands, but calls no documented function."""
+    # The import is slow, and most descriptions have no step.
+    from pvegen.shell.documented_functions import load_documented_functions
+
+    commands = outline_script(textfile.decode_text(data).removesuffix("\n") + "\n").commands
+    names = {next((word for word in one.words if word not in _PLAN_PREFIXES), "") for one in commands}
+    return bool(names) and names.isdisjoint(load_documented_functions())
+
+
+def _find_faults(data: bytes) -> Iterator[tuple[str, int, str]]:
+    """Yield the error code, the line and the offending word of each fault."""
+    try:
+        text = textfile.decode_text(data)
+    except UnicodeDecodeError as error:
+        yield "PVE792", data.count(b"\n", 0, error.start) + 1, f"byte 0x{error.object[error.start]:02x}"
+        return
+    for number, line in enumerate(text.split("\n"), 1):
+        if not (visible := line.replace("\t", "")).isprintable():
+            yield "PVE792", number, f"U+{next(ord(one) for one in visible if not one.isprintable()):04X}"
+            return
+    try:
+        outline = outline_script(text.removesuffix("\n") + "\n")
+    except Unbalanced as error:
+        yield "PVE793", error.line, error.token
+        return
+    yield from (("PVE794", line, name) for line, name in _find_reserved_names(outline))
+    yield from (("PVE795", one.line, one.words[0]) for one in outline.commands if _changes_whole_shell(one))
+
+
+def _find_reserved_names(outline: Outline) -> list[tuple[int, str]]:
+    """Return the first line and the name of each variable and function that could be one of the shared code."""
+    variables = [
+        one
+        for one in outline.variables
+        if one.name not in _OPEN_VARIABLES and (not one.name.isupper() or one.name in _ENVIRONMENT)
+    ]
+    lines: dict[str, int] = {}
+    for line, name in sorted([*variables, *outline.functions]):
+        if not name.startswith(SHELL_PREFIX):
+            lines.setdefault(name, line)
+    return [(line, name) for name, line in lines.items()]
+
+
+def _changes_whole_shell(command: Command) -> bool:
+    return (
+        command.words[0] in _SHELL_WIDE_COMMANDS and command.words[:2] != ["set", "--"] and not command.is_in_subshell
+    )

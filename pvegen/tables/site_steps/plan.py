@@ -1,0 +1,32 @@
+"""Template values for the steps that a description adds with [[step]]."""
+
+from __future__ import annotations
+
+import hashlib
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.support import textfile
+from pvegen.tables.declaration import Step
+from pvegen.tables.site_steps.model import SHELL_PREFIX, STEP_PREFIX, SiteStep
+from pvegen.targets import Target
+
+SNIPPET = "site"
+
+
+def plan_site_steps(view: View, _: Target, node: NodeView) -> list[Step]:
+    """Return the node's [[step]] tables as script steps, in the order of the description."""
+    return [_plan_site_step(step) for step in select_node_entries(view.description.step, node.name, "name")]
+
+
+def _plan_site_step(step: SiteStep) -> Step:
+    """Return the script step for a [[step]]. Its code does not depend on how an editor has saved the file."""
+    code = textfile.decode_text(step.script.data)
+    values = {
+        "function": SHELL_PREFIX + step.name.replace("-", "_"),
+        "script": step.script.path,
+        "sha256": hashlib.sha256(code.encode()).hexdigest(),
+        "code": code,
+        "variables": [[SHELL_PREFIX + name, str(value)] for name, value in (step.values or {}).items()],
+    }
+    return Step(STEP_PREFIX + step.name, SNIPPET, values)

@@ -1,0 +1,153 @@
+"""Checks that each storage has the right keys for its type and is supported by the target."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import product
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.kinds_cluster import split_host_and_port
+from pvegen.messages.diagnostic import LineReference
+from pvegen.pve import storage as known
+from pvegen.tables.storage.model import Storage
+
+# The keys that all storage types accept.
+_COMMON = {"id", "type", "content", "nodes", "disable", *known.KEEP}
+
+
+def check_storages(context: CheckContext) -> None:
+    """Check each storage, and check for duplicate IDs and locations."""
+    ids: dict[str, Path] = {}
+    places: dict[tuple[object, ...], Path] = {}
+    for number, storage in enumerate(context.description.storage):
+        here: Path = ("storage", number)
+        for place, name in enumerate(storage.nodes or ()):
+            check_node_is_described(context, (*here, "nodes", place), name)
+        if context.is_valid((*here, "id")):
+            context.check_unique(ids, storage.id, (*here, "id"), "PVE607")
+        if not context.is_valid((*here, "type")):
+            continue
+        _check_storage_keys(context, here, storage)
+        _check_version_supports_storage(context, here, storage)
+        _check_content_types(context, here, storage)
+        _check_mount_point(context, here, storage)
+        if context.is_valid(here, *((*here, name) for name in known.PLACE)):
+            _check_storage_location_unique(context, here, storage, places)
+
+
+def check_node_is_described(context: CheckContext, path: Path, name: str) -> None:
+    """Report a reference to a node that is not described."""
+    names = [node.name for node in context.view.nodes]
+    if names and context.is_valid(path) and context.view.node(name) is None:
+        context.report("PVE609", path, value=name, known=names[:20])
+
+
+def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> None:
+    """Check that a storage has the required keys of its type, and no keys of other types."""
+    kind = known.TYPES[storage.type]
+    if storage.id in known.OWN and context.is_valid((*here, "id")):
+        own, path = known.OWN[storage.id]
+        if storage.type != own or storage.path not in (None, path) or storage.nodes:
+            context.report("PVE611", (*here, "id"), value=storage.id, type=own, directory=path)
+        return
+    for own, (_, path) in known.OWN.items():
+        if storage.path == path and context.is_valid((*here, "path")):
+            context.report("PVE611", (*here, "path"), value=own, type="dir", directory=path)
+    takes = _COMMON | {*kind.needs, *kind.takes}
+    for name in storage.list_explicit_keys():
+        if name not in takes:
+            context.report(
+                "PVE603", (*here, name), "key", key=name, type=storage.type, takes=[*kind.needs, *kind.takes]
+            )
+    needs = list(kind.needs)
+    if storage.type == "rbd" and context.target_lacks_feature(known.OWN_CEPH_SINCE):
+        needs.append("monhost")
+    missing = [name for name in needs if name not in storage.list_explicit_keys() and context.is_valid((*here, name))]
+    if missing:
+        context.report("PVE604", here, "key", type=storage.type, keys=missing)
+
+
+def _check_version_supports_storage(context: CheckContext, here: Path, storage: Storage) -> None:
+    """Check that the Proxmox VE version supports the storage's type, options and values."""
+    kind = known.TYPES[storage.type]
+    if context.target_lacks_feature(kind.since, kind.gone):
+        context.report("PVE605", (*here, "type"), value=storage.type, since=kind.since)
+        return
+    for name in storage.list_explicit_keys():
+        # Report a value separately if it is newer than its key. Content types have their own check.
+        since, key_since = known.get_storage_setting_min_version(storage, name), kind.takes.get(name, kind.since)
+        if context.target_lacks_feature(key_since):
+            context.report("PVE606", (*here, name), "key", key=name, since=key_since)
+        elif name != "content" and context.target_lacks_feature(since):
+            context.report("PVE606", (*here, name), key=getattr(storage, name), since=since)
+    check_retention_support(context, here, storage)
+
+
+def check_retention_support(context: CheckContext, here: Path, table: object) -> None:
+    """Check that `keep_last` is the only backup retention setting if Proxmox VE is too old for `prune-backups`."""
+    if not context.target_lacks_feature(known.PRUNE_SINCE):
+        return
+    for name in known.KEEP[1:]:
+        if getattr(table, name) is not None:
+            context.report("PVE612", (*here, name), "key", key=name, since=known.PRUNE_SINCE)
+
+
+def _check_content_types(context: CheckContext, here: Path, storage: Storage) -> None:
+    """Check that the storage type and the Proxmox VE version support each of the storage's content types."""
+    kind = known.TYPES[storage.type]
+    for number, content in enumerate(storage.content):
+        path = (*here, "content", number)
+        since = known.CONTENT.get(content, "")
+        if content not in kind.can:
+            context.report("PVE610", path, value=content, type=storage.type, can=kind.can)
+        elif since and context.target_lacks_feature(since):
+            context.report("PVE606", path, key=content, since=since)
+        elif content == "none" and len(storage.content) > 1:
+            context.report("PVE613", path, value=content)
+
+
+def _check_mount_point(context: CheckContext, here: Path, storage: Storage) -> None:
+    """Warn about a directory that looks like a mounted disk, if all nodes of a cluster would use it without one."""
+    is_on_disk = storage.type == "dir" and str(storage.path).startswith(("/mnt/", "/media/"))
+    is_unguarded = storage.is_mountpoint is None and not storage.nodes and not storage.disable
+    keys = [(*here, key) for key in ("path", "is_mountpoint", "nodes")]
+    if is_on_disk and is_unguarded and context.view.is_cluster and context.is_valid(*keys):
+        context.report("PVE946", (*here, "path"), id=storage.id, value=storage.path)
+
+
+def _check_storage_location_unique(
+    context: CheckContext, here: Path, storage: Storage, places: dict[tuple[object, ...], Path]
+) -> None:
+    """Report two storages that keep the same content type in the same location and are used by the same node."""
+    nodes = storage.nodes or tuple(node.name for node in context.view.nodes)
+    for place in product(_iter_storage_locations(storage), nodes, known.get_content_types(storage)):
+        first = places.setdefault(place, here)
+        if first != here:
+            other = context.description.storage[int(first[1])].id
+            context.report("PVE608", here, "key", value=storage.id, other=other, first=LineReference((*first, "id")))
+            return
+
+
+def _iter_storage_locations(storage: Storage) -> Iterator[tuple[object, ...]]:
+    """Yield the places where a storage keeps its data, normalized so that two storages can be compared.
+
+    Each Ceph monitor and the mount point count as separate places.
+    """
+    if storage.id in known.OWN:
+        yield known.OWN[storage.id]
+        return
+    if storage.type in ("dir", "btrfs"):
+        yield "dir", storage.path
+        return
+    place = {name: getattr(storage, name) for name in known.PLACE}
+    place["server"] = str(storage.server).lower()
+    # Share names are not case-sensitive.
+    place["share"] = str(storage.share).lower()
+    if storage.portal:
+        place["portal"] = split_host_and_port(storage.portal.lower(), 3260)
+    place["port"] = storage.port or 8007
+    for monitor in storage.monhost or ("",):
+        yield storage.type, *{**place, "monhost": split_host_and_port(monitor.lower(), 0)[0]}.values()
+    if storage.type in ("nfs", "cifs", "cephfs"):
+        yield "dir", f"/mnt/pve/{storage.id}"

@@ -1,0 +1,92 @@
+"""[watch]: drift detection."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model.declarations import Table, declare_table, declare_toml_key
+from pvegen.tables.declaration import Declaration, Deletion, Planner, Step, TableKeys
+
+if TYPE_CHECKING:
+    from pvegen.describe.derivation.views import NodeView, View
+    from pvegen.targets import Target
+
+_HOUR = 3600
+_DAY = 24 * _HOUR
+_INTERVALS = {"hourly": _HOUR, "daily": _DAY, "weekly": 7 * _DAY}
+_DEFAULT_PATIENCE = 10
+# The textfile directory of Debian's node_exporter package.
+_DEFAULT_TEXTFILE_DIRECTORY = "/var/lib/prometheus/node-exporter"
+
+
+class Watch(Table):
+    """Drift detection: each node runs `verify` on a schedule and mails root if it no longer matches the description."""
+
+    ALONE: ClassVar[dict[str, Any]] = {"every": "daily"}
+
+    every: str | None = declare_toml_key(
+        own.CALENDAR,
+        'The schedule, in systemd timer syntax: "hourly", "daily", "weekly", or a time such as "03:00" or "Sun 03:00".',
+        "`/etc/systemd/system/pvegen-watch.timer`: `OnCalendar`",
+        '"daily"',
+        default=None,
+        derived='`"daily"`; without a `[watch]` table there are no scheduled checks',
+    )
+    patience: int | None = declare_toml_key(
+        kinds.make_integer_value_type(0, 120, "minutes"),
+        "How long a problem must persist before it is reported, so that a reboot or an update causes no alert.",
+        "the nodes' scripts",
+        "30",
+        default=None,
+        derived=str(_DEFAULT_PATIENCE),
+    )
+    textfiles: str | None = declare_toml_key(
+        own.STORAGE_PATH,
+        "The directory that node_exporter's textfile collector reads. A node without this directory writes no metrics.",
+        "`pvegen.prom` in this directory",
+        '"/srv/metrics"',
+        default=None,
+        derived=f'`"{_DEFAULT_TEXTFILE_DIRECTORY}"`',
+    )
+
+    @property
+    def minutes(self) -> int:
+        """How many minutes a problem must persist before it is reported."""
+        return _DEFAULT_PATIENCE if self.patience is None else self.patience
+
+    @property
+    def place(self) -> str:
+        """The directory for node_exporter's metrics file."""
+        return self.textfiles or _DEFAULT_TEXTFILE_DIRECTORY
+
+    @property
+    def seconds(self) -> int:
+        """The longest interval between two scheduled checks, in seconds."""
+        every = self.every or "daily"
+        return _INTERVALS.get(every, 7 * _DAY if " " in every else _DAY)
+
+
+def plan_drift_detection(view: View, _: Target, node: NodeView) -> list[Step]:
+    """Return the step that schedules drift checks, if [watch] is set."""
+    stated = view.description.watch
+    if stated.every is None:
+        return []
+    values = {
+        "every": stated.every,
+        "seconds": stated.seconds,
+        "minutes": stated.minutes,
+        "metrics": stated.place,
+        # A cluster-wide problem is reported only by the first node that detects it.
+        "before": " ".join(other.name for other in view.nodes[: node.index]),
+    }
+    return [Step("watch", "watch", values)]
+
+
+class Keys(TableKeys):
+    watch: Watch = declare_table(
+        Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."
+    )
+
+    DECLARATION = Declaration(deletions=(Deletion("watch", "ends"),), planners=(Planner("last", plan_drift_detection),))

@@ -1,0 +1,120 @@
+"""Tests that each table's declaration is complete. tests/scripts/test_deletions.py runs the undo that it claims."""
+
+from __future__ import annotations
+
+import pkgutil
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.apt_repository_support import build_script
+from helpers.deletion_support import UNDONE, describe_node
+
+from pvegen import tables
+from pvegen.compose import plan_node_scripts
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import View
+from pvegen.describe.load import load_description, load_description_text
+from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.description import Description
+from pvegen.review.dropped_host import list_dropped_host_entries
+from pvegen.tables import TABLES, list_undo_steps
+from pvegen.tables.declaration import Deferred, Deletion, TableKeys, list_key_paths
+from pvegen.targets import get_builtin_targets, load_builtin_target
+
+KEY = (workstation.ROOT / "tests/unit/files/vendor.asc").read_bytes()
+each_table = pytest.mark.parametrize("table", TABLES, ids=lambda table: table.__module__.rpartition(".")[2])
+each_undone_key = pytest.mark.parametrize("deletion", UNDONE, ids=lambda deletion: deletion.key)
+
+
+def load_node(*deletions: Deletion) -> View:
+    loaded = load_description_text("cluster.toml", describe_node(deletions), read_source=lambda _: KEY)
+    assert loaded.view is not None, [str(error) for error in loaded.mistakes]
+    return loaded.view
+
+
+def list_step_names(view: View) -> set[str]:
+    return {step.name for step in plan_node_scripts(view, load_builtin_target("pve-9"))[0].steps}
+
+
+def get_inner_table(table: type[Table], path: str) -> type[Table] | None:
+    """Returns the table at a dotted path, or None for a key with a value. Raises KeyError for an unknown key."""
+    name, _, rest = path.partition(".")
+    kind = table.KEYS[name].kind
+    inner = kind if isinstance(kind, type) else None
+    return get_inner_table(inner, rest) if inner and rest else inner
+
+
+def has_deletion(path: str, keys: set[str]) -> bool:
+    """Returns whether a deletion covers the key, the cluster-wide key of the same name, or each key inside it."""
+    if keys & {path, path.removeprefix("node.")}:
+        return True
+    inner = get_inner_table(Description, path)
+    return inner is not None and all(has_deletion(f"{path}.{name}", keys) for name in inner.KEYS)
+
+
+def list_deferred_functions(part: object) -> Iterator[Deferred]:
+    if isinstance(part, Deferred):
+        yield part
+    elif isinstance(part, tuple):
+        for inner in part:
+            yield from list_deferred_functions(inner)
+
+
+def test_every_table_package_is_in_the_list() -> None:
+    modules = {f"{tables.__name__}.{module.name}" for module in pkgutil.iter_modules(tables.__path__)}
+    assert modules - {table.__module__ for table in TABLES} == {"pvegen.tables.declaration", "pvegen.tables.entries"}
+
+
+@each_table
+def test_every_key_declares_what_its_deletion_does(table: type[TableKeys]) -> None:
+    keys = {deletion.key for deletion in table.DECLARATION.deletions}
+    assert [path for path in list_key_paths(table) if not has_deletion(path, keys)] == []
+
+
+@each_table
+def test_declared_keys_and_functions_exist(table: type[TableKeys]) -> None:
+    declaration = table.DECLARATION
+    for path in (*list_key_paths(table), *declaration.also_used_by, *(one.key for one in declaration.deletions)):
+        get_inner_table(Description, path)
+    assert all(callable(function.load()) for function in list_deferred_functions(declaration))
+
+
+@each_table
+def test_a_table_has_undo_steps_exactly_if_it_claims_an_undo(table: type[TableKeys]) -> None:
+    assert bool(table.DECLARATION.undo_steps) == (table in UNDONE.values())
+
+
+@each_undone_key
+def test_the_steps_of_an_undone_key_are_undo_steps(deletion: Deletion) -> None:
+    added = list_step_names(load_node(deletion)) - list_step_names(load_node())
+    assert added, "the deletion needs an example that adds a step"
+    assert added <= set(UNDONE[deletion].DECLARATION.undo_steps)
+
+
+def test_a_script_without_tables_has_every_undo_function() -> None:
+    script = build_script(describe_node([]))
+    functions = [f"undo_{step.replace('-', '_')}()" for step in list_undo_steps()]
+    assert [name for name in functions if f"\n{name} " not in script] == [], "add them to snippets/runtime/inspect/"
+
+
+@each_undone_key
+def test_a_deleted_entry_is_reported(deletion: Deletion) -> None:
+    dropped = list_dropped_host_entries(load_node(deletion), load_node())
+    has_entries = deletion.key != "ssh.disable_password_login"
+    assert {(one.kind, one.fate) for one in dropped} == ({(deletion.key, "undone")} if has_entries else set())
+
+
+@pytest.mark.parametrize("path", sorted(workstation.ROOT.glob("examples/tables/*.toml")), ids=lambda path: path.stem)
+def test_skipping_the_unused_tables_changes_nothing(path: Path) -> None:
+    view = workstation.load_view(path)
+    target = load_builtin_target(view.description.cluster.target)
+    context = CheckContext(view, load_description(path).source, set(), get_builtin_targets())
+    for declaration in (table.DECLARATION for table in TABLES if table not in view.tables):
+        for check in declaration.checks:
+            check(context)
+        for node in view.nodes:
+            assert [step for planner in declaration.planners for step in planner.plan(view, target, node)] == []
+            assert not declaration.secrets or not list(declaration.secrets.list_names(view, node))
+    assert context.diagnostics == []
