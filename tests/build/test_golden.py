@@ -1,8 +1,9 @@
-"""The examples and their builds. Two builds are committed in dist/, for reviewers to read."""
+"""The examples and their builds. dist/ has the wiki's example whole, and the parts of another, for reviewers to read."""
 
 from __future__ import annotations
 
 import hashlib
+import subprocess
 import tomllib
 from pathlib import Path
 
@@ -14,6 +15,8 @@ from pvegen.build import build_clusters
 from pvegen.output.parts import REVIEW_NAMES
 
 RENEW_HINT = "dist/ is not what the examples compile to now; read what changed, and renew it with:  pvegen build examples/mypve.toml examples/office.toml"
+
+OFFICE_FILES_OUTSIDE_GIT = {"pve1.sh", "pve2.sh", "pve3.sh", "runbook.html"}
 
 # These warnings are intentional: the example reproduces the wiki's two nodes, which have no domain.
 EXPECTED_WARNINGS = {"mypve": ["PVE903", "PVE901"]}
@@ -39,10 +42,18 @@ def test_an_example_has_comments_and_its_build_command(path: Path) -> None:
     assert sum("#" in line for line in text.splitlines()) >= 10
 
 
-def test_dist_matches_a_fresh_build_of_the_examples(capsys: pytest.CaptureFixture[str]) -> None:
-    views = [workstation.load_view(path) for path in workstation.COMMITTED_EXAMPLES]
-    status = build_clusters(views, workstation.DIST, check=True, lint=False, snippets=None)
-    assert status == 0, f"{RENEW_HINT}\n\n{capsys.readouterr().out[:5000]}"
+@pytest.mark.parametrize(("name", "ignored"), [("mypve", set()), ("office", OFFICE_FILES_OUTSIDE_GIT)])
+def test_dist_matches_a_fresh_build_of_the_examples(name: str, ignored: set[str], tmp_path: Path) -> None:
+    view = workstation.load_view(workstation.ROOT / "examples" / f"{name}.toml")
+    assert build_clusters([view], tmp_path, check=False, lint=False, snippets=None) == 0
+    fresh, committed = workstation.read_tree(tmp_path / name), workstation.read_tree(workstation.DIST / name)
+    assert [file for file in {*fresh, *committed} - ignored if fresh.get(file) != committed.get(file)] == [], RENEW_HINT
+
+
+def test_git_ignores_only_the_assembled_files_of_the_office_example() -> None:
+    built = {f"dist/office/{file}" for file in workstation.read_tree(workstation.build_examples() / "office")}
+    ignored = subprocess.check_output(["git", "check-ignore", *built], cwd=workstation.ROOT, text=True).split()
+    assert set(ignored) == {f"dist/office/{file}" for file in OFFICE_FILES_OUTSIDE_GIT}
 
 
 def test_every_folder_in_dist_has_an_example() -> None:
