@@ -38,6 +38,6 @@ def time_plan(node: Node, script: str) -> tuple[float, list[str]]:
     began = time.monotonic()
     done = node.run("sh /root/timed.sh plan /root/timed.plan >/dev/null", timeout=1800)
     seconds = time.monotonic() - began
-    assert done.returncode == 2, done
+    assert done.status == 2, done
     lines = node.run("cat /root/timed.plan").check().stdout.splitlines()
     return seconds, [line for line in lines if line.startswith(("change ", "before ", "after ", "run ", "mark "))]

@@ -158,18 +158,20 @@ def bench_host() -> None:
         node = lab.node["pve1"]
         node.until_settled(300)
         lab.apply("pve1").expect(0)
+        seconds = {}
         for table, describe in TABLES.items():
-            scripts = {count: build(empty + describe(count))["pve1"] for count in (300, 1200)}
+            text = empty + describe(300)
+            script = build(text)["pve1"]
             # The slow baseline runs once, in the middle, so that a rising or falling load affects both sides alike.
-            first, changes = time_plan(node, scripts[300])
-            then, old_changes = time_plan(node, build_with_release(RELEASE_0_5, empty + describe(300))["pve1"])
-            second, _ = time_plan(node, scripts[300])
-            larger, _ = time_plan(node, scripts[1200])
+            first, changes = time_plan(node, script)
+            then, old_changes = time_plan(node, build_with_release(RELEASE_0_5, text)["pve1"])
+            seconds[table] = now = (first + time_plan(node, script)[0]) / 2
+            print_ratio(f"plan of 300 {table}", now, then, 0.25, f"{now:.1f} s to {then:.1f} s of {RELEASE_0_5}")
             if changes != old_changes:
                 sys.exit(f"The two plans for the {table} differ.")
-            now = (first + second) / 2
-            print_ratio(f"plan of 300 {table}", now, then, 0.25, f"{now:.1f} s to {then:.1f} s of {RELEASE_0_5}")
-            print_ratio(f"plan of 1,200 {table}, to that of 300", larger, now, 4, f"{larger:.1f} s to {now:.1f} s")
+        for table, describe in TABLES.items():
+            larger, _ = time_plan(node, build(empty + describe(900))["pve1"])
+            print_ratio(f"plan of 900 {table}, to that of 300", larger, seconds[table], 3, f"{larger:.1f} s")
 
 
 def main() -> None:

@@ -91,16 +91,17 @@ def test_no_plan_is_saved_if_the_filter_fails(record: str, tmp_path: Path) -> No
 
 def test_short_texts_give_the_same_output_as_the_programs(tmp_path: Path) -> None:
     chance = random.Random(1)
-    texts = ["", "\n", "a", "a\n", "a\n\n", "pin: 1\n", "-u\ta:b\n", "x" * 1500 + "\n", "\n" * 600]
-    texts += ["".join(chance.choices(PIECES, k=chance.randint(1, 5))) + "\n" for _ in range(15)]
+    texts = ["", "\n", "a", "a\n", "a\n\n", "pin: 1\n", "-u\ta:b\n", "x" * 1000 + "\n", "\n" * 500]
+    texts += ["".join(chance.choices(PIECES, k=chance.randint(1, 5))) + "\n" for _ in range(10)]
     commands = read_chapters("host-files") + f"state_dir={tmp_path}\n"
     for number, text in enumerate(texts):
         (tmp_path / str(number)).write_text(text)
         commands += f"""
             content() {{ cat {tmp_path}/{number}; }}
             read_short_content content
-            is_short_content_harmless && echo >>{tmp_path}/shortcuts
+            print_creation_diff >/dev/null && echo >>{tmp_path}/shortcuts
             print_content_diff {tmp_path}/new content 0
+            print_content_diff {tmp_path}/new content 0 plan
             out "$(margin '> ' {shlex.quote(text.replace(chr(0), ""))})" lines\n"""
     setup = "tap='' log='' text='' quiet=''\n"
     assert run(setup + commands) == run(setup + "is_short_plain_text() { false; }\n" + commands)

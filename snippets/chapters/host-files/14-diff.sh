@@ -21,8 +21,8 @@ print_content_diff() {
     elif is_there "$1"; then
         printf '\\ %s (hidden)\n' {{ m("files.present_content") }}
     fi
-    if [ "$diff_from" = /dev/null ] && is_short_content_harmless; then
-        if [ -n "${4:-}" ]; then print_creation_diff; else print_creation_diff | shorten_diff; fi
+    if [ "$diff_from" = /dev/null ] && print_creation_diff; then
+        return 0
     elif ! is_text_content "$2"; then
         printf '\\ %s\n' {{ m("files.binary", checksum=v("$3")) }}
     elif [ -n "${4:-}" ]; then
@@ -32,15 +32,17 @@ print_content_diff() {
     fi
 }
 
-# is_short_content_harmless: returns whether there is a $short_content, in which the filter would hide nothing.
-is_short_content_harmless() {
-    [ -n "$short_content" ] && ! has_secret_name "$short_content" && ! may_need_filter "$short_content"
-}
-
-# print_creation_diff: prints what diff_to_input would for a new file with $short_content, but starts no program.
+# print_creation_diff: prints the diff for a new file with $short_content, and starts no program. It prints nothing and
+# fails if there is no such content, or if hide_secrets or shorten_diff might change the diff.
 print_creation_diff() {
+    if [ -z "$short_content" ] || has_secret_name "$short_content" || may_need_filter "$short_content"; then
+        return 1
+    fi
     set -- 0 ''
-    while IFS= read -r content_line; do set -- "$(($1 + 1))" "$2+$content_line$line_break"; done <<END
+    while IFS= read -r content_line; do
+        if [ "$1" -ge 499 ] || [ "${#content_line}" -ge 1000 ]; then return 1; fi
+        set -- "$(($1 + 1))" "$2+$content_line$line_break"
+    done <<END
 ${short_content%"$line_break"}
 END
     if [ "$1" = 1 ]; then printf '@@ -0,0 +1 @@\n%s' "$2"; else printf '@@ -0,0 +1,%s @@\n%s' "$1" "$2"; fi
@@ -63,7 +65,9 @@ describe_write_host_file() {
         if [ -n "$host_sum" ]; then host_sum=$(print_salted_checksum "$host_sum"); fi
         printf 'before %s\n' "${host_sum:-none}"
     fi
-    printf '%s\n' "after $(print_salted_checksum "$3")" ${4:+"mode $4"} ${5:+"owner $5"}
+    printf 'after '
+    print_salted_checksum "$3"
+    printf '%s' ${4:+"mode $4$line_break"} ${5:+"owner $5$line_break"}
     # The checksums bind apply to the plan. The diff is only for its reader.
     if [ -n "$plan_from" ] || [ -z "$change_difference" ]; then return 0; fi
     printf '%s\n' "--- $1" "+++ $1"
