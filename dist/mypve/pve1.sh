@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3e37e035e61a3b1547d08e732a42ff35bca3a1583ce1746ef4cfdd222b64cb9b'
+digest='78adf156652b01576e9adfa49e148bc76a39a3a89ff6756b9c72cb94382409d7'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1280,7 +1280,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet df5cb446eb9b5d465b504deb7a215cb75a45f8cfd584705b60ccd883a39926c7
+# RUNTIME 0.6.0 etcnet 1f5aed54f6d4788dcaebc253c1baf5e0c29b4fceddc3ef333af1040e208202ed
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3230,6 +3230,7 @@ END
 # a text faster than it starts a program.
 is_short_plain_text() {
     if [ "${#1}" -gt 4000 ]; then return 1; fi
+    # shellcheck disable=SC2101 # the variable hides the outer brackets from ShellCheck
     case $1 in *[![:print:][:blank:]$line_break]*) return 1 ;; esac
 }
 
@@ -4027,7 +4028,7 @@ END { if (Form == "plan-diff") print_plan_difference(); else print_difference() 
 function is_safe_in_plan() {
     if (/^change /) {
         Kind = $3
-        IsInDiff = 0
+        IsInDiff = IsInPrivateKey = 0    # a change must look the same alone and among others
         return 1
     }
     if (Kind == "file" && /^[+][+][+] /) IsInDiff = 1

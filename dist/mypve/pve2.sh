@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9f49a9d36a55fac8c92c4da31c06b4d6bef300f7d4b8dc94d71c449f4ea9282d'
+digest='4e7aafa192bc9832188de5816b5669e9419d1f87ff3aabf3ca677d109bf7a126'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1602,7 +1602,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet df5cb446eb9b5d465b504deb7a215cb75a45f8cfd584705b60ccd883a39926c7
+# RUNTIME 0.6.0 etcnet 1f5aed54f6d4788dcaebc253c1baf5e0c29b4fceddc3ef333af1040e208202ed
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3552,6 +3552,7 @@ END
 # a text faster than it starts a program.
 is_short_plain_text() {
     if [ "${#1}" -gt 4000 ]; then return 1; fi
+    # shellcheck disable=SC2101 # the variable hides the outer brackets from ShellCheck
     case $1 in *[![:print:][:blank:]$line_break]*) return 1 ;; esac
 }
 
@@ -4349,7 +4350,7 @@ END { if (Form == "plan-diff") print_plan_difference(); else print_difference() 
 function is_safe_in_plan() {
     if (/^change /) {
         Kind = $3
-        IsInDiff = 0
+        IsInDiff = IsInPrivateKey = 0    # a change must look the same alone and among others
         return 1
     }
     if (Kind == "file" && /^[+][+][+] /) IsInDiff = 1

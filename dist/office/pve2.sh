@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bd682b505d73d981700a0d31c5374c449d3a900cf51fd1ed1e10f97a926aadb5'
+digest='13d30aa3c4b90ac486e340ebaa136ebda06e0a47b3ee1a6bc13bd4541869a32f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1537,7 +1537,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 9a9a5e1f9c40dd98baaedaf181fe6b642d84ba46a3e95d3afb1f7a985fc0ab85
+# RUNTIME 0.6.0 ifupdown2 09b772219d51f52d46d77bd9f8d34112d3852e1f99484ace421edf8e337b9438
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3490,6 +3490,7 @@ END
 # a text faster than it starts a program.
 is_short_plain_text() {
     if [ "${#1}" -gt 4000 ]; then return 1; fi
+    # shellcheck disable=SC2101 # the variable hides the outer brackets from ShellCheck
     case $1 in *[![:print:][:blank:]$line_break]*) return 1 ;; esac
 }
 
@@ -4287,7 +4288,7 @@ END { if (Form == "plan-diff") print_plan_difference(); else print_difference() 
 function is_safe_in_plan() {
     if (/^change /) {
         Kind = $3
-        IsInDiff = 0
+        IsInDiff = IsInPrivateKey = 0    # a change must look the same alone and among others
         return 1
     }
     if (Kind == "file" && /^[+][+][+] /) IsInDiff = 1

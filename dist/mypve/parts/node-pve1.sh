@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3e37e035e61a3b1547d08e732a42ff35bca3a1583ce1746ef4cfdd222b64cb9b'
+digest='78adf156652b01576e9adfa49e148bc76a39a3a89ff6756b9c72cb94382409d7'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9f49a9d36a55fac8c92c4da31c06b4d6bef300f7d4b8dc94d71c449f4ea9282d'
+digest='4e7aafa192bc9832188de5816b5669e9419d1f87ff3aabf3ca677d109bf7a126'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4f5aecf109734bad52d4f465559be1b0274c15f8c6291f6f0b8b90100948d558'
+digest='89c398ee25f236f69e178ce4eb5d28df5d446e4055847684b5de2ee009976226'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

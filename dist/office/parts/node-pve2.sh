@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bd682b505d73d981700a0d31c5374c449d3a900cf51fd1ed1e10f97a926aadb5'
+digest='13d30aa3c4b90ac486e340ebaa136ebda06e0a47b3ee1a6bc13bd4541869a32f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='48adf8961372903777ff69f311c6bc3aa09a7f65174321f4945c0502649c0168'
+digest='dac0380935537940592a44edac66ae1f02d3edc7d1fc3678ec89d980ac7bef14'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

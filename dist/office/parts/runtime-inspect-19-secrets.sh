@@ -316,7 +316,7 @@ END { if (Form == "plan-diff") print_plan_difference(); else print_difference() 
 function is_safe_in_plan() {
     if (/^change /) {
         Kind = $3
-        IsInDiff = 0
+        IsInDiff = IsInPrivateKey = 0    # a change must look the same alone and among others
         return 1
     }
     if (Kind == "file" && /^[+][+][+] /) IsInDiff = 1

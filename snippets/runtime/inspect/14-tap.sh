@@ -107,6 +107,7 @@ END
 # a text faster than it starts a program.
 is_short_plain_text() {
     if [ "${#1}" -gt 4000 ]; then return 1; fi
+    # shellcheck disable=SC2101 # the variable hides the outer brackets from ShellCheck
     case $1 in *[![:print:][:blank:]$line_break]*) return 1 ;; esac
 }
 
