@@ -13,10 +13,12 @@ print_records() {
     done
 }
 
-# print_recorded_paths STORE: prints the records of the files that the host steps have written.
+# print_recorded_paths STORE: prints the records of the files that the steps with an undo have written. Those of the
+# login steps only follow from their entries.
 print_recorded_paths() {
-    recorded_paths=$(awk '
-        $1 ~ /^(files|apt-files|repositories|kernel|sysctl)$/ { print $1, substr($0, index($0, " /") + 1) }
+    recorded_paths=$(awk -v steps=' {{ undo_steps }} ' '
+        $1 ~ /^(accounts|root-keys|password-login)$/ { next }
+        index(steps, " " $1 " ") { print $1, substr($0, index($0, " /") + 1) }
     ' "$1/paths") || return 1
     printf '%s\n' "$recorded_paths" | sort -u | while read -r recorded_step recorded_path; do
         case $recorded_step:$recorded_path in

@@ -12,6 +12,7 @@ from pvegen.probe.tables import list_table_probes
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell.awk import quote_awk_program
 from pvegen.shell.library import insert_library
+from pvegen.tables import list_undo_steps
 
 _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
 
@@ -30,6 +31,7 @@ def build_probe_script(host_tables: Collection[str] = ()) -> str:
     functions += [probe.read_shell_code() for probe in tables]
     template = template.replace("{{ table_functions }}\n", "\n".join(functions))
     template = template.replace("{{ table_calls }}", "\n        ".join(calls))
+    template = template.replace("{{ undo_steps }}", " ".join(list_undo_steps()))
     declaration = load_declaration()
     harmless_options = "\n".join(format_harmless_options(declaration["files"]))
     template = template.replace("{{ harmless_options }}", shlex.quote(harmless_options))

@@ -6,6 +6,7 @@ import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 
+import pytest
 from helpers.account_support import make_key
 
 from pvegen.probe.script import build_probe_script
@@ -53,6 +54,13 @@ def test_kernel_and_sysctl_records_come_from_the_copies_in_the_store(tmp_path: P
         "record sysctl net.ipv4.tcp_fastopen_key",
         "record sysctl vm.a 1 2",
     ]
+
+
+def test_the_files_of_every_step_with_an_undo_are_printed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("pvegen.probe.script.list_undo_steps", lambda: ["accounts", "mounts"])
+    (tmp_path / "paths").write_text("mounts - /srv/a.mount\naccounts - /srv/keys\nnames - /etc/hosts\n", "utf-8")
+    probe = build_probe_script().removesuffix("main\n") + f"print_recorded_paths {tmp_path}"
+    assert subprocess.check_output(["sh", "-s"], input=probe, text=True).split() == ["record", "mounts", "/srv/a.mount"]
 
 
 def test_a_unit_has_a_state_only_if_describing_it_changes_nothing(tmp_path: Path) -> None:

@@ -131,6 +131,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         exclusive,
         workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/existing_network.toml"),
         *map(workstation.load_view, (*workstation.EXAMPLES, workstation.HOMELAB)),
+        *map(workstation.load_view, sorted(workstation.ROOT.glob("examples/tables/*.toml"))),
     ):
         for script in workstation.render_scripts(view):
             names = {chapter.name for chapter in script.chapters}
