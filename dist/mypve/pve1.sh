@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='78adf156652b01576e9adfa49e148bc76a39a3a89ff6756b9c72cb94382409d7'
+digest='7d86c35cb0118443dff354ec68ec73884fd4e0d18cacb581545b518dd1c975c7'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -451,7 +451,7 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating e317567ae3133d95afda05b28c074f050a8e4bd254cd033923337b411f40fa89
+# CHAPTER creating 464eba4848ff9c0d4cc3907372d57ed837131167c0495301622264ea70e99074
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -480,7 +480,7 @@ ask_others() {
     if [ -n "$others_in" ]; then
         stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, run on a member: pvecm delnode $node; then put one of $others_in before $node in the description, so that $node joins, and build again. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
     elif [ -n "$others_silent" ]; then
-        announce "cannot tell whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
+        announce "cannot determine whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
         if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
 }
@@ -1280,7 +1280,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 1f5aed54f6d4788dcaebc253c1baf5e0c29b4fceddc3ef333af1040e208202ed
+# RUNTIME 0.6.0 etcnet f98d2b1a11a4d5d8123617840bae0719a613b709c8fb1bd2d9c2bce1639ae7a0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2854,7 +2854,7 @@ END
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
         # Repeat the advice at the end, where it cannot scroll out of sight.
-        if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | people | grep '^#  ')" lines; fi
+        if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | convert_tap_to_text | grep '^#  ')" lines; fi
         refuse "requirements not met: $bad; nothing was changed"
     fi
     if [ "$call" = apply ]; then begin_changes; fi
@@ -3121,7 +3121,8 @@ abort_run() {
     end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
 }
 
-# --- Output as TAP version 14, for programs, the log and the receipt. The function "people" converts it to text
+# --- Output as TAP version 14, for programs, the log and the receipt. The function "convert_tap_to_text" converts it to
+# text
 
 # out TEXT [lines]: outputs TEXT as one line, or with its line breaks. The terminal, the log and the receipt get nothing
 # but this output, so secrets are hidden here. A closed standard output is not an error.
@@ -3137,7 +3138,7 @@ out() {
 # show: prints the output since the previous call as text, unless the full TAP stream is being printed.
 show() {
     if [ -z "$text$quiet" ]; then return 0; fi
-    printf '%s' "$tap" | people "$shown" 2>/dev/null
+    printf '%s' "$tap" | convert_tap_to_text "$shown" 2>/dev/null
     shown=$(printf '%s' "$tap" | wc -l)
 }
 
@@ -3161,7 +3162,7 @@ announce() {
 # say TEXT: prints a message in a command that does not run the steps.
 say() {
     if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi
-    if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | people; else printf '%s\n' "$1"; fi
+    if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | convert_tap_to_text; else printf '%s\n' "$1"; fi
 }
 
 # subtest NAME [TITLE]: ends the previous section of the output and starts a new one.
@@ -3298,10 +3299,10 @@ changed() {
 
 # --- Text output: as wide as the terminal (else 80 columns) and append-only, so that it works on a serial console
 
-# people [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and one for all
-# other steps. With --text, each change has its own row. The first SHOWN input lines are already on the screen. With
-# --quiet and TAP output, the rows are printed as TAP comments.
-people() {
+# convert_tap_to_text [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and
+# one for all other steps. With --text, each change has its own row. The first SHOWN input lines are already on the
+# screen. With --quiet and TAP output, the rows are printed as TAP comments.
+convert_tap_to_text() {
     # "pvegen run" wraps the lines itself. A serial console reports the size "0 0".
     terminal_size=${PVEGEN_RUN:+0 99999}
     if [ -t 1 ]; then terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''; fi
@@ -6833,18 +6834,18 @@ need() {
 leave_to_people() {
     read_fault "$@"
     shift "$fault_words"
-    people_what=$1 people_how=$2 people_do=$3
+    task_condition=$1 task_title=$2 task_advice=$3
     shift 3
     if "$@"; then
-        same "$people_what"
+        same "$task_condition"
         return 0
     fi
     case $call in
-        check) point 'not ok' "$fault_text" "TODO by hand: $people_how" ;;
-        apply) point 'not ok' "$fault_text" "TODO $people_how" ;;
+        check) point 'not ok' "$fault_text" "TODO by hand: $task_title" ;;
+        apply) point 'not ok' "$fault_text" "TODO $task_title" ;;
         *) failed --fault "$fault_id" "$fault_text" ;;
     esac
-    detail found "$actual" help "$people_do"
+    detail found "$actual" help "$task_advice"
 }
 
 # need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
@@ -7913,7 +7914,7 @@ rank_default_entries() {
         END { print is_broken ? 0 : 2 - is_unsure }'
 }
 
-# --- The condition "logins": whoever runs the script can log in again, and so can the other nodes, with the tunnel that
+# --- The condition "logins": the administrator can log in again, and so can the other nodes, with the tunnel that
 # migration needs. sshd and the account database answer. PAM's rules and sudo are not asked
 
 # list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
@@ -7933,7 +7934,7 @@ list_logins_inputs() {
 }
 
 # judge_logins: judges the login of this run, and root's login and tunnel from each other node. On the console, root's
-# key login stands in for the first.
+# key login is tested instead of the first.
 judge_logins() {
     sshd_error=$(consult /usr/sbin/sshd -t 2>&1) && sshd_error=''
     own_logins=$(print_login | grep -e '^ssh ' || printf 'ssh root assumed\n')

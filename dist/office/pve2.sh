@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='13d30aa3c4b90ac486e340ebaa136ebda06e0a47b3ee1a6bc13bd4541869a32f'
+digest='e2f38444aa32a8cbcd2fe8039fb969bf135dbfd28319fceb177d4fc8c548f2d8'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1537,7 +1537,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 09b772219d51f52d46d77bd9f8d34112d3852e1f99484ace421edf8e337b9438
+# RUNTIME 0.6.0 ifupdown2 62ef43f8cbf1718bf748ee687d3913ee7888285f152d19756d069192eb48a067
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3114,7 +3114,7 @@ END
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
         # Repeat the advice at the end, where it cannot scroll out of sight.
-        if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | people | grep '^#  ')" lines; fi
+        if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | convert_tap_to_text | grep '^#  ')" lines; fi
         refuse "requirements not met: $bad; nothing was changed"
     fi
     if [ "$call" = apply ]; then begin_changes; fi
@@ -3381,7 +3381,8 @@ abort_run() {
     end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
 }
 
-# --- Output as TAP version 14, for programs, the log and the receipt. The function "people" converts it to text
+# --- Output as TAP version 14, for programs, the log and the receipt. The function "convert_tap_to_text" converts it to
+# text
 
 # out TEXT [lines]: outputs TEXT as one line, or with its line breaks. The terminal, the log and the receipt get nothing
 # but this output, so secrets are hidden here. A closed standard output is not an error.
@@ -3397,7 +3398,7 @@ out() {
 # show: prints the output since the previous call as text, unless the full TAP stream is being printed.
 show() {
     if [ -z "$text$quiet" ]; then return 0; fi
-    printf '%s' "$tap" | people "$shown" 2>/dev/null
+    printf '%s' "$tap" | convert_tap_to_text "$shown" 2>/dev/null
     shown=$(printf '%s' "$tap" | wc -l)
 }
 
@@ -3421,7 +3422,7 @@ announce() {
 # say TEXT: prints a message in a command that does not run the steps.
 say() {
     if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi
-    if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | people; else printf '%s\n' "$1"; fi
+    if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | convert_tap_to_text; else printf '%s\n' "$1"; fi
 }
 
 # subtest NAME [TITLE]: ends the previous section of the output and starts a new one.
@@ -3558,10 +3559,10 @@ changed() {
 
 # --- Text output: as wide as the terminal (else 80 columns) and append-only, so that it works on a serial console
 
-# people [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and one for all
-# other steps. With --text, each change has its own row. The first SHOWN input lines are already on the screen. With
-# --quiet and TAP output, the rows are printed as TAP comments.
-people() {
+# convert_tap_to_text [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and
+# one for all other steps. With --text, each change has its own row. The first SHOWN input lines are already on the
+# screen. With --quiet and TAP output, the rows are printed as TAP comments.
+convert_tap_to_text() {
     # "pvegen run" wraps the lines itself. A serial console reports the size "0 0".
     terminal_size=${PVEGEN_RUN:+0 99999}
     if [ -t 1 ]; then terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''; fi
@@ -7093,18 +7094,18 @@ need() {
 leave_to_people() {
     read_fault "$@"
     shift "$fault_words"
-    people_what=$1 people_how=$2 people_do=$3
+    task_condition=$1 task_title=$2 task_advice=$3
     shift 3
     if "$@"; then
-        same "$people_what"
+        same "$task_condition"
         return 0
     fi
     case $call in
-        check) point 'not ok' "$fault_text" "TODO by hand: $people_how" ;;
-        apply) point 'not ok' "$fault_text" "TODO $people_how" ;;
+        check) point 'not ok' "$fault_text" "TODO by hand: $task_title" ;;
+        apply) point 'not ok' "$fault_text" "TODO $task_title" ;;
         *) failed --fault "$fault_id" "$fault_text" ;;
     esac
-    detail found "$actual" help "$people_do"
+    detail found "$actual" help "$task_advice"
 }
 
 # need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
@@ -8173,7 +8174,7 @@ rank_default_entries() {
         END { print is_broken ? 0 : 2 - is_unsure }'
 }
 
-# --- The condition "logins": whoever runs the script can log in again, and so can the other nodes, with the tunnel that
+# --- The condition "logins": the administrator can log in again, and so can the other nodes, with the tunnel that
 # migration needs. sshd and the account database answer. PAM's rules and sudo are not asked
 
 # list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
@@ -8193,7 +8194,7 @@ list_logins_inputs() {
 }
 
 # judge_logins: judges the login of this run, and root's login and tunnel from each other node. On the console, root's
-# key login stands in for the first.
+# key login is tested instead of the first.
 judge_logins() {
     sshd_error=$(consult /usr/sbin/sshd -t 2>&1) && sshd_error=''
     own_logins=$(print_login | grep -e '^ssh ' || printf 'ssh root assumed\n')

@@ -104,7 +104,7 @@ def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
     converted = convert_to_description(Source("", ""), manifest.stated) if manifest.stated else None
     if (
         converted
-        and not converted.mistakes
+        and not converted.diagnostics
         and converted.description.cluster.target in get_builtin_targets().list_names()
     ):
         view = derive_cluster_settings(converted.description)

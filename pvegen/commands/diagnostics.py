@@ -33,7 +33,7 @@ def get_valid_description_or_exit(loaded: LoadResult) -> View:
 
 def refuse_windows_device_names(loaded: Sequence[LoadResult]) -> None:
     """Raises UserError on Windows if a file of the build would be a device, even if that warning is accepted."""
-    if os.name == "nt" and any(found.code == "PVE929" for one in loaded for found in (*one.mistakes, *one.accepted)):
+    if os.name == "nt" and any(found.code == "PVE929" for one in loaded for found in (*one.diagnostics, *one.accepted)):
         raise catalogue.make_user_error("build", "device")
 
 
@@ -46,7 +46,7 @@ def report_diagnostics(
     """
     from pvegen import report
 
-    checked = [(one.source, one.mistakes) for one in loaded]
+    checked = [(one.source, one.diagnostics) for one in loaded]
     if always or any(diagnostics for _, diagnostics in checked):
         stream.write(report.render_report(checked, form, strict=strict, colour=report.supports_colour(stream)))
     return errors.EXIT_FAILURE if any(has_errors(diagnostics, strict) for _, diagnostics in checked) else 0

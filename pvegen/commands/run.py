@@ -228,7 +228,7 @@ def run_on_nodes(
         lines = advise_applying_others(cluster.names, session.unreachable, members, apply)
         raise errors.UserError("\n".join([str(error), *lines])) from error
     if session.manual_steps and not succeeded:
-        print_wrapped("", run_message("by_people"))
+        print_wrapped("", run_message("manual_steps_needed"))
         print(session.manual_steps)
         print_wrapped("", run_message("go_on", options=apply.format_options(only)))
         return errors.EXIT_CHANGES

@@ -49,7 +49,7 @@ def _print_verification_commands(path: Path, data: bytes, target: Path, signer: 
     name = shlex.quote(path.name)
     digest = hashlib.sha256(data).hexdigest()
     print(format_bundle_message("signed", path=target, fingerprint=signature.compute_fingerprint(signer)))
-    print(format_bundle_message("on_the_desk", path=_quote_for_local_shell(path), key="KEY.pub"))
+    print(format_bundle_message("verify_on_workstation", path=_quote_for_local_shell(path), key="KEY.pub"))
     if is_iso_image(data):
         print(format_bundle_message("from_a_drive"))
         print(f"  head -c {len(data)} /dev/sr0 | sha256sum | grep -q {digest} && echo OK")

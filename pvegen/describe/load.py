@@ -35,7 +35,7 @@ class LoadResult:
     """
 
     view: View | None
-    mistakes: list[Diagnostic]
+    diagnostics: list[Diagnostic]
     source: Source
     accepted: list[Diagnostic] = field(default_factory=list)
 
@@ -59,7 +59,7 @@ def load_unchecked_description(path: Path) -> View | None:
     except UnreadableDescription:
         return None
     converted = convert_to_description(source, data, None, DiskFolder(path.parent).read_file)
-    return None if has_errors(diagnostics + converted.mistakes) else derive_cluster_settings(converted.description)
+    return None if has_errors(diagnostics + converted.diagnostics) else derive_cluster_settings(converted.description)
 
 
 def load_description_text(
@@ -117,7 +117,7 @@ def validate_description(
     converted = convert_to_description(source, data, targets, read_source)
     view = derive_cluster_settings(converted.description)
     found = checks.run_description_checks(view, source, converted.invalid_paths, targets, written=data)
-    return view, converted.mistakes + found
+    return view, converted.diagnostics + found
 
 
 def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets | None = None) -> list[LoadResult]:
@@ -135,6 +135,6 @@ def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets 
         other = first.setdefault(cluster.lower(), one)
         if other is not one:
             facts = {"value": cluster, "file": other.source.name}
-            one.mistakes.append(Diagnostic("PVE012", one.source, ("cluster", "name"), facts=facts))
+            one.diagnostics.append(Diagnostic("PVE012", one.source, ("cluster", "name"), facts=facts))
             one.view = None
     return loaded

@@ -51,7 +51,7 @@ def _load_or_refuse(text: str, targets: Targets) -> View:
         return loaded.view
     causes = [
         f"  {'.'.join(part for part in one.path if isinstance(part, str))}: {format_error_reason(one)} ({one.code})"
-        for one in loaded.mistakes
+        for one in loaded.diagnostics
         if not one.is_warning
     ]
     raise UserError("\n".join([import_message("unbuildable"), *map(escape_unprintable, dict.fromkeys(causes))]))

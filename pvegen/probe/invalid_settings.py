@@ -30,11 +30,11 @@ def drop_invalid_settings(data: Data, notes: Notes, targets: Targets) -> None:
     had = _collect_acl_roles(data)
     while True:
         taken: set[Path] = set()
-        for mistake in sorted(
-            validate_imported_data(data, targets).mistakes, key=lambda one: _get_path_sort_key(one.path), reverse=True
+        for error in sorted(
+            validate_imported_data(data, targets).errors, key=lambda one: _get_path_sort_key(one.path), reverse=True
         ):
-            table, key, item = _split_error_path(data, mistake.path)
-            if not taken & {table, (*table, key)} and _drop_setting(data, notes, (table, key, item), mistake, reasons):
+            table, key, item = _split_error_path(data, error.path)
+            if not taken & {table, (*table, key)} and _drop_setting(data, notes, (table, key, item), error, reasons):
                 taken |= {table, (*table, key)}
         if not taken and not _drop_incomplete_acls(data, notes, had):
             return
@@ -89,12 +89,12 @@ def _split_error_path(data: Data, path: Path) -> tuple[Path, str, int | None]:
 
 
 def _drop_setting(
-    data: Data, notes: Notes, place: tuple[Path, str, int | None], mistake: Diagnostic, reasons: dict[int, str]
+    data: Data, notes: Notes, place: tuple[Path, str, int | None], error: Diagnostic, reasons: dict[int, str]
 ) -> bool:
     """Remove the smallest invalid part: a list item, a key or a table. Return whether anything was removed."""
     path, key, item = place
     table = _get_value_at(data, path)
-    why = reasons.get(id(table)) or format_error_reason(mistake)
+    why = reasons.get(id(table)) or format_error_reason(error)
     if not isinstance(table, dict):
         return False
     collection = load_cluster_object_kinds().get(".".join(map(str, path[:-1])))

@@ -16,24 +16,24 @@ class Validation(NamedTuple):
     """The description with its derived values, and the errors that would prevent a build."""
 
     view: View
-    mistakes: list[Diagnostic]
+    errors: list[Diagnostic]
 
     @property
     def invalid_tables(self) -> set[Path]:
         """The paths of the tables that have errors, such as ("backup", 0)."""
-        return {mistake.path[:2] for mistake in self.mistakes}
+        return {error.path[:2] for error in self.errors}
 
 
 def validate_imported_data(data: dict[str, Any], targets: Targets) -> Validation:
     """Derive the description from its data and collect its errors, without raising an exception for them."""
-    view, mistakes = validate_description(Source("", ""), data, targets)
-    return Validation(view, [mistake for mistake in mistakes if not mistake.is_warning])
+    view, diagnostics = validate_description(Source("", ""), data, targets)
+    return Validation(view, [one for one in diagnostics if not one.is_warning])
 
 
-def format_error_reason(mistake: Diagnostic) -> str:
+def format_error_reason(error: Diagnostic) -> str:
     """Format an error on one line. Line numbers are avoided, because imported data has no source text."""
     texts = catalogue.load_catalogue()
-    entry = texts.get_diagnostic_texts(mistake.code)
-    if any(isinstance(fact, LineReference) for fact in mistake.facts.values()):
+    entry = texts.get_diagnostic_texts(error.code)
+    if any(isinstance(fact, LineReference) for fact in error.facts.values()):
         return entry.title
-    return " ".join(texts.format_diagnostic(entry.what, mistake).split())
+    return " ".join(texts.format_diagnostic(entry.what, error).split())

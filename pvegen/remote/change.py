@@ -36,7 +36,7 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
     The cluster's state is read from the node `member`. `fresh` names the nodes that have never been in a cluster.
     """
     converted = convert_to_description(Source(str(cluster.folder), ""), dict(cluster.stated))
-    if converted.mistakes:
+    if converted.diagnostics:
         return None
     found = member.ssh.run(build_remote_command("members")).out.partition("pvegen-cluster\n")[2]
     configuration, _, rest = found.partition("pvegen-members\n")

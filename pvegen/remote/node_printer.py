@@ -9,7 +9,7 @@ from typing import TextIO
 from pvegen.remote import run_message
 from pvegen.support.wrapping import get_terminal_width, wrap_line
 
-# The rows and their details, as the shell function `people` prints them. In TAP they are comments.
+# The rows and their details, as the shell function `convert_tap_to_text` prints them. In TAP they are comments.
 _ROW = re.compile(r"(?P<comment>(?:# )?)  (?:CHANGE |TO DO  |FAILED |skipped|also   ) (?P<step>\S+) +")
 _DETAIL = re.compile(r"(?:# )?    ")
 _MARGIN = re.compile(r"  (?:ok|done) +(?=\S+(?:,|$))|  \S.{6} \S+ +|    \S+ +| *")

@@ -62,7 +62,7 @@ def load_recorded_description(manifest: Manifest, targets: Targets) -> View | No
     if manifest.stated is None:
         return None
     converted = convert_to_description(Source(MANIFEST, ""), manifest.stated)
-    if converted.mistakes or converted.description.cluster.target not in targets.list_names():
+    if converted.diagnostics or converted.description.cluster.target not in targets.list_names():
         return None
     return derive_cluster_settings(converted.description)
 

@@ -209,7 +209,7 @@ def _format_footer(report: DiffReport) -> list[str]:
         lines.append(_format("no_run"))
     lines += [_format("reverted", node=node, commit=commit) for node, commit in report.reverted.items()]
     if report.runbook:
-        lines.append(_format("by_people", call=report.runbook))
+        lines.append(_format("manual_steps_needed", call=report.runbook))
     return lines + (_format_code_changes(code) if code else [])
 
 
@@ -223,7 +223,9 @@ def _format_code_changes(code: CodeChanges) -> list[str]:
         lines.append(_format("own_changed", scripts=", ".join(parts.node_parts)))
     if parts.old != parts.new:
         lines.append(_format("runtime_changed", old=parts.old or _format("runtime_none"), new=parts.new))
-        lines.append(_format("hands_changed" if parts.is_state_changing_code_changed else "hands_same"))
+        lines.append(
+            _format("changing_code_changed" if parts.is_state_changing_code_changed else "changing_code_unchanged")
+        )
     if parts.chapters:
         lines.append(_format("chapters_changed", names=",".join(parts.chapters)))
     return lines

@@ -108,7 +108,7 @@ def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool, repeate
     """Yields a unique identifier for each table in a TOML array, with which old and new tables are matched.
 
     With `by_place`, tables without a name are matched by position. Entries of a host table whose name is
-    `repeated` are told apart by their nodes.
+    `repeated` are distinguished by their nodes.
     """
     seen: Counter[str] = Counter()
     for number, item in enumerate(items):

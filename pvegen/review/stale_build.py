@@ -61,4 +61,4 @@ def _hash_file(path: Path, cluster: str) -> str | None:
 def _hash_recorded(manifest: Manifest) -> str | None:
     """Returns today's checksum of the recorded description. An earlier pvegen may have had other defaults."""
     converted = convert_to_description(Source(MANIFEST, ""), manifest.stated or {})
-    return None if converted.mistakes else hash_description(derive_cluster_settings(converted.description))
+    return None if converted.diagnostics else hash_description(derive_cluster_settings(converted.description))

@@ -157,8 +157,8 @@ class RuntimeBuilder:
             _make_rendered_file_record(name, self._render(name, manager))
             for name in self._list_shell_library_files(manager)
         ]
-        hands = [piece for piece in pieces if piece.name.startswith(CHANGE_FOLDER)]
-        pieces[1 : 1 + len(hands)] = _insert_checksum(hands)[0]
+        changing = [piece for piece in pieces if piece.name.startswith(CHANGE_FOLDER)]
+        pieces[1 : 1 + len(changing)] = _insert_checksum(changing)[0]
         linked = library.select_definitions("".join(piece.text for piece in pieces))
         pieces, digest = _insert_checksum([*pieces, *_group_by_file(linked.values())], END)
         optional = {name: one for name, one in library.load_definitions().items() if name not in linked}

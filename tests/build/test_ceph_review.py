@@ -59,7 +59,7 @@ def describe(
     ],
 )
 def test_check_warns_about_too_few_disk_hosts_and_unknown_pools(text: str, codes: list[str]) -> None:
-    assert [diagnostic.code for diagnostic in load_description_text("cluster.toml", text).mistakes] == codes
+    assert [diagnostic.code for diagnostic in load_description_text("cluster.toml", text).diagnostics] == codes
 
 
 @pytest.mark.parametrize(
@@ -160,7 +160,7 @@ def describe_pool(settings: str, disks: Mapping[str, Sequence[str]] = ONE_EACH) 
     ],
 )
 def test_check_warns_about_unsafe_pool_settings_and_file_systems(text: str, codes: list[str]) -> None:
-    assert [diagnostic.code for diagnostic in load_description_text("cluster.toml", text).mistakes] == codes
+    assert [diagnostic.code for diagnostic in load_description_text("cluster.toml", text).diagnostics] == codes
 
 
 @pytest.mark.parametrize(

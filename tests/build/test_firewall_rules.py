@@ -193,4 +193,4 @@ def test_the_nodes_reach_each_other_in_a_transfer_network(tmp_path: Path, key: s
 def test_the_blacklist_must_not_block_the_clusters_own_traffic(members: str, codes: list[str]) -> None:
     tables = f'[[firewall.ipset]]\nname = "Blacklist"\ncidr = [{members}]\n'
     text = describe_two_networks(tables + '[datacenter]\nmigration_network = "10.0.7.0/24"\n')
-    assert [one.code for one in load_description_text("cluster.toml", text).mistakes if one.code < "PVE900"] == codes
+    assert [one.code for one in load_description_text("cluster.toml", text).diagnostics if one.code < "PVE900"] == codes

@@ -32,7 +32,7 @@ def test_an_example_has_only_its_expected_warnings(path: Path) -> None:
 
     loaded = description.load_description(path)
     assert loaded.view is not None
-    assert [diagnostic.code for diagnostic in loaded.mistakes] == EXPECTED_WARNINGS.get(path.stem, [])
+    assert [diagnostic.code for diagnostic in loaded.diagnostics] == EXPECTED_WARNINGS.get(path.stem, [])
 
 
 @pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)

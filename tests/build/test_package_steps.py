@@ -24,7 +24,7 @@ def plan_steps(target: str, more: str) -> list[dict[str, Any]]:
     """Returns {step: values} of two nodes. The text follows the table of the second."""
     text = workstation.describe_small_cluster(target=target, nodes=["pve1", "pve2"]) + more
     loaded = load_description_text("cluster.toml", text, read_source=lambda _: BINARY_KEY)
-    assert loaded.view is not None, [str(error) for error in loaded.mistakes]
+    assert loaded.view is not None, [str(error) for error in loaded.diagnostics]
     scripts = plan_node_scripts(loaded.view, targets.load_builtin_target(target))
     return [{step.name: step.values for step in script.steps} for script in scripts]
 

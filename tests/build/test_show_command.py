@@ -40,7 +40,7 @@ def test_the_shown_description_has_the_same_diagnostics_as_the_original(path: Pa
     assert loaded.view is not None
     copy = tmp_path / "copy.toml"
     copy.write_text(_format_expanded(loaded.view), "utf-8")
-    assert _collect_codes(description.load_description(copy).mistakes) == _collect_codes(loaded.mistakes)
+    assert _collect_codes(description.load_description(copy).diagnostics) == _collect_codes(loaded.diagnostics)
 
 
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)

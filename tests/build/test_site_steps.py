@@ -26,7 +26,7 @@ SCRIPT = "#!/bin/sh\nwant_file /etc/fan.conf <<END\nlimit $site_limit\nEND\n"
 
 def load_view(folder: Path, script: str | bytes, more: str = "") -> View:
     loaded = load_description(str(write_description(folder, script, more)))
-    assert loaded.view is not None, [one.code for one in loaded.mistakes]
+    assert loaded.view is not None, [one.code for one in loaded.diagnostics]
     return loaded.view
 
 
@@ -53,7 +53,7 @@ def render(view: View) -> list[RenderedScript]:
 def test_a_script_that_would_disturb_other_steps_is_an_error(
     tmp_path: Path, script: str | bytes, more: str, codes: list[str]
 ) -> None:
-    assert [one.code for one in load_description(str(write_description(tmp_path, script, more))).mistakes] == codes
+    assert [one.code for one in load_description(str(write_description(tmp_path, script, more))).diagnostics] == codes
 
 
 def test_the_prefixes_of_a_sites_names_are_free() -> None:

@@ -30,7 +30,7 @@ each_undone_key = pytest.mark.parametrize("deletion", UNDONE, ids=lambda deletio
 
 def load_node(*deletions: Deletion) -> View:
     loaded = load_description_text("cluster.toml", describe_node(deletions), read_source=lambda _: KEY)
-    assert loaded.view is not None, [str(error) for error in loaded.mistakes]
+    assert loaded.view is not None, [str(error) for error in loaded.diagnostics]
     return loaded.view
 
 

@@ -27,6 +27,6 @@ def sign_release(release: str) -> tuple[bytes, bytes]:
 def build_script(text: str, key: bytes = b"") -> str:
     """Returns the first node's script. Every file beside the description contains the key."""
     loaded = load_description_text("cluster.toml", text, read_source=lambda _: key)
-    assert loaded.view is not None, [str(error) for error in loaded.mistakes]
+    assert loaded.view is not None, [str(error) for error in loaded.diagnostics]
     target = targets.load_builtin_target(loaded.view.description.cluster.target)
     return workstation.get_renderer().render_script(plan_node_scripts(loaded.view, target)[0]).text

@@ -39,7 +39,7 @@ def load_view(text: str) -> Any:
         path = Path(folder, "x.toml")
         path.write_text(text, "utf-8")
         loaded = load_description(path)
-    assert loaded.view is not None, [(diagnostic.code, diagnostic.facts) for diagnostic in loaded.mistakes]
+    assert loaded.view is not None, [(diagnostic.code, diagnostic.facts) for diagnostic in loaded.diagnostics]
     return loaded.view
 
 

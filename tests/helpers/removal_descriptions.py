@@ -24,5 +24,5 @@ def declare_exclusive(*tables: str, exceptions: tuple[str, ...] = ()) -> str:
 
 def load_view(tables: str) -> View:
     loaded = load_description_text("x", HEAD + tables)
-    assert loaded.view is not None, [one.code for one in loaded.mistakes]
+    assert loaded.view is not None, [one.code for one in loaded.diagnostics]
     return loaded.view

@@ -78,7 +78,7 @@ def skip_or_fail_in_ci(what: str) -> NoReturn:
 def load_view(path: Path) -> View:
     """Loads a description that must have no errors, and returns it with all derived settings."""
     loaded = description.load_description(path)
-    assert loaded.view is not None, [diagnostic.code for diagnostic in loaded.mistakes]
+    assert loaded.view is not None, [diagnostic.code for diagnostic in loaded.diagnostics]
     return loaded.view
 
 

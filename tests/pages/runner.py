@@ -49,7 +49,7 @@ class PageWorkstation:
     """The workstation of a page: a local folder with its own home directory, isolated from the user's settings."""
 
     def __init__(self, folder: Path, env: Mapping[str, str] | None = None) -> None:
-        self.folder = folder / "desk"
+        self.folder = folder / "workstation"
         self.home = folder / "home"
         for path in (self.folder, self.home):
             path.mkdir()

@@ -81,7 +81,7 @@ def load_view(text: str) -> Any:
 
     with tempfile.TemporaryDirectory() as empty:
         loaded = load_description_text(os.path.join(_source_folder or empty, "cluster.toml"), text)
-    assert loaded.view is not None, [str(error) for error in loaded.mistakes]
+    assert loaded.view is not None, [str(error) for error in loaded.diagnostics]
     return loaded.view
 
 

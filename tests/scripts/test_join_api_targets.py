@@ -50,7 +50,7 @@ def test_the_api_join_is_a_description_error_on_older_targets(target: str, tmp_p
     """These targets are alt-p8, and alt-p8-pve5, which covers 5.0 and 5.1."""
     path = tmp_path / "cluster.toml"
     path.write_text(description(target, 3, cluster=BY_API))
-    assert [(found.code, found.path) for found in load_description(str(path)).mistakes] == [
+    assert [(found.code, found.path) for found in load_description(str(path)).diagnostics] == [
         ("PVE510", ("cluster", "join"))
     ]
 

@@ -93,7 +93,7 @@ def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
     with Nodes(plain_description("alt-p8", 2)) as nodes:
         done = nodes.apply("pve1").expect(0)
         assert (
-            "cannot tell whether these nodes are in a cluster: pve2. If pve1 was a member of cluster mypve"
+            "cannot determine whether these nodes are in a cluster: pve2. If pve1 was a member of cluster mypve"
             in done.stdout
         )
     with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:

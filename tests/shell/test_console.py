@@ -76,7 +76,7 @@ def ours() -> str:
     """The functions that format text, with the library code that they need."""
     script = workstation.render_scripts(workstation.load_view(LOCAL))[0]
     functions = split_functions("".join(piece.text for piece in script.runtime.pieces))
-    text = "".join(text for name, text in functions if name in ("people", "label_deviation"))
+    text = "".join(text for name, text in functions if name in ("convert_tap_to_text", "label_deviation"))
     return f"LC_ALL=C again=x.sh call=apply quiet='' text=all\n{text}{link_library(text)}\n"
 
 
@@ -93,7 +93,8 @@ def test_output_is_wrapped_to_79_columns_without_splitting_words(ours: str) -> N
             words.insert(dice.randrange(len(words)), f"again: {COMMAND};")
         cases.append((dice.choice([("# ", ""), ("    # ... ", "  ...     create        ")]), " ".join(words)))
     calls = "".join(
-        f"printf '%s\\n' '# Subtest: create' {shlex.quote(how + text)} | people\necho =\n" for (how, _), text in cases
+        f"printf '%s\\n' '# Subtest: create' {shlex.quote(how + text)} | convert_tap_to_text\necho =\n"
+        for (how, _), text in cases
     )
     done = subprocess.run(["sh"], input=(ours + calls).encode(), capture_output=True, check=True)
     assert done.stderr == b""
@@ -108,13 +109,15 @@ def test_output_is_wrapped_to_79_columns_without_splitting_words(ours: str) -> N
 
 @pytest.mark.parametrize(("columns", "width"), [(50, 49), (130, 129), (0, 79)])
 def test_output_uses_the_width_of_the_terminal(ours: str, tmp_path: Path, columns: int, width: int) -> None:
-    (tmp_path / "script").write_text(f"{ours}stty cols {columns}; echo '# {'x ' * 200}' | people")
+    (tmp_path / "script").write_text(f"{ours}stty cols {columns}; echo '# {'x ' * 200}' | convert_tap_to_text")
     _, shown = run_on_terminal(["setsid", "--ctty", "--wait", "sh", "script"], tmp_path, dict(os.environ), "")
     assert max(map(len, shown.splitlines())) == width, shown
 
 
 def test_lines_are_not_wrapped_for_pvegen_run(ours: str) -> None:
-    shown = subprocess.check_output(["sh"], input=f"{ours}PVEGEN_RUN=yes; echo '# {'x ' * 200}' | people", text=True)
+    shown = subprocess.check_output(
+        ["sh"], input=f"{ours}PVEGEN_RUN=yes; echo '# {'x ' * 200}' | convert_tap_to_text", text=True
+    )
     assert shown.count("\n") == 1
 
 
@@ -131,7 +134,7 @@ def test_a_stale_plan_shows_the_planned_and_the_present_value(ours: str, lines: 
         printf '%s\\n' '# Subtest: requirements' '    not ok 1 - plan: stale' '      ---' '      found: |2'
         label_deviation | sed 's/^/        /'
         printf '%s\\n' '      diff: |2' '        +-groups=' '      ...'
-    }} | people"""
+    }} | convert_tap_to_text"""
     shown = subprocess.check_output(["sh"], input=program, text=True)
     assert " ".join(shown.split()) == f"FAILED requirements plan: stale found: {expected}"
 
@@ -139,6 +142,6 @@ def test_a_stale_plan_shows_the_planned_and_the_present_value(ours: str, lines: 
 def test_a_long_first_change_is_cut_off_instead_of_left_out(ours: str) -> None:
     points = "".join(f"    ok {number} - changed: root-key/SHA256:{'k' * 43}: remove\n" for number in (1, 2))
     tap = f"# Subtest: root-keys\n{points}    1..2\nok 1 - root-keys\n"
-    program = f"{ours}call=apply text=screen; printf %s {shlex.quote(tap)} | people"
+    program = f"{ours}call=apply text=screen; printf %s {shlex.quote(tap)} | convert_tap_to_text"
     shown = subprocess.check_output(["sh"], input=program, text=True)
     assert shown.split() == ["done", "root-keys", f"root-key/SHA256:{'k' * 36}..."]

@@ -53,7 +53,7 @@ def import_facts(folder: Path, facts: str) -> str:
     parsed = parse_facts("pve1", f"{NODE}{facts}end\n".encode())
     text = dump_commented_toml(*import_cluster([parsed], get_builtin_targets()))
     (folder / "cluster.toml").write_text(text)
-    assert [one.code for one in load_description(str(folder / "cluster.toml")).mistakes if not one.is_warning] == []
+    assert [one.code for one in load_description(str(folder / "cluster.toml")).diagnostics if not one.is_warning] == []
     return text
 
 

@@ -316,7 +316,7 @@ def test_no_string_setting_allows_shell_injection(path: Path, place: tuple[Any, 
         file = scratch / "hard.toml"
         file.write_bytes(tomli_w.dumps(data).encode("utf-8", "surrogatepass"))
         loaded = description.load_description(file)
-        assert loaded.view is not None or loaded.mistakes, text
+        assert loaded.view is not None or loaded.diagnostics, text
         if loaded.view is None:
             continue
         # A list item has the item kind of its list.

@@ -262,7 +262,7 @@ def test_a_hidden_line_of_a_refusal_is_named_by_file_and_line(tmp_path: Path, aw
 
 def test_a_hidden_line_of_a_diff_gets_its_number_on_a_terminal() -> None:
     diff = "@@ -7,3 +9 @@\n one\n-two\n-a (hidden)\n+b (hidden)"
-    output = run(f"again=x; failed what diff '{diff}' >/dev/null; text=all; printf %s \"$tap\" | people")
+    output = run(f"again=x; failed what diff '{diff}' >/dev/null; text=all; printf %s \"$tap\" | convert_tap_to_text")
     assert [line.strip() for line in output.splitlines()[1:]] == [
         "-two",
         "-a (hidden) at line 9",

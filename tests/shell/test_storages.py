@@ -67,7 +67,7 @@ def test_every_target_accepts_each_storage_type_or_rejects_it_at_its_line(name: 
     path = tmp_path / "x.toml"
     for kind, needs in TYPES.items():
         path.write_text(f'{HEAD.format(target=name)}[[storage]]\nid = "data"\ntype = "{kind}"\n{needs}\n', "utf-8")
-        found = [(m.code, m.path) for m in load_description(path).mistakes if not m.is_warning]
+        found = [(m.code, m.path) for m in load_description(path).diagnostics if not m.is_warning]
         wanted = [("PVE605", ("storage", 0, "type"))] if kind in UNSUPPORTED_TYPES.get(name, set()) else []
         assert found == wanted, kind
 

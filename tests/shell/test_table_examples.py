@@ -18,7 +18,7 @@ from pvegen.reference.tables import EXAMPLES
 def test_the_example_uses_its_table_and_builds_without_a_warning(path: Path, tmp_path: Path) -> None:
     assert path.stem in tomllib.loads(path.read_text("utf-8"))
     loaded = load_description(str(path))
-    assert [found.code for found in loaded.mistakes] == []
+    assert [found.code for found in loaded.diagnostics] == []
     # Other tests run ShellCheck on the built-in steps.
     assert (
         build_clusters([loaded.view], tmp_path, check=False, lint=bool(loaded.view.description.step), snippets=None)

@@ -20,12 +20,12 @@ def load(accepted: str) -> LoadResult:
 
 @pytest.mark.parametrize(("accepted", "reported"), [("", {"PVE901", "PVE929"}), ('"PVE901"', {"PVE929"})])
 def test_only_the_listed_warnings_are_silenced(accepted: str, reported: set[str]) -> None:
-    assert {one.code for one in load(accepted).mistakes} == reported
+    assert {one.code for one in load(accepted).diagnostics} == reported
 
 
 def test_windows_refuses_a_device_name_even_if_its_warning_is_accepted(monkeypatch: pytest.MonkeyPatch) -> None:
     loaded = load('"PVE901", "PVE929"')
-    assert not loaded.mistakes
+    assert not loaded.diagnostics
     monkeypatch.setattr(diagnostics, "os", SimpleNamespace(name="nt"))
     with pytest.raises(UserError, match="device name"):
         diagnostics.refuse_windows_device_names([loaded])

@@ -58,7 +58,7 @@ NOT_GUESSED = {"value_timezone_abbreviation", "value_timezone_sign"}
 def list_errors(path: Path) -> list[dict[str, Any]]:
     """Returns the errors of a description from the JSON report, last in the file first."""
     loaded = load_description(str(path))
-    document = json.loads(report.render_report([(loaded.source, loaded.mistakes)], "json"))
+    document = json.loads(report.render_report([(loaded.source, loaded.diagnostics)], "json"))
     return [diagnostic for diagnostic in reversed(document["mistakes"]) if diagnostic["severity"] == "error"]
 
 
@@ -139,5 +139,5 @@ def test_value_in_place_of_a_table_is_reported_with_the_header_to_use(value: str
     for name in Description.KEYS:
         if isinstance(Description.KEYS[name].kind, type):
             loaded = load_description_text("cluster.toml", f"format = 1\n{name} = {value}\n")
-            error = next(diagnostic for diagnostic in loaded.mistakes if diagnostic.code == "PVE105")
+            error = next(diagnostic for diagnostic in loaded.diagnostics if diagnostic.code == "PVE105")
             assert f"[{name}" in error.facts["lines"]

@@ -70,7 +70,7 @@ first_boot = "network-online"
 def render_answers(text: str) -> dict[str, dict[str, Any]]:
     """Returns the parsed answer file of each node of a description."""
     loaded = load_description_text("cluster.toml", text)
-    assert loaded.view is not None, [diagnostic.code for diagnostic in loaded.mistakes]
+    assert loaded.view is not None, [diagnostic.code for diagnostic in loaded.diagnostics]
     target = targets.load_builtin_target(loaded.view.description.cluster.target)
     return {
         node.name: tomllib.loads(render_answer_file(loaded.view, target, node, RootLogin(HASH, [KEY])))
@@ -137,13 +137,13 @@ def test_two_disks_can_be_selected_by_two_udev_properties() -> None:
 
 def test_bridge_that_is_its_own_port_is_rejected() -> None:
     loaded = load_description_text("cluster.toml", DESCRIPTION.replace('nic = "eno1"', 'nic = "vmbr0"'))
-    assert loaded.view is None and loaded.mistakes
+    assert loaded.view is None and loaded.diagnostics
 
 
 def test_invalid_disk_causes_only_one_error() -> None:
     """The node must not fall back to the shared disk list, which its file system would reject."""
     loaded = load_description_text("cluster.toml", DESCRIPTION.replace("ID_SERIAL=Samsung", "ID_MODEL=Samsung"))
-    assert [diagnostic.code for diagnostic in loaded.mistakes] == ["PVE804"]
+    assert [diagnostic.code for diagnostic in loaded.diagnostics] == ["PVE804"]
 
 
 @pytest.mark.parametrize(

@@ -32,6 +32,6 @@ def test_bridge_name_is_validated_by_the_rules_of_the_target(
 ) -> None:
     path = tmp_path / "cluster.toml"
     path.write_text(TEXT.format(target=target, name=name))
-    assert [diagnostic.code for diagnostic in load.load_description(path).mistakes if diagnostic.code == "PVE223"] == (
-        [] if right else ["PVE223"]
-    )
+    assert [
+        diagnostic.code for diagnostic in load.load_description(path).diagnostics if diagnostic.code == "PVE223"
+    ] == ([] if right else ["PVE223"])

@@ -46,7 +46,7 @@ def test_each_kind_of_invalid_character_is_reported_once(text: str, codes: list[
 @pytest.mark.parametrize("space", ["\u00a0", "\u2007", "\u202f"])
 def test_no_break_space_is_accepted_only_in_comments(space: str) -> None:
     def list_codes(tables: str) -> list[str]:
-        return [one.code for one in load_description_text("cluster.toml", NODE + tables).mistakes]
+        return [one.code for one in load_description_text("cluster.toml", NODE + tables).diagnostics]
 
     assert list_codes(f'[[group]]\nname = "ops"\ncomment = "Room{space}3"\n') == []
     assert list_codes(f'[[group]]\nname = "ops"\ncomment = "Room 3{space}"\n') == ["PVE127"]

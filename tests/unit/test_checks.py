@@ -36,7 +36,7 @@ def format_node(number: int, more: str = "") -> str:
 def list_codes(folder: Path, text: str) -> list[str]:
     path = folder / "x.toml"
     path.write_text(text, encoding="utf-8")
-    return sorted(diagnostic.code for diagnostic in load_description(path).mistakes)
+    return sorted(diagnostic.code for diagnostic in load_description(path).diagnostics)
 
 
 def override_target_facts(monkeypatch: pytest.MonkeyPatch, section: str, **facts: object) -> None:

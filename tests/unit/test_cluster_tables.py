@@ -61,7 +61,7 @@ TARGET_DEPENDENT = {
 
 def list_error_codes(path: Path, text: str) -> set[str]:
     path.write_text(text, "utf-8")
-    return {diagnostic.code for diagnostic in load_description(path).mistakes if not diagnostic.is_warning}
+    return {diagnostic.code for diagnostic in load_description(path).diagnostics if not diagnostic.is_warning}
 
 
 @pytest.mark.parametrize("name", targets.list_builtin_target_names())

@@ -24,7 +24,7 @@ ON_ITS_OWN = 'format = 1\n[cluster]\nname = "lab"\ntarget = "pve-9"\n[[node]]\nn
 
 
 def list_errors(text: str) -> list[tuple[str, object]]:
-    found = load_description_text("cluster.toml", text).mistakes
+    found = load_description_text("cluster.toml", text).diagnostics
     return [(one.code, one.path[-1]) for one in found if not one.is_warning]
 
 

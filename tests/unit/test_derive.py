@@ -28,7 +28,7 @@ def derive_mtus(folder: Path, text: str) -> dict[str, int | None]:
     path = folder / "x.toml"
     path.write_text(HEAD + text, encoding="utf-8")
     loaded = load_description(path)
-    assert loaded.mistakes == []
+    assert loaded.diagnostics == []
     assert loaded.view is not None
     return {interface.name: interface.mtu for interface in loaded.view.nodes[0].interfaces}
 
@@ -117,7 +117,7 @@ def test_shared_network_tables_apply_unless_the_node_overrides_them(tmp_path: Pa
     path.write_text(HOSTED_CLUSTER, encoding="utf-8")
     loaded = load_description(path)
     # The guest network is private to each node, so it may repeat. Only the nodes' networks cause a warning.
-    assert {diagnostic.code for diagnostic in loaded.mistakes} <= {"PVE906"}
+    assert {diagnostic.code for diagnostic in loaded.diagnostics} <= {"PVE906"}
     assert loaded.view is not None
     found = [
         {

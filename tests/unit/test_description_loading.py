@@ -33,8 +33,8 @@ nic = "eth0"
 
 def list_codes(path: Path) -> list[str]:
     loaded = load_description(path)
-    report.render_report([(loaded.source, loaded.mistakes)])
-    return [diagnostic.code for diagnostic in loaded.mistakes]
+    report.render_report([(loaded.source, loaded.diagnostics)])
+    return [diagnostic.code for diagnostic in loaded.diagnostics]
 
 
 def write_description(folder: Path, data: bytes) -> Path:
@@ -90,7 +90,7 @@ def test_encoding_and_line_endings_do_not_affect_the_report(tmp_path: Path, save
 
     def render_report(data: bytes) -> str:
         loaded = load_description(write_description(tmp_path, data))
-        return report.render_report([(loaded.source, loaded.mistakes)])
+        return report.render_report([(loaded.source, loaded.diagnostics)])
 
     assert render_report(SAVED[saved](wrong)) == render_report(wrong.encode())
     assert "cluster.toml:8:20: error PVE127" in render_report(wrong.encode())
@@ -121,7 +121,7 @@ def test_unreadable_file_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyP
 
 def test_invalid_file_name_is_reported(tmp_path: Path) -> None:
     assert list_codes(tmp_path / ("x" * 300)) == ["PVE002"]
-    assert [diagnostic.code for diagnostic in load_description("a\0b").mistakes] == ["PVE002"]
+    assert [diagnostic.code for diagnostic in load_description("a\0b").diagnostics] == ["PVE002"]
 
 
 def test_folder_is_rejected(tmp_path: Path) -> None:
@@ -141,7 +141,7 @@ def test_device_and_socket_are_rejected(tmp_path: Path) -> None:
 
 
 def test_first_invalid_utf8_byte_is_located(tmp_path: Path) -> None:
-    error = load_description(write_description(tmp_path, 'a = 1\n# ы\nb = "x'.encode() + b"\xfa")).mistakes[0]
+    error = load_description(write_description(tmp_path, 'a = 1\n# ы\nb = "x'.encode() + b"\xfa")).diagnostics[0]
     assert error.place is not None
     assert error.place[:2] == (3, 7)
     assert (error.facts["at"], error.facts["byte"]) == (7, "0xfa")
@@ -149,7 +149,7 @@ def test_first_invalid_utf8_byte_is_located(tmp_path: Path) -> None:
 
 def test_default_file_is_used_and_reported_if_missing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    assert [diagnostic.code for diagnostic in load_descriptions([])[0].mistakes] == ["PVE011"]
+    assert [diagnostic.code for diagnostic in load_descriptions([])[0].diagnostics] == ["PVE011"]
     (tmp_path / description.DEFAULT).write_bytes(GOOD)
     assert load_descriptions([])[0].view is not None
 
@@ -161,7 +161,7 @@ def test_second_description_of_the_same_cluster_is_rejected(tmp_path: Path) -> N
     good, bad = load_descriptions([first, second])
     assert good.view is not None
     assert bad.view is None
-    assert [diagnostic.code for diagnostic in bad.mistakes] == ["PVE012"]
+    assert [diagnostic.code for diagnostic in bad.diagnostics] == ["PVE012"]
 
 
 def test_too_many_nodes_are_rejected_before_other_checks(tmp_path: Path) -> None:
@@ -170,9 +170,9 @@ def test_too_many_nodes_are_rejected_before_other_checks(tmp_path: Path) -> None
         load_description(write_description(tmp_path, (head + "[[node]]\n" * count).encode()))
         for count in (MOST_NODES, MOST_NODES + 1)
     )
-    assert "PVE015" not in {diagnostic.code for diagnostic in few.mistakes}
-    assert [diagnostic.code for diagnostic in many.mistakes] == ["PVE015"]
-    assert many.source.locate(many.mistakes[0].path).line == head.count("\n") + MOST_NODES + 1
+    assert "PVE015" not in {diagnostic.code for diagnostic in few.diagnostics}
+    assert [diagnostic.code for diagnostic in many.diagnostics] == ["PVE015"]
+    assert many.source.locate(many.diagnostics[0].path).line == head.count("\n") + MOST_NODES + 1
 
 
 def test_description_is_read_from_standard_input(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -185,8 +185,8 @@ def test_description_is_read_from_standard_input(monkeypatch: pytest.MonkeyPatch
 def test_report_says_that_parsing_stopped_after_many_syntax_errors(tmp_path: Path) -> None:
     lines = b"".join(b"x%d = a b =\n" % number for number in range(400))
     loaded = load_description(write_description(tmp_path, GOOD + lines))
-    assert [diagnostic.code for diagnostic in loaded.mistakes] == ["PVE023"] * 150 + ["PVE036"]
-    assert "Parsing stopped here" in report.render_report([(loaded.source, loaded.mistakes)])
+    assert [diagnostic.code for diagnostic in loaded.diagnostics] == ["PVE023"] * 150 + ["PVE036"]
+    assert "Parsing stopped here" in report.render_report([(loaded.source, loaded.diagnostics)])
 
 
 def test_parsing_of_a_large_invalid_file_stops_early(tmp_path: Path) -> None:

@@ -16,7 +16,7 @@ def list_errors(pool_disk: str, osd_disk: str, osd_node: str) -> list[str]:
     text = text.replace(f'name = "{osd_node}"\n', f'name = "{osd_node}"\nceph_disks = ["/dev/disk/{osd_disk}"]\n')
     text += f'[[node.lvmthin]]\nname = "san"\ndevice = "/dev/disk/by-id/{pool_disk}"\n'
     text += '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
-    return [one.code for one in load_description_text("cluster.toml", text).mistakes if not one.is_warning]
+    return [one.code for one in load_description_text("cluster.toml", text).diagnostics if not one.is_warning]
 
 
 @pytest.mark.parametrize(
@@ -53,4 +53,4 @@ def test_the_path_of_a_lun_may_be_on_every_node() -> None:
     text = workstation.describe_small_cluster(target="pve-9", nodes=("pve1", "pve2"))
     text = text.replace("[[node]]\n", f"[[node]]\n{disks}") + '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
     assert text.count(disks) == 2
-    assert [one.code for one in load_description_text("cluster.toml", text).mistakes if not one.is_warning] == []
+    assert [one.code for one in load_description_text("cluster.toml", text).diagnostics if not one.is_warning] == []

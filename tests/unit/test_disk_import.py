@@ -44,7 +44,9 @@ UNDESCRIBABLE = {
 
 def import_and_validate(*facts: str) -> str:
     text = import_as_toml(*facts)
-    assert [one.code for one in load_description_text("cluster.toml", text).mistakes if not one.is_warning] == [], text
+    assert [one.code for one in load_description_text("cluster.toml", text).diagnostics if not one.is_warning] == [], (
+        text
+    )
     return text
 
 

@@ -44,6 +44,6 @@ WEBHOOK = '[[notifications.webhook]]\nname = "chat"\nmethod = "post"\n'
 def test_no_report_format_quotes_a_credential(tmp_path: Path, lines: str) -> None:
     (tmp_path / "cluster.toml").write_text(f"{HEAD}{lines}\n")
     loaded = load_description(str(tmp_path / "cluster.toml"))
-    reports = {form: render_report([(loaded.mistakes[0].source, loaded.mistakes)], form) for form in FORMATS}
+    reports = {form: render_report([(loaded.diagnostics[0].source, loaded.diagnostics)], form) for form in FORMATS}
     assert "*******" in reports["text"]
     assert [form for form, report in reports.items() if "hunter2" in report] == []

@@ -23,7 +23,7 @@ CASES = sorted(path.stem for path in FOLDER.glob("*.toml"))
 def test_report_matches_the_expected_text(case: str, renew: bool, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(FOLDER)
     loaded = load_description(f"{case}.toml")
-    text = report.render_report([(loaded.source, loaded.mistakes)])
+    text = report.render_report([(loaded.source, loaded.diagnostics)])
     expected = FOLDER / f"{case}.txt"
     if renew:
         expected.write_text(text, encoding="utf-8")

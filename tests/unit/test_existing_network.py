@@ -42,7 +42,7 @@ def load_node(lines: str = "", target: str = "pve-9") -> LoadResult:
 
 
 def build_scripts(loaded: LoadResult) -> list[str]:
-    assert loaded.view is not None, [one.code for one in loaded.mistakes]
+    assert loaded.view is not None, [one.code for one in loaded.diagnostics]
     target = load_builtin_target(loaded.view.description.cluster.target)
     return [Renderer().render_script(script).text for script in plan_node_scripts(loaded.view, target)]
 
@@ -67,7 +67,7 @@ def find_network_code(script: str) -> set[str]:
 @pytest.mark.parametrize("target", list_builtin_target_names())
 def test_a_script_without_interfaces_has_no_network_code(target: str) -> None:
     loaded = load_node('[[node]]\nname = "pve2"\naddress = "10.0.0.252/24"\n', target)
-    assert [one.code for one in loaded.mistakes] == ["PVE901"]
+    assert [one.code for one in loaded.diagnostics] == ["PVE901"]
     for script in build_scripts(loaded):
         assert re.search(r"(?m)^# RUNTIME \S+ none ", script) and "\nstep_bridge()" not in script
         assert find_network_code(script) == set()
@@ -96,13 +96,13 @@ def test_the_search_finds_network_code_in_a_script_with_nic() -> None:
     ],
 )
 def test_settings_of_the_main_bridge_need_nic(lines: str, setting: str) -> None:
-    found = [one for one in load_node(lines).mistakes if one.code in ("PVE339", "PVE323")]
+    found = [one for one in load_node(lines).diagnostics if one.code in ("PVE339", "PVE323")]
     assert [(one.code, one.facts["key"]) for one in found] == [("PVE339", setting)]
 
 
 def test_a_kept_address_needs_nic() -> None:
     text = NODE.format(target="pve-9").replace('"10.0.0.251/24"', '"keep"\nhosts_address = "10.0.0.251"')
-    assert [one.code for one in load_description_text("cluster.toml", text).mistakes] == ["PVE339"]
+    assert [one.code for one in load_description_text("cluster.toml", text).diagnostics] == ["PVE339"]
 
 
 def test_links_use_existing_addresses_but_not_those_of_a_managed_bridge() -> None:
@@ -111,7 +111,7 @@ def test_links_use_existing_addresses_but_not_those_of_a_managed_bridge() -> Non
     assert view is not None
     assert [str(link.address) for link in view.nodes[1].links] == ["10.0.0.252", "10.10.10.2"]
     with_nic = load_description_text("cluster.toml", text.replace('name = "pve1"', 'name = "pve1"\nnic = "eth0"'))
-    assert "PVE408" in [one.code for one in with_nic.mistakes]
+    assert "PVE408" in [one.code for one in with_nic.diagnostics]
 
 
 def test_the_expanded_description_builds_the_same_scripts() -> None:

@@ -17,4 +17,4 @@ def test_invalid_nested_header_is_reported_as_an_error(table: str) -> None:
         for header in (f"[{table}.{inner}]", f"[[{table}.{inner}]]"):
             loaded = load_description_text("cluster.toml", f"{GOOD}{header}\n")
             assert loaded.view is None, header
-            assert " error PVE" in report.render_report([(loaded.source, loaded.mistakes)])
+            assert " error PVE" in report.render_report([(loaded.source, loaded.diagnostics)])

@@ -17,7 +17,7 @@ def load(tables: str, target: str = "pve-9") -> LoadResult:
 
 
 def list_codes(tables: str, target: str = "pve-9") -> list[str]:
-    return [one.code for one in load(tables, target).mistakes if not one.is_warning]
+    return [one.code for one in load(tables, target).diagnostics if not one.is_warning]
 
 
 def format_file(path: str, keys: str = 'content = "x"') -> str:
@@ -100,7 +100,7 @@ def test_entry_is_accepted_or_refused(tables: str, code: str) -> None:
 
 def test_private_key_in_content_is_refused_and_not_printed() -> None:
     loaded = load(format_file("/a", f'content = "-----BEGIN PRIVATE KEY-----\\n{"Q" * 64}"'))
-    text = report.render_report([(loaded.source, loaded.mistakes)])
+    text = report.render_report([(loaded.source, loaded.diagnostics)])
     assert "PVE766" in text and "QQQ" not in text
 
 

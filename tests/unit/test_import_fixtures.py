@@ -27,5 +27,5 @@ def test_import_matches_the_expected_description_and_has_no_errors(folder: Path,
         expected.write_text(text, "utf-8")
     assert text == expected.read_text("utf-8")
     assert [
-        diagnostic.code for diagnostic in load_description(str(expected)).mistakes if not diagnostic.is_warning
+        diagnostic.code for diagnostic in load_description(str(expected)).diagnostics if not diagnostic.is_warning
     ] == []

@@ -31,7 +31,7 @@ def run_init(*arguments: str) -> int:
 def list_codes(file: str = "cluster.toml") -> list[str]:
     loaded = load_description(file)
     assert loaded.view is not None
-    return [diagnostic.code for diagnostic in loaded.mistakes]
+    return [diagnostic.code for diagnostic in loaded.diagnostics]
 
 
 def load_addresses(file: str = "cluster.toml") -> dict[str, str]:

@@ -75,7 +75,7 @@ def test_a_node_adds_to_the_cluster_and_wins_in_a_conflict(tmp_path: Path) -> No
 def test_settings_that_would_break_a_node_are_errors(tmp_path: Path, tables: str, codes: list[str]) -> None:
     path = tmp_path / "cluster.toml"
     path.write_text(NODE + tables + "\n")
-    assert [mistake.code for mistake in load_description(path).mistakes] == codes
+    assert [mistake.code for mistake in load_description(path).diagnostics] == codes
 
 
 def test_import_describes_the_valid_settings() -> None:
@@ -103,4 +103,4 @@ def test_host_settings_are_collected_only_on_request() -> None:
 
 def test_a_sysctl_value_above_the_limit_is_an_error(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(f'{NODE}[sysctl]\n"kernel.domainname" = "{"a" * 1001}"\n', "utf-8")
-    assert [found.code for found in load_description(tmp_path / "cluster.toml").mistakes] == ["PVE744"]
+    assert [found.code for found in load_description(tmp_path / "cluster.toml").diagnostics] == ["PVE744"]

@@ -60,13 +60,15 @@ def test_both_spellings_give_the_same_description_and_fit_the_schema() -> None:
 @pytest.mark.parametrize("key", ["from-address", "from_address"])
 def test_an_error_has_the_position_and_spelling_of_the_file(key: str) -> None:
     loaded = load_description_text("cluster.toml", f"{SMALL}{key} = 1\n")
-    (error,) = loaded.mistakes
+    (error,) = loaded.diagnostics
     assert (loaded.source.locate(error.path, "key")[:2], error.facts["key"]) == ((13, 1), key)
 
 
 @pytest.mark.parametrize("keys", [("from-address", "from_address"), ("from_address", "from-address")])
 def test_a_key_in_both_spellings_is_an_error_at_the_second(keys: tuple[str, str]) -> None:
-    (error,) = load_description_text("cluster.toml", SMALL + "".join(f'{key} = "a@b.org"\n' for key in keys)).mistakes
+    (error,) = load_description_text(
+        "cluster.toml", SMALL + "".join(f'{key} = "a@b.org"\n' for key in keys)
+    ).diagnostics
     assert error.code == "PVE157" and error.place and error.place.line == 14
 
 

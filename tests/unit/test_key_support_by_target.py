@@ -173,7 +173,7 @@ def list_errors(folder: Path, text: str) -> list[tuple[str, str]]:
     lines = text.splitlines()
     return [
         (diagnostic.code, lines[diagnostic.source.locate(diagnostic.path, diagnostic.part).line - 1])
-        for diagnostic in loaded.mistakes
+        for diagnostic in loaded.diagnostics
         if not diagnostic.is_warning
     ]
 

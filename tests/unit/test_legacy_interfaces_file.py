@@ -57,7 +57,7 @@ def parse_like_2016(lines: list[str]) -> dict[tuple[str, str], dict[str, str]]:
 def test_pve_common_of_early_2016_reads_ports_slaves_and_masks(tmp_path: Path) -> None:
     (tmp_path / "x.toml").write_text(TEXT, "utf-8")
     loaded = load_description(tmp_path / "x.toml")
-    assert loaded.mistakes == [] and loaded.view is not None
+    assert loaded.diagnostics == [] and loaded.view is not None
     bridge = {"bridge_stp": "off", "bridge_fd": "0"}
     view = loaded.view
     assert parse_like_2016(render_legacy_interfaces_file(view, view.nodes[0])) == {

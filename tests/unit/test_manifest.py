@@ -49,7 +49,7 @@ def test_manifest_survives_a_round_trip() -> None:
     first = parse_manifest(FIRST)
     assert first.stated is not None
     converted = convert_to_description(Source("x", ""), first.stated)
-    assert converted.mistakes == []
+    assert converted.diagnostics == []
     again = parse_manifest(
         render_manifest(derive_cluster_settings(converted.description), first.digests, list(first.runbook))
     )

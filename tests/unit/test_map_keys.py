@@ -55,13 +55,13 @@ def test_order_and_quotes_of_the_keys_do_not_matter(tmp_path: Path) -> None:
 def test_each_error_is_reported_at_its_entry(tmp_path: Path, lines: str, errors: list[Any]) -> None:
     path = tmp_path / "cluster.toml"
     path.write_text(f"{CLUSTER}[numbers]\n{lines}\n", "utf-8")
-    assert [(error.code, error.path) for error in load_description(path).mistakes] == errors
+    assert [(error.code, error.path) for error in load_description(path).diagnostics] == errors
 
 
 def test_a_value_that_is_not_a_table_is_an_error(tmp_path: Path) -> None:
     path = tmp_path / "cluster.toml"
     path.write_text(f"numbers = 1\n{CLUSTER}", "utf-8")
-    assert [error.code for error in load_description(path).mistakes] == ["PVE104"]
+    assert [error.code for error in load_description(path).diagnostics] == ["PVE104"]
 
 
 def test_show_prints_a_description_with_the_same_entries(tmp_path: Path) -> None:

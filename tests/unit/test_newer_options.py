@@ -28,7 +28,7 @@ def import_sections(*sections: tuple[str, ...]) -> tuple[dict[str, Any], str]:
 
 
 def list_errors(tables: str) -> list[str]:
-    return [one.code for one in load_description_text("x", CLUSTER + tables).mistakes if not one.is_warning]
+    return [one.code for one in load_description_text("x", CLUSTER + tables).diagnostics if not one.is_warning]
 
 
 def test_the_newer_options_are_imported() -> None:

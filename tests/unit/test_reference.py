@@ -29,7 +29,7 @@ def test_description_in_the_introduction_has_no_errors(tmp_path: Path) -> None:
     path.write_text(
         (DOCS / "description.md").read_text("utf-8").split("```toml\n")[1].split("```")[0], encoding="utf-8"
     )
-    assert load_description(path).mistakes == []
+    assert load_description(path).diagnostics == []
 
 
 def test_every_step_function_and_message_is_fully_explained() -> None:

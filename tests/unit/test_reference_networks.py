@@ -34,5 +34,5 @@ def test_network_example_builds_on_every_target(block: str, name: str, tmp_path:
     path = tmp_path / "cluster.toml"
     path.write_text(HEAD.format(target=name) + block, "utf-8")
     loaded = load_description(path)
-    assert [str(diagnostic) for diagnostic in loaded.mistakes if not diagnostic.is_warning] == []
+    assert [str(diagnostic) for diagnostic in loaded.diagnostics if not diagnostic.is_warning] == []
     assert loaded.view is not None and [script.node for script in plan_node_scripts(loaded.view, system)] == ["pve1"]

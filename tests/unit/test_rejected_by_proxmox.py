@@ -22,7 +22,9 @@ PLUGIN = '[[acme.plugin]]\nid = "zone"\napi = '
 
 def list_codes(tables: str) -> list[str]:
     """Returns the codes of a description's diagnostics, except for the warning about too few Ceph disks."""
-    return [found.code for found in load_description_text("t.toml", HEAD + tables).mistakes if found.code != "PVE931"]
+    return [
+        found.code for found in load_description_text("t.toml", HEAD + tables).diagnostics if found.code != "PVE931"
+    ]
 
 
 def describe_rules(*rules: str) -> str:

@@ -65,7 +65,7 @@ def test_no_format_lets_a_control_character_through(form: str) -> None:
 def test_suggested_lines_contain_no_control_characters() -> None:
     text = 'format = 1\n[network]\nnic = "\\u009b31m\\u202eeth0"\nvlan = 20\n[nodes]\n"\\u009b31mx" = "10.0.0.1"\n'
     loaded = load_description_text("cluster.toml", text)
-    output = report.render_report([(loaded.source, loaded.mistakes)])
+    output = report.render_report([(loaded.source, loaded.diagnostics)])
     assert "[[network.vlan]]" in output and 'address = "10.0.0.1/24"' in output
     assert all(line.isprintable() for line in output.split("\n"))
 
@@ -117,8 +117,8 @@ def test_sarif_has_the_fields_that_github_requires() -> None:
     def run(text: str, *places: Place) -> dict[str, Any]:
         source = Source("x.toml", text)
         facts = {"key": "k", "right": "n"}
-        mistakes = [Diagnostic("PVE101", source, place=place, facts=facts) for place in places]
-        found: dict[str, Any] = json.loads(report.render_report([(source, mistakes)], "sarif"))["runs"][0]
+        diagnostics = [Diagnostic("PVE101", source, place=place, facts=facts) for place in places]
+        found: dict[str, Any] = json.loads(report.render_report([(source, diagnostics)], "sarif"))["runs"][0]
         return found
 
     before = run("a = 1\nb = 2\na = 1\n", Place(1, 1, 1, 2), Place(3, 1, 3, 2))
@@ -194,16 +194,16 @@ def test_github_format_logs_the_full_report_above_ten_errors() -> None:
     text = "::error::x\n" * 11
     source = Source("x.toml", text)
     facts = {"key": "k", "right": "n"}
-    mistakes = [Diagnostic("PVE101", source, place=Place(line, 1, line, 2), facts=facts) for line in range(1, 12)]
-    assert "::notice" not in report.render_report([(source, mistakes[:10])], "github")
-    lines = report.render_report([(source, mistakes)], "github").splitlines()
+    diagnostics = [Diagnostic("PVE101", source, place=Place(line, 1, line, 2), facts=facts) for line in range(1, 12)]
+    assert "::notice" not in report.render_report([(source, diagnostics[:10])], "github")
+    lines = report.render_report([(source, diagnostics)], "github").splitlines()
     assert lines[0] == (
         "::notice title=pvegen::11 errors, 0 warnings in total. GitHub shows only 10 of each per step; the step's log lists all of them."
     )
     assert [line.split(" ")[0] for line in lines[1:12]] == ["::error"] * 11
     stop, token = lines[12].rsplit("::", 1)
     assert (stop, lines[-1]) == ("::stop-commands", f"::{token}::")
-    assert "\n".join(lines[13:-1]) + "\n" == report.render_report([(source, mistakes)])
+    assert "\n".join(lines[13:-1]) + "\n" == report.render_report([(source, diagnostics)])
 
 
 def test_windows_console_without_colour_support_gets_no_colour(monkeypatch: pytest.MonkeyPatch) -> None:

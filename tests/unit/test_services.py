@@ -31,7 +31,7 @@ def format_entry(name: str, state: str = "running", *nodes: str) -> str:
 
 def list_errors(*entries: str) -> list[str]:
     loaded = load_description_text("cluster.toml", (BASE + "".join(entries)).encode())
-    return [one.code for one in loaded.mistakes if one.code < "PVE900"]
+    return [one.code for one in loaded.diagnostics if one.code < "PVE900"]
 
 
 def plan_steps(*entries: str) -> list[dict[str, dict[str, list[object]]]]:
@@ -86,7 +86,7 @@ def test_a_dhcp_zone_warns_about_the_default_instance_of_dnsmasq(tables: str, is
     zone = "[[sdn.zone]]\nzone = 'guests'\ntype = 'simple'\ndhcp = 'dnsmasq'\nnodes = ['pve2']\n"
     loaded = load_description_text("cluster.toml", (BASE + tables + zone).encode())
     assert loaded.view
-    assert ("PVE947" in [one.code for one in loaded.mistakes]) == is_warned
+    assert ("PVE947" in [one.code for one in loaded.diagnostics]) == is_warned
 
 
 @pytest.mark.parametrize("name", TARGETS.list_names())

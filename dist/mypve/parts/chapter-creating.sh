@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating e317567ae3133d95afda05b28c074f050a8e4bd254cd033923337b411f40fa89
+# CHAPTER creating 464eba4848ff9c0d4cc3907372d57ed837131167c0495301622264ea70e99074
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -29,7 +29,7 @@ ask_others() {
     if [ -n "$others_in" ]; then
         stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, run on a member: pvecm delnode $node; then put one of $others_in before $node in the description, so that $node joins, and build again. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
     elif [ -n "$others_silent" ]; then
-        announce "cannot tell whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
+        announce "cannot determine whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
         if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
 }

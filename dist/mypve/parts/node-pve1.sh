@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='78adf156652b01576e9adfa49e148bc76a39a3a89ff6756b9c72cb94382409d7'
+digest='7d86c35cb0118443dff354ec68ec73884fd4e0d18cacb581545b518dd1c975c7'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

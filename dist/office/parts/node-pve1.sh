@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='89c398ee25f236f69e178ce4eb5d28df5d446e4055847684b5de2ee009976226'
+digest='45e52451b202d5d686c5eda77fd5c445c2eb7d10c5071b4c8a33b9f6c8783d34'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='13d30aa3c4b90ac486e340ebaa136ebda06e0a47b3ee1a6bc13bd4541869a32f'
+digest='e2f38444aa32a8cbcd2fe8039fb969bf135dbfd28319fceb177d4fc8c548f2d8'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

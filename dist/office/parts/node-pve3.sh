@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dac0380935537940592a44edac66ae1f02d3edc7d1fc3678ec89d980ac7bef14'
+digest='b88b284b2b77d7218074639b25d81432082540a6aeec4b1e79a600de3bea43f1'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

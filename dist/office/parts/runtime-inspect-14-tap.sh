@@ -1,4 +1,5 @@
-# --- Output as TAP version 14, for programs, the log and the receipt. The function "people" converts it to text
+# --- Output as TAP version 14, for programs, the log and the receipt. The function "convert_tap_to_text" converts it to
+# text
 
 # out TEXT [lines]: outputs TEXT as one line, or with its line breaks. The terminal, the log and the receipt get nothing
 # but this output, so secrets are hidden here. A closed standard output is not an error.
@@ -14,7 +15,7 @@ out() {
 # show: prints the output since the previous call as text, unless the full TAP stream is being printed.
 show() {
     if [ -z "$text$quiet" ]; then return 0; fi
-    printf '%s' "$tap" | people "$shown" 2>/dev/null
+    printf '%s' "$tap" | convert_tap_to_text "$shown" 2>/dev/null
     shown=$(printf '%s' "$tap" | wc -l)
 }
 
@@ -38,7 +39,7 @@ announce() {
 # say TEXT: prints a message in a command that does not run the steps.
 say() {
     if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi
-    if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | people; else printf '%s\n' "$1"; fi
+    if [ -t 1 ]; then printf '%s\n' "$1" | sed 's/^/# /' | convert_tap_to_text; else printf '%s\n' "$1"; fi
 }
 
 # subtest NAME [TITLE]: ends the previous section of the output and starts a new one.

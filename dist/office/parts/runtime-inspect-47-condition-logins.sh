@@ -1,4 +1,4 @@
-# --- The condition "logins": whoever runs the script can log in again, and so can the other nodes, with the tunnel that
+# --- The condition "logins": the administrator can log in again, and so can the other nodes, with the tunnel that
 # migration needs. sshd and the account database answer. PAM's rules and sudo are not asked
 
 # list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
@@ -18,7 +18,7 @@ list_logins_inputs() {
 }
 
 # judge_logins: judges the login of this run, and root's login and tunnel from each other node. On the console, root's
-# key login stands in for the first.
+# key login is tested instead of the first.
 judge_logins() {
     sshd_error=$(consult /usr/sbin/sshd -t 2>&1) && sshd_error=''
     own_logins=$(print_login | grep -e '^ssh ' || printf 'ssh root assumed\n')

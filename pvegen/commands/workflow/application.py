@@ -160,7 +160,7 @@ class Application:
         """Print the manual steps that the cluster needs, if any. Raises _Stop if the scripts must wait for them."""
         if not session.manual_steps:
             return
-        print_wrapped(run_message("by_people" if session.is_blocked else "left_behind"))
+        print_wrapped(run_message("manual_steps_needed" if session.is_blocked else "left_behind"))
         print(session.manual_steps, "", sep="\n")
         if session.is_blocked:
             command = self._deployment.request.format_command("apply")

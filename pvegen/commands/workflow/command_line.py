@@ -58,8 +58,8 @@ def build_and_run(request: Request, work: Callable[[Deployment], Outcome]) -> in
     if loaded.view is None:
         return errors.EXIT_FAILURE
     refuse_windows_device_names([loaded])
-    if loaded.mistakes:
-        print_wrapped(workflow_message("accept_warning", code=loaded.mistakes[0].code), "", stream=sys.stderr)
+    if loaded.diagnostics:
+        print_wrapped(workflow_message("accept_warning", code=loaded.diagnostics[0].code), "", stream=sys.stderr)
     outcome = work(build_deployment(request, loaded.view, targets))
     print_wrapped(outcome.text)
     return outcome.status

@@ -110,7 +110,7 @@ class Ssh(Table):
     root_login: str = declare_toml_key(
         kinds.make_enum_value_type("keep", "prohibit-password", "yes"),
         'The PermitRootLogin setting of sshd. Forming a cluster sets it to yes; "keep" restores the previous value. '
-        "A value that would lock out whoever runs the script is left as a manual task.",
+        "A value that would lock out the user who runs the script is left as a manual task.",
         "`PermitRootLogin` in `sshd_config`",
         '"prohibit-password"',
         default="keep",

@@ -45,7 +45,7 @@ class ConversionResult(NamedTuple):
     """A converted description, its diagnostics, and the paths whose values are placeholders or unreliable."""
 
     description: Description
-    mistakes: list[Diagnostic]
+    diagnostics: list[Diagnostic]
     invalid_paths: set[Path]
 
 

@@ -68,7 +68,7 @@ class InitAnswers:
             loaded = load_description_text(name, render_starter_description(self))
         except UserError as refused:
             return str(refused)
-        for diagnostic in loaded.mistakes:
+        for diagnostic in loaded.diagnostics:
             if not diagnostic.is_warning:
                 entry = texts.get_diagnostic_texts(diagnostic.code)
                 # Line numbers mean nothing at a prompt.

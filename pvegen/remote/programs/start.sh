@@ -1,4 +1,5 @@
 # Starts the script in its own session, with its output in a file, so that it survives the end of this login.
+# The folder keeps its name, because released scripts recognize a run from the workstation by it.
 umask 077
 mkdir -p /run/pvegen/desk && cd /run/pvegen/desk || exit
 lock_runs

@@ -51,10 +51,10 @@ def add_exclusive_table(
     elif host_tables:
         notes[("exclusive",)].append(import_message("exclusive_old_facts", tables=", ".join(host_tables)))
     data["exclusive"] = {"tables": tables, "except": sorted(set(exceptions))}
-    for mistake in validate_imported_data(data, targets).mistakes:
-        if mistake.code == "PVE682":  # a permission or a job refers to an object that no longer exists
-            exceptions.append(str(mistake.facts["name"]))
-        elif mistake.code == "PVE558":  # with exclusive keys, nobody could log in
+    for error in validate_imported_data(data, targets).errors:
+        if error.code == "PVE682":  # a permission or a job refers to an object that no longer exists
+            exceptions.append(str(error.facts["name"]))
+        elif error.code == "PVE558":  # with exclusive keys, nobody could log in
             tables.remove("ssh.root_keys")
     data["exclusive"] = {"tables": tables} | ({"except": sorted(set(exceptions))} if exceptions else {})
     if exceptions:

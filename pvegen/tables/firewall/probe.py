@@ -188,7 +188,7 @@ def _parse_rule(line: str) -> Data:
 
 def _drop_invalid_entries(data: Data, targets: Targets, left: list[str]) -> None:
     """Remove what cannot be built. A rule is removed as a whole, because it would match more without a key."""
-    while paths := [one.path for one in validate_imported_data(data, targets).mistakes if "firewall" in one.path]:
+    while paths := [one.path for one in validate_imported_data(data, targets).errors if "firewall" in one.path]:
         *parents, last = _find_entry(paths[0])
         owner: Any = data
         for part in parents:

@@ -67,7 +67,7 @@ print_watch_report() {
         else
             printf '# %s\n' {{ m("end.verify") }}
         fi
-    } | hide_secrets text | people
+    } | hide_secrets text | convert_tap_to_text
 }
 
 # format_findings_as_tap <FINDINGS: prints the findings as TAP. Diffs are left out, because they contain file contents.

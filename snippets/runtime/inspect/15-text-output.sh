@@ -1,9 +1,9 @@
 # --- Text output: as wide as the terminal (else 80 columns) and append-only, so that it works on a serial console
 
-# people [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and one for all
-# other steps. With --text, each change has its own row. The first SHOWN input lines are already on the screen. With
-# --quiet and TAP output, the rows are printed as TAP comments.
-people() {
+# convert_tap_to_text [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and
+# one for all other steps. With --text, each change has its own row. The first SHOWN input lines are already on the
+# screen. With --quiet and TAP output, the rows are printed as TAP comments.
+convert_tap_to_text() {
     # "pvegen run" wraps the lines itself. A serial console reports the size "0 0".
     terminal_size=${PVEGEN_RUN:+0 99999}
     if [ -t 1 ]; then terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''; fi

@@ -40,16 +40,16 @@ need() {
 leave_to_people() {
     read_fault "$@"
     shift "$fault_words"
-    people_what=$1 people_how=$2 people_do=$3
+    task_condition=$1 task_title=$2 task_advice=$3
     shift 3
     if "$@"; then
-        same "$people_what"
+        same "$task_condition"
         return 0
     fi
     case $call in
-        check) point 'not ok' "$fault_text" "TODO by hand: $people_how" ;;
-        apply) point 'not ok' "$fault_text" "TODO $people_how" ;;
+        check) point 'not ok' "$fault_text" "TODO by hand: $task_title" ;;
+        apply) point 'not ok' "$fault_text" "TODO $task_title" ;;
         *) failed --fault "$fault_id" "$fault_text" ;;
     esac
-    detail found "$actual" help "$people_do"
+    detail found "$actual" help "$task_advice"
 }
