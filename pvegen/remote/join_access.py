@@ -29,7 +29,7 @@ def grant_temporary_ssh_access(
     `print_line` receives the messages about the member. If root has no key yet, the node's script creates one. Raises
     UserError if either node cannot be prepared.
     """
-    result = node.ssh.run(build_remote_command("own_key", arguments=node.plan_options, file=node.script_path))
+    result = node.run_with_uploads("own_key", arguments=node.plan_options)
     key = _KEY.search(result.out)
     if result.status or key is None:
         raise run_error("no_key", node=node.name, why=(result.out + result.err).strip())

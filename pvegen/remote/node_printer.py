@@ -9,10 +9,13 @@ from typing import TextIO
 from pvegen.remote import run_message
 from pvegen.support.wrapping import get_terminal_width, wrap_line
 
-# The rows and their details, as the shell function `convert_tap_to_text` prints them. In TAP they are comments.
-_ROW = re.compile(r"(?P<comment>(?:# )?)  (?:CHANGE |TO DO  |FAILED |skipped|also   ) (?P<step>\S+) +")
+# A script prints this marker and the step before each row of its text output. In TAP, the rows are comments.
+_ROW_MARKER = "pvegen-row "
+# The scripts of pvegen 0.5.0 and earlier have no marker.
+_RELEASED_ROW = re.compile(r"(?:# )?  (?:CHANGE |TO DO  |FAILED |skipped|also   ) (?P<step>\S+) +")
 _DETAIL = re.compile(r"(?:# )?    ")
-_MARGIN = re.compile(r"  (?:ok|done) +(?=\S+(?:,|$))|  \S.{6} \S+ +|    \S+ +| *")
+# The columns before the text of: a list of steps, a row, a detail, and any other line.
+_MARGIN = re.compile(r"  \S.{6} (?=\S+(?:,|$))|  \S.{6} \S+ +|    \S+ +| *")
 
 Finding = tuple[str, ...]
 """The lines of one row with its details."""
@@ -20,9 +23,16 @@ Finding = tuple[str, ...]
 
 def print_node_line(node: str, line: str, stream: TextIO | None = None) -> None:
     """Print a line after the node's name, wrapped if the stream (standard output) is a terminal."""
+    if line.startswith(_ROW_MARKER):
+        return
     margin = found[0] if (found := _MARGIN.match(line)) else ""
     first, rest = f"{node}  {margin}", f"{node}  {' ' * len(margin)}"
     print(*wrap_line(line[len(margin) :], get_terminal_width(stream), first, rest), sep="\n", file=stream, flush=True)
+
+
+def _find_released_step(line: str) -> str:
+    """Return the step of a row from a script without markers, or "" for any other line."""
+    return row["step"] if (row := _RELEASED_ROW.match(line)) else ""
 
 
 class NodePrinter:
@@ -35,7 +45,7 @@ class NodePrinter:
     def __init__(self, nodes: Iterable[str], *, merges: bool) -> None:
         self._name_width = max(map(len, nodes))
         self._merges = merges
-        self._node = self._step = self._comment = ""
+        self._node = self._step = self._next_step = self._comment = ""
         self._findings: list[Finding] = []
         self._printed: dict[str, dict[str, list[Finding]]] = {}
         self._repeated_steps: dict[str, list[str]] = {}
@@ -45,10 +55,14 @@ class NodePrinter:
         if node != self._node:
             self.flush()
             self._node = node
-        if self._merges and (row := _ROW.match(line)):
-            if row["step"] != self._step:
+        if line.startswith(_ROW_MARKER):
+            self._next_step = line.removeprefix(_ROW_MARKER)
+            return
+        step, self._next_step = self._next_step or _find_released_step(line), ""
+        if self._merges and step:
+            if step != self._step:
                 self._end_step()
-            self._step, self._comment = row["step"], row["comment"]
+            self._step, self._comment = step, "# " if line.startswith("# ") else ""
             self._findings.append((line,))
         elif self._findings and _DETAIL.match(line):
             self._findings[-1] += (line,)

@@ -13,11 +13,16 @@ from pvegen.bundle.contents import read_build_folder, read_manifest
 from pvegen.messages import catalogue
 from pvegen.remote import run_error
 from pvegen.remote.shell import OTHER_RUN, build_remote_command
-from pvegen.remote.ssh import Ssh
+from pvegen.remote.ssh import CommandResult, Ssh
 from pvegen.results.plans.parser import SavedPlan
 
 # ssh would take a leading hyphen for an option, and accepts no spaces or control characters.
 _DESTINATION = re.compile(r"[^\s\x00-\x1f\x7f-][^\s\x00-\x1f\x7f]*")
+
+
+def format_checksums(files: Mapping[str, bytes]) -> str:
+    """Return the checksums of uploaded files for uploads.sh: lines of sha256sum, separated by commas."""
+    return ",".join(f"{hashlib.sha256(content).hexdigest()}  {path}" for path, content in files.items())
 
 
 @dataclass(frozen=True)
@@ -60,9 +65,20 @@ class Node:
 
     @property
     def checksums(self) -> str:
-        """The checksums of the files that `upload_script` writes, as lines of sha256sum separated by commas."""
-        files = {self.script_path: self.script} | ({self.plan_path: self.plan.content} if self.plan else {})
-        return ",".join(f"{hashlib.sha256(content).hexdigest()}  {path}" for path, content in files.items())
+        """The checksums of the files that `upload_script` writes."""
+        return format_checksums(
+            {self.script_path: self.script} | ({self.plan_path: self.plan.content} if self.plan else {})
+        )
+
+    def run_with_uploads(self, program: str, stdin: bytes = b"", arguments: Sequence[str] = ()) -> CommandResult:
+        """Run a file of programs/ that starts the node's script. Raises UserError if another run has replaced that."""
+        command = build_remote_command(
+            "uploads", program, arguments=arguments, file=self.script_path, checksums=self.checksums
+        )
+        result = self.ssh.run(command, stdin)
+        if result.status == OTHER_RUN:
+            raise run_error("other_run", node=self.name)
+        return result
 
     def upload(self, path: str, content: bytes, source: Path | str = "") -> None:
         """Atomically write a file on the node. Raises UserError if that fails.

@@ -8,10 +8,10 @@ from collections.abc import Mapping, Sequence
 from pvegen.results.receipts import tasks
 from pvegen.results.receipts.parser import Receipt
 
-_UNDESCRIBED = "exclusive.undescribed"
+_UNDESCRIBED = ("exclusive.undescribed", "exclusive.in_use")
 _API_LOGINS = ("user/", "token/")
-# A user or token that the script cannot remove. A missing password is a manual task too.
-_MANUAL_REMOVAL = re.compile(r"(?:user|token)/\S+: by hand(?!.*\.sh secret )")
+# A user or token that a script of pvegen 0.5.0 cannot remove has no message ID. A missing password looks similar.
+_RELEASED_MANUAL_REMOVAL = re.compile(r"(?:user|token)/\S+: by hand(?!.*\.sh secret )")
 _LOGIN_STEPS = {"accounts", "root-keys", "exclusive"}
 
 
@@ -24,11 +24,13 @@ def list_nodes_with_access(receipts: Mapping[str, Receipt], nodes: Sequence[str]
 
 def _has_cluster_wide_access(receipt: Receipt) -> bool:
     """Return whether a root key, user or token remains. Each of them is valid on all nodes."""
-    undescribed = [text for text in receipt.failures if receipt.message_ids.get(text) == _UNDESCRIBED]
+    undescribed = [
+        text for text in (*receipt.failures, *receipt.manual) if receipt.message_ids.get(text) in _UNDESCRIBED
+    ]
     names = (*receipt.remaining_access, *receipt.removals, *undescribed)
-    return any(name.startswith((tasks.ROOT_KEY, *_API_LOGINS)) for name in names) or any(
-        map(_MANUAL_REMOVAL.match, receipt.manual)
-    )
+    if any(name.startswith((tasks.ROOT_KEY, *_API_LOGINS)) for name in names):
+        return True
+    return receipt.pvegen.startswith("0.5.") and any(map(_RELEASED_MANUAL_REMOVAL.match, receipt.manual))
 
 
 def list_members_left_behind(receipts: Mapping[str, Receipt], outdated: Sequence[str]) -> list[str]:

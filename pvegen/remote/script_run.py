@@ -62,6 +62,7 @@ class ScriptRun:
             raise RunLostError(run_message("not_begun"))
         command = build_remote_command(
             "runs",
+            "uploads",
             "start",
             "follow",
             arguments=arguments,

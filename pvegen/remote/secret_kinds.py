@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
 
@@ -33,6 +32,7 @@ KINDS = {
 """The kinds by the first part of a secret's name. Any other secret is the password of a cluster-wide object."""
 
 _NAMES = re.compile(rb"^secret_names=(.*)$", re.MULTILINE)
+_REQUEST_MARKER = re.compile(r"^    # request: (.+)$", re.MULTILINE)
 # The script quotes the name where necessary (as_typed).
 _COMMAND = re.compile(r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh secret (?P<name>(?:'[^']*'|\\.|[^\s'\\])+)")
 
@@ -49,14 +49,14 @@ def list_secret_names(script: bytes) -> list[str]:
 
 
 def list_requested_secrets(output: str) -> list[str]:
-    """Return the names of the secrets whose command is suggested in a script's TAP output."""
+    """Return the names of the missing secrets in a script's TAP output."""
+    return _REQUEST_MARKER.findall(output) or _list_released_requests(output)
+
+
+def _list_released_requests(output: str) -> list[str]:
+    """The scripts of pvegen 0.5.0 and earlier have no marker, but their tasks suggest a command."""
     failures = (re.sub(r"\\([\\#])", r"\1", line) for line in re.findall(r"^ *not ok .*", output, re.MULTILINE))
-    return list_secrets_in_tasks(failures)
-
-
-def list_secrets_in_tasks(tasks: Iterable[str]) -> list[str]:
-    """Return the names of the secrets whose command is suggested in these texts, such as a receipt's manual tasks."""
-    return [shlex.split(found["name"])[0] for task in tasks if (found := _COMMAND.search(task))]
+    return [shlex.split(found["name"])[0] for line in failures if (found := _COMMAND.search(line))]
 
 
 def format_secret_command(name: str, node: str) -> str:

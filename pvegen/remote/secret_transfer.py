@@ -18,7 +18,6 @@ from pvegen.remote.nodes import Node
 from pvegen.remote.parallel import run_parallel
 from pvegen.remote.secret_kinds import get_secret_kind, list_requested_secrets, list_secret_names
 from pvegen.remote.session import CHANGES_PENDING
-from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
 from pvegen.support.wrapping import print_wrapped
 
@@ -67,7 +66,7 @@ def find_missing_secrets(nodes: Sequence[Node], advice: Advice) -> list[SecretTa
 
     def check(node: Node) -> bool:
         node.upload_script()
-        result = node.ssh.run(build_remote_command("check", file=node.script_path))
+        result = node.run_with_uploads("check")
         if result.status not in (0, CHANGES_PENDING):
             _print_node_output(node, result.out + result.err, advice)
             raise run_error("failed_last", nodes=node.name, call="check", status=result.status)
@@ -116,8 +115,8 @@ def _run_secret_command(
     form = get_secret_kind(name).form
     node.upload_script()
     lines = [base64.b64encode(value.data) + b"\n" for value in values] + [b"\n"] * (len(_VALUE_PIPES) - len(values))
-    command = build_remote_command("secret", arguments=[node.script_path, "secret", name, *_OPTIONS[form], *options])
-    result = node.ssh.run(command, b"".join(lines))
+    arguments = [node.script_path, "secret", name, *_OPTIONS[form], *options]
+    result = node.run_with_uploads("secret", b"".join(lines), arguments)
     # The value is shown even after a failure, because Proxmox VE never shows it again.
     if token := result.out.partition(_OUTPUT_MARKER)[2].strip():
         print(escape_unprintable(token), flush=True)

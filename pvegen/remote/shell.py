@@ -11,7 +11,7 @@ from pvegen.shell.quote import quote_word, remove_internal_markers
 
 _PROGRAMS = Path(__file__).parent / "programs"
 OTHER_RUN = 253
-"""The exit status with which put.sh and start.sh report that another run uses the same files."""
+"""The exit status with which put.sh, start.sh and uploads.sh report that another run uses the same files."""
 
 
 def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables: str | int) -> str:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 import subprocess
 import time
 from collections.abc import Sequence
@@ -17,11 +16,10 @@ from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
-from pvegen.remote.update_script import SCRIPT_PATH, Outcome, run_update_script
+from pvegen.remote.update_protocol import Step
+from pvegen.remote.update_script import SCRIPT_PATH, Outcome, UpdateRun, run_update_script
 from pvegen.support.wrapping import print_wrapped
 
-# Released versions of update.sh print these lines too (print_next_command and survey_nodes in its status.sh).
-_NEXT = re.compile(r"^Next, on (\S+): sh update\.sh ([a-z]+)", re.MULTILINE)
 _PENDING, _REFUSED = 2, 78
 BOOT_TIMEOUT = 900.0
 """Seconds that a node may take to reboot, or to answer again after a lost connection."""
@@ -31,14 +29,6 @@ _ATTEMPTS = 5
 """The maximum number of attempts at one action if the connection is lost repeatedly."""
 _MAX_REPEATS = 4
 """How often an action may be due on one node: small updates, a repair, the last updates of a release, the upgrade."""
-
-
-class Step(NamedTuple):
-    """The next action of a rolling update. `reason` is the node's status line, such as "4 packages are new"."""
-
-    node: str
-    action: str
-    reason: str
 
 
 class Boot(NamedTuple):
@@ -57,44 +47,35 @@ def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
     script = cluster.folder / UPDATE
     if not script.is_file():
         raise run_error("no_update", cluster=cluster.name)
+    run = UpdateRun(f"update-{os.urandom(8).hex()}", script.read_bytes(), arguments)
     for node in cluster.nodes:
-        node.upload(SCRIPT_PATH, script.read_bytes())
+        node.upload(SCRIPT_PATH, run.script)
         node.upload_script()
     nodes = {node.name: node for node in cluster.nodes}
-    run_id = f"update-{os.urandom(8).hex()}"
     history: list[Step] = []
     step = None
     while True:
         if step is None:
-            survey = _query_update_status(cluster.nodes, run_id, arguments)
+            survey = _query_update_status(cluster.nodes, run)
             if survey.status != _PENDING:
                 return _translate_update_exit_status(survey.status)
-            step = _parse_next_update_step(survey.output)
+            step = survey.next_step
         if step is None or step.node not in nodes:
             return errors.EXIT_CHANGES
         if _is_update_stuck(history, step):
             print_wrapped(run_message("update_loops", node=step.node, call=step.action))
             return errors.EXIT_CHANGES
         history.append(step)
-        outcome = _run_update_action(nodes[step.node], run_id, step.action, arguments)
+        outcome = _run_update_action(nodes[step.node], run, step.action)
         if outcome.status != 0:
             print_wrapped(run_message("update_stops", node=step.node, call=step.action))
             return _translate_update_exit_status(outcome.status)
-        step = _parse_next_update_step(outcome.output)
+        step = outcome.next_step
 
 
 def _translate_update_exit_status(status: int) -> int:
     """Translate an exit status of update.sh into the exit status of `pvegen run update`."""
     return {0: 0, _PENDING: errors.EXIT_CHANGES, _REFUSED: errors.EXIT_CHANGES}.get(status, errors.EXIT_FAILURE)
-
-
-def _parse_next_update_step(output: str) -> Step | None:
-    steps = _NEXT.findall(output)
-    if not steps:
-        return None
-    node, action = steps[-1]
-    reasons = re.findall(rf"^  {re.escape(node)} +(.*)$", output, re.MULTILINE)
-    return Step(node, action, reasons[-1] if reasons else "")
 
 
 def _is_update_stuck(history: Sequence[Step], step: Step) -> bool:
@@ -110,17 +91,18 @@ def _is_update_stuck(history: Sequence[Step], step: Step) -> bool:
     return sum((old.node, old.action) == (step.node, step.action) for old in history) >= _MAX_REPEATS
 
 
-def _query_update_status(nodes: Sequence[Node], run_id: str, arguments: Sequence[str]) -> Outcome:
+def _query_update_status(nodes: Sequence[Node], run: UpdateRun) -> Outcome:
     """Print the state of the update, as the first reachable node reports it."""
     for node in nodes:
-        outcome = run_update_script(node, run_id, arguments)
+        lines: list[str] = []
+        outcome = run_update_script(node, run, "", lines.append)
         if outcome.status != LOST:
-            print_wrapped(*map(escape_unprintable, outcome.output.rstrip().splitlines()))
+            print_wrapped(*map(escape_unprintable, "\n".join(lines).rstrip().splitlines()))
             return outcome
     raise run_error("update_no_node", why=escape_unprintable(outcome.ssh_error))
 
 
-def _run_update_action(node: Node, run_id: str, action: str, arguments: Sequence[str]) -> Outcome:
+def _run_update_action(node: Node, run: UpdateRun, action: str) -> Outcome:
     """Run one action of update.sh on a node, and wait for any reboot that it causes.
 
     The action is run again if the connection is lost.
@@ -131,16 +113,16 @@ def _run_update_action(node: Node, run_id: str, action: str, arguments: Sequence
 
     boot_before = _wait_for_node(node).id if action == "reboot" else ""
     for attempt in range(_ATTEMPTS):
-        outcome = run_update_script(node, run_id, [action, *arguments], show)
+        outcome = run_update_script(node, run, action, show)
         # A shutdown may also kill the script before it exits.
         lost = outcome.status == LOST or (action == "reboot" and outcome.status > 128)
-        if action == "reboot" and (lost or outcome.status == 0) and not _parse_next_update_step(outcome.output):
+        if action == "reboot" and (lost or outcome.status == 0) and not outcome.next_step:
             if _wait_for_reboot(node, boot_before, is_certain=not lost):
                 # No survey here: `back` waits for the cluster, which may not see the node yet.
-                return Outcome(0, f"Next, on {node.name}: sh {UPDATE} back")
+                return Outcome(0, Step(node.name, "back", ""))
         elif attempt and outcome.status == _REFUSED and not outcome.asked:
             # The previous attempt may have finished the action. If not, the survey names it again, and the run stops.
-            return Outcome(0, "")
+            return Outcome(0)
         elif not lost:
             return outcome
         why = escape_unprintable(outcome.ssh_error or "ssh")

@@ -11,42 +11,56 @@ from typing import IO, NamedTuple
 
 from pvegen.compose.update import UPDATE
 from pvegen.messages import errors
-from pvegen.remote import run_message
+from pvegen.remote import run_error, run_message
 from pvegen.remote.node_printer import print_node_line
-from pvegen.remote.nodes import Node
-from pvegen.remote.shell import build_remote_command
+from pvegen.remote.nodes import Node, format_checksums
+from pvegen.remote.shell import OTHER_RUN, build_remote_command
+from pvegen.remote.update_protocol import Step, get_visible_text, is_question, parse_next_step
 from pvegen.support.wrapping import print_wrapped
 
 SCRIPT_PATH = f"/root/{UPDATE}"
 _OUTPUT_BEGINS = "pvegen-update"
-# The end of the prompt of `confirm` in update.sh, including its released versions.
-_QUESTION = "Type yes to go on:"
 _STOP_TIMEOUT = 70.0
 """Seconds to wait for the script after Ctrl+C; a little longer than end_session in programs/update.sh waits."""
+
+
+class UpdateRun(NamedTuple):
+    """The values that all calls of update.sh in one `pvegen run update` share.
+
+    `script` is the content of update.sh. `arguments` follow the action, such as the folder of an update medium.
+    """
+
+    id: str
+    script: bytes
+    arguments: Sequence[str]
 
 
 class Outcome(NamedTuple):
     """The result of one run of update.sh on a node.
 
+    - `next_step`: the action that the script has named as the next one.
     - `ssh_error`: the last line of ssh's standard error.
     - `asked`: whether the script prompted for confirmation.
     """
 
     status: int
-    output: str
+    next_step: Step | None = None
     ssh_error: str = ""
     asked: bool = False
 
 
-def run_update_script(
-    node: Node, run_id: str, arguments: Sequence[str], show: Callable[[str], None] | None = None
-) -> Outcome:
-    """Run update.sh on a node with these arguments, and pass each line of its output to `show`.
+def run_update_script(node: Node, run: UpdateRun, action: str, show: Callable[[str], None]) -> Outcome:
+    """Run an action of update.sh on a node, or with "" its survey, and pass each line of its output to `show`.
 
-    If an earlier run with the same `run_id` is still active after a lost connection, it is stopped first. Standard
+    If an earlier run with the same ID is still active after a lost connection, it is stopped first. Standard
     input stays open until the script has ended, because the node treats end of input as a request to stop.
+    Raises UserError if another run has replaced the scripts.
     """
-    process = node.ssh.start(build_remote_command("update", arguments=[SCRIPT_PATH, *arguments], id=run_id))
+    arguments = [SCRIPT_PATH, *([action] if action else []), *run.arguments]
+    checksums = format_checksums({SCRIPT_PATH: run.script, node.script_path: node.script})
+    process = node.ssh.start(
+        build_remote_command("uploads", "update", arguments=arguments, id=run.id, checksums=checksums)
+    )
     assert process.stdin and process.stdout and process.stderr
     lines: list[str] = []
     begun = asked = False
@@ -55,17 +69,16 @@ def run_update_script(
             if not begun:
                 begun = line == _OUTPUT_BEGINS
                 continue
-            is_question = not asked and _is_confirmation_prompt(line)
-            text = line.rstrip().removesuffix(_QUESTION).rstrip() if is_question else line
-            if text or not is_question:
-                lines.append(text)
-                if show:
-                    show(text)
-            if is_question:
+            lines.append(line)
+            if (text := get_visible_text(line)) is not None:
+                show(text)
+            if not asked and is_question(line):
                 asked = True
                 _send_confirmation_reply(process.stdin, _prompt_confirmation(node))
         ssh_error = process.stderr.read().decode("utf-8", "replace").strip().rpartition("\n")[2]
-        return Outcome(process.wait(), "\n".join(lines), ssh_error, asked)
+        if process.wait() == OTHER_RUN and not begun:
+            raise run_error("other_run", node=node.name)
+        return Outcome(process.wait(), parse_next_step("\n".join(lines)), ssh_error, asked)
     except KeyboardInterrupt:
         print_wrapped(run_message("update_interrupted", node=node.name), stream=sys.stderr)
         with contextlib.suppress(subprocess.TimeoutExpired):
@@ -75,16 +88,12 @@ def run_update_script(
         node.ssh.close_process(process)
 
 
-def _is_confirmation_prompt(line: str) -> bool:
-    return line.rstrip().endswith(_QUESTION)
-
-
 def _read_lines(stream: IO[bytes]) -> Iterator[str]:
     """Yield the output lines of update.sh as they arrive. A prompt is yielded without waiting for a line break."""
     pending = b""
     while chunk := os.read(stream.fileno(), 65536):
         *complete, pending = (pending + chunk).split(b"\n")
-        if _is_confirmation_prompt(pending.decode("utf-8", "replace")):
+        if is_question(pending.decode("utf-8", "replace")):
             complete, pending = [*complete, pending], b""
         yield from (line.decode("utf-8", "replace") for line in complete)
     if pending:

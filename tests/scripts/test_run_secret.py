@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from pvegen.results.receipts.parser import load_receipt
+
 from .nodes import Nodes, description
 from .workstation import SSHWorkstation
 
@@ -43,6 +45,7 @@ def test_a_file_an_account_password_and_an_encryption_key_are_set(tmp_path: Path
         inputs = {"account/anna": "Sekret12\n", "file/etc/site.key": "", "storage-key/pbs": KEY}
         missing = workstation.pvegen("run", "secret").stderr.splitlines()[1:]
         assert [line.split()[-1] for line in missing] == [*inputs, "storage/pbs"]
+        assert load_receipt(tmp_path / "receipts/mypve/pve1.receipt").missing_secrets == [*inputs, "storage/pbs"]
         for name, given in inputs.items():
             done = workstation.pvegen("run", "secret", name, *([] if given else ["--file", "site.key"]), given=given)
             assert done.returncode == 0, done.stderr

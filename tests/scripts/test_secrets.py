@@ -7,6 +7,9 @@ import base64
 import pytest
 from sandbox import Sandbox
 
+from pvegen.remote.secret_kinds import list_requested_secrets
+from pvegen.results.receipts.parser import parse_receipt
+
 from . import support
 from .conftest import Make
 
@@ -162,7 +165,10 @@ def test_missing_secrets_are_listed_as_manual_tasks_and_not_as_changes(box: Sand
     assert "# Manual tasks: 6. " in support.check(box).expect(2).stdout
     # A file left behind by a failed "add" in PVE does not count as the storage's password.
     box.put("/etc/pve/priv/storage/pbs.pw", "old")
-    assert "secret storage/pbs" in support.check(box).expect(2).stdout
+    checked = support.run(box, "check", "--receipt", "/root/receipt").expect(2)
+    assert "secret storage/pbs" in checked.stdout and "\n    # request: storage/pbs\n" in checked.stdout
+    missing = parse_receipt("receipt", box.read("/root/receipt").encode()).missing_secrets
+    assert len(missing) == 6 and missing == list_requested_secrets(checked.stdout)
     # PVE's own message explains why a password is rejected.
     short = run_secret(box, "user/anna@pve", "--password-fd", "0", stdin="abc\n").expect(1)
     assert "at least" in str(next(point.yaml for point in short.tap.failures()))

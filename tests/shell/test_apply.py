@@ -17,6 +17,8 @@ from pvegen.commands import apply
 from pvegen.commands.workflow import application, deployment
 from pvegen.main import run
 from pvegen.messages.errors import run_with_error_handling
+from pvegen.remote import secret_transfer
+from pvegen.remote.secret_transfer import SecretTask
 
 REMOVAL = "change exclusive removal user/eve@pve\ntitle user/eve@pve: remove\nrun pveum user delete eve@pve"
 PENDING_REMOVAL = "point not ok - user/eve@pve # TODO by plan: remove"
@@ -136,6 +138,23 @@ def test_a_removal_that_was_not_shown_needs_its_own_answer(user: User) -> None:
     result = user.type("apply --node pve1", "yes", "no")
     assert (result.status, result.questions, user.list_applies("pve1")) == (4, 2, ["planned"])
     assert any("pveum user delete eve@pve" in line for line in result.lines)
+
+
+def test_a_missing_secret_is_asked_for_once_and_can_be_skipped(user: User, monkeypatch: pytest.MonkeyPatch) -> None:
+    asked = []
+
+    def skip(tasks: list[SecretTask], *_: object, **__: object) -> tuple[list[SecretTask], list[SecretTask]]:
+        asked.extend((task.name, [node.name for node in task.nodes]) for task in tasks)
+        return tasks, []
+
+    monkeypatch.setattr(application, "ask_for_secrets", skip)
+    monkeypatch.setattr(secret_transfer, "list_secret_names", lambda _: ["storage/pbs"])
+    for node in NODES:
+        user.set_result(node, "apply", 0, "secret storage/pbs\nstep storage waits")
+        user.set_result(node, "verify", 1, "point not ok - no password\nstep storage failed")
+    result = user.type("apply", "yes")
+    assert (result.status, asked) == (4, [("storage/pbs", ["pve1"])])
+    assert "secrets are missing" in result.lines[-1]
 
 
 def test_plan_saves_the_plans_that_its_next_command_applies(user: User) -> None:

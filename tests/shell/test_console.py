@@ -13,6 +13,7 @@ import pytest
 from helpers import workstation
 from helpers.run_support import run_on_terminal
 
+from pvegen.remote.node_printer import NodePrinter
 from pvegen.shell.library import link_library
 from pvegen.shell.runtime import split_functions
 
@@ -119,6 +120,17 @@ def test_lines_are_not_wrapped_for_pvegen_run(ours: str) -> None:
         ["sh"], input=f"{ours}PVEGEN_RUN=yes; echo '# {'x ' * 200}' | convert_tap_to_text", text=True
     )
     assert shown.count("\n") == 1
+
+
+def test_pvegen_run_merges_rows_by_their_marker(ours: str, capsys: pytest.CaptureFixture[str]) -> None:
+    tap = "# Subtest: time\n    not ok 1 - no server\n"
+    shown = subprocess.check_output(["sh"], input=f"{ours}export PVEGEN_RUN=yes; printf '{tap}' | people", text=True)
+    printer = NodePrinter("ab", merges=True)
+    for node in "ab":
+        for line in shown.replace("FAILED", "FEHLER").splitlines():
+            printer.print_line(node, line)
+    printer.flush()
+    assert " ".join(capsys.readouterr().out.split()) == "a FEHLER time no server b Same findings as on a: time"
 
 
 @pytest.mark.parametrize(

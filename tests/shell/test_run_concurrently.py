@@ -10,7 +10,7 @@ from helpers.run_plan_support import make_planning_workstation
 from helpers.run_support import SSH, MockSshWorkstation
 from sandbox.patience import LONGEST
 
-REFUSAL = "another `pvegen run` is using this node"
+REFUSAL = "another run of pvegen is using this node"
 
 
 def edit_built_script(host: MockSshWorkstation) -> None:

@@ -95,7 +95,8 @@ def test_a_change_of_logins_on_some_nodes_names_the_others(host: MockSshWorkstat
         ("apply", 2, "access account/eve\npoint not ok - eve has processes # TODO by hand: end them", "pve2"),
         ("apply", 2, NEW_KEY, ALL),
         ("apply", 0, "point not ok - user/eve@pve # TODO by plan: remove", ALL),
-        ("apply", 0, "point not ok - token/eve@pve!ci # TODO by hand: delete it from user.cfg", ALL),
+        ("apply", 0, "id exclusive.undescribed\npoint not ok - token/eve@pve!ci # TODO by hand: delete it", ALL),
+        ("apply", 0, "pvegen 0.5.0\npoint not ok - token/eve@pve!ci # TODO by hand: delete it from user.cfg", ALL),
         ("verify", 1, "access account/eve\npoint not ok - account eve is open", "pve2"),
         ("verify", 1, "id build.other\npoint not ok - host: another build", "pve2"),
         ("verify", 1, "id exclusive.undescribed\npoint not ok - user/eve@pve is not in the description", ALL),
@@ -114,7 +115,9 @@ def test_the_last_line_says_where_access_remains(
 
 def test_a_missing_password_is_no_remaining_access(tmp_path: Path) -> None:
     host = MockSshWorkstation(tmp_path)
-    set_result(host, "pve1", "apply", 0, "point not ok - user/eve@pve # TODO by hand: sh pve1.sh secret user/eve@pve")
+    task = "point not ok - user/eve@pve # TODO by hand: sh pve1.sh secret user/eve@pve"
+    set_result(host, "pve1", "apply", 0, task)
+    set_result(host, "pve2", "apply", 0, f"pvegen 0.5.0\n{task}")
     result = host.run("apply")
     assert result.returncode == 0 and "log in" not in result.stdout, result
 

@@ -15,6 +15,7 @@ import pytest
 from helpers.run_support import NODES, MockSshWorkstation, run_on_terminal
 from sandbox.patience import LONGEST
 
+from pvegen.remote.nodes import format_checksums
 from pvegen.remote.secret_kinds import convert_secret_commands
 from pvegen.remote.shell import build_remote_command
 
@@ -132,10 +133,16 @@ def test_the_value_is_in_no_command_line_environment_or_file(workstation: MockSs
     assert value.encode() not in seen and base64.b64encode(value.encode()) not in seen
 
 
-def test_a_value_that_was_cut_off_does_not_reach_the_script(tmp_path: Path) -> None:
+def test_only_a_complete_value_reaches_only_the_uploaded_script(tmp_path: Path) -> None:
     (tmp_path / "script").write_text("touch ran")
-    for given, has_run in ((b"QUJD", False), (b"QUJD\nQU", False), (b"QUJD\n\n", True)):
-        command = ["sh", "-c", build_remote_command("secret", arguments=["script"])]
+    for given, uploaded, has_run in (
+        (b"QUJD", b"touch ran", False),
+        (b"QUJD\nQU", b"touch ran", False),
+        (b"QUJD\n\n", b"another script", False),
+        (b"QUJD\n\n", b"touch ran", True),
+    ):
+        checksums = format_checksums({"script": uploaded})
+        command = ["sh", "-c", build_remote_command("uploads", "secret", arguments=["script"], checksums=checksums)]
         done = subprocess.run(command, input=given, cwd=tmp_path, capture_output=True, check=False)
         assert (done.returncode == 0, (tmp_path / "ran").exists()) == (has_run, has_run)
 

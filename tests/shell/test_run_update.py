@@ -287,3 +287,10 @@ def test_the_output_fits_the_terminal(admin_host: MockSshWorkstation) -> None:
     command = [sys.executable, "-m", "pvegen", "run", "update"]
     status, output = run_on_terminal(command, admin_host.folder, {**admin_host.env, "COLUMNS": "50"}, "")
     assert status == 1 and output.count("many") == 18 and max(map(len, output.splitlines())) < 50, output
+
+
+def test_an_update_script_that_another_run_has_replaced_is_not_started(admin_host: MockSshWorkstation) -> None:
+    set_due_steps(admin_host, "pve2 guests", "pve2 packages", hook="""echo '# another build' >>"$0"\n""")
+    done = admin_host.run("update")
+    assert done.returncode == 1 and "another run of pvegen" in done.stderr, done
+    assert read_lines(admin_host, "typed") == ["pve2 guests"]

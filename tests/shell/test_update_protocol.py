@@ -7,32 +7,42 @@ from pathlib import Path
 import pytest
 from helpers.update_support import ScriptedNode
 
-from pvegen.remote.update import Step, _parse_next_update_step
-from pvegen.remote.update_script import _is_confirmation_prompt
+from pvegen.remote.update_protocol import Step, get_visible_text, is_question, parse_next_step
 
 
-def test_the_next_action_and_its_reason_are_recognized(tmp_path: Path) -> None:
-    """Covers print_next_command and survey_nodes in update.sh, and _parse_next_update_step in pvegen."""
+def run_for_pvegen(node: ScriptedNode, command: str, answer: str = "") -> list[str]:
+    return node.run(f"PVEGEN_MARKERS=yes; {command}", answer).stdout.splitlines()
+
+
+def parse_markers(lines: list[str]) -> Step | None:
+    """Parses only the lines that the user does not see, so that no wording can count."""
+    return parse_next_step("\n".join(line for line in lines if get_visible_text(line) is None))
+
+
+def test_markers_name_the_next_action_and_its_reason(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path)
     node.set_version("9.0.3")
-    assert _parse_next_update_step(node.call("main").stdout) is None
+    assert parse_markers(run_for_pvegen(node, "main")) is None
     steps = []
     for packages in (["pve-docs"], ["pve-docs", "vim"]):
         node.set_updates("\n".join(f"Inst {name} [1] (2 stable [all])" for name in packages))
-        steps.append(_parse_next_update_step(node.call("main").stdout))
+        lines = run_for_pvegen(node, "main")
+        steps.append(parse_markers(lines))
     first, second = steps
     assert first and second and first[:2] == second[:2] == ("pve1", "packages")
     assert first.reason != second.reason, "loop detection needs the node's status line"
+    assert [line for line in lines if get_visible_text(line) is not None] == node.call("main").stdout.splitlines()
 
 
-def test_the_confirmation_prompt_is_recognized(tmp_path: Path) -> None:
-    """Covers confirm in update.sh, and _is_confirmation_prompt in pvegen."""
-    result = ScriptedNode(tmp_path).call("confirm", "Guests will stop.", answer="yes\n")
-    assert result.returncode == 0 and _is_confirmation_prompt(result.stdout)
+def test_a_marker_announces_the_confirmation_prompt(tmp_path: Path) -> None:
+    reason, marker, _ = run_for_pvegen(ScriptedNode(tmp_path), "confirm 'Guests will stop.'", "yes\n")
+    assert (is_question(reason), get_visible_text(reason)) == (False, "Guests will stop.")
+    assert (is_question(marker), get_visible_text(marker)) == (True, None)
 
 
 @pytest.mark.parametrize("medium", ["", " /mnt/medium"])
 def test_the_output_of_released_scripts_is_recognized(medium: str) -> None:
     output = f"  pve1         is up to date\n  pve2         4 packages are new\n\nNext, on pve2: sh update.sh guests{medium}\n"
-    assert _parse_next_update_step(output) == Step("pve2", "guests", "4 packages are new")
-    assert _is_confirmation_prompt("Some of them stop. Type yes to go on: ")
+    assert parse_next_step(output) == Step("pve2", "guests", "4 packages are new")
+    question = "Some of them stop. Type yes to go on: "
+    assert (is_question(question), get_visible_text(question)) == (True, "Some of them stop.")

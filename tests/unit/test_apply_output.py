@@ -15,6 +15,8 @@ from pvegen.commands.workflow.request import Request, WorkflowAdvice
 APPLY = """TAP version 14
 # Node pve1, cluster office: apply
 # Subtest: time
+    # progress
+    # ... waiting for chrony
     ok 1 - chrony runs
     # + ln -sf /usr/share/zoneinfo/UTC /etc/localtime
     ok 2 - changed: /etc/localtime: link

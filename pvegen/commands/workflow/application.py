@@ -16,7 +16,6 @@ from pvegen.messages import errors
 from pvegen.remote import run_message
 from pvegen.remote.outcome import Outcome, add_remaining_access
 from pvegen.remote.removals import can_ask
-from pvegen.remote.secret_kinds import list_secrets_in_tasks
 from pvegen.remote.secret_transfer import group_secret_requests
 from pvegen.remote.session import PlansRefused, Session
 from pvegen.results.plans.parser import SavedPlan
@@ -168,7 +167,7 @@ class Application:
 
     def _set_missing_secrets(self, receipts: Mapping[str, Receipt]) -> bool:
         """Ask once for each secret that the receipts report as missing, and return whether any was set."""
-        requested = {node: list_secrets_in_tasks(receipt.manual) for node, receipt in receipts.items()}
+        requested = {node: receipt.missing_secrets for node, receipt in receipts.items()}
         tasks = group_secret_requests(self._deployment.cluster.prepare_next_run({}).nodes, requested)
         tasks = [task for task in tasks if (task.name, task.nodes[0].name) not in self._offered_secrets]
         if not tasks or not can_ask():

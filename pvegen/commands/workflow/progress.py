@@ -69,11 +69,12 @@ class ProgressMonitor:
 
     def _format_status(self) -> str:
         """Return what the node that has reported last is doing. There is no status yet while a prompt may be open."""
-        running = [node for node, one in self.transcripts.items() if one.step and node not in self._finished]
+        started = [node for node, one in self.transcripts.items() if one.step or one.activity]
+        running = [node for node in started if node not in self._finished]
         if not running:
             return ""
         node = self._latest if self._latest in running else running[0]
         transcript = self.transcripts[node]
-        activity = ": ".join(filter(None, (transcript.step, transcript.command)))
+        activity = ": ".join(filter(None, (transcript.step, transcript.activity)))
         seconds = round(time.monotonic() - self._start)
         return workflow_message(f"status_{self._action}", node=node, activity=activity, seconds=seconds)

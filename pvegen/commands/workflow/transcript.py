@@ -10,6 +10,7 @@ _DETAIL_KEY = re.compile(r"      (?P<key>[a-z]+): \|2")
 _DETAIL_MARGIN = " " * 8
 # The results of whole steps, the numbers of results, and the limits of a block of details.
 _STRUCTURE = re.compile(r"(?:not )?ok \d+ - .*|    1\.\.\d+|      (?:---|\.\.\.)")
+_PROGRESS_MARKER = "    # progress"
 _STEPS_END = re.compile(r"1\.\.\d+")
 
 
@@ -25,24 +26,27 @@ class Finding:
 class Transcript:
     """The results of one node's script so far.
 
-    - `step`, `command`: what is running now. The command is "" until the step starts one.
+    - `step`, `activity`: what is running now. The activity is a command or a wait, or "" if there is none.
     - `change_count`: the number of changes made.
     - `notes`: the warnings of the steps, as "STEP: TEXT", which is their form in a plan.
     - `stop_reason`: why the script has ended early, or "".
     """
 
     def __init__(self) -> None:
-        self.step = self.command = self.stop_reason = ""
+        self.step = self.activity = self.stop_reason = ""
         self.change_count = 0
         self.findings: list[Finding] = []
         self.notes: list[str] = []
-        self._is_in_steps = False
+        self._is_in_steps = self._is_progress_next = False
         self._details: dict[str, list[str]] = {}
         self._detail_lines: list[str] = []
 
     def read_line(self, line: str) -> str:
         """Take one line, and return its text if the user must see it now: an announcement, or anything but TAP."""
-        if line.startswith(_DETAIL_MARGIN):
+        is_progress, self._is_progress_next = self._is_progress_next, line == _PROGRESS_MARKER
+        if is_progress:
+            self.activity = line.lstrip("# ").removeprefix("... ")
+        elif line.startswith(_DETAIL_MARGIN):
             self._detail_lines.append(line.removeprefix(_DETAIL_MARGIN))
         elif found := _DETAIL_KEY.fullmatch(line):
             self._detail_lines = self._details.setdefault(found["key"], [])
@@ -51,7 +55,7 @@ class Transcript:
         elif line.startswith("    # "):
             return self._read_note(line.removeprefix("    # "))
         elif line.startswith("# Subtest: "):
-            self.step, self.command, self._is_in_steps = line.removeprefix("# Subtest: "), "", True
+            self.step, self.activity, self._is_in_steps = line.removeprefix("# Subtest: "), "", True
         elif line.startswith("#"):
             # The remarks before and after the steps are a heading and advice for the node's console. Indented ones
             # repeat the failures.
@@ -65,7 +69,7 @@ class Transcript:
         return ""
 
     def _read_point(self, point: re.Match[str]) -> None:
-        self.command, self._details = "", {}
+        self.activity, self._details = "", {}
         if point["failure"] and not point["directive"]:
             self.findings.append(Finding(self.step, re.sub(r"\\([\\#])", r"\1", point["text"]), self._details))
         elif not point["failure"] and point["text"].startswith("changed: "):
@@ -74,7 +78,7 @@ class Transcript:
     def _read_note(self, note: str) -> str:
         marker, _, text = note.partition(" ")
         if marker == "+":
-            self.command = text
+            self.activity = text
         elif marker == "also:":
             self.notes.append(f"{self.step}: {text}")
         return text if marker == "..." else ""

@@ -12,7 +12,6 @@ from pvegen.remote.absent_nodes import describe_absent_nodes
 from pvegen.remote.outcome import Outcome
 from pvegen.remote.receipt_files import list_outdated_nodes
 from pvegen.remote.remaining_access import list_members_left_behind, list_nodes_with_access
-from pvegen.remote.secret_kinds import list_secrets_in_tasks
 from pvegen.results.receipts import tasks
 from pvegen.results.receipts.parser import Receipt
 from pvegen.results.receipts.summary import Summary, summarize_receipts
@@ -81,7 +80,7 @@ def _describe_incomplete_cluster(
         key, status = "left_unhealthy", errors.EXIT_FAILURE
     elif any(receipt.removals for receipt in done):
         key = "left_removals"
-    elif any(list_secrets_in_tasks(receipt.manual) for receipt in done):
+    elif any(receipt.missing_secrets for receipt in done):
         key = "left_secrets"
     else:
         key = "left_tasks"

@@ -1,5 +1,6 @@
 # Runs the script "$@" with two values, which arrive as lines of base64, on standard input and descriptor 4. A token
 # that it writes to descriptor 3 is the standard output. The values stay in memory and in pipes.
+require_own_uploads
 # Root's login shell may trace commands, export variables or lack a built-in printf, so sh does the work.
 # With PVEGEN_RUN, the script leaves line wrapping to pvegen.
 # shellcheck disable=SC2016

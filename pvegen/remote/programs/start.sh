@@ -3,8 +3,8 @@
 umask 077
 mkdir -p /run/pvegen/desk && cd /run/pvegen/desk || exit
 lock_runs
-# Another run may have replaced an upload since. A running one may still read or write the plan.
-printf '%s\n' "$checksums" | tr , '\n' | sha256sum -c >/dev/null 2>&1 || exit 253
+require_own_uploads
+# A running script may still read or write the plan.
 case "$* " in *'.plan '*) if is_any_run_active; then exit 253; fi ;; esac
 [ -z "$receipt" ] || rm -f "$receipt"
 # Remove the files of old runs that the workstation never collected.

@@ -23,6 +23,7 @@ end_session() {
     done
 }
 
+require_own_uploads
 calls=/run/pvegen/desk/$id
 (umask 077 && mkdir -p "${calls%/*}" && mkfifo "$calls.$$.answer") || exit 1
 # If sshd has not noticed a lost connection, the previous call of this run is still alive and holds the lock.
@@ -35,6 +36,7 @@ done
 
 # Everything after this line is the output of update.sh.
 echo pvegen-update
+export PVEGEN_MARKERS=yes
 # The FIFO is opened after setsid, so the session exists by the time the watcher below gets past its own open.
 # shellcheck disable=SC2016
 setsid sh -c 'exec sh "$@" <"$0"' "$calls.$$.answer" "$@" 2>&1 &

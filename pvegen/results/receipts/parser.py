@@ -47,6 +47,7 @@ class Receipt:
     - `manual`: actions left to the administrator, such as entering a password.
     - `removals`: the undescribed objects that only a plan can remove.
     - `remaining_access`: the accounts and keys that are not described, but still work.
+    - `missing_secrets`: the names of the secrets that the manual actions ask for. Since pvegen 0.6.0.
     - `changed_steps`: the steps in which the run has changed something.
     - `message_ids`: the message ID of each failure or manual action that has one, by its text. Since pvegen 0.5.0.
     - `names`: the address to which each other node's name resolves.
@@ -77,6 +78,7 @@ class Receipt:
     manual: list[str] = field(default_factory=list)
     removals: list[str] = field(default_factory=list)
     remaining_access: list[str] = field(default_factory=list)
+    missing_secrets: list[str] = field(default_factory=list)
     changed_steps: set[str] = field(default_factory=set)
     message_ids: dict[str, str] = field(default_factory=dict)
     names: dict[str, str] = field(default_factory=dict)
@@ -194,7 +196,7 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
     words = value.split(maxsplit=20)
     counts: dict[str, Sized] = {
         "step": receipt.steps, "name": receipt.names, "reach": receipt.reach, "clock": receipt.clocks,
-        "access": receipt.remaining_access,
+        "access": receipt.remaining_access, "secret": receipt.missing_secrets,
     }  # fmt: skip
     if len(counts.get(key, ())) >= _MAX_ENTRIES:
         return
@@ -208,6 +210,8 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
         receipt.clocks[words[0]] = int(words[1]) / 1000
     elif key == "access" and words:
         receipt.remaining_access.append(value[:_MAX_VALUE_LENGTH])
+    elif key == "secret" and words:
+        receipt.missing_secrets.append(value[:_MAX_VALUE_LENGTH])
     elif key == "members":
         _parse_cluster_members(receipt, value)
 

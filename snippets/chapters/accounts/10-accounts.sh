@@ -174,7 +174,8 @@ can_use_sudo() {
 want_account_password() {
     if [ "$phase" = need ]; then return 0; fi
     password_command=$(as_typed sh "$again" secret "account/$1") actual=''
-    leave_to_people {{ fault("secret.missing", thing=v("account/$1")) }} {{ m("secret.there", thing=v("account/$1")) }} \
+    request_secret "account/$1" {{ fault("secret.missing", thing=v("account/$1")) }} \
+        {{ m("secret.there", thing=v("account/$1")) }} \
         {{ m("unit.to_run", command=v("$password_command")) }} "$password_command" has_account_password "$1"
 }
 

@@ -15,7 +15,7 @@ want_acme_credentials() {
     elif has_acme_plugin_option "$1" data; then
         same {{ m("acme.credentials", id=v("$1")) }}
     elif is_made_here; then
-        leave_to_people {{ fault("acme.no_credentials", id=v("$1")) }} \
+        request_secret "$thing" {{ fault("acme.no_credentials", id=v("$1")) }} \
             "$thing" {{ m("unit.to_run", command=v("$secret_do")) }} {{ m("acme.credentials_do", command=v("$secret_do")) }} false
     fi
 }

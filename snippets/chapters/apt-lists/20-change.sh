@@ -91,7 +91,7 @@ download_with_apt() {
 # update_apt_lists: downloads the lists, and fails if any is missing. APT would take packages from the other
 # repositories instead, such as Debian's Ceph in place of Proxmox's.
 update_apt_lists() {
-    announce {{ m("packages.reading") }}
+    announce_progress {{ m("packages.reading") }}
     query_apt update || return 1
     # Before Debian 11, apt-get exits with 0 if a server is unreachable.
     ! printf '%s\n' "$apt_output" | grep -q -e '^E:' -e '^W: Failed to fetch'

@@ -129,6 +129,7 @@ report_removal() {
             "$removal_todo"
         detail help {{ m("exclusive.in_use_do", thing=v("$removal_name")) }}
     else
+        note "id: exclusive.undescribed|thing=$removal_name"
         point 'not ok' "$removal_name" "$removal_todo"
         detail diff "$removal_options$removal_effects" help "$removal_help"
     fi

@@ -17,7 +17,7 @@ want_secret_file() {
         actual=''
         if ! is_there "$1"; then units_without_secret="${units_without_secret:-} ${on_change#*+}"; fi
         if [ -f "$1" ] && is_recorded_secret "$1"; then actual={{ m("files.secret_edited") }}; fi
-        leave_to_people {{ fault("secret.missing", thing=v("file$1")) }} \
+        request_secret "file$1" {{ fault("secret.missing", thing=v("file$1")) }} \
             "file$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
     fi
 }

@@ -29,7 +29,7 @@ request_certificate() {
         *) wrong={{ m("certificate.of_node", node=v("$node"), fault=v("$wrong")) }} ;;
     esac
     actual=''
-    leave_to_people --fault "certificate.$certificate_fault" "$wrong" '' \
+    request_secret certificate --fault "certificate.$certificate_fault" "$wrong" '' \
         {{ m("unit.to_run", command=v("$install_command")) }} "$install_command" false
     # The cluster that this node joins may still have its certificate from an earlier membership.
     if is_cluster_state_unknown; then

@@ -9,7 +9,7 @@ wait_for_secret() {
     thing=$1 actual=''
     secret_do=$(as_typed sh "$again" secret "$1")
     is_made_here || return 0
-    leave_to_people {{ fault("secret.missing", thing=v("$1")) }} \
+    request_secret "$1" {{ fault("secret.missing", thing=v("$1")) }} \
         "$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
 }
 

@@ -25,7 +25,7 @@ want_storage_key() {
         differs {{ m("storage.key", id=v("$1")) }} {{ m("secret.set") }} '' set_storage_key "$1"
         announce {{ m("storage.key_copy", id=v("$1")) }}
     elif is_made_here; then
-        leave_to_people {{ fault("storage.key", id=v("$1")) }} \
+        request_secret "$thing" {{ fault("storage.key", id=v("$1")) }} \
             "$thing" {{ m("unit.to_run", command=v("$secret_do")) }} {{ m("storage.key_do", command=v("$secret_do")) }} false
     fi
 }

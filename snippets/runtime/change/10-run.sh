@@ -13,7 +13,7 @@ take_lock() {
     if flock -n 9; then return 0; fi
     lock_held={{ m("lock.held") }}$(print_lock_holder)
     if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
-    announce {{ m("text.waits", what=v("$lock_held"), seconds=v("$1")) }}
+    announce_progress {{ m("text.waits", what=v("$lock_held"), seconds=v("$1")) }}
     flock -w "$1" 9 || refuse "$lock_held"
 }
 

@@ -1,7 +1,7 @@
 # need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
-    announce {{ m("text.waits", what="/etc/pve answers", seconds="10") }}
+    announce_progress {{ m("text.waits", what="/etc/pve answers", seconds="10") }}
     pve_answers 10 || stop {{ m("need.pve_hangs") }} {{ m("need.pve_hangs_do") }}
 }
 

@@ -27,9 +27,15 @@ join_lines() {
     awk -v separator="$1" 'NF { printf "%s%s", count++ ? separator : "", $0 } END { if (count) print "" }'
 }
 
-# confirm REASON: asks the administrator. `pvegen run update` recognizes the question by its last words.
+# print_marker WORD...: prints a line for `pvegen run update`, which reads no other text. Other callers get none.
+print_marker() {
+    [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
+}
+
+# confirm REASON: asks the administrator.
 confirm() {
-    printf '%s Type yes to go on: ' "$1"
+    if [ -n "${PVEGEN_MARKERS:-}" ]; then say "$1"; else printf '%s Type yes to go on: ' "$1"; fi
+    print_marker question
     read -r answer
     [ -t 0 ] || say ''
     [ "$answer" = yes ] || refuse 'not confirmed.'

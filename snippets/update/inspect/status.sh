@@ -49,7 +49,7 @@ survey_nodes() {
         wait
     )
     while read -r node node_action node_kind text; do
-        printf '  %-12s %s\n' "$node" "$text"
+        print_node_state "$node" "$text"
         case $node_kind in *-first | upgrade) older_nodes="$older_nodes $node" ;; *) ;; esac
         case $node_kind in *-first | !) outdated_nodes="$outdated_nodes $node" ;; *) ;; esac
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
@@ -73,7 +73,12 @@ rank_node() {
     fi
 }
 
-# print_next_command: `pvegen run update` reads the line that starts with "Next, on".
+# print_node_state NODE TEXT: prints the node's row of the survey.
+print_node_state() {
+    printf '  %-12s %s\n' "$1" "$2"
+    print_marker state "$1" "$2"
+}
+
 print_next_command() {
     case $next in
         '') say '' 'Nothing is left to do.' ;;
@@ -83,7 +88,10 @@ print_next_command() {
                 say 'To cancel its update, run there: sh update.sh back'
             fi
             ;;
-        *) say '' "Next, on ${next% *}: $(format_command "${next#* }")" ;;
+        *)
+            say '' "Next, on ${next% *}: $(format_command "${next#* }")"
+            print_marker next "$next"
+            ;;
     esac
 }
 
@@ -91,7 +99,7 @@ print_next_command() {
 report_progress() {
     read_package_state
     if holds_update_lock; then
-        printf '  %-12s %s\n' "$here" "${state#* }"
+        print_node_state "$here" "${state#* }"
         next="$here $(select_next_action "$kind")"
     else
         survey_nodes
