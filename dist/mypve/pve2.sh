@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='43cc2baed423f7d629cfc8d15cbcd1139173fb71ee10811e2353d12d5a889ce6'
+digest='b9fd690170c67f486bf893ab4877fd3ff9ada0941dc0350abee6fa49ee7f2fe6'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1602,7 +1602,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet f98d2b1a11a4d5d8123617840bae0719a613b709c8fb1bd2d9c2bce1639ae7a0
+# RUNTIME 0.6.0 etcnet 31f98602cca52cfaeaf615c5ab2052ed9dddee0e0e1c6d38879fd0dd3dae33c0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1610,7 +1610,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS cd4d2f33ed292d330900515e98bfd9b15e5df72484f82762200f8e8b1f4fbaf5
+# HANDS b01841510167f5d5d1233c35f1f548569a90ef68e526e33aed8571fabd0b9959
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1645,7 +1645,7 @@ take_lock() {
     if flock -n 9; then return 0; fi
     lock_held='another pvegen script is running on this node; wait until it finishes'$(print_lock_holder)
     if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
-    announce "waiting up to $1 s: $lock_held"
+    announce_progress "waiting up to $1 s: $lock_held"
     flock -w "$1" 9 || refuse "$lock_held"
 }
 
@@ -3481,6 +3481,12 @@ announce() {
     show
 }
 
+# announce_progress TEXT: announces a wait or a slow command. After the marker, pvegen shows it only while it lasts.
+announce_progress() {
+    if [ -n "${PVEGEN_RUN:-}" ]; then note progress; fi
+    announce "$1"
+}
+
 # say TEXT: prints a message in a command that does not run the steps.
 say() {
     if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi
@@ -3682,7 +3688,12 @@ convert_tap_to_text() {
             for (i = split(ENVIRON["common_skips"], skips, "\n"); i > 0; i--) if (index($0, " # " skips[i])) return 1
             return 0
         }
-        function row(word, text) { put(sprintf("  %-7s %-13s ", word, step), text); rows++ }
+        function row(word, text) {
+            # With this marker, "pvegen run" shows a row that several nodes share only once.
+            if (NR > shown && word != "..." && ENVIRON["PVEGEN_RUN"] != "") print "pvegen-row " step
+            put(sprintf("  %-7s %-13s ", word, step), text)
+            rows++
+        }
         # end TEXT: prints the summary rows, then TEXT.
         function end(text) {
             if (done != "") put("  done    ", substr(done, 3))
@@ -3791,7 +3802,7 @@ wait_for() {
     wait_what=$1 wait_seconds=$2
     shift 2
     if within 2 "$@"; then return 0; fi
-    announce "waiting up to $wait_seconds s: $wait_what"
+    announce_progress "waiting up to $wait_seconds s: $wait_what"
     within "$wait_seconds" "$@"
 }
 
@@ -3818,7 +3829,7 @@ log_command() {
     command_text=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
     if [ "$1" = in_utf8 ]; then command_text=$(decode_escapes "$command_text"); fi
     # A command with a timeout is expected to be slow.
-    case $command_text in 'timeout '*) announce "$command_text" && return 0 ;; esac
+    case $command_text in 'timeout '*) announce_progress "$command_text" && return 0 ;; esac
     note "+ $command_text"
     if [ -t 1 ]; then announce_if_slow "$command_text" "$command_file" 9>&- & fi
 }
@@ -3884,6 +3895,7 @@ receipt_lines() {
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
+        TapKind == "note" && TapText ~ /^request: / && ++secrets <= 100 { print "secret", substr(TapText, 10, 300) }
         TapKind !~ /^(point|summary|bail)$/ { next }
         TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
         # The values after the key may be long, and the ID of a custom check is free text.
@@ -7170,10 +7182,18 @@ leave_to_people() {
     detail found "$actual" help "$task_advice"
 }
 
+# request_secret NAME ARGUMENT...: reports a manual task that "secret NAME" resolves, and marks it for pvegen.
+request_secret() {
+    requested_secret=$1 tasks_before=$points_todo
+    shift
+    leave_to_people "$@"
+    if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
+}
+
 # need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
-    announce 'waiting up to 10 s: /etc/pve answers'
+    announce_progress 'waiting up to 10 s: /etc/pve answers'
     pve_answers 10 || stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
 }
 

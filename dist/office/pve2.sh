@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e2f38444aa32a8cbcd2fe8039fb969bf135dbfd28319fceb177d4fc8c548f2d8'
+digest='db4b631d6550ede5c354aeeada4d0153dc6049304fd98d0d9f0f114379139d47'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1537,7 +1537,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 62ef43f8cbf1718bf748ee687d3913ee7888285f152d19756d069192eb48a067
+# RUNTIME 0.6.0 ifupdown2 d8d9a257f20af12de724fc1ca82597c8bf301fdcc7b1d7dd7a10d3084b8eaa02
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1545,7 +1545,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS aa4a0e17359002f7676f2c550369b7d6867d280228892b7aa8e3181f1a33dd79
+# HANDS f4f6dbe34b33bbb5d44008caeca33ef109eb645e18302b95d096fc23b4855b59
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1580,7 +1580,7 @@ take_lock() {
     if flock -n 9; then return 0; fi
     lock_held='another pvegen script is running on this node; wait until it finishes'$(print_lock_holder)
     if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
-    announce "waiting up to $1 s: $lock_held"
+    announce_progress "waiting up to $1 s: $lock_held"
     flock -w "$1" 9 || refuse "$lock_held"
 }
 
@@ -3419,6 +3419,12 @@ announce() {
     show
 }
 
+# announce_progress TEXT: announces a wait or a slow command. After the marker, pvegen shows it only while it lasts.
+announce_progress() {
+    if [ -n "${PVEGEN_RUN:-}" ]; then note progress; fi
+    announce "$1"
+}
+
 # say TEXT: prints a message in a command that does not run the steps.
 say() {
     if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi
@@ -3620,7 +3626,12 @@ convert_tap_to_text() {
             for (i = split(ENVIRON["common_skips"], skips, "\n"); i > 0; i--) if (index($0, " # " skips[i])) return 1
             return 0
         }
-        function row(word, text) { put(sprintf("  %-7s %-13s ", word, step), text); rows++ }
+        function row(word, text) {
+            # With this marker, "pvegen run" shows a row that several nodes share only once.
+            if (NR > shown && word != "..." && ENVIRON["PVEGEN_RUN"] != "") print "pvegen-row " step
+            put(sprintf("  %-7s %-13s ", word, step), text)
+            rows++
+        }
         # end TEXT: prints the summary rows, then TEXT.
         function end(text) {
             if (done != "") put("  done    ", substr(done, 3))
@@ -3729,7 +3740,7 @@ wait_for() {
     wait_what=$1 wait_seconds=$2
     shift 2
     if within 2 "$@"; then return 0; fi
-    announce "waiting up to $wait_seconds s: $wait_what"
+    announce_progress "waiting up to $wait_seconds s: $wait_what"
     within "$wait_seconds" "$@"
 }
 
@@ -3756,7 +3767,7 @@ log_command() {
     command_text=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
     if [ "$1" = in_utf8 ]; then command_text=$(decode_escapes "$command_text"); fi
     # A command with a timeout is expected to be slow.
-    case $command_text in 'timeout '*) announce "$command_text" && return 0 ;; esac
+    case $command_text in 'timeout '*) announce_progress "$command_text" && return 0 ;; esac
     note "+ $command_text"
     if [ -t 1 ]; then announce_if_slow "$command_text" "$command_file" 9>&- & fi
 }
@@ -3822,6 +3833,7 @@ receipt_lines() {
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
+        TapKind == "note" && TapText ~ /^request: / && ++secrets <= 100 { print "secret", substr(TapText, 10, 300) }
         TapKind !~ /^(point|summary|bail)$/ { next }
         TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
         # The values after the key may be long, and the ID of a custom check is free text.
@@ -7108,10 +7120,18 @@ leave_to_people() {
     detail found "$actual" help "$task_advice"
 }
 
+# request_secret NAME ARGUMENT...: reports a manual task that "secret NAME" resolves, and marks it for pvegen.
+request_secret() {
+    requested_secret=$1 tasks_before=$points_todo
+    shift
+    leave_to_people "$@"
+    if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
+}
+
 # need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
-    announce 'waiting up to 10 s: /etc/pve answers'
+    announce_progress 'waiting up to 10 s: /etc/pve answers'
     pve_answers 10 || stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
 }
 

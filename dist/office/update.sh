@@ -638,9 +638,15 @@ join_lines() {
     awk -v separator="$1" 'NF { printf "%s%s", count++ ? separator : "", $0 } END { if (count) print "" }'
 }
 
-# confirm REASON: asks the administrator. `pvegen run update` recognizes the question by its last words.
+# print_marker WORD...: prints a line for `pvegen run update`, which reads no other text. Other callers get none.
+print_marker() {
+    [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
+}
+
+# confirm REASON: asks the administrator.
 confirm() {
-    printf '%s Type yes to go on: ' "$1"
+    if [ -n "${PVEGEN_MARKERS:-}" ]; then say "$1"; else printf '%s Type yes to go on: ' "$1"; fi
+    print_marker question
     read -r answer
     [ -t 0 ] || say ''
     [ "$answer" = yes ] || refuse 'not confirmed.'
@@ -2077,7 +2083,7 @@ survey_nodes() {
         wait
     )
     while read -r node node_action node_kind text; do
-        printf '  %-12s %s\n' "$node" "$text"
+        print_node_state "$node" "$text"
         case $node_kind in *-first | upgrade) older_nodes="$older_nodes $node" ;; *) ;; esac
         case $node_kind in *-first | !) outdated_nodes="$outdated_nodes $node" ;; *) ;; esac
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
@@ -2101,7 +2107,12 @@ rank_node() {
     fi
 }
 
-# print_next_command: `pvegen run update` reads the line that starts with "Next, on".
+# print_node_state NODE TEXT: prints the node's row of the survey.
+print_node_state() {
+    printf '  %-12s %s\n' "$1" "$2"
+    print_marker state "$1" "$2"
+}
+
 print_next_command() {
     case $next in
         '') say '' 'Nothing is left to do.' ;;
@@ -2111,7 +2122,10 @@ print_next_command() {
                 say 'To cancel its update, run there: sh update.sh back'
             fi
             ;;
-        *) say '' "Next, on ${next% *}: $(format_command "${next#* }")" ;;
+        *)
+            say '' "Next, on ${next% *}: $(format_command "${next#* }")"
+            print_marker next "$next"
+            ;;
     esac
 }
 
@@ -2119,7 +2133,7 @@ print_next_command() {
 report_progress() {
     read_package_state
     if holds_update_lock; then
-        printf '  %-12s %s\n' "$here" "${state#* }"
+        print_node_state "$here" "${state#* }"
         next="$here $(select_next_action "$kind")"
     else
         survey_nodes

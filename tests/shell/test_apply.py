@@ -157,6 +157,23 @@ def test_a_missing_secret_is_asked_for_once_and_can_be_skipped(user: User, monke
     assert "secrets are missing" in result.lines[-1]
 
 
+def test_a_new_secret_leads_to_no_second_apply_if_nothing_waited_for_it(
+    user: User, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The result still names the nodes that lack the first apply's change of accounts."""
+
+    def set_secret(*_: object, **__: object) -> tuple[list[SecretTask], list[SecretTask]]:
+        (user.host.get_node_folder("pve1") / "pending").write_bytes(build_plan("pve1"))
+        return [], []
+
+    monkeypatch.setattr(application, "ask_for_secrets", set_secret)
+    monkeypatch.setattr(secret_transfer, "list_secret_names", lambda _: ["account/anna"])
+    user.set_result("pve1", "apply", 0, "secret account/anna\npoint ok - changed: anna\nstep accounts waits")
+    result = user.type("apply --node pve1", "yes")
+    assert (result.status, user.list_applies("pve1")) == (4, ["planned"])
+    assert result.lines[-2].startswith("Not applied: pve2, pve3. ")
+
+
 def test_plan_saves_the_plans_that_its_next_command_applies(user: User) -> None:
     planned = user.type("plan")
     command = planned.lines[-1].rpartition(": ")[2]

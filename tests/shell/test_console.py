@@ -124,7 +124,9 @@ def test_lines_are_not_wrapped_for_pvegen_run(ours: str) -> None:
 
 def test_pvegen_run_merges_rows_by_their_marker(ours: str, capsys: pytest.CaptureFixture[str]) -> None:
     tap = "# Subtest: time\n    not ok 1 - no server\n"
-    shown = subprocess.check_output(["sh"], input=f"{ours}export PVEGEN_RUN=yes; printf '{tap}' | people", text=True)
+    shown = subprocess.check_output(
+        ["sh"], input=f"{ours}export PVEGEN_RUN=yes; printf '{tap}' | convert_tap_to_text", text=True
+    )
     printer = NodePrinter("ab", merges=True)
     for node in "ab":
         for line in shown.replace("FAILED", "FEHLER").splitlines():

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7d86c35cb0118443dff354ec68ec73884fd4e0d18cacb581545b518dd1c975c7'
+digest='56c98d767e39865294fe5cb24286a804d0cf6ce413bb6bab4de37222abf6839b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='43cc2baed423f7d629cfc8d15cbcd1139173fb71ee10811e2353d12d5a889ce6'
+digest='b9fd690170c67f486bf893ab4877fd3ff9ada0941dc0350abee6fa49ee7f2fe6'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS cd4d2f33ed292d330900515e98bfd9b15e5df72484f82762200f8e8b1f4fbaf5
+# HANDS b01841510167f5d5d1233c35f1f548569a90ef68e526e33aed8571fabd0b9959
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -13,7 +13,7 @@ take_lock() {
     if flock -n 9; then return 0; fi
     lock_held='another pvegen script is running on this node; wait until it finishes'$(print_lock_holder)
     if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
-    announce "waiting up to $1 s: $lock_held"
+    announce_progress "waiting up to $1 s: $lock_held"
     flock -w "$1" 9 || refuse "$lock_held"
 }
 

@@ -26,7 +26,7 @@ wait_for() {
     wait_what=$1 wait_seconds=$2
     shift 2
     if within 2 "$@"; then return 0; fi
-    announce "waiting up to $wait_seconds s: $wait_what"
+    announce_progress "waiting up to $wait_seconds s: $wait_what"
     within "$wait_seconds" "$@"
 }
 
@@ -53,7 +53,7 @@ log_command() {
     command_text=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
     if [ "$1" = in_utf8 ]; then command_text=$(decode_escapes "$command_text"); fi
     # A command with a timeout is expected to be slow.
-    case $command_text in 'timeout '*) announce "$command_text" && return 0 ;; esac
+    case $command_text in 'timeout '*) announce_progress "$command_text" && return 0 ;; esac
     note "+ $command_text"
     if [ -t 1 ]; then announce_if_slow "$command_text" "$command_file" 9>&- & fi
 }

@@ -54,3 +54,11 @@ leave_to_people() {
     detail found "$actual" help "$task_advice"
 }
 
+# request_secret NAME ARGUMENT...: reports a manual task that "secret NAME" resolves, and marks it for pvegen.
+request_secret() {
+    requested_secret=$1 tasks_before=$points_todo
+    shift
+    leave_to_people "$@"
+    if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
+}
+

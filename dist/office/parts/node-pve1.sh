@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='45e52451b202d5d686c5eda77fd5c445c2eb7d10c5071b4c8a33b9f6c8783d34'
+digest='d6d51d60d6f9afe9b1116d0bfca4db6bea6147f561cec96cb429eff0f8a3965e'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

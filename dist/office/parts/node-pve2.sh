@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e2f38444aa32a8cbcd2fe8039fb969bf135dbfd28319fceb177d4fc8c548f2d8'
+digest='db4b631d6550ede5c354aeeada4d0153dc6049304fd98d0d9f0f114379139d47'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

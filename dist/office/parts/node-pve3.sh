@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b88b284b2b77d7218074639b25d81432082540a6aeec4b1e79a600de3bea43f1'
+digest='4bf3fde16354c6af724753dad939f2e22511498236185265d4ae9b07b7074d81'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

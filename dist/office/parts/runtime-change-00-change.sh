@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS aa4a0e17359002f7676f2c550369b7d6867d280228892b7aa8e3181f1a33dd79
+# HANDS f4f6dbe34b33bbb5d44008caeca33ef109eb645e18302b95d096fc23b4855b59
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -36,6 +36,12 @@ announce() {
     show
 }
 
+# announce_progress TEXT: announces a wait or a slow command. After the marker, pvegen shows it only while it lasts.
+announce_progress() {
+    if [ -n "${PVEGEN_RUN:-}" ]; then note progress; fi
+    announce "$1"
+}
+
 # say TEXT: prints a message in a command that does not run the steps.
 say() {
     if may_need_filter "$1"; then set -- "$(printf '%s\n' "$1" | hide_secrets text)"; fi

@@ -61,7 +61,12 @@ convert_tap_to_text() {
             for (i = split(ENVIRON["common_skips"], skips, "\n"); i > 0; i--) if (index($0, " # " skips[i])) return 1
             return 0
         }
-        function row(word, text) { put(sprintf("  %-7s %-13s ", word, step), text); rows++ }
+        function row(word, text) {
+            # With this marker, "pvegen run" shows a row that several nodes share only once.
+            if (NR > shown && word != "..." && ENVIRON["PVEGEN_RUN"] != "") print "pvegen-row " step
+            put(sprintf("  %-7s %-13s ", word, step), text)
+            rows++
+        }
         # end TEXT: prints the summary rows, then TEXT.
         function end(text) {
             if (done != "") put("  done    ", substr(done, 3))

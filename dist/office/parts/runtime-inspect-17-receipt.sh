@@ -40,6 +40,7 @@ receipt_lines() {
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
+        TapKind == "note" && TapText ~ /^request: / && ++secrets <= 100 { print "secret", substr(TapText, 10, 300) }
         TapKind !~ /^(point|summary|bail)$/ { next }
         TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
         # The values after the key may be long, and the ID of a custom check is free text.

@@ -1,7 +1,7 @@
 # need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
-    announce 'waiting up to 10 s: /etc/pve answers'
+    announce_progress 'waiting up to 10 s: /etc/pve answers'
     pve_answers 10 || stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
 }
 

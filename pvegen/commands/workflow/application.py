@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
@@ -84,7 +85,7 @@ class Application:
     def _apply_all(self) -> dict[str, Receipt]:
         """Apply the plans, and then the changes that have become possible through them. Return the last receipts."""
         folder = self._approval.plan_folder
-        plans = load_reviewed_plans(self._deployment, folder) if folder else self._make_plans()
+        plans = load_reviewed_plans(self._deployment, folder) if folder else self._plan().plans
         print_summary(self._deployment, plans)
         self._confirm(plans)
         receipts = self._apply(plans)
@@ -93,25 +94,29 @@ class Application:
             can_remove = not self._approval.withholds_removals and any(one.removals for one in receipts.values())
             if not (has_new_secrets or can_remove):
                 break
-            approved, plans = plans, self._make_plans()
+            approved, planned = plans, self._plan()
+            plans = planned.plans
+            if not _has_changes(plans):
+                return _merge_receipts(receipts, planned.parse_receipts())
             if not _are_covered(plans, approved):
                 if folder:
                     break
                 print_wrapped("", workflow_message("further_changes"))
                 print_summary(self._deployment, plans)
                 self._confirm(plans)
-            receipts = self._apply(plans)
+            receipts = _merge_receipts(receipts, self._apply(plans))
         return receipts
 
-    def _make_plans(self) -> dict[str, SavedPlan]:
+    def _plan(self) -> Session:
+        """Plan the selected nodes. Raises _Stop if one of them returns no plan."""
         session = self._deployment.run("plan", needs_all=True)
         if session.plans.keys() != set(self._deployment.names):
             raise _Stop(describe_failure(self._deployment, session, "replan" if self._has_started else "plan"))
-        return session.plans
+        return session
 
     def _confirm(self, plans: Mapping[str, SavedPlan]) -> None:
         """Ask whether to apply the plans, unless they are approved or empty. Raises _Stop if the user declines."""
-        if not any(plan.changes for plan in plans.values()):
+        if not _has_changes(plans):
             return
         print()
         removal_count = sum(len(plan.removals) for plan in plans.values())
@@ -135,7 +140,7 @@ class Application:
         Empty plans are applied too, because each node records the script that it has run last.
         """
         # Time passes only while a person reviews the plans.
-        checks_plans = not self._approval.yes and any(plan.changes for plan in plans.values())
+        checks_plans = not self._approval.yes and _has_changes(plans)
         if self._approval.withholds_removals:
             # A script makes every removal in its plan, and none without a plan.
             plans = {node: plan for node, plan in plans.items() if not plan.removals}
@@ -176,6 +181,19 @@ class Application:
         print_wrapped(workflow_message("secrets_missing"))
         skipped, failed = ask_for_secrets(tasks, self._deployment.advice, verbose=self._deployment.request.verbose)
         return len(skipped) + len(failed) < len(tasks)
+
+
+def _has_changes(plans: Mapping[str, SavedPlan]) -> bool:
+    return any(plan.changes for plan in plans.values())
+
+
+def _merge_receipts(earlier: Mapping[str, Receipt], later: Mapping[str, Receipt]) -> dict[str, Receipt]:
+    """Return each node's latest receipt, with the changed steps of both runs."""
+    merged = dict(earlier)
+    for node, receipt in later.items():
+        steps = receipt.changed_steps | merged.get(node, receipt).changed_steps
+        merged[node] = replace(receipt, changed_steps=steps)
+    return merged
 
 
 def _are_covered(plans: Mapping[str, SavedPlan], approved: Mapping[str, SavedPlan]) -> bool:
