@@ -299,6 +299,7 @@ class Renderer:
         return {
             "name": step.name,
             "of_cluster": metadata.of_cluster,
+            "is_batched": steps.is_batched(step, common["target"]),
             "undoes_files": "files" in metadata.member_undoes,
             "undoes_units": "units" in metadata.member_undoes,
             "function": function,

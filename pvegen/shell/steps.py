@@ -10,10 +10,15 @@ import tomllib
 from functools import cache
 from typing import NamedTuple
 
+from pvegen.plan import Step
 from pvegen.shell.snippets import find_snippets_folder, list_folder, make_cache_key, read_normalized_bytes
 from pvegen.support.cache import Cache
 from pvegen.tables import list_undo_steps
 from pvegen.tables.site_steps.model import STEP_PREFIX
+
+BATCH_TARGETS = ("pve-9",)
+"""The targets with a version that the shell function is_batch_supported accepts."""
+MIN_BATCH_OBJECTS = 5
 
 
 class Risk(NamedTuple):
@@ -39,6 +44,8 @@ class StepMetadata(NamedTuple):
     - `looks_at`: values that the step only checks, so that changing them is harmless.
     - `of_cluster`: whether one node applies the step for the whole cluster.
     - `member_undoes`: what rollback reverts on a cluster member: "files" or "units".
+    - `object_lists`: the values that list its objects. A step with many objects runs in a batch.
+    - `always_batched`: whether it runs in a batch regardless, because only the node knows its objects.
     """
 
     name: str
@@ -51,11 +58,20 @@ class StepMetadata(NamedTuple):
     risks: tuple[tuple[str, Risk], ...] = ()
     stays_if_omitted: bool = False
     undone_if_omitted: bool = False
+    object_lists: tuple[str, ...] = ()
+    always_batched: bool = False
 
 
 def get_step_metadata(name: str) -> StepMetadata:
     """Returns the metadata of a step. All steps that a description adds share theirs."""
     return load_step_metadata()[STEP_PREFIX.removesuffix("-") if name.startswith(STEP_PREFIX) else name]
+
+
+def is_batched(step: Step, target: str) -> bool:
+    """Returns whether a step may start the helper processes of the chapter "batch" for its Proxmox VE commands."""
+    metadata = get_step_metadata(step.name)
+    count = sum(len(step.values[name]) for name in metadata.object_lists)
+    return target in BATCH_TARGETS and (metadata.always_batched or count >= MIN_BATCH_OBJECTS)
 
 
 @cache
@@ -84,5 +100,7 @@ def load_step_metadata() -> dict[str, StepMetadata]:
             tuple((risk, Risk(**values)) for risk, values in facts.get("risks", {}).items()),
             facts.get("stays_if_omitted", False),
             name in undo_steps and not facts.get("stays_if_omitted", False),
+            tuple(facts.get("object_lists", [])),
+            facts.get("always_batched", False),
         )
     return found

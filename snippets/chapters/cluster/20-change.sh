@@ -11,8 +11,17 @@ run_in_cluster() {
 # every shell can read other characters. In comments and names any escape is decoded, elsewhere only non-ASCII ones. In
 # the C locale Proxmox VE would lose those characters. Each "--KEY (hidden)" gets its value from $hidden_options.
 in_utf8() {
+    # A hidden value may be a secret, which stays out of a batch.
+    if [ -n "${batch_runner:-}" ] && [ -z "${hidden_options:-}" ]; then "$batch_runner" "$@"; else run_decoded '' "$@"; fi
+}
+
+# run_decoded PERL COMMAND...: does the work of in_utf8. The Perl code runs first, with the decoded words in @ARGV.
+run_decoded() {
+    read_utf8_locale
+    perl_before_exec=$1
+    shift
     # shellcheck disable=SC2016 # for perl
-    hidden=${hidden_options:-} env LC_ALL="$(locale -a | grep -i -m 1 -e 'utf-*8')" perl -e '
+    hidden=${hidden_options:-} env LC_ALL="$utf8_locale" perl -e '
         my %hidden;
         for (split /\n/, delete $ENV{hidden}) { push @{$hidden{$1}}, $2 if /^(\S+) (.*)/ }
         for (1 .. $#ARGV) {
@@ -22,6 +31,10 @@ in_utf8() {
             } elsif ($ARGV[$_] !~ /^https?:/) {
                 $ARGV[$_] =~ s/%([89A-F][0-9A-F])/chr(hex($1))/ge;
             }
-        }
-        exec { $ARGV[0] } @ARGV or exit 127' "$@"
+        }' -e "$perl_before_exec;" -e 'exec { $ARGV[0] } @ARGV or exit 127' "$@"
+}
+
+# read_utf8_locale: sets $utf8_locale to a UTF-8 locale of this node.
+read_utf8_locale() {
+    utf8_locale=${utf8_locale:-$(locale -a | grep -i -m 1 -e 'utf-*8')}
 }
