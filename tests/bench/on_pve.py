@@ -1,6 +1,6 @@
 """Benchmarks node scripts on real Proxmox VE, in the lab. Each result is a ratio of wall times from the same run.
 
-    PVEGEN_ROOT=DIR python tests/bench/on_pve.py [node] [cluster] [ceph]
+    PVEGEN_ROOT=DIR python tests/bench/on_pve.py [node] [cluster] [ceph] [objects] [host] [company]
 
 docs/development/lab.md describes the root file system, and docs/development/decisions/speed.md the method.
 """
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import re
+import statistics
 import sys
 import tempfile
 import time
@@ -19,17 +20,17 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from history import build_with_release
 from host_tables import TABLES, time_plan
-from lab import real
+from lab import company, many_objects, real
 from lab.ceph import CephLab, describe_ceph
 from lab.cluster import Lab
 from lab.descriptions import description
 from lab.node import Node
 from run import print_ratio
+from scripts.nodes import PASSWORD
 from scripts.support import build
 from scripts.workstation import SSHWorkstation
 
-BASELINE = "b67237e8"
-RELEASE_0_5 = "26b3b98b"
+RELEASE_0_4, RELEASE_0_5 = "b67237e8", "26b3b98b"
 ROUNDS = 3
 OBJECTS = """
 [[storage]]
@@ -69,6 +70,25 @@ read -r ended _ </proc/uptime
 echo "$began $ended ${0##*/} $*" >>/var/log/timed
 exit "$status"
 """
+# Logs in and creates the users and permissions, with one request each, over one connection.
+_API_CLIENT = """
+import http.client, json, ssl, sys, urllib.parse
+password, role, users = json.loads(sys.argv[1])
+connection = http.client.HTTPSConnection("localhost", 8006, context=ssl.create_default_context(cafile="/etc/pve/pve-root-ca.pem"))
+headers = {"Content-Type": "application/x-www-form-urlencoded"}
+def request(method, path, **values):
+    connection.request(method, "/api2/json/access/" + path, urllib.parse.urlencode(values), headers)
+    response = connection.getresponse()
+    if response.status != 200:
+        sys.exit(f"{method} {path}: {response.status} {response.reason}")
+    return json.load(response)["data"]
+login = request("POST", "ticket", username="root@pam", password=password)
+headers |= {"Cookie": "PVEAuthCookie=" + login["ticket"], "CSRFPreventionToken": login["CSRFPreventionToken"]}
+for name, email, comment, _ in users:
+    request("POST", "users", userid=name, email=email, comment=comment)
+for name, _, _, path in users:
+    request("PUT", "acl", path=path, users=name, roles=role)
+"""
 _QUERIES = {"status", "nodes", "get", "list"}
 
 
@@ -87,14 +107,14 @@ def read_calls(node: Node) -> list[tuple[float, list[str]]]:
     return [(float(ended) - float(began), words) for began, ended, *words in lines]
 
 
-def compare_with_baseline(lab: Lab, name: str, what: str, aims: dict[str, float]) -> None:
+def compare_with_baseline(lab: Lab, name: str, what: str, aims: dict[str, float], baseline: str = RELEASE_0_4) -> None:
     """Prints the ratio of each command, such as verify, to the same command of the baseline's script."""
     node = lab.node[name]
-    node.put("/root/baseline.sh", build_with_release(BASELINE, lab.text)[name])
+    node.put("/root/baseline.sh", build_with_release(baseline, lab.text)[name])
     for call, aim in aims.items():
         timer = ["python3", "-c", _TIMER, str(ROUNDS), call, f"/root/{name}.sh", "/root/baseline.sh"]
         now, then = json.loads(node.run(timer, timeout=1200).check().stdout)
-        print_ratio(f"{call} {what}", now, then, aim, f"{now:.2f} s to {then:.2f} s of {BASELINE}")
+        print_ratio(f"{call} {what}", now, then, aim, f"{now:.2f} s to {then:.2f} s of {baseline}")
 
 
 def bench_node() -> None:
@@ -174,8 +194,54 @@ def bench_host() -> None:
             print_ratio(f"plan of 900 {table}, to that of 300", larger, seconds[table], 3, f"{larger:.1f} s")
 
 
+def bench_objects() -> None:
+    """Measures the first apply of 100 users and 100 permissions, and the same objects through the HTTPS API."""
+    text = many_objects.describe_users()
+    with Lab(many_objects.describe_empty_node()) as lab:
+        node = lab.node["pve1"]
+        node.until_settled(300)
+        lab.apply("pve1").expect(0)
+        lab.rebuild(text)
+        node.put("/root/baseline.sh", build_with_release(RELEASE_0_5, text)["pve1"])
+        commands = {
+            "current": ["sh", "/root/pve1.sh", "apply"],
+            "baseline": ["sh", "/root/baseline.sh", "apply"],
+            "api": ["python3", "-c", _API_CLIENT, json.dumps([PASSWORD, many_objects.ROLE, many_objects.USERS])],
+        }
+        times: dict[str, list[float]] = {way: [] for way in commands}
+        # The slow baseline runs once, in the middle, so that a rising or falling load affects both sides alike.
+        for way in ("api", "current", "baseline", "current", "api"):
+            times[way].append(time_creation(node, commands[way]))
+            print(f"   {way}: {times[way][-1]:.1f} s", flush=True)
+    now, then, api = (statistics.mean(times[way]) for way in commands)
+    note = f"{now:.1f} s to {then:.1f} s of {RELEASE_0_5}. The HTTPS API takes {api:.1f} s, a ratio of {api / then:.2f}"
+    print_ratio("first apply of 100 users and 100 permissions", now, then, 0.15, note)
+
+
+def time_creation(node: Node, command: list[str]) -> float:
+    """Returns the seconds in which the command creates all users and permissions, on a node without any."""
+    node.run("rm -rf /etc/pve/user.cfg /var/lib/pvegen").check()
+    began = time.monotonic()
+    node.run(command, timeout=1800).check()
+    seconds = time.monotonic() - began
+    if many_objects.read_entries(node) != many_objects.list_expected_entries():
+        sys.exit(f"{command[:2]} did not create the described objects.")
+    return seconds
+
+
+def bench_company() -> None:
+    """Measures check and verify on the first node of the complete cluster of examples/company.toml."""
+    with tempfile.TemporaryDirectory() as folder, company.start_site(Path(folder)) as site:
+        site.pvegen(0, "run", "apply")
+        for secret, given in (("storage/pbs", f"{company.BACKUP_PASSWORD}\n"), (company.TOKEN, "")):
+            site.workstation.pvegen("run", "secret", secret, given=given).check_returncode()
+        site.pvegen(0, "run", "apply")
+        compare_with_baseline(site.nodes, "pve1", "of company.toml", {"check": 0.7, "verify": 0.7}, RELEASE_0_5)
+
+
 def main() -> None:
-    benches = {"node": bench_node, "cluster": bench_cluster, "ceph": bench_ceph, "host": bench_host}
+    benches = {"node": bench_node, "cluster": bench_cluster, "ceph": bench_ceph}
+    benches |= {"objects": bench_objects, "host": bench_host, "company": bench_company}
     chosen = sys.argv[1:] or list(benches)
     if unknown := set(chosen) - set(benches):
         sys.exit(f"Unknown benchmark: {', '.join(sorted(unknown))}. Choose from: {', '.join(benches)}")

@@ -15,9 +15,9 @@ import subprocess
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
+from pathlib import Path
 from typing import NamedTuple
 
-import pytest
 from sandbox.holder import Holder
 from scripts import support
 from scripts.nodes import get_root_key
@@ -110,9 +110,9 @@ def describe(fingerprint: str) -> str:
 
 
 @contextmanager
-def start_site(tmp_path_factory: pytest.TempPathFactory, edit: Callable[[str], str] = str) -> Iterator[Site]:
+def start_site(folder: Path, edit: Callable[[str], str] = str) -> Iterator[Site]:
     """Boots the fresh nodes and the backup server. `edit` may change the description."""
-    certificate = tmp_path_factory.mktemp("backup-server") / "server.pem"
+    certificate = folder / "server.pem"
     with Lab(edit(describe(backup_server.create_certificate(certificate)))) as nodes:
         nodes.switch.ip(
             *(f"address add {address}/32 dev sw0" for address in (WORKSTATION, MONITOR, OUTSIDER)),
@@ -124,5 +124,5 @@ def start_site(tmp_path_factory: pytest.TempPathFactory, edit: Callable[[str], s
             node.put(backup_server.CLIENT_PATH, backup_server.CLIENT, 0o755)
         server = [sys.executable, "-P", backup_server.__file__, BACKUP_SERVER, str(certificate)]
         with closing(Holder([*storage_switch.enter(), *server, "company", "pve@pbs", BACKUP_PASSWORD])):
-            folder = tmp_path_factory.mktemp("workstation")
-            yield Site(nodes, SSHWorkstation(nodes, folder, lambda number: NODES[number - 1]))
+            (folder / "workstation").mkdir()
+            yield Site(nodes, SSHWorkstation(nodes, folder / "workstation", lambda number: NODES[number - 1]))

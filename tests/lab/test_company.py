@@ -33,7 +33,7 @@ PORTS = {
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
-    with start_site(tmp_path_factory) as started:
+    with start_site(tmp_path_factory.mktemp("site")) as started:
         yield started
 
 
@@ -89,7 +89,9 @@ def test_a_rule_that_locks_out_the_workstation_is_reverted(site: Site) -> None:
     assert re.search(r"The new login to pve\d failed", output) and ".sh confirm" not in output
     wait_until(lambda: site.connect(WORKSTATION, 22) == ["open"] * 3, "all nodes accept SSH again", every=1)
     assert scan_ports(site) == PORTS
+    # The failed run has made its build the cluster's latest, so the return to the earlier one must be explicit.
     site.build(site.nodes.text)
+    site.pvegen(0, "run", "apply", "--node", "pve1", "--take-back")
     assert "Cluster complete" in site.pvegen(0, "run", "verify")
 
 

@@ -41,7 +41,7 @@ def remove_anna(text: str) -> str:
 
 @pytest.fixture(scope="class")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
-    with start_site(tmp_path_factory, make_exclusive) as started:
+    with start_site(tmp_path_factory.mktemp("site"), make_exclusive) as started:
         yield started
 
 

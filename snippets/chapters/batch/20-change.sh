@@ -31,7 +31,7 @@ start_batch_helper() {
             ($program, $class, $socket, $script) = splice @ARGV;
             $loaded_state = read_installed_state();
             open my $file, "<", $program or exit 1;
-            sysread $file, my $text, 4096;
+            sysread $file, my $text, -s $file;
             close $file;
             my $wrapper = "#!/usr/bin/perl use strict; use warnings; use $class; $class->run_cli_handler();";
             exit 1 if join(" ", split " ", $text) ne $wrapper;
