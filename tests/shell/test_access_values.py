@@ -24,6 +24,7 @@ TEXTS = [
     "%D0",
 ]
 ROLES = ["Administrator", "PVEAuditor", "PVEVMAdmin", "Own-1", "Own-2"]
+LIST_ASSIGNED_ROLES = 'read_assigned_roles; echo "$assigned_roles" | xargs -r -n 1 | cut -d = -f 1'
 
 
 def quote_toml(text: str) -> str:
@@ -108,7 +109,7 @@ def test_a_second_run_never_finds_a_difference(tmp_path: Path) -> None:
             ]
             roles = " ".join(sorted(role.partition("=")[0] for role in right["stated"]))
             lines.append(
-                f'[ "$(list_assigned_roles | sort | xargs)" = "{roles}" ] || echo $rights_path {who} has others'
+                f'[ "$({LIST_ASSIGNED_ROLES} | sort | xargs)" = "{roles}" ] || echo $rights_path {who} has others'
             )
     assert pve_values.list_differences(shell, cases) == []
     assert pve_values.run_shell(shell, lines) == []
@@ -120,7 +121,8 @@ def test_differing_permissions_are_detected(tmp_path: Path) -> None:
     (tmp_path / "user.cfg").write_text(
         "acl:1:/:@g1,ivan@corp:PVEAuditor,PVEVMAdmin:\nacl:0:/:@g2:PVEAuditor:\n", "utf-8"
     )
-    template = "rights_path=/ rights_key=@{}; for rights_role in PVEAuditor PVEAuditor=1 Own; do has_assigned_role || echo $rights_role; done; list_assigned_roles"
+    template = "rights_path=/ rights_key=@{}; for rights_role in PVEAuditor PVEAuditor=1 Own; do has_assigned_role || echo $rights_role; done; "
+    template += LIST_ASSIGNED_ROLES
     lines = [pve_values.format_folder_assignment(tmp_path), *(template.format(group) for group in ("g1", "g2", "g3"))]
     lacks, more = ["PVEAuditor=1", "Own"], ["PVEAuditor", "PVEVMAdmin"]
     assert pve_values.run_shell(shell, lines) == ["Own", *more, *lacks, "PVEAuditor", "PVEAuditor", *lacks]

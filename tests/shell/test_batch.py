@@ -5,6 +5,7 @@ The module PVE::CLI::pveum is a mock here. tests/contracts/in_lab/test_batch.py 
 
 from __future__ import annotations
 
+import functools
 import shlex
 from pathlib import Path
 
@@ -43,6 +44,11 @@ pve() { in_utf8 pveum "$@" </dev/null >output 2>&1; set -- "$?"; cat output; [ "
 """
 
 
+@functools.cache
+def read_batch_functions() -> str:
+    return read_chapters("cluster", "batch").replace("/run/pvegen/", "./")
+
+
 class Batch:
     """A folder with a mock of pveum, in which a step runs in a batch."""
 
@@ -55,10 +61,9 @@ class Batch:
 
     def run(self, step: str, version: str = "9.2.11", after: str = "") -> str:
         """Runs STEP in a batch and then AFTER, and returns the output."""
-        chapters = read_chapters("cluster", "batch").replace("/run/pvegen/", "./")
         package = mock_output("installed", f"installed pve-manager {version}\n")
         commands = f"step_access() {{\n{step}\n}}\nin_batch step_access\n{after}"
-        return run_runtime(f"cd {shlex.quote(str(self.folder))}\n{chapters}{package}{SETUP}{commands}")
+        return run_runtime(f"cd {shlex.quote(str(self.folder))}\n{read_batch_functions()}{package}{SETUP}{commands}")
 
     def list_calls(self) -> list[str]:
         return (self.folder / "calls").read_text().splitlines()

@@ -14,7 +14,8 @@ read_firewall_state() {
 
 # get_firewall_option FILE OPTION: prints the present value of an option, in capitals.
 get_firewall_option() {
-    print_section "$(get_firewall_path "$1")" '[OPTIONS]' | sed -n "s/^$2: *//p" | tail -n 1 | awk '{ print toupper($0) }'
+    print_section "$(get_firewall_path "$1")" '[OPTIONS]' |
+        awk -v option="$2" 'sub("^" option ": *", "") { value = toupper($0) } END { if (value != "") print value }'
 }
 
 # get_firewall_path cluster|node/NAME|guest/VMID: prints the path of that file, relative to /etc/pve.
@@ -96,6 +97,7 @@ print_corosync_addresses() {
 
 # list_firewall_records KIND: prints the records of that kind, without it.
 list_firewall_records() {
+    case $line_break$firewall_records in *"$line_break$1 "*) ;; *) return 0 ;; esac
     printf '%s\n' "$firewall_records" | sed -n "s|^$1 ||p"
 }
 

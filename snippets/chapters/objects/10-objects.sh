@@ -63,7 +63,10 @@ END
     changed_object=$thing
     if [ -n "$is_planning" ] && is_cluster_state_unknown; then has_unknown_values=yes; fi
     if [ -n "$is_planning$plan_from" ]; then thing_details=$(print_thing_details); fi
-    hidden_options=$(printf '%s\n' "$thing_differs" | sed -n 's/^hidden //p')
+    case $thing_differs in
+        *'hidden '*) hidden_options=$(printf '%s\n' "$thing_differs" | sed -n 's/^hidden //p') ;;
+        *) hidden_options='' ;;
+    esac
     # A plan shows described values in full. Only an update can repeat present ones.
     case $step:$thing_differs in site-*) ;; *:new*) described_details='+ run title' ;; *) described_details=+ ;; esac
     change_thing "$@"

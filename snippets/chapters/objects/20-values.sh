@@ -98,7 +98,10 @@ thing_is() {
         print map { "$_\n" } $there ? @lacks : "new", @options if !$there || @lacks || $always eq "all"' \
         "$thing_there" "${thing_always:-}" "$@")
     case $thing_differs in other*) other_is=${thing_differs#other } ;; esac
-    thing_lacks=${thing_differs:+$(printf '%s\n' "$thing_differs" | sed -n '/^[-+][^-]/p')}
+    case $thing_differs in
+        '' | new*) thing_lacks='' ;;
+        *) thing_lacks=$(printf '%s\n' "$thing_differs" | sed -n '/^[-+][^-]/p') ;;
+    esac
     [ -z "$thing_differs" ]
 }
 

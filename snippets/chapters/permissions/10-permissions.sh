@@ -25,7 +25,10 @@ want_rights() {
     done
     # In an exclusive table, only a plan removes a permission.
     if is_word acl "${exclusive_kinds:-}"; then return 0; fi
-    for rights_role in $(list_assigned_roles); do
+    # The test of the last described role has just read them.
+    if [ "$#" = 0 ]; then read_assigned_roles; fi
+    for rights_role in $assigned_roles; do
+        rights_role=${rights_role%=*}
         case " $* " in *" $rights_role "* | *" $rights_role="*) continue ;; esac
         thing={{ m("rights.no_role", who=v("$rights_who"), role=v("$rights_role"), path=v("$rights_path")) }}
         make_so {{ fault("rights.extra", who=v("$rights_who"), role=v("$rights_role"), path=v("$rights_path")) }} \
@@ -33,14 +36,23 @@ want_rights() {
     done
 }
 
-# has_assigned_role: returns whether $rights_role is assigned, with the described propagation.
+# has_assigned_role: returns whether $rights_role is assigned, and only with the described propagation. It sets
+# $assigned_roles.
 has_assigned_role() {
-    value_of "acl:$rights_path" "$rights_key:${rights_role%=*}" || return 1
-    case $rights_role in *=*) [ "$value" = "${rights_role#*=}" ] ;; esac
+    read_assigned_roles
+    case $rights_role in
+        *=0) is_word "$rights_role" "$assigned_roles" && ! is_word "${rights_role%=*}=1" "$assigned_roles" ;;
+        *=1) is_word "$rights_role" "$assigned_roles" && ! is_word "${rights_role%=*}=0" "$assigned_roles" ;;
+        *) case $assigned_roles in *" $rights_role="*) ;; *) return 1 ;; esac ;;
+    esac
 }
 
-# list_assigned_roles: prints the roles that $rights_key has on $rights_path.
-list_assigned_roles() {
-    cluster_values "acl:$rights_path" |
-        awk -v who="$rights_key:" 'index($2, who) == 1 { print substr($2, length(who) + 1) }'
+# read_assigned_roles: sets $assigned_roles to " ROLE=PROPAGATES" for each role that $rights_key has on $rights_path.
+read_assigned_roles() {
+    assigned_roles=''
+    while read -r _ assignment propagates; do
+        case $assignment in "$rights_key":*) assigned_roles="$assigned_roles ${assignment##*:}=$propagates" ;; esac
+    done <<END
+$(cluster_values "acl:$rights_path")
+END
 }
