@@ -107,7 +107,7 @@ cluster_steps={{ steps | selectattr("of_cluster") | map(attribute="name") | join
 step_names='{{ step_names | sh }}'
 each_step() {
 {% for step in steps %}
-    if step {{ step.name | sh }} {{ step.title_word }}; then {{ "in_batch " | sh if step.is_batched }}step_{{ step.function | sh }}; fi
+    if step {{ step.name | sh }} {{ step.title_word }}; then {% if step.is_batched %}in_batch {% endif %}step_{{ step.function | sh }}; fi
 {% endfor %}
 }
 

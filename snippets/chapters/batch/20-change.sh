@@ -95,8 +95,8 @@ start_batch_helper() {
         </dev/null >/dev/null 2>&1 7>&- 8>&- 9>&-
 }
 
-# send_to_batch_helper COMMAND...: has the helper run the command, and returns its exit status. The client holds the lock
-# until the command ends. It runs the program itself only if the helper has certainly not started the command.
+# send_to_batch_helper COMMAND...: has the helper run the command, and returns its exit status. The client holds the
+# lock until the command ends. It runs the program itself only if the helper has certainly not started the command.
 send_to_batch_helper() {
     # shellcheck disable=SC2016 # for perl
     run_decoded '

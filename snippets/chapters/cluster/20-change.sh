@@ -12,7 +12,11 @@ run_in_cluster() {
 # the C locale Proxmox VE would lose those characters. Each "--KEY (hidden)" gets its value from $hidden_options.
 in_utf8() {
     # A hidden value may be a secret, which stays out of a batch.
-    if [ -n "${batch_runner:-}" ] && [ -z "${hidden_options:-}" ]; then "$batch_runner" "$@"; else run_decoded '' "$@"; fi
+    if [ -n "${batch_runner:-}" ] && [ -z "${hidden_options:-}" ]; then
+        "$batch_runner" "$@"
+    else
+        run_decoded '' "$@"
+    fi
 }
 
 # run_decoded PERL COMMAND...: does the work of in_utf8. The Perl code runs first, with the decoded words in @ARGV.
