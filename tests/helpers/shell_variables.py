@@ -23,6 +23,7 @@ COMPUTED_NAME = re.compile(r'"?([a-z_]+_)\$[\w{}]+"?')
 TEMPLATE_STATEMENT = re.compile(r"\{%.*?%\}\n?|\{!#.*?#!\}\n?", re.DOTALL)
 TEMPLATE_VALUE = re.compile(r"\{\{ .*? \}\}", re.DOTALL)
 TOP_LEVEL = "the script's top level"
+WORD_TYPES = ("command_name", "word", "concatenation")
 SUBSHELLS = ("command_substitution", "subshell")
 
 
@@ -74,7 +75,7 @@ def _read_node(node: Node, process: Process) -> None:
     elif node.type == "unset_command":
         process.assigned.update(get_text(child) for child in node.named_children if child.type == "variable_name")
     elif node.type == "command":
-        words = [get_text(child) for child in node.named_children if child.type in ("command_name", "word")]
+        words = [get_text(child) for child in node.named_children if child.type in WORD_TYPES]
         process.words.update(COMPUTED_NAME.sub(r"\1*", word) for word in words)
         if words[:1] == ["read"]:
             names = {word for word in words[1:] if NAME.fullmatch(word)}
