@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b9fd690170c67f486bf893ab4877fd3ff9ada0941dc0350abee6fa49ee7f2fe6'
+digest='efe220d8d6d5322024f8d8ea63cffc0ea099aa7333f80ec0f5a1443294755ecc'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1602,7 +1602,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 31f98602cca52cfaeaf615c5ab2052ed9dddee0e0e1c6d38879fd0dd3dae33c0
+# RUNTIME 0.6.0 etcnet efb6426bb63359eeb077875a29153c5770233b9b89d795249b88e68acdd66c77
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1610,7 +1610,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS b01841510167f5d5d1233c35f1f548569a90ef68e526e33aed8571fabd0b9959
+# HANDS db3d74648e6e6c21791b67da52af5755bfc5e9be335dd94f8e90ebf508193e6c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1708,7 +1708,8 @@ run() {
     "$@" </dev/null >"$run_file" 2>&1 8>&-
     run_status=$?
     forget_answers
-    run_output=$(tail -n 5 "$run_file")
+    run_output=''
+    if [ -s "$run_file" ]; then run_output=$(tail -n 5 "$run_file"); fi
     if [ -n "$run_output" ]; then out "$(margin '    #   ' "$(cat "$run_file")")" lines; fi
     if [ "$run_file" != /dev/null ]; then rm -f "$run_file"; fi
     if [ "$run_status" != 0 ]; then note "$run_what: exit status $run_status"; fi
@@ -3826,7 +3827,8 @@ within() {
 log_command() {
     command_file=$1
     shift
-    command_text=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
+    command_text=$(as_typed "$@")
+    case $1 in in_utf8 | with_[a-z_]* | show_token) command_text=${command_text#"$1 "} ;; esac
     if [ "$1" = in_utf8 ]; then command_text=$(decode_escapes "$command_text"); fi
     # A command with a timeout is expected to be slow.
     case $command_text in 'timeout '*) announce_progress "$command_text" && return 0 ;; esac

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d6d51d60d6f9afe9b1116d0bfca4db6bea6147f561cec96cb429eff0f8a3965e'
+digest='57862734958e97ff2da8f36dc953de6075a7e613164678d0b33f798ea6124b10'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1216,7 +1216,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 d8d9a257f20af12de724fc1ca82597c8bf301fdcc7b1d7dd7a10d3084b8eaa02
+# RUNTIME 0.6.0 ifupdown2 a88f10b0fbb4bdc1f36d0b5d9c0de6c643f95cbffb2ce283d86e9090c7002ef2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1224,7 +1224,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS f4f6dbe34b33bbb5d44008caeca33ef109eb645e18302b95d096fc23b4855b59
+# HANDS 9e52f6360bdf13bc6d4179d947788e2c300c67ef9de3aa9f2296a7defcbd60e1
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1322,7 +1322,8 @@ run() {
     "$@" </dev/null >"$run_file" 2>&1 8>&-
     run_status=$?
     forget_answers
-    run_output=$(tail -n 5 "$run_file")
+    run_output=''
+    if [ -s "$run_file" ]; then run_output=$(tail -n 5 "$run_file"); fi
     if [ -n "$run_output" ]; then out "$(margin '    #   ' "$(cat "$run_file")")" lines; fi
     if [ "$run_file" != /dev/null ]; then rm -f "$run_file"; fi
     if [ "$run_status" != 0 ]; then note "$run_what: exit status $run_status"; fi
@@ -3443,7 +3444,8 @@ within() {
 log_command() {
     command_file=$1
     shift
-    command_text=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
+    command_text=$(as_typed "$@")
+    case $1 in in_utf8 | with_[a-z_]* | show_token) command_text=${command_text#"$1 "} ;; esac
     if [ "$1" = in_utf8 ]; then command_text=$(decode_escapes "$command_text"); fi
     # A command with a timeout is expected to be slow.
     case $command_text in 'timeout '*) announce_progress "$command_text" && return 0 ;; esac

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='56c98d767e39865294fe5cb24286a804d0cf6ce413bb6bab4de37222abf6839b'
+digest='066f4d7ff2b46c225c2d34dd435346629c5d5c683d144b5b74d63bb50fa210f8'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

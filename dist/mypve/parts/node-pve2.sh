@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b9fd690170c67f486bf893ab4877fd3ff9ada0941dc0350abee6fa49ee7f2fe6'
+digest='efe220d8d6d5322024f8d8ea63cffc0ea099aa7333f80ec0f5a1443294755ecc'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -76,7 +76,8 @@ run() {
     "$@" </dev/null >"$run_file" 2>&1 8>&-
     run_status=$?
     forget_answers
-    run_output=$(tail -n 5 "$run_file")
+    run_output=''
+    if [ -s "$run_file" ]; then run_output=$(tail -n 5 "$run_file"); fi
     if [ -n "$run_output" ]; then out "$(margin '    #   ' "$(cat "$run_file")")" lines; fi
     if [ "$run_file" != /dev/null ]; then rm -f "$run_file"; fi
     if [ "$run_status" != 0 ]; then note "$run_what: exit status $run_status"; fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d6d51d60d6f9afe9b1116d0bfca4db6bea6147f561cec96cb429eff0f8a3965e'
+digest='57862734958e97ff2da8f36dc953de6075a7e613164678d0b33f798ea6124b10'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

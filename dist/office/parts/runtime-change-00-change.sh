@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS f4f6dbe34b33bbb5d44008caeca33ef109eb645e18302b95d096fc23b4855b59
+# HANDS 9e52f6360bdf13bc6d4179d947788e2c300c67ef9de3aa9f2296a7defcbd60e1
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

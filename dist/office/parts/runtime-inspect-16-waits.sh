@@ -50,7 +50,8 @@ within() {
 log_command() {
     command_file=$1
     shift
-    command_text=$(as_typed "$@" | sed -E 's/^(in_utf8|with_[a-z_]+|show_token) //')
+    command_text=$(as_typed "$@")
+    case $1 in in_utf8 | with_[a-z_]* | show_token) command_text=${command_text#"$1 "} ;; esac
     if [ "$1" = in_utf8 ]; then command_text=$(decode_escapes "$command_text"); fi
     # A command with a timeout is expected to be slow.
     case $command_text in 'timeout '*) announce_progress "$command_text" && return 0 ;; esac
