@@ -128,7 +128,7 @@ class Declaration(NamedTuple):
 
     - `deletions`: covers each of its keys. There is no default, because a forgotten undo goes unnoticed.
     - `further_keys`: its keys in other tables, such as "node.osd".
-    - `also_used_by`: keys of other tables that its checks or planners also read, if its own keys are absent.
+    - `also_used_by`: keys of other tables that its checks or planners read even if its own keys are absent.
     - `assess_risk`: returns the steps of an edit with their risks, or None if those of the steps' metadata apply.
     - `list_dropped`: returns the objects that only the old description has, if `deletions` cannot find them.
     - `list_objects`: returns the names of the cluster-wide objects that `pve/removal.toml` does not define.

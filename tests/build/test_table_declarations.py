@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pkgutil
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from helpers import workstation
@@ -15,15 +14,17 @@ from pvegen import tables
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import View
-from pvegen.describe.load import load_description, load_description_text
+from pvegen.describe.load import load_description_text
 from pvegen.describe.model.declarations import Table
-from pvegen.describe.model.description import Description
+from pvegen.describe.model.description import Description, Ssh
+from pvegen.describe.model.node import Node
 from pvegen.review.dropped_host import list_dropped_host_entries
 from pvegen.tables import TABLES, list_undo_steps
 from pvegen.tables.declaration import Deferred, Deletion, TableKeys, list_key_paths
 from pvegen.targets import get_builtin_targets, load_builtin_target
 
 KEY = (workstation.ROOT / "tests/unit/files/vendor.asc").read_bytes()
+PREFIXES = {Description: "", Node: "node.", Ssh: "ssh."}
 each_table = pytest.mark.parametrize("table", TABLES, ids=lambda table: table.__module__.rpartition(".")[2])
 each_undone_key = pytest.mark.parametrize("deletion", UNDONE, ids=lambda deletion: deletion.key)
 
@@ -106,15 +107,25 @@ def test_a_deleted_entry_is_reported(deletion: Deletion) -> None:
     assert {(one.kind, one.fate) for one in dropped} == ({(deletion.key, "undone")} if has_entries else set())
 
 
-@pytest.mark.parametrize("path", sorted(workstation.ROOT.glob("examples/tables/*.toml")), ids=lambda path: path.stem)
-def test_skipping_the_unused_tables_changes_nothing(path: Path) -> None:
-    view = workstation.load_view(path)
-    target = load_builtin_target(view.description.cluster.target)
-    context = CheckContext(view, load_description(path).source, set(), get_builtin_targets())
-    for declaration in (table.DECLARATION for table in TABLES if table not in view.tables):
-        for check in declaration.checks:
-            check(context)
-        for node in view.nodes:
-            assert [step for planner in declaration.planners for step in planner.plan(view, target, node)] == []
-            assert not declaration.secrets or not list(declaration.secrets.list_names(view, node))
+@each_table
+def test_an_unused_table_can_be_skipped(table: type[TableKeys], monkeypatch: pytest.MonkeyPatch) -> None:
+    """Without its own keys, a table reports and plans nothing, and reads no other table unless it declares that."""
+    loaded = load_description_text("cluster.toml", workstation.describe_small_cluster(target="pve-9"))
+    assert loaded.view is not None and loaded.view.tables == []
+    view, declaration, target = loaded.view, table.DECLARATION, load_builtin_target("pve-9")
+    context = CheckContext(view, loaded.source, set(), get_builtin_targets())
+    read: set[str] = set()
+
+    def record_read(instance: Table, name: str) -> object:
+        read.add(f"{PREFIXES.get(type(instance), '?')}{name}")
+        return object.__getattribute__(instance, name)
+
+    monkeypatch.setattr(Table, "__getattribute__", record_read, raising=False)
+    for check in declaration.checks:
+        check(context)
     assert context.diagnostics == []
+    for node in view.nodes:
+        assert [step for planner in declaration.planners for step in planner.plan(view, target, node)] == []
+        assert not declaration.secrets or not list(declaration.secrets.list_names(view, node))
+    of_other_tables = {path for other in TABLES if other is not table for path in list_key_paths(other)}
+    assert read & of_other_tables <= set(declaration.also_used_by)

@@ -1,4 +1,4 @@
-"""docs/development/README.md names files that exist."""
+"""The development guide names files that exist."""
 
 from __future__ import annotations
 
@@ -11,9 +11,11 @@ ELSEWHERE = ("cluster.toml", "dist/", "/etc/", "/var/")
 
 
 def test_every_path_in_the_development_guide_exists() -> None:
-    page = (ROOT / "docs" / "development" / "README.md").read_text("utf-8")
+    guides = ("docs/development/README.md", "docs/development/tables.md", "snippets/README.md")
+    page = "".join((ROOT / guide).read_text("utf-8") for guide in guides)
     found = re.findall(r"`([\w./*-]+/[\w./*-]*|[\w-]+\.(?:py|sh|toml))`", page)
-    paths = [path for path in found if not path.startswith(ELSEWHERE) and "NAME" not in path]
+    paths = [path for path in found if not path.startswith(ELSEWHERE) and not re.search("NAME|KEY|^-", path)]
     assert len(paths) > 30
     places = [ROOT, ROOT / "pvegen", ROOT / "pvegen" / "describe", ROOT / "pvegen" / "shell", ROOT / "snippets"]
+    places += [ROOT / "pvegen" / "tables", ROOT / "pvegen" / "tables" / "ceph"]
     assert [path for path in paths if not any(any(place.glob(path.rstrip("/"))) for place in places)] == []

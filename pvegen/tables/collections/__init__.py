@@ -34,6 +34,6 @@ class Keys(TableKeys):
             Deferred(__name__, "checks_sdn.check_sdn"),
         ),
         planners=(Planner("cluster", Deferred(__name__, "plan.plan_cluster_object_steps")),),
-        also_used_by=("acme.plugin", "backup"),
+        also_used_by=("acme", "backup"),
         secrets=Secrets("objects", Deferred(__name__, "plan.list_objects_with_secrets")),
     )

@@ -13,6 +13,8 @@ class Keys(TableKeys):
         checks=(Deferred(__name__, "checks.check_local_disks"),),
         planners=(Planner("host", Deferred(__name__, "plan.plan_disks_step")),),
         further_keys=_KEYS,
+        # No disk may be used twice, by a pool, an OSD or the installer.
+        also_used_by=("node.ceph_disks", "node.osd"),
         assess_risk=Deferred(__name__, "risks.assess"),
         probes=(Probe("disks"),),
     )

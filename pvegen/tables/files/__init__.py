@@ -27,6 +27,7 @@ class Keys(TableKeys):
             Planner("apt", Deferred(__name__, "plan.plan_apt_files"), undo_steps=("apt-files",)),
             Planner("host", Deferred(__name__, "plan.plan_files"), undo_steps=("files",)),
         ),
+        also_used_by=("account",),
         secrets=Secrets("files", Deferred(__name__, "plan.list_file_secrets")),
         assess_risk=Deferred(__name__, "risks.assess"),
     )

@@ -17,6 +17,7 @@ class Keys(TableKeys):
         checks=(Deferred(__name__, "checks.check_firewall"),),
         planners=(Planner("cluster", Deferred(__name__, "plan.plan_firewall_steps")),),
         further_keys=("node.firewall",),
+        also_used_by=("exclusive",),
         assess_risk=Deferred(__name__, "risks.assess"),
         list_dropped=Deferred(__name__, "dropped.list_dropped_objects"),
         list_objects=Deferred(__name__, "objects.list_object_lines"),

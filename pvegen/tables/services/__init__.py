@@ -16,5 +16,6 @@ class Keys(TableKeys):
         deletions=(Deletion("service", "undone", example='[[service]]\nname = "rpcbind"\nstate = "masked"'),),
         checks=(Deferred(__name__, "checks.check_services"),),
         planners=(Planner("host", Deferred(__name__, "plan.plan_units"), undo_steps=("units",)),),
+        also_used_by=("file",),
         import_records=Deferred(__name__, "probe.import_records"),
     )
