@@ -1,8 +1,8 @@
 """Sorts the tests into tiers. The Makefile has the command for each.
 
 quick   Needs only Python, git and /bin/sh. `pytest` without arguments runs it.
-core    The variants that are marked `core`, and unmarked tests outside the quick tier's folders. With the quick tier,
-        it is the check before a commit.
+core    The variants that are marked `core`, all variants of the quick tier's tests that are marked `not_quick`, and
+        unmarked tests outside the quick tier's folders. With the quick tier, it is the check before a commit.
 ci      One variant of every other test function, unless it needs a booted lab or is marked `weekly`.
 weekly  All remaining tests.
 
@@ -51,7 +51,8 @@ def _get_declared_tier(item: pytest.Item) -> str:
         return ""
     if not any(item.get_closest_marker(name) for name in REQUIREMENT_MARKERS):
         quick_folders = {item.config.rootpath / path for path in item.config.getini("testpaths")}
-        return "quick" if quick_folders & set(item.path.parents) else "core"
+        is_quick = quick_folders & set(item.path.parents) and not item.get_closest_marker("not_quick")
+        return "quick" if is_quick else "core"
     for tier in ("core", "ci"):
         if any(_selects_variant(marker, item) for marker in item.iter_markers(tier)):
             return tier

@@ -76,6 +76,7 @@ def test_a_bundle_contains_the_built_files_with_the_start_page_first(build_folde
         assert path.name in ("SHA256SUMS", "parts", ".gitattributes") or bundle.files[path.name] == path.read_bytes()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("kind", ["tar", "iso"])
 def test_a_bundle_does_not_depend_on_time_zone_or_hash_seed(build_folder: Path, tmp_path: Path, kind: str) -> None:
     made = []
@@ -89,6 +90,7 @@ def test_a_bundle_does_not_depend_on_time_zone_or_hash_seed(build_folder: Path, 
     assert len(set(made)) == 1
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("output", "there", "made"),
     [
@@ -192,6 +194,7 @@ def test_a_flipped_bit_in_a_tar_bundle_is_detected(tar: bytes) -> None:
         _expect_user_error(lambda wrong=bytes(wrong): _unpack(wrong))
 
 
+@pytest.mark.not_quick
 def test_a_flipped_bit_in_an_iso_image_is_detected(image: bytes) -> None:
     chosen = random.Random(2)
     for position in {*range(0x8000, 0x9800, 131), *chosen.sample(range(len(image)), 60), len(image) - 1}:
@@ -285,6 +288,7 @@ def test_an_image_has_every_file_under_its_rock_ridge_and_joliet_name(image: byt
     opened.close()
 
 
+@pytest.mark.not_quick
 def test_an_image_supports_the_longest_node_names(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The names have 63 letters and differ only in the last. Joliet must shorten them, while Linux reads them in
     full.

@@ -163,6 +163,7 @@ def test_check_warns_about_unsafe_pool_settings_and_file_systems(text: str, code
     assert [diagnostic.code for diagnostic in load_description_text("cluster.toml", text).diagnostics] == codes
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("old", "new", "risk"),
     [
@@ -192,6 +193,7 @@ def test_diff_gives_pool_settings_and_file_systems_their_risk(tmp_path: Path, ol
     assert comparison.run == ([] if risk == "left" else ["pve1", "pve2", "pve3"])
 
 
+@pytest.mark.not_quick
 def test_the_change_runbook_repeats_the_risks_of_pool_changes(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(describe_pool(""))
     (tmp_path / "new.toml").write_text(describe_pool('size = 2\ndevice_class = "ssd"\npg_autoscale_mode = "off"'))

@@ -26,6 +26,7 @@ def edit_function(script: str, name: str) -> str:
     return edited
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("commit", RELEASES)
 def test_the_scripts_of_a_release_are_split_into_their_parts(commit: str, current: str) -> None:
     released = build_with_release(commit, DESCRIPTION)["pve1"]

@@ -14,6 +14,7 @@ MEMBER = '[[group]]\nname = "ops"\n' + BEN
 USERS, RULES, GROUPS = declare_exclusive("user", "token"), declare_exclusive("ha.rule"), declare_exclusive("group")
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("old", "new", "risks"),
     [

@@ -40,6 +40,7 @@ def repository(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("paths", [(), ("dist",)], ids=["description only", "with the scripts"])
 def test_git_revert_is_announced(repository: Path, paths: tuple[str, ...]) -> None:
     first = commit(repository, ORIGINAL, *paths)

@@ -33,6 +33,7 @@ def test_deleting_an_entry_requires_a_run_on_its_nodes() -> None:
         assert (change.kind, change.key, change.risk, compared.run) == ("removed", key, "unit_state", nodes)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("tables", "name", "fate"),
     [

@@ -30,6 +30,8 @@ from pvegen.targets import Target
 from pvegen.targets.facts import parse_facts
 from pvegen.targets.validation import SHAPE
 
+pytestmark = pytest.mark.not_quick
+
 GOLDEN = workstation.ROOT / "tests" / "golden"
 TARGET_NAMES = targets.list_builtin_target_names()
 CLUSTERS = {path.stem: path.read_text("utf-8") for path in sorted(GOLDEN.glob("*.toml"))}

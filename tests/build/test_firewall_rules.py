@@ -141,6 +141,7 @@ def test_a_port_that_stays_open_without_the_key_allow_is_reported(new: str, fate
 RULE = '[[firewall.rule]]\ntype = "in"\naction = "DROP"\nproto = "tcp"\ndport = {}\n'
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("old", "new", "risks"),
     [

@@ -42,6 +42,7 @@ def test_an_example_has_comments_and_its_build_command(path: Path) -> None:
     assert sum("#" in line for line in text.splitlines()) >= 10
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(("name", "ignored"), [("mypve", set()), ("office", OFFICE_FILES_OUTSIDE_GIT)])
 def test_dist_matches_a_fresh_build_of_the_examples(name: str, ignored: set[str], tmp_path: Path) -> None:
     view = workstation.load_view(workstation.ROOT / "examples" / f"{name}.toml")
@@ -62,6 +63,7 @@ def test_every_folder_in_dist_has_an_example() -> None:
     ), RENEW_HINT
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", workstation.EXAMPLES, ids=lambda path: path.stem)
 def test_the_checksums_and_the_manifest_match_the_built_files(path: Path) -> None:
     folder = workstation.build_examples() / _read_cluster_name(path)

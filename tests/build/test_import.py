@@ -180,6 +180,7 @@ def draw_unusual_network(draw: st.DrawFn) -> dict[str, Any]:
     return data
 
 
+@pytest.mark.not_quick
 @limit_examples(40, 300)
 @given(data=st.one_of(descriptions(), draw_unusual_network()), has_more=st.booleans())
 def test_an_imported_description_builds_the_same_configuration(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from helpers.account_support import make_key
 from helpers.import_facts_support import extend_facts
 from helpers.properties import limit_examples
@@ -18,6 +19,8 @@ from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.shell.render import Renderer
 from pvegen.tables.accounts.model import compute_fingerprint
 from pvegen.targets import get_builtin_targets
+
+pytestmark = pytest.mark.not_quick
 
 RENDERER = Renderer(None)
 # Proxmox VE allows all of these in a user name (user_regex in PVE::Auth::Plugin).

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from helpers import workstation
 from helpers.read_only_code_support import EXPANSION, PARSER, list_command_words, walk
 
@@ -36,6 +37,7 @@ def test_the_definitions_precede_the_first_call_even_without_a_main_function() -
         assert linked.count("\nmembers() {\n") == 1
 
 
+@pytest.mark.not_quick
 def test_a_node_script_has_exactly_the_shared_definitions_that_its_code_names() -> None:
     for example in ("local", "company"):
         for script in workstation.render_scripts(workstation.load_view(workstation.ROOT / f"examples/{example}.toml")):

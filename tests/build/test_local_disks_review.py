@@ -91,6 +91,7 @@ def test_a_pool_on_the_installation_disk_is_refused(selector: str, disk: str, is
     assert ("PVE869" in list_codes(describe(pool, more=f'[install]\ndisks = ["{selector}"]\n'))) == is_same
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("tables", "chapters"),
     [
@@ -158,6 +159,7 @@ def test_diff_says_that_the_disks_of_a_new_node_are_formatted(tmp_path: Path) ->
     assert ("formats", ["pve3"]) in [(effect.risk, effect.nodes) for effect in change.effects]
 
 
+@pytest.mark.not_quick
 def test_the_runbook_lists_each_disk_as_irreversible(tmp_path: Path) -> None:
     text = get_markdown(build_runbook(workstation.load_view_from_text(describe(TANK, THIN), tmp_path)))
     heading, _, *rows = (line for line in extract_section(text, "Local disks").splitlines() if line.startswith("|"))

@@ -103,6 +103,7 @@ CODE = {
 }
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", SOURCES)
 def test_only_the_listed_files_name_a_source_that_has_a_shared_reader(name: str) -> None:
     source = SOURCES[name]

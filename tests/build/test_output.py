@@ -290,6 +290,7 @@ def _write_until_killed(dist: Path, left: int, swap: bool) -> None:
         output.write_folders(dist, NEW)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("swap", [True, False], ids=["exchange", "two renames"])
 def test_a_killed_build_leaves_the_old_or_new_folder_and_the_next_build_cleans_up(tmp_path: Path, swap: bool) -> None:
     killed = 0
@@ -314,6 +315,7 @@ def test_a_killed_build_leaves_the_old_or_new_folder_and_the_next_build_cleans_u
     assert killed >= 12 and status == 0
 
 
+@pytest.mark.not_quick
 def test_concurrent_builds_of_one_folder_wait_for_each_other(tmp_path: Path) -> None:
     (tmp_path / "a.toml").write_text(workstation.describe_small_cluster())
     (tmp_path / "b.toml").write_text(workstation.describe_small_cluster(nodes=["pve4", "pve5"]))
@@ -418,6 +420,7 @@ def test_differences_in_invisible_characters_are_shown(dist: Path, old: bytes, s
     )
 
 
+@pytest.mark.not_quick
 def test_the_stale_message_comes_last_when_stdout_and_stderr_are_merged(tmp_path: Path) -> None:
     words = [sys.executable, "-m", "pvegen", "build", "--no-lint", "--check", workstation.EXAMPLES[0], "-o", tmp_path]
     env = {name: value for name, value in os.environ.items() if name != "PYTHONUNBUFFERED"}

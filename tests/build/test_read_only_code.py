@@ -33,6 +33,7 @@ def test_modifying_commands_are_detected(shell: str, is_change: bool) -> None:
     assert bool(find_modifications(shell)) == is_change
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("example", ["local", "office"])
 def test_only_state_changing_functions_modify_the_node(example: str) -> None:
     """Code that modifies a node is in snippets/runtime/change/ or a chapter's *-change.sh. Other code only requests

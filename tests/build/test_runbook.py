@@ -86,6 +86,7 @@ def list_commands(text: str) -> list[str]:
     return [line for ticked, block in found for line in (ticked or block).splitlines()]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_every_node_interface_address_and_link_is_in_the_text_diagram(path: Path) -> None:
     one = load_runbook(path)
@@ -265,6 +266,7 @@ def test_the_timeouts_match_the_script(tmp_path: Path) -> None:
     assert all(f"{seconds} s for" in order for seconds in (777, 333, 222, 111))
 
 
+@pytest.mark.not_quick
 def test_custom_messages_appear_escaped_in_the_runbook(tmp_path: Path) -> None:
     (tmp_path / "messages").mkdir()
     (tmp_path / "messages" / "en.toml").write_text('"end.verify" = "Alles <b>gut</b> | hier."\n')
@@ -298,6 +300,7 @@ def assert_fits(tile: Tile) -> None:
     assert all(high - low >= 11 for low, high in pairwise(heights))
 
 
+@pytest.mark.not_quick
 @PROFILE
 @given(data=descriptions(), chance=st.integers(0, 3))
 def test_the_runbook_is_complete_and_well_formed_for_any_description(
@@ -400,6 +403,7 @@ def render_trio_with_text(text: str) -> tuple[ParsedPage, list[str]]:
     )
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("text", HOSTILE_TEXTS)
 def test_hostile_text_cannot_change_the_structure_of_a_runbook(text: str) -> None:
     """With every string replaced, the HTML has the same kinds of tags and the Markdown has the same kinds of lines."""

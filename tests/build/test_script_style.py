@@ -37,6 +37,7 @@ def is_too_long(line: str) -> bool:
     return len(re.sub(r"\S{60,}", "", short)) > MAX_LINE_LENGTH
 
 
+@pytest.mark.not_quick
 def test_no_line_exceeds_the_maximum_length() -> None:
     lines = {line for script in workstation.list_example_scripts() for line in script.read_text("utf-8").split("\n")}
     [homelab] = workstation.render_scripts(workstation.load_view(workstation.HOMELAB))

@@ -30,6 +30,7 @@ def is_listed(overwrite: Overwrite, entry: dict[str, str]) -> bool:
     return overwrite.variable in entry["variables"].split() and overwrite.callee in entry["set_by"].split()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("script", SCRIPT_FILES)
 def test_no_function_overwrites_a_variable_of_its_callers(script: str) -> None:
     unlisted = {

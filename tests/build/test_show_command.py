@@ -26,6 +26,7 @@ def _collect_codes(diagnostics: list[Diagnostic]) -> set[str]:
     return {diagnostic.code for diagnostic in diagnostics}
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_the_shown_description_builds_the_same_scripts(path: Path, tmp_path: Path) -> None:
     view = workstation.load_view(path)

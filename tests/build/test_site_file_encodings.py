@@ -9,6 +9,7 @@ import pytest
 from helpers import workstation
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     "saved",
     [

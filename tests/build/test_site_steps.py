@@ -56,6 +56,7 @@ def test_a_script_that_would_disturb_other_steps_is_an_error(
     assert [one.code for one in load_description(str(write_description(tmp_path, script, more))).diagnostics] == codes
 
 
+@pytest.mark.not_quick
 def test_the_prefixes_of_a_sites_names_are_free() -> None:
     assert not [name for name in load_step_metadata() if name.startswith(STEP_PREFIX)]
     for manager in ("etcnet", "ifupdown2"):
@@ -79,6 +80,7 @@ def test_only_the_named_nodes_have_the_step_and_its_functions(tmp_path: Path) ->
     assert ["want_state()" in script.text for script in render(load_view(tmp_path, "true", more))] == [False, True]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("call", ["want_fiel /etc/a", "want_interfaces"], ids=["misspelled", "no network code"])
 def test_a_function_that_the_script_lacks_is_an_error(tmp_path: Path, call: str) -> None:
     with pytest.raises(UserError, match=f"fan.sh:2: .*{call.split()[0]}"):
@@ -91,6 +93,7 @@ def test_diff_reports_a_changed_script_with_its_risk(tmp_path: Path) -> None:
     assert [(effect.step, effect.risk) for effect in change.effects] == [("site-fan-curve", "own_code")]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("check", [False, True])
 def test_a_build_without_the_previous_snippets_names_them(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], check: bool

@@ -20,6 +20,8 @@ from pvegen.shell.legacy import find_legacy_snippets
 from pvegen.shell.site import find_unused_snippets
 from pvegen.shell.snippets import Messages, find_snippets_folder
 
+pytestmark = pytest.mark.not_quick
+
 OVERRIDABLE = ("steps", "files", "messages")
 FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
 

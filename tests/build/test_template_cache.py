@@ -19,6 +19,8 @@ from pvegen.compose import plan_node_scripts
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.support.cache import Cache
 
+pytestmark = pytest.mark.not_quick
+
 DESCRIPTION = workstation.describe_small_cluster()
 
 

@@ -121,6 +121,7 @@ def trace_custom_time_step(place: Path, *source: str) -> list[tuple[str, int]]:
     ]
 
 
+@pytest.mark.not_quick
 def test_ambiguous_lines_are_traced_to_the_right_snippet_line(tmp_path: Path) -> None:
     """Covers identical lines in two branches, a multi-line value, and a loop that strips the preceding lines."""
     traced = trace_custom_time_step(
@@ -138,6 +139,7 @@ def test_ambiguous_lines_are_traced_to_the_right_snippet_line(tmp_path: Path) ->
     ]  # fmt: skip
 
 
+@pytest.mark.not_quick
 def test_a_snippet_with_a_captured_block_has_no_line_numbers(tmp_path: Path) -> None:
     """If a custom snippet assembles text and then quotes it, no snippet line is reported."""
     source = ["{% set two %}one two{% endset %}", "step_time() {", "    printf %s {{ two | string }}", "}"]
@@ -145,6 +147,7 @@ def test_a_snippet_with_a_captured_block_has_no_line_numbers(tmp_path: Path) -> 
     assert traced == [("step_time() {", 0), ("printf %s 'one two'", 0), ("}", 0)]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("line", "keys", "facts"),
     [

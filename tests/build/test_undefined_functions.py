@@ -10,6 +10,8 @@ from helpers.read_only_code_support import EXPANSION, PARSER, list_command_words
 
 from pvegen.shell.call_graph import split_functions
 
+pytestmark = pytest.mark.not_quick
+
 SNIPPETS = workstation.ROOT / "snippets"
 DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
 MANAGERS = ("etcnet", "ifupdown2")

@@ -17,6 +17,7 @@ def has_unversioned_runtime_change(old: str, new: str) -> bool:
     return old_runtime != new_runtime and old_runtime.split()[0] == new_runtime.split()[0]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("target", ["alt-p8", "pve-9"])
 def test_a_changed_runtime_has_a_new_version(target: str, tmp_path: Path) -> None:
     description = workstation.describe_small_cluster(target=target, nodes=["pve1"])

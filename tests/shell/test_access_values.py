@@ -6,11 +6,14 @@ import random
 from pathlib import Path
 from typing import Any
 
+import pytest
 from helpers import pve_values
 from helpers.properties import PROPERTIES_MODE
 from helpers.storages_support import HEAD
 from pve import sections
 from pve.usercfg import Users
+
+pytestmark = pytest.mark.not_quick
 
 TEXTS = [
     "Администраторы",

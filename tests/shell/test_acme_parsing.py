@@ -9,6 +9,7 @@ import tomllib
 from pathlib import Path
 from typing import Any
 
+import pytest
 from helpers import workstation
 from scripts.acme_support import ACCOUNT, BY_HTTP, DIRECTORY, PLUGIN, format_ca, make_certificate
 from scripts.support import build
@@ -70,6 +71,7 @@ def generate_node_config(chance: random.Random) -> list[str]:
     return [f"{key}: {','.join(filter(None, chance.sample(parts, len(parts))))}" for key, parts in options.items()]
 
 
+@pytest.mark.not_quick
 def test_the_script_and_the_import_read_a_node_config_alike() -> None:
     function = dict(split_functions(build(describe(BY_HTTP))["pve2"]))["normalize_acme_settings"]
     for seed in range(40):

@@ -6,6 +6,7 @@ import json
 import subprocess
 from pathlib import Path
 
+import pytest
 from helpers import workstation
 
 from pvegen.compose.auxiliary import plan_auxiliary_scripts
@@ -16,6 +17,7 @@ DESCRIBED = (
 )
 
 
+@pytest.mark.not_quick
 def test_auxiliary_scripts_pass_shellcheck_are_ascii_and_end_with_main(tmp_path: Path) -> None:
     found = plan_auxiliary_scripts(workstation.load_view_from_text(DESCRIBED, tmp_path))
     assert len(found) == 2

@@ -8,6 +8,8 @@ import random
 import pytest
 from helpers.awk_support import AWKS, COMMON, run_awk
 
+pytestmark = pytest.mark.not_quick
+
 
 def make_ipv6(dice: random.Random) -> ipaddress.IPv6Address:
     groups = [dice.choice([0, 0, 0, 1, 0x10, 0xAB, 0xFD00, dice.randrange(0xFFFF)]) for _ in range(8)]

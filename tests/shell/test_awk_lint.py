@@ -148,6 +148,7 @@ def test_program_fits_into_one_argument(name: str) -> None:
     assert len(read_awk_program(*PROGRAMS[name]).encode()) < LONGEST_ARGUMENT
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_program_compiles(name: str, awk: str) -> None:

@@ -120,6 +120,7 @@ def test_the_default_entry_is_found_in_any_menu(seed: int) -> None:
     assert found[0] == f"default linux /vmlinuz {choices[choice]}"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("parameters", "verdict"),
     [

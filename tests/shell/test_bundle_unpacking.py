@@ -28,6 +28,7 @@ def tar(build_folder: Path) -> bytes:
     return archive.pack_tar(create_bundle_from_folder(build_folder))
 
 
+@pytest.mark.not_quick
 def test_tar_and_sha256sum_unpack_and_verify_a_bundle(tar: bytes, tmp_path: Path) -> None:
     (tmp_path / "small.tar").write_bytes(tar)
     line = "tar -xf small.tar && cd small && sha256sum -c SHA256SUMS && sh pve1.sh steps"

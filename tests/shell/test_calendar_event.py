@@ -60,6 +60,7 @@ def mutate(chance: random.Random, event: str) -> str:
     return event[:at] + chance.choice(["", *"0369:-.,/* x\t"]) + event[at + chance.randrange(2) :]
 
 
+@pytest.mark.not_quick
 def test_generated_events_are_accepted_and_errors_quote_the_input() -> None:
     chance = random.Random("calendar")
     events = [generate_event(chance) for _ in range(5000)]

@@ -84,6 +84,7 @@ def run_carry_over(folder: Path, call: str, files: dict[str, str], awk: str, ori
     return run_runtime(commands, awk=awk).splitlines()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", CASES)
 def test_apply_carries_over_the_expected_running_state(name: str, awk: str, tmp_path: Path) -> None:

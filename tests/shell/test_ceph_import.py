@@ -7,12 +7,15 @@ import subprocess
 import tomllib
 from pathlib import Path
 
+import pytest
 from helpers.import_facts_support import extend_facts, import_as_toml
 from scripts.ceph_support import MockCeph
 
 from pvegen.probe.script import build_probe_script
 from pvegen.shell.call_graph import split_functions
 from pvegen.shell.library import link_library
+
+pytestmark = pytest.mark.not_quick
 
 
 def probe_ceph(ceph: MockCeph, volume: str = "") -> list[str]:

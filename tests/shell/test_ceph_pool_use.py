@@ -43,6 +43,7 @@ def is_unused(
     return {"0 yes\n": True, "1 \n": False}[run_runtime(commands)]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("pool", ["files_data", "files_metadata"])
 def test_file_system_is_unused_only_if_all_its_data_pools_are_empty(pool: str) -> None:
     assert is_unused(pool, {"guests": DATA})

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from helpers.change_steps_support import MockCluster, create_mock_cluster
 from helpers.change_support import describe_cluster
 from scripts.ceph_support import MockCeph
+
+pytestmark = pytest.mark.not_quick
 
 CEPH_CONF = """[global]
 \tfsid = 1-2

@@ -16,6 +16,8 @@ from helpers.change_support import QDEVICE, SECOND_LINK, STORAGE_AND_USER, build
 from pvegen.runbook.change import SCRIPT
 from pvegen.shell import lint
 
+pytestmark = pytest.mark.not_quick
+
 
 def test_node_removal_enforces_the_order_and_the_node_of_each_step(tmp_path: Path, shell: tuple[str, ...]) -> None:
     pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3, more=STORAGE_AND_USER), describe_cluster(1, 2))

@@ -30,6 +30,7 @@ def pve(tmp_path: Path) -> MockCluster:
     return cluster
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", ["storage/vault.enc", "storage/vault.master.pem", "ceph/vault.conf"])
 def test_storage_is_removed_only_after_its_current_key_is_saved(pve: MockCluster, name: str) -> None:
     for key in ("first key", "second key"):

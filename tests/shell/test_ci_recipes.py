@@ -94,6 +94,7 @@ def test_a_ci_recipe_reports_the_changes_and_a_stale_dist(repository: Repository
     repository.run(last)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("recipe", ["github", "gitlab"])
 def test_a_ci_recipe_fails_on_an_invalid_description(repository: Repository, recipe: str) -> None:
     repository.change("10.0.0.252/24", "10.0.0.252")

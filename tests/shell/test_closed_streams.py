@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.not_quick
+
 ROOT = Path(__file__).parent.parent.parent
 EXAMPLE = os.fspath(ROOT / "examples" / "mypve.toml")
 WRONG = os.fspath(ROOT / "tests" / "errors" / "five_errors.toml")

@@ -29,6 +29,7 @@ def run_on(folder: Path, commands: str) -> str:
     return run_runtime(read_chapters("cluster") + functions + SETUP.format(folder=folder) + commands)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("recorded", "applied", "variation", "failing"),
     [
@@ -68,6 +69,7 @@ def test_a_script_of_another_build_leaves_cluster_objects_alone(tmp_path: Path, 
     assert ("judged" in run_on(tmp_path, commands)) == is_judged
 
 
+@pytest.mark.not_quick
 def test_the_list_of_builds_stays_short(tmp_path: Path) -> None:
     (tmp_path / "builds").write_text("mine\n")
     builds = [*map(str, range(60)), "58", "58"]

@@ -6,9 +6,12 @@ import random
 import shlex
 from pathlib import Path
 
+import pytest
 from helpers import pve_values
 from helpers.storages_support import HEAD
 from pve import datacenter, sections
+
+pytestmark = pytest.mark.not_quick
 
 OPTIONS = {
     "language": '"ru"', "console": '"html5"', "max_workers": "4", "migration_network": '"10.0.0.0/24"',

@@ -10,6 +10,7 @@ from helpers import workstation
 WORDS = ["plain", "", "two words", "Ivan's", "'", "a'b'c", '"$HOME" `id` \\', "#", "*", "a;b", "--comment=it's so"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("shell", ["dash", "bash"])
 def test_a_displayed_command_yields_the_same_arguments_when_pasted(shell: str) -> None:
     program = 'shown=$(as_typed "$@") && eval "set -- $shown" && printf "%s\\n" "$@"'

@@ -81,6 +81,7 @@ def ours() -> str:
     return f"LC_ALL=C again=x.sh call=apply quiet='' text=all\n{text}{link_library(text)}\n"
 
 
+@pytest.mark.not_quick
 def test_output_is_wrapped_to_79_columns_without_splitting_words(ours: str) -> None:
     """Covers long words and commands, non-ASCII letters and terminal escape codes, with margins of different widths."""
     dice = random.Random(SEED)

@@ -25,6 +25,7 @@ def run_with_store(folder: Path, commands: str) -> str:
     return run_runtime(f"T={folder}\n{SETUP}\n{commands}")
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("command", ["want_content $T/old/a/b/file textx 644", "want_link $T/old/a/b/file /nowhere"])
 def test_missing_directories_are_created_by_every_apply_and_removed_by_rollback(tmp_path: Path, command: str) -> None:
     (tmp_path / "old").mkdir()

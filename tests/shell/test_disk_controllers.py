@@ -19,6 +19,7 @@ MAPPINGS = {
 }
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("line", "disks"),
     [

@@ -89,6 +89,7 @@ def test_queries_omit_lines_with_a_comment(tmp_path: Path) -> None:
     assert run_runtime(f"for query in boot gateways mtus; do query_etcnet $query {tmp_path}; done") == ""
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("defaults", "more", "after"),
     [

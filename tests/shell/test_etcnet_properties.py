@@ -14,6 +14,8 @@ import pytest
 from helpers.etcnet_generator import Sample, generate_sample
 from helpers.etcnet_support import build_network_variables, parse_files, run_merge
 
+pytestmark = pytest.mark.not_quick
+
 SEEDS = range(int(os.environ.get("PVEGEN_SEEDS", "40")))
 # The options that a description sets, or that the merge removes so that the interface starts.
 MANAGED = re.compile(r"TYPE|HOST|BOOTPROTO|CONFIG_IPV6|NM_CONTROLLED|BOND.*")

@@ -483,6 +483,7 @@ REFUSALS = {
 """Maps each case to the files that differ from FRESH, and the refused line."""
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", CASES)
 def test_merge_produces_the_expected_files_and_is_idempotent(name: str, awk: str, tmp_path: Path) -> None:
@@ -498,6 +499,7 @@ def test_merge_produces_the_expected_files_and_is_idempotent(name: str, awk: str
     assert again == made, "a second run would change it"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", REFUSALS)
 def test_an_ambiguous_line_is_refused_and_quoted(name: str, awk: str, tmp_path: Path) -> None:

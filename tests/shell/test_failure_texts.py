@@ -57,6 +57,7 @@ def test_every_failure_has_an_id() -> None:
     assert find_in_sources(r"\b(?:need_failed|failed) \{\{ m\(.*") == []
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("call", "phase", "line", "expected"),
     [
@@ -77,6 +78,7 @@ def test_a_passed_check_states_its_condition() -> None:
     assert run_check("check", "need", "need --fault KEY FAULT CONDITION Fix true").find("x: CONDITION").ok
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("call", "phase", "line", "expected"),
     [
@@ -91,6 +93,7 @@ def test_a_site_check_without_a_failure_text_reports_its_condition_as_not_true(
     assert [failure.description for failure in run_check(call, phase, line).failures()] == [expected]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("catalogue", "expected"),
     [
@@ -117,6 +120,7 @@ def test_messages_keep_the_keywords_that_the_text_output_reads() -> None:
     assert [name for name, start in starts.items() if not MESSAGES[name].startswith(start)] == []
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("word", "hint"),
     [("--check", "check"), ("--dry-run", "check"), ("-n", "check"), ("--diff", "check --text"), ("--apply", "apply")],

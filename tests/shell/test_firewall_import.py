@@ -31,6 +31,7 @@ def make_rules(chance: random.Random, *more: str) -> list[str]:
     return [chance.choice(["", "", "", "|"]) + rule for rule in chosen]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("seed", range(20))
 def test_an_import_neither_changes_a_list_nor_leaves_a_rule_that_overrides_it(
     seed: int, tmp_path_factory: pytest.TempPathFactory

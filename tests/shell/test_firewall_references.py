@@ -33,6 +33,7 @@ RULES = {
 """Maps each case to an active rule, a rule that the new file creates, and whether the active rule breaks."""
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", RULES)
 def test_an_active_rule_breaks_unless_the_new_file_creates_an_equivalent_rule(name: str, awk: str) -> None:
@@ -51,6 +52,7 @@ SCRIPTS = {
 """Maps a line of a script that also calls ethtool to whether it breaks."""
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("line", SCRIPTS)
 def test_a_script_may_name_the_nic_if_it_only_changes_link_settings(line: str, awk: str, tmp_path: Path) -> None:
@@ -123,6 +125,7 @@ def test_no_rule_is_restored_if_one_line_deletes_several(tmp_path: Path) -> None
     assert run_runtime(f"switch={tmp_path}\n{mock_output('print_firewall_rules', '')}print_firewall_repairs") == ""
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_routing_rules_that_only_the_old_files_create_are_deleted(awk: str, tmp_path: Path) -> None:
     old, new = (tmp_path / name / "etc/network/interfaces" for name in ("old", "new"))

@@ -60,6 +60,7 @@ def list_missing_rules(
     return run_chapter(pve, files, wanted, commands, awk)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("wanted", "missing"),
     [
@@ -93,6 +94,7 @@ def test_verify_fails_if_ceph_could_not_connect_again(tmp_path: Path, rules: str
     assert run_chapter(tmp_path, files, "", 'failed() { echo "${2#firewall.}"; }; verify_open_traffic') == ids
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize(
     ("files", "missing", "cure"),
@@ -155,6 +157,7 @@ def test_vxlan_bgp_and_ospf_outside_sdn_are_found_in_the_kernel(tmp_path: Path) 
     ]
 
 
+@pytest.mark.not_quick
 def test_a_change_without_a_trial_is_refused_only_if_it_closes_what_was_open(tmp_path: Path) -> None:
     present = "[OPTIONS];enable: 1;[RULES];GROUP pvegen;[group pvegen];IN ACCEPT -p tcp -dport 179"
     files = BGP | VXLAN | {"firewall/cluster.fw": present}
@@ -165,6 +168,7 @@ def test_a_change_without_a_trial_is_refused_only_if_it_closes_what_was_open(tmp
     ]
 
 
+@pytest.mark.not_quick
 def test_the_verdict_on_a_network_agrees_with_that_on_each_of_its_addresses() -> None:
     chance = random.Random(1)
     subnets = [net for size in range(28, 33) for net in ipaddress.ip_network("10.0.0.0/28").subnets(new_prefix=size)]
@@ -194,6 +198,7 @@ SUBNET = "10.0.0.0/24 (this node's subnet)"
 ALIASES = "[ALIASES];local_network 10.0.0.11;office 198.51.100.7"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("present", "access"),
     [

@@ -107,6 +107,7 @@ def test_hook_does_not_move_to_an_interface_that_may_start_before_its_device_exi
     assert list_hooks(merge(on_vlan, text), "vmbr0.20") == ["up /opt/first", "up ip link set vmbr0 promisc on"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("arguments", "script", "is_reported"),
     [

@@ -85,6 +85,7 @@ def run_new_hosts(file: Path, members: str = "", lines: str = OURS) -> str:
     return done.stdout
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", CASES)
 def test_hosts_file_gets_the_expected_entries_and_a_second_run_changes_nothing(name: str, tmp_path: Path) -> None:
     before, after = CASES[name]

@@ -65,6 +65,7 @@ def generate_stanza(draw: st.DrawFn, name: str) -> tuple[list[str], set[str]]:
     return [lines[0], *(indent + line.replace(" ", draw(BLANK), 1) + draw(END) for line in lines[1:])], facts
 
 
+@pytest.mark.not_quick
 @limit_examples(40)
 @given(
     first=generate_stanza("eth0"),
@@ -145,6 +146,7 @@ def test_probe_reads_etcnet_addresses_routes_and_ports(tmp_path: Path) -> None:
     }
 
 
+@pytest.mark.not_quick
 @limit_examples(30)
 @given(hosts=st.lists(st.tuples(st.sampled_from(["10.0.0.5", "127.0.1.1", "::1", "fd00:5::1"]), NAMES, BLANK, END), max_size=6),
        remark=st.sampled_from(["", "#10.0.0.6 gone", "# old", "\t"]))  # fmt: skip
@@ -169,6 +171,7 @@ MEMBERS = st.lists(
 )  # fmt: skip
 
 
+@pytest.mark.not_quick
 @limit_examples(100)
 @given(name=st.from_regex(r"[a-zA-Z][a-zA-Z0-9-]{0,14}", fullmatch=True), members=MEMBERS,
        priorities=st.dictionaries(st.integers(0, 7), st.integers(0, 255)), data=st.data())  # fmt: skip

@@ -224,6 +224,7 @@ def list_changes(old: str, new: str) -> list[str]:
     return sorted(line[0] + line[2:] for line in diff if line[0] in "+-")
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", CASES)
 def test_merge_makes_exactly_these_changes(name: str, awk: str) -> None:
@@ -262,6 +263,7 @@ REFUSALS = {
 }  # fmt: skip
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", REFUSALS)
 def test_refusal_names_the_line(name: str, awk: str) -> None:

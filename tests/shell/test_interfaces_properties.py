@@ -20,6 +20,8 @@ from helpers.awk_support import AWKS
 from helpers.interfaces_generator import OWN_ADDRESS, Sample, Setting, generate_sample
 from helpers.interfaces_support import list_described_lines, merge, query
 
+pytestmark = pytest.mark.not_quick
+
 _FIRST, _LAST = map(int, os.environ.get("PVEGEN_SEEDS", "1-80").split("-"))
 SEEDS = range(_FIRST, _LAST + 1)
 FACTS = f"own-address {OWN_ADDRESS}\n"

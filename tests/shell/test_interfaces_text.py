@@ -469,6 +469,7 @@ def run_new_network(own: str, file: Path, mode: str) -> str:
     return done.stdout.decode()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", CASES)
 def test_merged_file_has_the_expected_lines(name: str, awk: str) -> None:
@@ -501,6 +502,7 @@ def test_new_bond_comes_before_its_bridge(file: str, tmp_path: Path) -> None:
     assert lines.index("\tbond-slaves eno1 eno2") < lines.index("auto vmbr0")
 
 
+@pytest.mark.not_quick
 def test_white_space_makes_no_difference() -> None:
     """ifupdown2 reads all of these alike (whitespaces in its networkinterfaces.py): Windows line ends, tabs, no last line break."""
     for name, case in CASES.items():
@@ -531,6 +533,7 @@ def generate_stanza(dice: random.Random, name: str, address: str = "", ports: st
     return head + "".join(f"\t{line.format(name)}\n" for line in lines)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("seed", range(8))
 def test_shell_function_loses_no_line(seed: int, tmp_path: Path) -> None:
     dice = random.Random(seed)

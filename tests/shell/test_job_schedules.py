@@ -8,6 +8,8 @@ import pytest
 from helpers import pve_values
 from helpers.storages_support import HEAD
 
+pytestmark = pytest.mark.not_quick
+
 JOB = '[[backup]]\nid = "job"\nstorage = "local"\nkeep_last = 0\n'
 
 

@@ -69,6 +69,7 @@ def test_only_a_file_that_is_applied_later_overrides_a_setting(
     assert found.strip().removeprefix(f"{tmp_path}/") == overriding
 
 
+@pytest.mark.not_quick
 def test_update_reboots_for_changed_kernel_settings_once_the_boot_files_are_complete(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path)
     node.set_version("9.0.1")
@@ -85,6 +86,7 @@ def test_update_does_not_warn_about_the_pending_reboot(tmp_path: Path) -> None:
     assert ScriptedNode(tmp_path).call("list_failure_warnings", failure).stdout == ""
 
 
+@pytest.mark.not_quick
 def test_the_probe_prints_only_harmless_kernel_settings(tmp_path: Path) -> None:
     files = {
         "proc/cmdline": 'root=/dev/a iommu=pt nomodeset iscsi_password=SECRET SECRET a="b panic=SECRET"\n',

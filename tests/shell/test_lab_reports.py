@@ -71,6 +71,7 @@ def test_mmdebstrap_error_is_reported_and_leaves_no_partial_root(
     assert not list((tmp_path / "lab").glob("root-*"))
 
 
+@pytest.mark.not_quick
 def test_lab_command_reports_a_bad_folder_and_a_missing_lab(tmp_path: Path) -> None:
     done = run_lab_command("list", lab=Path("/proc/nowhere"))
     if os.geteuid() == 0 and requirements.find_missing_programs() is None:

@@ -89,6 +89,7 @@ def test_a_changed_root_has_another_fingerprint(tmp_path: Path) -> None:
     assert real.RealRoot(tmp_path, "9.0").fingerprint != before
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("with_root", "selected"),
     [(False, "any mock marked parameter[alt-p11] parameter[pve-8]"), (True, "any real parameter[pve-8]")],

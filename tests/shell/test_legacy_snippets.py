@@ -87,6 +87,7 @@ def test_a_copied_step_needs_the_legacy_version_unless_it_equals_the_current_ste
     assert "steps/access.sh" in copied and find_legacy_snippets(str(tmp_path)) == sorted(copied)
 
 
+@pytest.mark.not_quick
 def test_the_legacy_version_imports_nothing_from_the_working_directory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -95,6 +96,7 @@ def test_the_legacy_version_imports_nothing_from_the_working_directory(
     assert legacy.run_legacy_version(["--version"]) == 0
 
 
+@pytest.mark.not_quick
 def test_current_snippets_do_not_need_the_legacy_version() -> None:
     """A site can therefore use them as a new starting point."""
     needing = find_legacy_snippets(str(workstation.ROOT / "snippets"))

@@ -41,6 +41,7 @@ def _write_custom_snippet(folder: Path, name: str, text: str) -> Path:
 # What is checked, and how often.
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", [p for p in workstation.FIXTURES if p.stem in SHAPE_COUNTS], ids=lambda p: p.stem)
 def test_nodes_with_the_same_steps_share_one_script_shape(path: Path) -> None:
     scripts = workstation.render_scripts(workstation.load_view(path))
@@ -91,6 +92,7 @@ def test_the_shipped_shell_code_passes_shellcheck(
     assert json.loads(done.stdout)["comments"] == []
 
 
+@pytest.mark.not_quick
 def test_a_clean_result_is_cached(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     log = tmp_path / "log"
@@ -113,6 +115,7 @@ def test_a_result_with_findings_is_not_cached(tmp_path: Path, monkeypatch: pytes
     assert first and lint.lint_scripts(scripts) == first and log.read_text() == 2 * checks
 
 
+@pytest.mark.not_quick
 def test_no_shellcheck_directive_covers_more_than_one_command() -> None:
     seen = set()
     for path in (*workstation.EXAMPLES, *workstation.FIXTURES):
@@ -165,6 +168,7 @@ SUSPICIOUS_WORDS = [
 ]  # fmt: skip
 
 
+@pytest.mark.not_quick
 def test_quoted_data_never_causes_a_shellcheck_finding() -> None:
     """Puts all these values in one script. It is therefore enough to check one of the scripts that differ only in
     data.

@@ -9,6 +9,8 @@ from helpers.runtime_support import mock_output, read_chapters, run_runtime
 
 from pvegen.tables.accounts.model import compute_fingerprint
 
+pytestmark = pytest.mark.not_quick
+
 KEY, OTHER = make_key("anna@laptop"), make_key("other")
 USED, UNUSED = compute_fingerprint(KEY), compute_fingerprint(OTHER)
 SETUP = """

@@ -64,6 +64,7 @@ def test_the_scripts_know_each_unnamed_part(functions: str, tmp_path: Path) -> N
 KEY = json.dumps({"kdf": None, "data": "b25l", "fingerprint": "ab:cd"})
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("given", "stored", "fingerprint", "refusal"),
     [

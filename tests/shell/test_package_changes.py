@@ -116,6 +116,7 @@ EFI, TOOL, BOOTED = "sys/firmware/efi/systab", "etc/kernel/proxmox-boot-uuids", 
 PARTS = "systemd-boot-efi systemd-boot-tools"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("files", "status", "version", "parts", "is_spare"),
     [

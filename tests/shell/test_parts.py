@@ -23,6 +23,7 @@ def repository(tmp_path: Path) -> Repository:
     return Repository(tmp_path, DESCRIPTION)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("example", workstation.EXAMPLES, ids=lambda path: path.stem)
 def test_scripts_are_their_parts_and_no_part_is_repeated(example: Path) -> None:
     scripts = workstation.render_scripts(workstation.load_view(example))
@@ -45,6 +46,7 @@ def test_different_runtimes_share_their_common_files(tmp_path: Path) -> None:
     assert sum(b"\nset_unit() {\n" in content for content in files.values()) == 1
 
 
+@pytest.mark.not_quick
 def test_only_node_scripts_and_the_html_runbook_are_collapsed(repository: Repository) -> None:
     (repository.place / ".gitattributes").write_text("dist/** linguist-generated gitlab-generated -diff\n")
     collapsed = ["dist/small/pve1.sh", "dist/small/pve2.sh", "dist/small/pve3.sh", "dist/small/runbook.html"]
@@ -53,6 +55,7 @@ def test_only_node_scripts_and_the_html_runbook_are_collapsed(repository: Reposi
     assert repository.run("git ls-files ':(attr:-diff)'") == ""
 
 
+@pytest.mark.not_quick
 def test_a_patch_with_collapsed_files_applies(repository: Repository) -> None:
     repository.run("sed -i s:10.0.0.2/:10.0.0.62/: cluster.toml")
     repository.pvegen("build", "--no-lint")
@@ -76,6 +79,7 @@ TAMPERING = {
 }
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", TAMPERING)
 def test_tampering_is_found_with_and_without_pvegen(repository: Repository, name: str) -> None:
     command = read_documented_command("cmp")
@@ -91,6 +95,7 @@ def test_a_modified_html_runbook_fails_the_check(repository: Repository) -> None
     assert "dist/small/runbook.html: differs" in repository.pvegen(*CHECK, status=EXIT_CHANGES)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("command", "path"),
     [
@@ -106,6 +111,7 @@ def test_foreign_files_stop_a_build(repository: Repository, command: str, path: 
     assert f"  dist/small/{path}\n" in repository.pvegen("build", "--no-lint", status=EXIT_FAILURE)
 
 
+@pytest.mark.not_quick
 def test_the_parts_of_a_removed_node_are_removed(repository: Repository) -> None:
     (repository.place / "cluster.toml").write_text(
         workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])

@@ -63,6 +63,7 @@ def test_a_pending_change_needs_its_commands_values_and_disks_in_the_plan(
     assert list_deviations(plan, pending) == expected
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     "change",
     ["""'' run what tool --password "$1" """, """"-token=$1$line_break+token=new" run what tool"""],

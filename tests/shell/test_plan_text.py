@@ -44,6 +44,7 @@ def list_deviations(plan: str, pending: str) -> list[str]:
     return [line.split()[1] for line in output.splitlines() if not line.startswith("#")]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     "line",
     [
@@ -66,6 +67,7 @@ def test_a_secret_in_a_public_file_is_hidden(tmp_path: Path, line: str) -> None:
         assert "\n+added\n" in text and "(hidden)" in text and SECRET not in text
 
 
+@pytest.mark.not_quick
 def test_a_private_file_shows_only_our_own_edits(tmp_path: Path) -> None:
     path = tmp_path / "file"
     path.write_text(f"{SECRET}\n")
@@ -123,6 +125,7 @@ def test_a_plan_is_compared_by_its_changes_and_not_by_their_titles(
     assert list_deviations(plan, pending) == expected
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("seed", range(8))
 def test_any_edit_of_a_file_makes_its_plan_stale(tmp_path: Path, seed: int) -> None:
     chance = random.Random(seed)
@@ -149,6 +152,7 @@ def test_any_edit_of_a_file_makes_its_plan_stale(tmp_path: Path, seed: int) -> N
     assert list_deviations(plan, format_write(path, content)) == ["edited"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_every_awk_gives_the_same_result(tmp_path: Path, awk: str) -> None:
     command = """

@@ -69,6 +69,7 @@ def format_unfiltered_facts() -> str:
     return facts
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_facts_have_all_harmless_values_and_no_others(tmp_path: Path, awk: str) -> None:
     facts = run_probe(tmp_path, FILES | {"corosync.conf": COROSYNC}, awk)
@@ -81,6 +82,7 @@ def test_the_marker_search_finds_plain_and_encoded_values() -> None:
     assert {"PLANTEDcifsoptions", "PLANTEDwebhookbody"} <= find_planted("".join(FILES.values()))
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("probe", ["current", "released"])
 def test_import_names_hidden_options_without_their_values(tmp_path: Path, probe: str) -> None:
     text = import_facts(tmp_path, run_probe(tmp_path, FILES) if probe == "current" else format_unfiltered_facts())
@@ -122,6 +124,7 @@ FORMS = [
 ]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_the_probe_and_the_import_agree_on_the_forms_of_values(tmp_path: Path, awk: str) -> None:
     files = {name: "a: b\n" + "".join(f"\t{o} {v}\n" for file, o, v, _ in FORMS if file == name) for name, *_ in FORMS}
@@ -141,6 +144,7 @@ def test_an_acme_account_is_exported_without_its_key_and_the_built_in_plugin_is_
     ]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_a_user_without_a_password_is_imported_as_not_needing_one(tmp_path: Path, awk: str) -> None:
     users = "".join(f"user:{name}:1:0::::::\n" for name in ("anna@pve", "ann@pve", "ci@pve", "ben@pam"))

@@ -36,6 +36,8 @@ from pvegen.shell import lint
 from pvegen.shell.render import RenderedScript, Renderer, insert_script_digest
 from pvegen.shell.snippets import SnippetError
 
+pytestmark = pytest.mark.not_quick
+
 
 @pytest.fixture(scope="module")
 def scratch(tmp_path_factory: pytest.TempPathFactory) -> Path:

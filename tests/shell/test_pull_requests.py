@@ -16,6 +16,8 @@ from history import LAST_RELEASE, export_release
 
 from pvegen.messages.errors import EXIT_CHANGES
 
+pytestmark = pytest.mark.not_quick
+
 CLUSTER = (
     workstation.describe_small_cluster("office", "pve-9")
     + """

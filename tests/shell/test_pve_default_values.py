@@ -34,6 +34,7 @@ CASES = {
 """Each case has the file, the object, the file content, the wanted values, and the differences with PVE's options."""
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", CASES)
 def test_omitted_and_alternative_values_are_compared_by_meaning(name: str, tmp_path: Path) -> None:
     file, thing, text, wanted, differs = CASES[name]

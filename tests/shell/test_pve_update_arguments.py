@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from helpers import pve_values
 
 HEAD = """format = 1
@@ -34,6 +35,7 @@ def list_update_options(folder: Path, thing: str, words: str, pve: str = "9.0.3"
     return [line for line in pve_values.run_shell(pve_values.extract_functions(HEAD), lines) if line.startswith("--")]
 
 
+@pytest.mark.not_quick
 def test_ha_rule_is_enabled_again_by_deleting_disable(tmp_path: Path) -> None:
     """update_rule in PVE::API2::HA::Rules runs `delete $param->{disable} if !$param->{disable}`, so the stored value
     stays.
@@ -82,6 +84,7 @@ def test_node_priority_0_is_omitted() -> None:
     assert "nodes=pve1" in thing["words"]
 
 
+@pytest.mark.not_quick
 def test_maxfiles_does_not_count_as_retention_on_pve_9(tmp_path: Path) -> None:
     """libpve-storage-perl 9.0 dropped `maxfiles`, so all backups are kept. Earlier versions converted it
     (convert_maxfiles_to_prune_backups in PVE::Storage).

@@ -167,6 +167,7 @@ def test_a_sync_that_is_only_described_protects_users_too(cluster: Cluster) -> N
     assert cluster.decide(described=DESCRIBED_CORP + 'sync_time = "03:00"\n') == {}
 
 
+@pytest.mark.not_quick
 def test_a_realm_is_in_use_while_it_has_users_that_stay(cluster: Cluster) -> None:
     cluster.write({"user.cfg": format_users("ivan@corp"), "domains.cfg": CORP})
     tables = ["user", "realm"]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+import pytest
 from helpers.runtime_support import read_chapters, run_runtime
 
 # The folder "left" has the records of the undescribed objects, and "groups" has one file of members for each group.
@@ -44,6 +45,7 @@ def remove(folder: Path, *names: str, refused: str = "", quorum_lost_at: str = "
     return done.stdout.splitlines()
 
 
+@pytest.mark.not_quick
 def test_only_access_objects_of_one_kind_share_a_decision(tmp_path: Path) -> None:
     assert remove(tmp_path, "acl/a", "acl/b", "user/a", "user/b", "acl/c", "storage/a", "storage/b") == [
         "decide", "acl/a", "acl/b", "decide", "user/a", "user/b", "decide", "acl/c",

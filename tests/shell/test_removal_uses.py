@@ -38,6 +38,7 @@ def test_the_replica_of_another_guest_is_named(cluster: Cluster) -> None:
     assert found["replication.cfg/100-0"].get("replica") == ["100 pve2"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("files", "user"),
     [
@@ -59,6 +60,7 @@ def test_a_storage_is_used_by_the_paths_on_it(cluster: Cluster, files: dict[str,
     assert found == {"storage/nas": f"in-use {user}" if user else "remove"}
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize(
     ("storage", "path"),
@@ -94,6 +96,7 @@ def test_a_storage_is_removed_before_the_one_on_which_it_lies(cluster: Cluster) 
     ]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("options", "verdict"),
     [("shared 1", "in-use storage/san"), ("shared 0", "remove"), ("shared 1\n\tbase other:0.0.0.x", "remove")],

@@ -49,6 +49,7 @@ def run_shell(functions: str, folder: Path, shell: str) -> str:
     return done.stdout
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("shell", "left", "message"),
     [
@@ -97,12 +98,14 @@ def test_a_private_file_gets_its_mode_before_its_content(functions: str, tmp_pat
     assert found == "600\n"
 
 
+@pytest.mark.not_quick
 def test_rollback_removes_created_files_directories_and_links(functions: str, tmp_path: Path) -> None:
     shell = "step=one; file=new; want_content $T/new yx 600; path_differs d create '' make_directory $T/d/e; want_link $T/link /nowhere; back"
     assert "STOP" not in run_shell(functions, tmp_path, f"open_store; {shell}")
     assert sorted(path.name for path in tmp_path.iterdir()) == ["file", "state"]
 
 
+@pytest.mark.not_quick
 def test_the_store_of_old_releases_is_migrated(functions: str, tmp_path: Path) -> None:
     """pvegen 0.1.0 and 0.2.0 wrote an index with digests, and complete files in written/."""
     first, written = tmp_path / "state/first", tmp_path / "state/written"
@@ -135,6 +138,7 @@ def test_the_store_of_old_releases_is_migrated(functions: str, tmp_path: Path) -
 ONE, TWO = (f"# BEGIN pvegen office: {tag}\nfrom {tag}\n# END pvegen office: {tag}\n" for tag in ("one", "two"))
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("before", "after"),
     [

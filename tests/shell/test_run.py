@@ -119,6 +119,7 @@ def test_a_full_disk_leaves_no_partial_script_on_the_node(admin_host: MockSshWor
     ]
 
 
+@pytest.mark.not_quick
 def test_a_failed_login_after_a_killed_run_mentions_the_script_that_may_still_run(
     admin_host: MockSshWorkstation,
 ) -> None:
@@ -160,6 +161,7 @@ def test_a_verbose_dry_run_prints_the_commands_that_a_real_run_executes(admin_ho
     assert len(texts) == words.count("ssh") and "StrictHostKeyChecking" not in dry_run.stdout
 
 
+@pytest.mark.not_quick
 def test_on_a_terminal_scripts_get_the_text_option_if_they_support_it(admin_host: MockSshWorkstation) -> None:
     """Scripts that support only TAP, such as those built by pvegen 0.1.0, still print TAP."""
     ours, theirs = pty.openpty()
@@ -296,6 +298,7 @@ def test_a_login_timeout_names_the_node(
     assert "pve2  no answer yet from ssh root@10.0.0.2" in capsys.readouterr().out
 
 
+@pytest.mark.not_quick
 def test_ctrl_c_aborts_a_hanging_login(admin_host: MockSshWorkstation) -> None:
     (admin_host.get_node_folder("pve2") / "hangs").touch()
     process = admin_host.start_run("check")
@@ -375,6 +378,7 @@ def test_a_join_through_the_api_gets_the_password_and_the_fingerprint(admin_host
     assert "needs the root password" in admin_host.run("apply", "--node", "pve2").stderr
 
 
+@pytest.mark.not_quick
 def test_ctrl_c_lets_the_script_clean_up_and_removes_the_temporary_key(admin_host: MockSshWorkstation) -> None:
     (admin_host.get_node_folder("pve2") / "behave").write_text(
         "trap 'echo put back; exit 143' TERM\necho waits\nsleep 60 & wait\n"

@@ -67,6 +67,7 @@ def test_apply_is_not_advised_for_a_node_that_is_off(host: MockSshWorkstation, c
     assert output.count("a member is missing") == output.count("members as offline") == 1, output
 
 
+@pytest.mark.not_quick
 def test_a_terminal_shows_a_shared_finding_once_and_within_its_width(host: MockSshWorkstation) -> None:
     for node in NODES:
         row = f"  TO DO   access        user/a@pve has no password, so it cannot log in: sh /root/{node}.sh secret user/a@pve"

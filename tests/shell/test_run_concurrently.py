@@ -6,6 +6,7 @@ import hashlib
 import os
 from pathlib import Path
 
+import pytest
 from helpers.run_plan_support import make_planning_workstation
 from helpers.run_support import SSH, MockSshWorkstation
 from sandbox.patience import LONGEST
@@ -21,6 +22,7 @@ def edit_built_script(host: MockSshWorkstation) -> None:
     manifest.write_text(manifest.read_text().replace(*checksums))
 
 
+@pytest.mark.not_quick
 def test_a_running_script_keeps_its_files(tmp_path: Path) -> None:
     host = make_planning_workstation(tmp_path)
     node = host.get_node_folder("pve1")

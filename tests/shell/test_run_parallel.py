@@ -45,6 +45,7 @@ def test_one_job_starts_a_node_only_after_the_previous_one(admin_host: MockSshWo
     assert len((admin_host.get_node_folder("pve1") / "uploaded").read_text().splitlines()) == 1
 
 
+@pytest.mark.not_quick
 def test_ctrl_c_stops_all_scripts_and_shows_their_buffered_output(admin_host: MockSshWorkstation) -> None:
     folders = [admin_host.get_node_folder(name) for name in NODES]
     for folder in folders:

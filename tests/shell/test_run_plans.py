@@ -104,6 +104,7 @@ def test_only_the_selected_nodes_need_a_plan(admin_host: MockSshWorkstation) -> 
     assert admin_host.run("apply", "--node", "pve2", "--plan", "my plans").returncode == 0
 
 
+@pytest.mark.not_quick
 def test_the_commands_of_a_dry_run_collect_and_apply_plans(admin_host: MockSshWorkstation) -> None:
     admin_host.install_program("ssh", SSH.replace("LOGIN", "sh").replace("echo 'Welcome to this node.'", ""))
     for arguments in (["plan"], ["apply", "--plan", FOLDER]):

@@ -11,6 +11,8 @@ from helpers.saved_plan_support import build_plan
 
 from pvegen.results.digest import compute_short_digest
 
+pytestmark = pytest.mark.not_quick
+
 REMOVAL = """change exclusive removal acl//vms:ben@pve:NoAccess
 title acl//vms:ben@pve:NoAccess: remove
 mark irreversible

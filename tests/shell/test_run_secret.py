@@ -188,6 +188,7 @@ def test_without_a_name_or_a_terminal_the_missing_secrets_are_listed(workstation
     assert listed == ["storage/pbs", f"'{TOKEN}'", "certificate --node pve2"]
 
 
+@pytest.mark.not_quick
 def test_without_a_name_each_missing_secret_is_asked_for(workstation: MockSshWorkstation) -> None:
     report_missing(workstation, "pve1", "storage/pbs", "user/anna@pve", f"'{TOKEN}'")
     report_missing(workstation, "pve3", "file/srv/key --data-file FILE")
@@ -212,6 +213,7 @@ def test_advice_names_the_command_for_the_workstation() -> None:
     )
 
 
+@pytest.mark.not_quick
 def test_the_output_has_workstation_commands_and_fits_the_terminal(workstation: MockSshWorkstation) -> None:
     """The script must not wrap the line itself, because a command that is split cannot be converted."""
     said = f"Done. {'Many words. ' * 9}Now verify the node: sh /root/pve1.sh verify"

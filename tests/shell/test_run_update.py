@@ -22,6 +22,8 @@ from pvegen.messages.errors import UserError
 from pvegen.remote import nodes, update
 from pvegen.remote.ssh import Ssh
 
+pytestmark = pytest.mark.not_quick
+
 # The file `steps` lists the calls that are due, as NODE CALL REASON. The file `hook` runs before a call finishes.
 UPDATE = """#!/bin/sh
 box=${0%/root/*}

@@ -7,6 +7,7 @@ import subprocess
 from functools import cache
 from pathlib import Path
 
+import pytest
 from helpers import workstation
 from helpers.runbook_support import BuiltRunbook, build_runbook
 
@@ -16,6 +17,7 @@ def load_runbook(path: Path) -> BuiltRunbook:
     return build_runbook(workstation.load_view(path))
 
 
+@pytest.mark.not_quick
 def test_the_fingerprint_command_lists_every_host_key_type(tmp_path: Path) -> None:
     """The key type that ssh prompts for depends on its version."""
     command = re.search(r"`(for key in [^`]*)`", load_runbook(workstation.EXAMPLES[0]).pages["RUNBOOK.md"])

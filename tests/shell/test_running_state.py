@@ -110,6 +110,7 @@ MISSING = {
 """Maps each case to the running state, the wanted state and the missing commands."""
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize("name", MISSING)
 def test_filter_missing_prints_the_commands_that_reach_the_wanted_state(name: str, awk: str) -> None:

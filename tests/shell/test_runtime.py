@@ -8,6 +8,7 @@ import subprocess
 from collections import Counter
 from pathlib import Path
 
+import pytest
 from helpers import workstation
 from helpers.account_support import declare_account, format_table, make_key
 from scripts.acme_support import ACCOUNT, BY_DNS, EXAMPLE_CA, PLUGIN
@@ -26,6 +27,7 @@ DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
 CONDITION_FUNCTIONS = ("list_{}_inputs", "judge_{}", "print_{}_repair", "reload_condition_{}")
 
 
+@pytest.mark.not_quick
 def test_the_runtime_is_identical_in_all_scripts_of_a_network_manager() -> None:
     found: dict[str, set[str]] = {}
     for path in (*workstation.EXAMPLES, *workstation.FIXTURES):
@@ -36,6 +38,7 @@ def test_the_runtime_is_identical_in_all_scripts_of_a_network_manager() -> None:
     assert [len(texts) for texts in found.values()] == [1, 1, 1]
 
 
+@pytest.mark.not_quick
 def test_the_documented_command_reproduces_the_runtime_digest(tmp_path: Path) -> None:
     for path in workstation.list_example_scripts():
         text = path.read_text("utf-8")
@@ -46,6 +49,7 @@ def test_the_documented_command_reproduces_the_runtime_digest(tmp_path: Path) ->
         assert re.findall(r"^# RUNTIME \S+ \S+ (\w+)$", text, re.MULTILINE) == [done.stdout.split()[0]]
 
 
+@pytest.mark.not_quick
 def test_the_documented_command_reproduces_chapter_and_state_changing_code_digests() -> None:
     seen = set()
     for path in (workstation.build_examples() / "company/pve1.sh", workstation.build_examples() / "attic/pve.sh"):
@@ -59,6 +63,7 @@ def test_the_documented_command_reproduces_chapter_and_state_changing_code_diges
     assert seen > {"HANDS", "CHAPTER admission"}
 
 
+@pytest.mark.not_quick
 def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_path: Path) -> None:
     """A script has every function that its node-specific part and its chapters call, and no unused chapter."""
     texts: dict[str, set[str]] = {}
@@ -165,6 +170,7 @@ def test_no_two_functions_have_the_same_name() -> None:
         assert [name for name, count in found.items() if count > 1] == []
 
 
+@pytest.mark.not_quick
 def test_every_runtime_function_is_called_somewhere() -> None:
     """Administrators should not have to review unused code."""
     texts = [path.read_text("utf-8") for path in sorted((workstation.ROOT / "snippets").rglob("*.sh"))]

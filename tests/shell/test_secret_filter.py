@@ -90,6 +90,7 @@ def run_each(commands: list[str]) -> list[list[str]]:
     return [re.sub(r"(?m)^before value [0-9a-f]{32}\n", "", output).split("\n")[:-1] for output in outputs]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_only_harmless_parts_of_a_nodes_lines_are_shown(awk: str) -> None:
     cases = [*SECRET_LINES, *((path, line, line) for path, line in HARMLESS_LINES)]
@@ -193,6 +194,7 @@ def test_text_that_skips_the_filter_would_not_be_changed_by_it() -> None:
     assert skipped.count("\n") > 100 and run(f"printf %s {shlex.quote(skipped)} | hide_secrets text") == skipped
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("seed", range(2))
 def test_no_argument_adds_a_line_or_hides_another_argument(seed: int) -> None:
     texts = generate_texts(seed, 40)
@@ -207,6 +209,7 @@ def test_no_argument_adds_a_line_or_hides_another_argument(seed: int) -> None:
         assert not {"\r", "\x1b"} & set("".join(lines)), text
 
 
+@pytest.mark.not_quick
 def test_no_comment_of_an_object_adds_a_line_or_hides_another_value() -> None:
     runtime = workstation.get_renderer().get_runtime("ifupdown2")
     chapter = next(chapter.text for chapter in runtime.chapters if chapter.name == "cluster")
@@ -226,6 +229,7 @@ def test_no_comment_of_an_object_adds_a_line_or_hides_another_value() -> None:
         assert lines[3].endswith(" --next 'a b'"), text
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("seed", range(2))
 def test_no_content_or_name_of_a_file_adds_a_line_or_hides_a_change(tmp_path: Path, seed: int) -> None:
     texts = generate_texts(seed, 15, [*PIECES, "\0"])[-16 if seed else 0 :]

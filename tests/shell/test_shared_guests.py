@@ -58,6 +58,7 @@ def list_obstacles(root: Path, folder: str, text: str, awk: str = AWKS[0], repli
     return run_library(f"list_migration_obstacles /etc/pve/{file} pve2", pve=root, awk=awk)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_the_obstacles_of_a_guest_are_those_of_its_lines(tmp_path: Path, awk: str) -> None:
     dice = random.Random(awk)

@@ -18,6 +18,7 @@ PRINT_RECORDS = r"""awk -v OFS='|' "$awk_tap"'
     TapKind ~ /^(version|summary|plan|remark|bail)$/ { print TapKind, TapText }'"""
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_the_reader_finds_what_the_runtime_wrote_whatever_the_texts_are(awk: str) -> None:
     dice, commands, records = random.Random(awk), ["out 'TAP version 14'"], ["version|14"]

@@ -13,6 +13,8 @@ from hypothesis import strategies as st
 from pvegen.describe.shell_outline import MAX_NESTING, Unbalanced, outline_script
 from pvegen.shell.site_code import format_function_body
 
+pytestmark = pytest.mark.not_quick
+
 # Statements that print something and assign the variable NAME. The word "decoy" is never assigned.
 STATEMENTS = (
     "NAME=1; echo decoy=1 # decoy=2 ' }",

@@ -13,6 +13,8 @@ from pvegen.describe.load import load_description
 from pvegen.messages.errors import UserError
 from pvegen.shell.render import Renderer
 
+pytestmark = pytest.mark.not_quick
+
 
 def test_shellcheck_findings_name_the_line_of_the_steps_script(tmp_path: Path) -> None:
     script = 'want_directory "/srv/$site_name"\nwant_directory "/srv/$site_nmae"\n'

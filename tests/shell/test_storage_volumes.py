@@ -65,6 +65,7 @@ def list_refusals(pve: Path, storage: str, words: str, setup: str = "") -> list[
     return run_runtime(commands).splitlines()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("storage", "word", "guests"),
     [
@@ -92,6 +93,7 @@ def test_change_that_may_cut_off_volumes_is_refused(pve: Path, storage: str, wor
     assert [guest for guest in ("100", "101", "200") if f" {guest}, " in refusal] == guests.split()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("storage", "words"),
     [
@@ -123,6 +125,7 @@ def test_unreadable_guest_configurations_are_refused(pve: Path) -> None:
     assert refusal.startswith("storage.guests_unknown")
 
 
+@pytest.mark.not_quick
 def test_diff_and_scripts_agree_on_the_keys_that_are_always_safe(pve: Path) -> None:
     keys = [key for key in Storage.KEYS if key not in ("id", "type", "keyring", "encrypt", *KEEP)]
     refusals = list_refusals(pve, "ceph", " ".join(f"{to_storage_option_name(key)}=other" for key in keys))

@@ -97,6 +97,7 @@ def render_storage_cfg(storages: list[dict[str, str]], chance: random.Random) ->
     return text
 
 
+@pytest.mark.not_quick
 def test_a_second_run_never_finds_a_difference(tmp_path: Path) -> None:
     chance = random.Random("storage")
     cases, shell = [], ""
@@ -117,6 +118,7 @@ def test_a_second_run_never_finds_a_difference(tmp_path: Path) -> None:
     assert pve_values.list_differences(shell, cases) == []
 
 
+@pytest.mark.not_quick
 def test_each_difference_is_found(tmp_path: Path) -> None:
     """Runs the same comparison with changed values, to show that it can fail."""
     text = HEAD.format(target="pve-9")
@@ -162,6 +164,7 @@ EQUIVALENT_VALUES = {
 """Stored values that are spelled differently from the wanted ones but mean the same."""
 
 
+@pytest.mark.not_quick
 def test_equivalent_values_are_not_reported_as_differences(tmp_path: Path) -> None:
     cases = []
     for file, things in EQUIVALENT_VALUES.items():

@@ -5,9 +5,11 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+import pytest
 from helpers import workstation
 
 
+@pytest.mark.not_quick
 def test_every_script_parses(shell: tuple[str, ...], tmp_path: Path) -> None:
     shapes = {
         s.own: s

@@ -14,6 +14,7 @@ from pvegen.describe.load import load_description
 from pvegen.reference.tables import EXAMPLES
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", sorted((ROOT / EXAMPLES).glob("*.toml")), ids=lambda path: path.stem)
 def test_the_example_uses_its_table_and_builds_without_a_warning(path: Path, tmp_path: Path) -> None:
     assert path.stem in tomllib.loads(path.read_text("utf-8"))

@@ -10,6 +10,8 @@ from scripts.tap import Tap, parse
 
 from pvegen.shell.render import Renderer
 
+pytestmark = pytest.mark.not_quick
+
 SETUP = """
 line_break='
 '

@@ -23,6 +23,7 @@ def test_a_command_outside_of_a_change_gets_the_default_directory(tmp_path: Path
     assert run_runtime(f'{mocks}run sh {SHOW}; echo "$run_output"') == "default\n"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("shell", ["dash", "bash --posix"])
 def test_here_documents_stay_in_memory_during_changes(tmp_path: Path, shell: str) -> None:
     runtime = workstation.get_renderer().get_runtime("none").text.replace("TMPDIR=/run\n", f"TMPDIR={tmp_path}\n")

@@ -31,6 +31,7 @@ def old_folder(renamed: Repository, tmp_path: Path) -> Path:
     return shutil.copytree(renamed.place / "dist/small", tmp_path / "small")
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     "setup",
     ["export GIT_DIR=/nonexistent", "cd dist", 'git() { command git "$@"; return 128; }'],

@@ -7,6 +7,8 @@ from pathlib import Path
 import pytest
 from helpers.runtime_support import run_runtime
 
+pytestmark = pytest.mark.not_quick
+
 SETUP = """
 state_dir=$T/state overwrite='' call=apply phase=want stage='' log='' touched='' on_change='' step=files
 plan_from='' is_planning='' planned_changes='' change_marks='' changes=0 line_break='

@@ -14,6 +14,7 @@ from helpers.update_support import build_script
 from pvegen.shell import lint
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("target", ["pve-7", "pve-9", "alt-p10", "alt-p11"])
 def test_state_changing_functions_come_first_and_the_script_passes_shellcheck(tmp_path: Path, target: str) -> None:
     script = build_script(tmp_path, target=target)

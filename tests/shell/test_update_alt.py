@@ -49,6 +49,7 @@ def test_leftover_p9_libraries_block_the_upgrade_to_p11(tmp_path: Path) -> None:
     assert "apt-get remove libcrypto10 libssl10" in node.call("check_upgrade").stderr
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("hold", "advice"),
     [

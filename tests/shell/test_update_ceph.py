@@ -43,6 +43,7 @@ def mock_ceph(
     )
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("ceph", "refusal"),
     [
@@ -86,6 +87,7 @@ def test_unresponsive_ceph_blocks_the_reboot_unless_it_has_no_monitor_yet(node: 
     assert node.call("require_ceph_can_spare_node").returncode == 0
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("flags", "calls"), [("sortbitwise", ["osd set noout", "osd unset noout"]), ("noout,sortbitwise", [])]
 )

@@ -119,6 +119,7 @@ def test_a_usage_error_lists_only_the_commands(node: ScriptedNode) -> None:
     assert usage and all(line.startswith("sh update.sh") for line in usage)
 
 
+@pytest.mark.not_quick
 def test_a_node_that_does_not_answer_stops_the_update(node: ScriptedNode) -> None:
     node.set_updates(KERNEL)
     node.mock("ssh", "echo 'Waiting for pve-cluster to start ...' >&2; exit 78")
@@ -126,6 +127,7 @@ def test_a_node_that_does_not_answer_stops_the_update(node: ScriptedNode) -> Non
     assert done.returncode == 78 and "unreachable by SSH: pve2 pve3" in done.stderr
 
 
+@pytest.mark.not_quick
 def test_guests_do_not_migrate_to_an_older_release(node: ScriptedNode) -> None:
     node.set_updates(KERNEL)
     node.mock("ssh", "echo 'guests upgrade x'")
@@ -169,6 +171,7 @@ def test_the_output_of_a_perl_program_is_read_to_its_end(node: ScriptedNode) -> 
     assert node.call("can_use_maintenance").returncode == 0 and node.list_calls("broken pipe") == []
 
 
+@pytest.mark.not_quick
 def test_a_single_node_shuts_its_guests_down_and_starts_them_again(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, nodes=("pve1",))
     (node.root / "etc/corosync/corosync.conf").unlink()
@@ -187,6 +190,7 @@ def test_a_single_node_shuts_its_guests_down_and_starts_them_again(tmp_path: Pat
     ]
 
 
+@pytest.mark.not_quick
 def test_a_small_update_leaves_the_guests_running(node: ScriptedNode) -> None:
     node.add_guest(100, config="usb0: host=1-2\n")
     node.set_updates("Inst pve-docs [1] (2 stable [all])")
@@ -196,6 +200,7 @@ def test_a_small_update_leaves_the_guests_running(node: ScriptedNode) -> None:
     assert not is_locked(node) and node.list_calls("^qm (shutdown|migrate|start)") == []
 
 
+@pytest.mark.not_quick
 def test_earlier_failures_are_confirmed_once_and_only_new_ones_block(node: ScriptedNode) -> None:
     node.set_updates(KERNEL)
     set_verify_failures(node, "old")
@@ -241,6 +246,7 @@ def test_repository_failures_are_not_accepted_as_earlier_failures_in_an_upgrade(
     assert node.run("kind=upgrade; list_earlier_failures").stdout == ""
 
 
+@pytest.mark.not_quick
 def test_a_guest_that_cannot_return_keeps_the_lock(node: ScriptedNode) -> None:
     node.add_guest(100, node="pve2")
     node.write(LOCK, f"{EVACUATED}qm 100\n")
@@ -249,6 +255,7 @@ def test_a_guest_that_cannot_return_keeps_the_lock(node: ScriptedNode) -> None:
     assert node.call("main", "back", "force").returncode == 0 and not is_locked(node)
 
 
+@pytest.mark.not_quick
 def test_back_fails_if_ha_stops_responding_during_a_return(node: ScriptedNode) -> None:
     node.add_guest(100, node="pve2")
     node.set_ha("vm: 100\n")
@@ -261,12 +268,14 @@ def test_back_fails_if_ha_stops_responding_during_a_return(node: ScriptedNode) -
     assert done.returncode == 1 and "HA manager does not respond" in done.stderr and is_locked(node)
 
 
+@pytest.mark.not_quick
 def test_back_waits_for_the_migration_of_a_killed_run(node: ScriptedNode) -> None:
     node.write(LOCK, EVACUATED)
     node.set_api("/nodes/pve1/tasks", [{"type": "qmigrate", "status": "RUNNING"}])
     assert "still running: qmigrate" in node.call("main", "back").stderr and is_locked(node)
 
 
+@pytest.mark.not_quick
 def test_an_upgrade_that_was_given_up_and_repaired_manually_is_finished(node: ScriptedNode) -> None:
     sources = node.write("etc/apt/sources.list", "bookworm")
     node.write("etc/apt/sources.list.d/other")
@@ -279,6 +288,7 @@ def test_an_upgrade_that_was_given_up_and_repaired_manually_is_finished(node: Sc
     assert node.call("main", "back").stdout.endswith("Nothing is left to do.\n") and sources.read_text() == "trixie"
 
 
+@pytest.mark.not_quick
 def test_back_force_releases_the_lock_despite_new_failures(node: ScriptedNode) -> None:
     node.write(LOCK, EVACUATED)
     set_verify_failures(node, "new")
@@ -286,6 +296,7 @@ def test_back_force_releases_the_lock_despite_new_failures(node: ScriptedNode) -
     assert node.call("main", "back", "force").returncode == 0 and not is_locked(node)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("path", "named"), [("etc/network/interfaces.new", "interfaces.new"), ("etc/pve/sdn/subnets.cfg", "SDN")]
 )
@@ -298,6 +309,7 @@ def test_pending_network_changes_are_named_before_the_reboot(node: ScriptedNode,
     assert node.call("run_reboot", answer="yes\n").returncode == 0 and node.list_calls("systemctl reboot")
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("notes", "calls"),
     [(EVACUATED, ["verify"]), (f"{EVACUATED}changed release\n", ["apply --only packages", "verify"])],
@@ -308,6 +320,7 @@ def test_described_sources_are_applied_after_an_upgrade(node: ScriptedNode, note
     assert node.call("run_back").returncode == 0 and node.list_calls("apply --only packages|verify") == calls
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(("words", "calls"), [(["back"], ["qm start", "verify"]), (["back", "off"], ["verify"])])
 def test_local_guests_start_before_the_node_is_verified(node: ScriptedNode, words: list[str], calls: list[str]) -> None:
     """One of them may be the router that verify needs."""
@@ -317,6 +330,7 @@ def test_local_guests_start_before_the_node_is_verified(node: ScriptedNode, word
     assert node.call("main", *words).returncode == 1 and node.list_calls("qm start|verify") == calls
 
 
+@pytest.mark.not_quick
 def test_local_guests_start_at_once_although_another_node_is_offline(node: ScriptedNode) -> None:
     node.set_members(pve1=1, pve2=1, pve3=0)
     node.add_guest(100, status="stopped")
@@ -334,6 +348,7 @@ def test_a_member_that_was_offline_only_during_verify_is_no_new_failure(node: Sc
     assert node.call("require_no_new_failures").returncode == 0
 
 
+@pytest.mark.not_quick
 def test_back_names_the_offline_nodes_if_there_is_no_quorum(node: ScriptedNode) -> None:
     node.set_members(quorate=0, pve1=1, pve2=0, pve3=0)
     node.write(LOCK, EVACUATED)
@@ -350,6 +365,7 @@ def test_back_reports_that_it_waits_for_the_boot_to_finish(node: ScriptedNode) -
     )
 
 
+@pytest.mark.not_quick
 def test_back_starts_the_guests_even_if_a_package_cannot_be_configured(node: ScriptedNode) -> None:
     node.add_guest(100, status="stopped")
     node.write(LOCK, f"{EVACUATED}qm 100\n")
@@ -367,6 +383,7 @@ def test_back_starts_the_guests_even_if_a_package_cannot_be_configured(node: Scr
     )
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("notes", "reverts"), [("", True), (f"{EVACUATED}changed maintenance\n", True), (EVACUATED, False)]
 )

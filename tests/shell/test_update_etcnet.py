@@ -12,6 +12,8 @@ from typing import Any
 import pytest
 from helpers.update_support import Result, ScriptedNode
 
+pytestmark = pytest.mark.not_quick
+
 INTERFACES = "etc/network/interfaces"
 CONVERTED = """\
 auto lo

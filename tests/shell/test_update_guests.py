@@ -7,6 +7,8 @@ import json
 import pytest
 from helpers.update_support import LOCK, ScriptedNode
 
+pytestmark = pytest.mark.not_quick
+
 BLOCKED = {"blocking-ha-resources": [{"sid": "vm:200", "cause": "resource-affinity"}]}
 
 

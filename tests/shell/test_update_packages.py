@@ -25,6 +25,7 @@ def add_process(node: ScriptedNode, mapped: str, namespace: str = os.readlink("/
     link.symlink_to(namespace)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("simulation", "state"),
     [
@@ -44,6 +45,7 @@ def test_the_apt_simulation_determines_the_update_state_of_a_node(
     assert describe_packages(node) == "repair packages are partly installed"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("package", "kind"),
     [
@@ -71,6 +73,7 @@ def test_only_harmless_packages_make_a_small_update(node: ScriptedNode, package:
     assert describe_packages(node).split()[0] == "packages", "a reboot is due anyway"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", ["/usr/lib/libold.so.1", "/lib64/libold.so.1", "/usr/bin/qemu-system-x86_64"])
 def test_a_replaced_library_needs_a_reboot_unless_it_belongs_to_a_container(node: ScriptedNode, path: str) -> None:
     add_process(node, path)
@@ -81,6 +84,7 @@ def test_a_replaced_library_needs_a_reboot_unless_it_belongs_to_a_container(node
     assert node.call("describe_reboot_reason").stdout == ""
 
 
+@pytest.mark.not_quick
 def test_a_newer_kernel_needs_a_reboot_and_a_pin_is_named(node: ScriptedNode) -> None:
     node.set_version("9.0.3")
     for release in ("6.8.12-9-pve", "6.9.0-35-amd64"):
@@ -96,6 +100,7 @@ def test_a_newer_kernel_needs_a_reboot_and_a_pin_is_named(node: ScriptedNode) ->
     assert "pinned in /etc/kernel/proxmox-boot-pin" in state and "proxmox-boot-tool kernel unpin" in state
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("other_update", ["", KERNEL])
 def test_held_packages_are_named(node: ScriptedNode, other_update: str) -> None:
     node.set_version("9.0.3")
@@ -187,6 +192,7 @@ def test_repositories_of_the_next_release_are_staged_and_then_activated(tmp_path
     )
 
 
+@pytest.mark.not_quick
 def test_staged_sources_are_removed_after_a_refusal(node: ScriptedNode) -> None:
     node.write("etc/apt/sources.list", "deb http://deb/debian bookworm main\n")
     mock_checker(node, "pve8to9")
@@ -197,6 +203,7 @@ def test_staged_sources_are_removed_after_a_refusal(node: ScriptedNode) -> None:
     assert node.run(trial).returncode == 0 and (node.root / "etc/apt/trixie").exists()
 
 
+@pytest.mark.not_quick
 def test_an_upgrade_is_checked_only_before_it_starts(node: ScriptedNode) -> None:
     """After a power cut, guests may be running again, and the checker would reject a partly upgraded node."""
     node.mock("ssh", "echo 'guests packages-first 1 update is available'")
@@ -235,6 +242,7 @@ def test_a_resumed_small_update_installs_only_harmless_packages(
     assert node.call("install_packages").returncode == 0 and bool(node.list_calls("-y dist-upgrade")) == installs
 
 
+@pytest.mark.not_quick
 def test_a_directory_without_a_sources_file_is_refused_as_a_medium(node: ScriptedNode) -> None:
     medium = node.write("mnt/readme").parent
     done = node.call("main", str(medium))

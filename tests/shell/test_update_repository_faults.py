@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 from helpers.update_support import ScriptedNode
 
+pytestmark = pytest.mark.not_quick
+
 BOOKWORM = "Origin: Debian\nLabel: Debian\nSuite: oldstable\nVersion: 12.12\nCodename: bookworm"
 TRIXIE = "Origin: Debian\nLabel: Debian\nSuite: stable\nVersion: 13.2\nCodename: trixie"
 SECURITY = "Origin: Debian\nLabel: Debian-Security\nSuite: {}-security\nVersion: {}\nCodename: {}-security"

@@ -74,6 +74,7 @@ def test_objects_of_the_new_description_are_no_warning_before_the_upgrade(node: 
     assert len(node.call("list_failure_warnings", failures).stdout.splitlines()) == 3
 
 
+@pytest.mark.not_quick
 def test_guests_marks_an_upgrade_but_not_an_update(node: ScriptedNode) -> None:
     node.set_updates("Inst proxmox-kernel-6.8 [6.8.12-8] (6.8.12-9 stable [all])")
     assert node.call("main", "guests").returncode == 0 and not (node.root / MARKER).exists()
@@ -82,6 +83,7 @@ def test_guests_marks_an_upgrade_but_not_an_update(node: ScriptedNode) -> None:
     assert node.call("main", "guests", "off", answer="yes\n").returncode == 0 and (node.root / MARKER).exists()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(("own", "others", "stays"), [("9", "8", True), ("9", "9", False), ("8", "8", False)])
 def test_back_keeps_the_marker_while_the_releases_differ(
     node: ScriptedNode, own: str, others: str, stays: bool
@@ -126,6 +128,7 @@ def test_a_missing_node_script_is_reported(node: ScriptedNode) -> None:
     assert done.stdout == "" and "pve1.sh is missing" in done.stderr
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("third", "lock", "stays"), [("echo 9", "", False), ("echo 8", "", True), (":", "", True), ("echo 9", "pve2", True)]
 )

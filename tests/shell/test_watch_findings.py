@@ -81,6 +81,7 @@ def accept(findings: list[list[str]]) -> list[list[str]]:
     return [["2026-01-01 00:00", "accepted", *fields[2:]] for fields in findings]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_finding_accepted_before_ids_stays_accepted(
     current: str, old_release: str, tmp_path: Path, fault: str
@@ -102,6 +103,7 @@ def test_an_accepted_diff_that_is_now_hidden_is_reported_once_more(
     assert run_scheduled_check(current, tmp_path, fault, accept([finding])) == accept([finding])
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("accepted", "other"),
     [

@@ -16,6 +16,8 @@ from helpers import workstation
 
 import pvegen
 
+pytestmark = pytest.mark.not_quick
+
 LOCAL = "local.toml"
 NETWORK_ERRORS = (
     "Connection",

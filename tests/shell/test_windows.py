@@ -66,6 +66,7 @@ def test_the_windows_mock_hides_posix_only_features(python: Path) -> None:
     assert done.stdout == b"ModuleNotFoundError AttributeError None None\r\n"
 
 
+@pytest.mark.not_quick
 def test_a_node_named_like_a_windows_device_is_not_built(python: Path, tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster("depot", nodes=["pve1", "aux"]), "utf-8")
     words = [python, "-m", "pvegen", "build", "--no-lint"]

@@ -122,6 +122,7 @@ def apply_advice(path: Path) -> bool:
     return True
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("case", sorted(path.stem for path in FOLDER.glob("*.toml")))
 def test_following_the_advice_fixes_all_errors(case: str, tmp_path: Path) -> None:
     path = tmp_path / "cluster.toml"

@@ -55,6 +55,7 @@ def test_no_break_space_is_accepted_only_in_comments(space: str) -> None:
     assert list_codes(f'{ldap}base_dn = "ou=a{space}b"\n') == ["PVE128"]
 
 
+@pytest.mark.not_quick
 def test_no_break_space_reaches_the_script_encoded(tmp_path: Path) -> None:
     description = tmp_path / "cluster.toml"
     description.write_text(NODE + '[[group]]\nname = "ops"\ncomment = "Room\u00a03"\n', "utf-8")

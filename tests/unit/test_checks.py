@@ -114,6 +114,7 @@ def test_interface_cycle_through_a_vlan_is_reported(tmp_path: Path) -> None:
     assert "PVE327" in list_codes(tmp_path, text)
 
 
+@pytest.mark.not_quick
 def test_very_long_vlan_chain_is_validated_without_a_crash(tmp_path: Path) -> None:
     vlan = '[[node.vlan]]\nname = "v{0}"\nparent = "v{1}"\nid = {0}\n'
     chain = "".join(vlan.format(number, number + 1) for number in range(1, 2000))
@@ -143,6 +144,7 @@ def count_executed_lines(call: Callable[[], object]) -> int:
     return count
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
@@ -186,6 +188,7 @@ def test_validation_cost_grows_linearly(tmp_path: Path, text: Callable[[int], st
     assert several < 8.8 * few
 
 
+@pytest.mark.not_quick
 def test_cluster_with_the_maximum_number_of_nodes_is_validated(tmp_path: Path) -> None:
     nodes = "".join(
         f'[[node]]\nname = "n{i}"\naddress = "10.{i // 200}.{i % 200}.9/8"\nnic = "eth0"\n' for i in range(500)

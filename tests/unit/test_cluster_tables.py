@@ -64,6 +64,7 @@ def list_error_codes(path: Path, text: str) -> set[str]:
     return {diagnostic.code for diagnostic in load_description(path).diagnostics if not diagnostic.is_warning}
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", targets.list_builtin_target_names())
 def test_cluster_wide_tables_build_on_every_target(name: str, tmp_path: Path) -> None:
     path = tmp_path / "x.toml"

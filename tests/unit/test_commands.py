@@ -79,6 +79,7 @@ def test_build_of_an_invalid_description_writes_nothing(tmp_path: Path, capsys: 
     assert "5 errors in " in captured.err
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("form", ["json", "sarif"])
 @pytest.mark.parametrize("path", [EXAMPLE, CLEAN, WRONG], ids=os.path.basename)
 @pytest.mark.parametrize("more", [[], ["--check"]], ids=["build", "check"])
@@ -139,6 +140,7 @@ def test_commands_load_only_what_they_need() -> None:
     assert not {"jinja2", "tomli_w", "tree_sitter"} & set(list_imports("check", CLEAN).split())
 
 
+@pytest.mark.not_quick
 def test_a_build_loads_no_module_that_only_errors_or_other_commands_need(tmp_path: Path) -> None:
     description = tmp_path / "cluster.toml"
     description.write_text(ONE.format(target="pve-9"))
@@ -254,6 +256,7 @@ def test_explain_accepts_key_names_as_written_in_messages_and_files(
     assert capsys.readouterr().out.splitlines()[:2] == [f"id, in [[{table}]]", "  The VLAN ID."]
 
 
+@pytest.mark.not_quick
 def test_explain_covers_every_table_and_key(capsys: pytest.CaptureFixture[str]) -> None:
     """The text comes from the model: a key's type, default and example, or a table with all its keys."""
     for header, kind, _ in list_tables():
@@ -272,6 +275,7 @@ def test_explain_suggests_a_similar_key_for_an_unknown_one(capsys: pytest.Captur
     assert "Did you mean node.address?" in capsys.readouterr().err
 
 
+@pytest.mark.not_quick
 def test_characters_that_a_terminal_would_obey_are_escaped_in_folder_names(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -164,6 +164,7 @@ def test_second_description_of_the_same_cluster_is_rejected(tmp_path: Path) -> N
     assert [diagnostic.code for diagnostic in bad.diagnostics] == ["PVE012"]
 
 
+@pytest.mark.not_quick
 def test_too_many_nodes_are_rejected_before_other_checks(tmp_path: Path) -> None:
     head = GOOD.decode().partition("[[node]]")[0]
     few, many = (
@@ -189,6 +190,7 @@ def test_report_says_that_parsing_stopped_after_many_syntax_errors(tmp_path: Pat
     assert "Parsing stopped here" in report.render_report([(loaded.source, loaded.diagnostics)])
 
 
+@pytest.mark.not_quick
 def test_parsing_of_a_large_invalid_file_stops_early(tmp_path: Path) -> None:
     lines = b"".join(b"x%d = a b =\n" % number for number in range(60_000))
     assert list_codes(write_description(tmp_path, GOOD + lines))[-1] == "PVE036"

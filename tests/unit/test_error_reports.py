@@ -19,6 +19,7 @@ UNIT = Path(__file__).parent
 CASES = sorted(path.stem for path in FOLDER.glob("*.toml"))
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("case", CASES)
 def test_report_matches_the_expected_text(case: str, renew: bool, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(FOLDER)

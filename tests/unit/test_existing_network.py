@@ -64,6 +64,7 @@ def find_network_code(script: str) -> set[str]:
     return {found[0] for found in NETWORK_CODE.finditer(re.sub(messages, "", code))}
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("target", list_builtin_target_names())
 def test_a_script_without_interfaces_has_no_network_code(target: str) -> None:
     loaded = load_node('[[node]]\nname = "pve2"\naddress = "10.0.0.252/24"\n', target)
@@ -114,6 +115,7 @@ def test_links_use_existing_addresses_but_not_those_of_a_managed_bridge() -> Non
     assert "PVE408" in [one.code for one in with_nic.diagnostics]
 
 
+@pytest.mark.not_quick
 def test_the_expanded_description_builds_the_same_scripts() -> None:
     loaded = load_description_text("cluster.toml", MIXED.read_text("utf-8"))
     assert loaded.view is not None
@@ -122,6 +124,7 @@ def test_the_expanded_description_builds_the_same_scripts() -> None:
     assert build_scripts(again) == build_scripts(loaded)
 
 
+@pytest.mark.not_quick
 def test_diff_reports_a_network_change_only_when_nic_is_added() -> None:
     without, managed = load_node().view, load_node('nic = "eth0"\ngateway = "10.0.0.1"').view
     assert without is not None and managed is not None
@@ -131,6 +134,7 @@ def test_diff_reports_a_network_change_only_when_nic_is_added() -> None:
         assert [(one.key, one.risk) for one in changes] == [("node[pve1].nic", risk), ("node[pve1].gateway", risk)]
 
 
+@pytest.mark.not_quick
 def test_a_site_step_cannot_call_the_missing_network_code(tmp_path: Path) -> None:
     view = load_node().view
     assert view is not None

@@ -6,6 +6,7 @@ import os
 import tempfile
 from pathlib import Path
 
+import pytest
 import tomli_w
 from helpers.properties import limit_examples
 from hypothesis import given
@@ -15,6 +16,8 @@ from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.main import run
 from pvegen.messages import errors
+
+pytestmark = pytest.mark.not_quick
 
 ROOT = Path(__file__).parent.parent.parent
 GOOD = [

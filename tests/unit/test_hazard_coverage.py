@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from scripts import traps
 
 FACTS = {"N": 10, "I": 2, "T": 1, "H": 2, "S": 8, "R": 2, "C": 3, "V": 6, "K": 12}
@@ -17,10 +18,12 @@ def test_every_hazard_has_a_table_entry() -> None:
     assert {re.sub(r"\d+$", "", name) for name in traps.load_hazards()} == {*FACTS, "B"}
 
 
+@pytest.mark.not_quick
 def test_every_hazard_has_a_test() -> None:
     assert [name for name in traps.load_hazards() if name not in traps.find_guards()] == []
 
 
+@pytest.mark.not_quick
 def test_every_hazard_has_a_test_that_runs_in_ci() -> None:
     assert [name for name, tests in traps.find_guards().items() if not set(tests) & traps.find_ci_tests()] == []
 

@@ -11,6 +11,7 @@ from pvegen.describe.model.description import Description
 GOOD = 'format = 1\n[cluster]\nname = "mypve"\ntarget = "pve-9"\n[[node]]\nname = "pve1"\naddress = "10.0.0.251/24"\n'
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("table", [*Description.KEYS, "nodes", "hosts", "vm"])
 def test_invalid_nested_header_is_reported_as_an_error(table: str) -> None:
     for inner in ("other", "name", "id", "bond0", "vmbr1", table):

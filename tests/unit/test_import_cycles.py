@@ -66,6 +66,7 @@ def find_cycle(graph: dict[str, set[str]]) -> list[str]:
     return []
 
 
+@pytest.mark.not_quick
 def test_package_has_no_import_cycles() -> None:
     known = find_modules(PACKAGE)
     assert len(known) > 100

@@ -154,6 +154,7 @@ def test_table_with_two_errors_is_omitted_only_once() -> None:
     assert import_as_dict(extend_facts(*data, *wrong))["storage"] == import_as_dict(extend_facts(*data))["storage"]
 
 
+@pytest.mark.not_quick
 @limit_examples(150)
 @given(st.binary(max_size=300), st.integers(0, len(FACTS)), st.integers(0, len(FACTS)))
 def test_random_bytes_in_facts_cause_no_crash(data: bytes, start: int, end: int) -> None:
@@ -188,6 +189,7 @@ KEYS = st.sampled_from(
 )
 
 
+@pytest.mark.not_quick
 @limit_examples(150)
 @given(st.lists(st.tuples(KEYS, st.lists(WORDS, max_size=4)), max_size=12))
 def test_random_fact_lines_give_safe_output_or_a_refusal(lines: list[tuple[str, list[str]]]) -> None:

@@ -40,6 +40,7 @@ def load_addresses(file: str = "cluster.toml") -> dict[str, str]:
     return {node.name: str(node.node.address) for node in view.nodes}
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", targets.list_builtin_target_names())
 @pytest.mark.parametrize(("nodes", "warnings"), [("1", []), ("2", ["PVE901"]), ("3", []), ("32", [])])
 def test_new_description_has_no_errors_and_only_warns_of_two_nodes(name: str, nodes: str, warnings: list[str]) -> None:
@@ -152,6 +153,7 @@ def test_the_time_zone_of_the_workstation_is_not_written(
     assert "Run `pvegen apply`. " in capsys.readouterr().out
 
 
+@pytest.mark.not_quick
 def test_interactive_init_prompts_again_after_an_invalid_answer(tmp_path: Path) -> None:
     """An invalid answer is reported and the question is repeated. Enter accepts the other defaults."""
     master, slave = pty.openpty()

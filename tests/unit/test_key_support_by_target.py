@@ -219,6 +219,7 @@ def test_every_target_accepts_the_common_keys(name: str, tmp_path: Path) -> None
     assert list_errors(tmp_path, build_description(name)) == []
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("name", NAMES)
 def test_every_target_accepts_every_bond_mode(name: str, mode: str, tmp_path: Path) -> None:
@@ -230,6 +231,7 @@ def test_every_target_accepts_every_bond_mode(name: str, mode: str, tmp_path: Pa
     assert list_errors(tmp_path, text) == []
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("key", TARGET_DEPENDENT)
 @pytest.mark.parametrize("name", NAMES)
 def test_a_key_is_honoured_or_refused_at_its_line(name: str, key: str, tmp_path: Path) -> None:

@@ -30,6 +30,7 @@ def generate_scoped_address(draw: st.DrawFn) -> str:
     return text[:at] + piece + text[at:]
 
 
+@pytest.mark.not_quick
 @limit_examples(300)
 @example("fe80::1%eth0 trust port 1 # ; reboot | x")
 @example("fd00:1::%x y/64")

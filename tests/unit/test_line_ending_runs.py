@@ -9,6 +9,7 @@ from pvegen.results.plans.parser import MAX_SIZE, parse_plan
 from pvegen.support import textfile
 
 
+@pytest.mark.not_quick
 def test_a_plan_of_the_largest_size_may_consist_of_carriage_returns() -> None:
     """In quadratic time, this would take half a day."""
     with pytest.raises(UserError):

@@ -75,6 +75,7 @@ def test_inconsistent_manifest_is_refused(old: str, new: str, why: str) -> None:
     assert str(refused.value) == why
 
 
+@pytest.mark.not_quick
 def test_damaged_manifest_never_causes_a_crash() -> None:
     """With any value removed or replaced, parsing returns a manifest with valid names or raises ValueError."""
     chance = random.Random(1)

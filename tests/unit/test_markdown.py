@@ -34,6 +34,7 @@ def test_escaped_text_is_rendered_literally(text: str) -> None:
     assert _render_visible_text(f"x {escape_markdown(text)}") == "x " + escape_unprintable(text)
 
 
+@pytest.mark.not_quick
 @settings(max_examples=200, deadline=None, database=None, derandomize=True)
 @given(st.text(st.sampled_from("ab1 `*_~[]()<>&#|\\!.:/@w-+=\"'"), min_size=1))
 def test_random_escaped_text_is_rendered_literally(text: str) -> None:

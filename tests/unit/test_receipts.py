@@ -303,6 +303,7 @@ NASTY = st.text(max_size=60) | st.sampled_from(
 )
 
 
+@pytest.mark.not_quick
 @limit_examples(100)
 @given(st.lists(st.tuples(KEYS, NASTY), max_size=12))
 def test_hostile_lines_with_a_valid_digest_are_harmless(lines: list[tuple[str, str]]) -> None:
@@ -452,6 +453,7 @@ def workstation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 PATHS = ["pve1.receipt", "pve2.receipt", "pve3.receipt"]
 
 
+@pytest.mark.not_quick
 def test_the_command_says_that_the_cluster_is_complete(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert run(["receipts", *PATHS, "--html", "page.html"]) == 0
     assert "Cluster complete" in capsys.readouterr().out and "Cluster complete" in Path("page.html").read_text()
@@ -459,6 +461,7 @@ def test_the_command_says_that_the_cluster_is_complete(workstation: Path, capsys
     assert "pve3: no receipt" in capsys.readouterr().out
 
 
+@pytest.mark.not_quick
 def test_broken_and_foreign_files_are_named_and_the_rest_is_shown(
     workstation: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -477,6 +480,7 @@ def test_broken_and_foreign_files_are_named_and_the_rest_is_shown(
         assert message in out.err
 
 
+@pytest.mark.not_quick
 def test_seen_digest_must_match_one_of_the_receipts(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
     right = Path("pve1.receipt").read_text().split()[-1]
     assert run(["receipts", *PATHS, "--seen", right.lower()]) == 0
@@ -486,6 +490,7 @@ def test_seen_digest_must_match_one_of_the_receipts(workstation: Path, capsys: p
     assert "none of these receipts" in capsys.readouterr().err
 
 
+@pytest.mark.not_quick
 def test_digest_as_a_positional_argument_acts_like_seen(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
     right = Path("pve1.receipt").read_text().split()[-1]
     assert run(["receipts", *PATHS, right]) == 0
@@ -495,6 +500,7 @@ def test_digest_as_a_positional_argument_acts_like_seen(workstation: Path, capsy
         run(["receipts", right])
 
 
+@pytest.mark.not_quick
 def test_cluster_is_not_complete_without_a_build_to_compare(
     workstation: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -505,6 +511,7 @@ def test_cluster_is_not_complete_without_a_build_to_compare(
     assert run(["receipts", *PATHS, "--built", "elsewhere/trio"]) == 0
 
 
+@pytest.mark.not_quick
 def test_ignored_receipts_are_named_in_text_and_html(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
     Path("old").write_bytes(build_receipt_bytes("pve1", status=1, began="10 x", ended="20 x"))
     Path("same").write_bytes(Path("pve2.receipt").read_bytes())
@@ -520,6 +527,7 @@ def test_ignored_receipts_are_named_in_text_and_html(workstation: Path, capsys: 
     assert "cut is truncated" in Path("page.html").read_text()
 
 
+@pytest.mark.not_quick
 def test_json_summary_lists_nodes_next_actions_and_ignored_receipts(
     workstation: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -538,6 +546,7 @@ def test_json_summary_lists_nodes_next_actions_and_ignored_receipts(
     assert run(["receipts", *PATHS, "--format", "json"]) == 0
 
 
+@pytest.mark.not_quick
 def test_different_build_is_identified_from_git_history(workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The build is older than the checkout, newer, on another branch, or not in the history."""
 

@@ -93,6 +93,7 @@ def test_an_invalid_file_is_named_with_its_fault(data: bytes, message: str) -> N
         parse_plan("some.plan", data)
 
 
+@pytest.mark.not_quick
 @SEEDED
 @given(changes=st.lists(CHANGES, max_size=4), copy=st.sampled_from(list(COPIES)))
 def test_any_changes_are_read_back_as_written(changes: list[Change], copy: str) -> None:
@@ -110,6 +111,7 @@ def test_an_edited_plan_is_refused_unless_only_whitespace_changed(start: int, le
     assert plan == parse_plan("plan", PLAN)
 
 
+@pytest.mark.not_quick
 @SEEDED
 @given(
     lines=st.lists(

@@ -111,6 +111,7 @@ def test_schema_lists_the_built_in_targets() -> None:
     )
 
 
+@pytest.mark.not_quick
 def test_schema_is_a_valid_json_schema() -> None:
     Draft202012Validator.check_schema(build_json_schema())
 

@@ -20,6 +20,10 @@ from pytest import mark
 
 def test_plain(): ...
 
+@mark.not_quick
+@mark.parametrize("shell", ["dash", "bash"])
+def test_not_quick(shell): ...
+
 @mark.sandbox
 @mark.parametrize("shell", ["busybox", "dash", "bash"])
 def test_unmarked(shell): ...
@@ -73,6 +77,7 @@ def assigned(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     "expected",
     [
         {"test_plain": "quick"},
+        {"test_not_quick[dash]": "core", "test_not_quick[bash]": "core"},
         {"test_unmarked[busybox]": "weekly", "test_unmarked[dash]": "ci", "test_unmarked[bash]": "weekly"},
         {"test_without_dash[busybox]": "ci", "test_without_dash[bash]": "weekly"},
         {"test_core[a]": "weekly", "test_core[b]": "core"},

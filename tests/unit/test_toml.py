@@ -50,6 +50,7 @@ def test_toml_1_1_syntax_gets_the_same_error_with_old_and_new_parsers(
     )
 
 
+@pytest.mark.not_quick
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="the parser that this is compared with takes TOML 1.0 alone")
 def test_valid_toml_1_0_is_never_flagged_as_1_1() -> None:
     chance, right = random.Random(1), 0
