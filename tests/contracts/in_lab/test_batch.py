@@ -5,6 +5,7 @@ Run this on a new version of Proxmox VE, with that version added to is_batch_sup
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -34,7 +35,7 @@ COMMANDS = {
         """,
         """
         pveum useradd anna@pve
-        pveum useradd eva@nowhere
+        pveum useradd eva
         pveum usermod anna@pve --email wrong
         pveum usermod anna@pve --no-such-option 1
         pveum aclmod / --users anna@pve --roles Missing
@@ -94,7 +95,7 @@ step_test() {{
 }}
 {start} step_test
 echo "batch $(ls /run/hidden)" >&2
-cd /etc/pve && for file in {files}; do echo "file $file"; [ ! -e "$file" ] || sort "$file"; done
+cd /etc/pve && for file in {files}; do echo "file $file"; [ ! -e "$file" ] || cat "$file"; done
 """
 
 
@@ -107,7 +108,7 @@ def node() -> Iterator[Node]:
 
 
 def run_commands(node: Node, program: str, in_batch: bool) -> str:
-    """Returns the output and exit status of each command, and the resulting files with their lines sorted."""
+    """Returns the output and exit status of each command, and the resulting files."""
     lines = [line.strip() for line in "".join(COMMANDS[program]).splitlines() if line.strip()]
     script = SCRIPT.format(
         runtime=get_renderer().get_runtime("ifupdown2").text + read_chapters("cluster", "batch"),
@@ -119,7 +120,8 @@ def run_commands(node: Node, program: str, in_batch: bool) -> str:
     node.put("/root/commands.sh", script)
     result = node.run(["sh", "/root/commands.sh"], timeout=300).check()
     assert result.stderr == f"batch {program if in_batch else ''}\n"
-    return result.stdout
+    # The built-in storage has several content types.
+    return re.sub(r"(?m)(?<=^\tcontent ).*", lambda found: ",".join(sorted(found[0].split(","))), result.stdout)
 
 
 @pytest.mark.parametrize("program", COMMANDS)
