@@ -93,6 +93,19 @@ def test_arguments_output_and_exit_status_are_those_of_the_program(batch: Batch)
     assert batch.run(step, version="8.4.1") == expected
 
 
+def test_pvesh_loads_the_api_once_and_its_own_module_for_each_command(batch: Batch) -> None:
+    """PVE::CLI::pvesh derives its options from the arguments while it loads."""
+    (batch.folder / "PVE/API2.pm").write_text("$PVE::API2::loader = $$;")
+    (batch.folder / "PVE/CLI/pvesh.pm").write_text(
+        "package PVE::CLI::pvesh; use PVE::API2; my $path = $ARGV[1];\n"
+        'sub run_cli_handler { print $path, $PVE::API2::loader == $$ ? " program\\n" : " helper\\n" } 1;'
+    )
+    (batch.folder / "pvesh").write_text(WRAPPER.replace("pveum", "pvesh"))
+    (batch.folder / "pvesh").chmod(0o755)
+    step = "for path in /a /b /c; do in_utf8 pvesh set $path </dev/null >output 2>&1; cat output; done"
+    assert batch.run(step) == "/a program\n/b helper\n/c helper\n"
+
+
 @pytest.mark.parametrize("version", ["8.4.1", "9.1.9", "9.3.0", "9.20.1", "10.2.0"])
 def test_an_untested_version_gets_no_helper(batch: Batch, version: str) -> None:
     batch.run("pve one; pve two", version)

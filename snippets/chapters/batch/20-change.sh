@@ -26,7 +26,10 @@ start_batch_helper() {
         # Returns a text that changes when the program is replaced or a package is installed.
         sub read_installed_state { join " ", map { (stat)[1, 7, 9, 10] } $program, "/var/lib/dpkg/status" }
 
-        # The module is loaded at compile time and without arguments, and only in the background.
+        sub load { require join("/", split /::/, shift) . ".pm" }
+
+        # The modules are loaded at compile time, and only in the background. That of pvesh reads the arguments while
+        # it loads (extract_path_info), so the helper loads only the API, and each command loads the rest.
         BEGIN {
             ($program, $class, $socket, $script) = splice @ARGV;
             $loaded_state = read_installed_state();
@@ -41,7 +44,7 @@ start_batch_helper() {
             exit 0 if fork // 1;
             $0 = $program;
             local $SIG{__WARN__} = sub { push @warnings, @_ };
-            require join("/", split /::/, $class) . ".pm";
+            load($class eq "PVE::CLI::pvesh" ? "PVE::API2" : $class);
         }
 
         # Returns the next connection, or nothing when the helper must end.
@@ -91,6 +94,7 @@ start_batch_helper() {
         # "die" derives the exit status from $?, which still has that of the previous command.
         $? = 0;
         srand;
+        load($class);
         $class->run_cli_handler()' "$(command -v "$1")" "PVE::CLI::$1" "$batch_sockets.$1" "$$" \
         </dev/null >/dev/null 2>&1 7>&- 8>&- 9>&-
 }
@@ -104,10 +108,9 @@ send_to_batch_helper() {
         my ($socket, $unknown_outcome) = splice @ARGV, 0, 2;
         sub is_same_file { join(" ", (stat $_[0])[0, 1]) eq join(" ", (stat $_[1])[0, 1]) }
 
-        # A command that gets input, or prints to a pipe or a terminal, may handle a secret. pvesh reads the options
-        # before its command while it loads.
+        # A command that gets input, or prints to a pipe or a terminal, may handle a secret.
         my $helper;
-        if (is_same_file(\*STDIN, "/dev/null") && -f STDOUT && is_same_file(\*STDOUT, \*STDERR) && $ARGV[1] =~ /^[a-z]/
+        if (is_same_file(\*STDIN, "/dev/null") && -f STDOUT && is_same_file(\*STDOUT, \*STDERR)
             && socket($helper, AF_UNIX, SOCK_STREAM, 0) && connect($helper, pack_sockaddr_un($socket))
             && send($helper, join("\0", $$, @ARGV[1 .. $#ARGV], "end $$"), MSG_NOSIGNAL) && shutdown($helper, 1)
             && <$helper> eq "started\n") {
