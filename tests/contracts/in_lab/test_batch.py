@@ -95,7 +95,7 @@ step_test() {{
 }}
 {start} step_test
 echo "batch $(ls /run/hidden)" >&2
-cd /etc/pve && for file in {files}; do echo "file $file"; [ ! -e "$file" ] || cat "$file"; done
+cd /etc/pve && for file in {files}; do echo "file $file"; [ ! -e "$file" ] || sort "$file"; done
 """
 
 
@@ -108,7 +108,7 @@ def node() -> Iterator[Node]:
 
 
 def run_commands(node: Node, program: str, in_batch: bool) -> str:
-    """Returns the output and exit status of each command, and the resulting files."""
+    """Returns the output and exit status of each command, and the resulting files with their lines sorted."""
     lines = [line.strip() for line in "".join(COMMANDS[program]).splitlines() if line.strip()]
     script = SCRIPT.format(
         runtime=get_renderer().get_runtime("ifupdown2").text + read_chapters("cluster", "batch"),
