@@ -35,6 +35,13 @@ def run_step(box: Sandbox, tables: str, step: str, *call: str) -> Run:
     return support.run(box, *call, "--only", step)
 
 
+def run_site_step(box: Sandbox, folder: Path, commands: str, call: str) -> Run:
+    (folder / "site.sh").write_text(f'if [ "$call $phase" = "apply want" ]; then {commands}; fi\n')
+    view = workstation.load_view_from_text(f'{support.PLAIN}[[step]]\nname = "own"\nscript = "site.sh"\n', folder)
+    box.put(support.PLACE, workstation.render_scripts(view)[0].text)
+    return support.run(box, call, "--only", "site-own")
+
+
 def list_faults(run: Run) -> list[str]:
     return [found.split("|")[0] for found in run.failure_ids]
 
@@ -143,10 +150,17 @@ def test_an_undo_that_would_drop_the_root_file_system_is_refused() -> None:
 
 def test_boot_files_that_a_site_step_has_broken_are_built_again(tmp_path: Path) -> None:
     harm = "rm /etc/default/grub.d/zfs.cfg; echo install igc /bin/false >/etc/modprobe.d/a.conf; update-initramfs -u"
-    (tmp_path / "harm.sh").write_text(f'if [ "$call $phase" = "apply want" ]; then {harm}; fi\n')
-    view = workstation.load_view_from_text(f'{support.PLAIN}[[step]]\nname = "harm"\nscript = "harm.sh"\n', tmp_path)
     with start_node("grub-on-esps") as box:
         before = read_boot_files(box)
-        box.put(support.PLACE, workstation.render_scripts(view)[0].text)
-        assert support.apply(box, "--only", "site-harm").expect(1).failure_ids == ["condition.reverted"]
+        assert run_site_step(box, tmp_path, harm, "apply").expect(1).failure_ids == ["condition.reverted"]
         assert read_boot_files(box) == before
+
+
+def test_boot_files_that_a_site_step_has_changed_need_a_reboot(tmp_path: Path) -> None:
+    with start_node("grub") as box:
+        assert tasks.PENDING_REBOOT not in run_site_step(box, tmp_path, "update-grub", "apply").expect(0).stdout
+        for commands in ("update-initramfs -u", f"echo GRUB_CMDLINE_LINUX=iommu=pt >{SITE_FILE}; update-grub"):
+            assert tasks.PENDING_REBOOT in run_site_step(box, tmp_path, commands, "apply").expect(0).stdout
+            assert list_faults(run_site_step(box, tmp_path, commands, "verify").expect(1)) == [tasks.PENDING_REBOOT]
+            box.reboot()
+        run_site_step(box, tmp_path, "true", "verify").expect(0)

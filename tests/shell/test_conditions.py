@@ -14,6 +14,8 @@ from scripts.sequences_support import make_key
 MAC = "02:00:00:00:00:01"
 LINK = "/etc/systemd/network/10-site.link"
 RULE = "/etc/udev/rules.d/70-site.rules"
+# udev's net_id offers such a name for a PCI card.
+PREDICTABLE_NAME = {RULE: 'SUBSYSTEM=="net", ENV{ID_NET_NAME_PATH}="lan0"\n'}
 # A NIC that udev has renamed, in namespaces of the test. The machine's own rules are hidden.
 NAMESPACE = f"""set -e
 mount -t sysfs none /sys
@@ -47,6 +49,15 @@ def format_link_file(name: str) -> str:
     return f"[Match]\nMACAddress={MAC}\n[Link]\nName={name}\nMTUBytes=1400\n"
 
 
+def run_with_udev(files: dict[str, str], commands: str) -> str:
+    """Runs commands of the runtime where lan0 is the only NIC in use, and these files exist."""
+    writes = "".join(f"printf %s {shlex.quote(text)} >{path}\n" for path, text in files.items())
+    runtime = workstation.get_renderer().get_runtime("none").text
+    script = f"{NAMESPACE}{writes}{runtime}\nlist_used_nics() {{ echo lan0; }}\n{commands}"
+    done = subprocess.run(["unshare", "-n", "-m", "sh"], input=script, capture_output=True, text=True, check=True)
+    return done.stdout
+
+
 @pytest.mark.needs("root", "udevadm")
 @pytest.mark.parametrize(
     ("files", "verdict", "cause"),
@@ -59,13 +70,44 @@ def format_link_file(name: str) -> str:
     ids=["renamed", "pinned", "rule", "pin-deleted"],
 )
 def test_udev_names_the_nic_without_changing_it(files: dict[str, str], verdict: str, cause: str) -> None:
-    writes = "".join(f"printf %s {shlex.quote(text)} >{path}\n" for path, text in files.items())
-    runtime = workstation.get_renderer().get_runtime("none").text
-    script = f"{NAMESPACE}{writes}{runtime}\nlist_used_nics() {{ echo lan0; }}\njudge_nic_names\nip -o link show lan0"
-    done = subprocess.run(["unshare", "-n", "-m", "sh"], input=script, capture_output=True, text=True, check=True)
-    answer, link = done.stdout.splitlines()
+    answer, link = run_with_udev(files, "judge_nic_names\nip -o link show lan0").splitlines()
     assert answer.startswith(f"{verdict}|the name of NIC lan0 after a reboot|{cause}")
     assert " mtu 1500 " in link
+
+
+@pytest.mark.needs("root", "udevadm")
+@pytest.mark.parametrize(
+    ("running", "next_entry", "verdict"),
+    [
+        ("quiet", "next default linux - quiet net.ifnames=0", "unsure"),
+        ("net.ifnames=0", "next default linux - quiet", "works"),
+        ("net.ifnames=0", "next default fails - syntax error", "unsure"),
+        ("quiet", "", "works"),
+    ],
+    ids=["added", "removed", "update-fails", "unknown-loader"],
+)
+def test_udev_gets_the_next_command_line_if_it_is_known(running: str, next_entry: str, verdict: str) -> None:
+    commands = mock_output("list_next_entries", next_entry) + "mount --bind /run/cmdline /proc/cmdline; judge_nic_names"
+    assert run_with_udev({**PREDICTABLE_NAME, "/run/cmdline": running}, commands).startswith(f"{verdict}|")
+
+
+@pytest.mark.needs("root", "udevadm")
+@pytest.mark.parametrize(
+    ("files", "present", "following", "is_lost"),
+    [
+        ({}, "quiet", "net.ifnames=0", True),
+        ({}, "net.ifnames=0", "quiet", False),
+        ({}, "quiet", "iommu=pt", False),
+        ({LINK: format_link_file("lan0")}, "quiet", "net.ifnames=0", False),
+    ],
+    ids=["renamed", "repaired", "unrelated", "pinned"],
+)
+def test_a_boot_entry_that_renames_a_nic_is_worse(
+    files: dict[str, str], present: str, following: str, is_lost: bool
+) -> None:
+    commands = f"print_default_loss '/boot default linux - {present}' 'next default linux - {following}' || true"
+    loss = run_with_udev(PREDICTABLE_NAME | files, mock_output("rank_default_entries", "2") + commands)
+    assert loss.partition(":")[0] == "the name of NIC lan0 after a reboot" * is_lost
 
 
 @pytest.mark.parametrize(

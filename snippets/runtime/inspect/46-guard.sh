@@ -6,6 +6,7 @@ begin_guard() {
     if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
     judge_conditions
     open_journal "$verdicts"
+    begin_foreign_code
     guarded_step=$step
 }
 

@@ -11,11 +11,22 @@ list_nic_names_inputs() {
 # judge_nic_names: asks udev about each NIC that is in use.
 judge_nic_names() {
     command -v udevadm >/dev/null || return 0
-    next_command_line=$(print_next_command_line | grep . || cat /proc/cmdline)
+    judge_nics_with "$(print_next_command_line | grep . || cat /proc/cmdline)"
+}
+
+# judge_nics_with COMMAND-LINE: prints the verdict on each NIC that is in use, for a boot with these kernel parameters.
+judge_nics_with() {
     for nic in $(list_used_nics); do
-        print_udev_trace "$nic" "$next_command_line" | read_next_nic_name | print_nic_verdict "$nic"
+        print_udev_trace "$nic" "$1" | read_next_nic_name | print_nic_verdict "$nic"
     done
 }
+
+# list_renamed_nics COMMAND-LINE OTHER-COMMAND-LINE: prints "SUBJECT: CAUSE" for each NIC that keeps its name with the
+# first one, and loses it with the other.
+list_renamed_nics() {
+    if [ -z "$1" ] || [ -z "$2" ] || [ "$1" = "$2" ]; then return 0; fi
+    list_lost_subjects "$(judge_nics_with "$1" | sed 's/^/|/')" "$(judge_nics_with "$2" | sed 's/^/|/')" | cut -c 2-
+} 2>/dev/null
 
 # print_nic_names_repair: prints the advice for a NIC that would be renamed.
 print_nic_names_repair() {

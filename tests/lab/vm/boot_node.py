@@ -72,9 +72,10 @@ class BootNode(QemuNode):
         return self
 
     def _build_command(self) -> list[str]:
-        # The network card is plugged into a hub without any other port.
+        # The network card is plugged into a hub without any other port. Without graphics, the BIOS and GRUB write
+        # to the console.
         words = [
-            "-m", "1024", "-device", "virtio-serial",
+            "-m", "1024", "-machine", "graphics=off", "-device", "virtio-serial",
             "-netdev", "hubport,id=cable,hubid=0", "-device", "virtio-net,netdev=cable,addr=5,romfile=",
             "-drive", f"file={self._folder}/system.disk,format=raw,if=none,cache=unsafe,id=system",
             "-device", "nvme,drive=system,serial=system,bootindex=1",
