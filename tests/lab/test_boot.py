@@ -33,7 +33,8 @@ HARMFUL_FILES = {
 """{path: (content, a part of the refusal)}"""
 HARMFUL_STEP = """if [ "$call $phase" = "apply want" ]; then
     rm /etc/default/grub.d/zfs.cfg
-    update-grub >/dev/null 2>&1
+    printf '%s\\n' '[Match]' Driver=virtio_net '[Link]' Name=lan0 >/etc/systemd/network/10-step.link
+    { update-initramfs -u && update-grub; } >/dev/null 2>&1
 fi
 """
 # The second partition is for GRUB's core image.
@@ -108,7 +109,9 @@ def test_boot_files_that_a_site_step_has_broken_are_built_again(node: BootNode, 
     (tmp_path / "harm.sh").write_text(HARMFUL_STEP)
     view = workstation.load_view_from_text(f'{NODE}[[step]]\nname = "harm"\nscript = "harm.sh"\n', tmp_path)
     node.put(support.PLACE, workstation.render_scripts(view)[0].text)
-    assert run_over_ssh(node, "apply --only site-harm").expect(1).failure_ids == ["condition.reverted"]
+    reverted = run_over_ssh(node, "apply --only site-harm").expect(1)
+    assert reverted.failure_ids == ["condition.reverted"] and "renames it to lan0" in reverted.stdout, reverted
+    assert "update-initramfs" in reverted.stdout, reverted
     assert ROOT in node.run("cat /boot/grub/grub.cfg").stdout
 
 

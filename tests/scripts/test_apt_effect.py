@@ -9,6 +9,7 @@ import pytest
 from helpers.apt_repository_support import build_script
 from lab import packages
 
+from pvegen.receipts import tasks
 from pvegen.shell.render import insert_script_digest
 
 from . import support
@@ -160,3 +161,21 @@ def test_a_package_that_breaks_the_sources_stops_apply_and_fails_verify(fresh: N
     [failure] = support.run(box, "verify", "--only", "install").expect(1).failure_ids
     assert failure.startswith("condition.broken|")
     support.apply(box, "--only", "install").expect(0)
+
+
+@pytest.mark.weekly
+def test_a_package_that_changes_the_boot_files_is_reported(fresh: Node, tmp_path: Path) -> None:
+    rules = "/usr/lib/modprobe.d/driver.conf"
+    offered = [
+        packages.build(tmp_path, "microcode", "1", {}, scripts={"postinst": "update-initramfs -u"}),
+        packages.build(tmp_path, "driver", "1", {rules: "blacklist igc\n"}),
+    ]
+    fresh.box.run("mkdir /media/boot && tar -xf - -C /media/boot", stdin=packages.mirror({"trixie": offered})).check()
+    fresh.box.put(OTHER, "deb [trusted=yes] file:/media/boot trixie main\n")
+    apply = ("apply", "--only", "install")
+    try:
+        assert tasks.PENDING_REBOOT in fresh.run('install = ["microcode"]', *apply).expect(0).stdout
+        broken = fresh.run('install = ["driver"]', *apply).expect(1)
+        assert broken.failure_ids == ["condition.lost"] and f"blacklist igc in {rules}" in broken.stdout, broken
+    finally:
+        fresh.box.run("dpkg --purge microcode driver && rm -rf /run/pvegen").check()

@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from sandbox import Sandbox
-from sandbox.boot_layouts import ESPS, LAYOUTS, ZFS_ROOT, build_layout_files
+from sandbox.boot_layouts import ESPS, LAYOUTS, ZFS_ROOT
+from sandbox.iso import VARIANTS
 
 from pvegen.results.receipts import tasks
 
@@ -23,7 +24,9 @@ BOOT_FILES = ("/boot", "/var/lib/esp", "/etc/default", "/etc/modprobe.d", "/etc/
 
 
 def start_node(layout: str) -> Sandbox:
-    return Sandbox("pve-9", files=build_layout_files(layout), held=["pve-cluster", "pveproxy", "pvedaemon"])
+    (variant,) = (name for name in VARIANTS if VARIANTS[name] == layout)
+    old_kernel = {"/boot/vmlinuz-6.2.16-3-pve": ""}
+    return Sandbox(f"pve-9:{variant}", files=old_kernel, held=["pve-cluster", "pveproxy", "pvedaemon"])
 
 
 def format_file(path: str, content: str) -> str:
@@ -164,3 +167,13 @@ def test_boot_files_that_a_site_step_has_changed_need_a_reboot(tmp_path: Path) -
             assert list_faults(run_site_step(box, tmp_path, commands, "verify").expect(1)) == [tasks.PENDING_REBOOT]
             box.reboot()
         run_site_step(box, tmp_path, "true", "verify").expect(0)
+
+
+@pytest.mark.weekly
+def test_a_partition_that_the_boot_tool_skips_is_reported() -> None:
+    with start_node("systemd-boot") as box:
+        box.put(f"/var/lib/esp/{ESPS[1]}/unmountable", "")
+        assert "to each EFI system partition" in run_step(box, IOMMU, "kernel", "apply").expect(1).stdout
+        assert "kernel.old_entries" in list_faults(run_step(box, IOMMU, "kernel", "verify").expect(1))
+        box.remove(f"/var/lib/esp/{ESPS[1]}/unmountable")
+        assert tasks.PENDING_REBOOT in run_step(box, IOMMU, "kernel", "apply").expect(0).stdout

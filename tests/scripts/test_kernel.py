@@ -1,11 +1,12 @@
-"""[kernel] and [sysctl] in a sandbox. The kernel's state is in /root/kernel, and the boot tools are mocks."""
+"""[kernel] and [sysctl] in the ISO's layouts and on ALT. The kernel's state is in /root/kernel; boot tools are mocks."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 import pytest
 from sandbox import Sandbox
+from sandbox.boot_layouts import ESPS, ZFS_ROOT
 
 from pvegen.results.receipts import tasks
 from pvegen.results.receipts.parser import parse_receipt
@@ -15,65 +16,64 @@ from . import support
 from .receipt_support import APPLIED
 from .support import Run
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("kernel")]
+pytestmark = pytest.mark.sandbox
 
-CMDLINE = "root=ZFS=rpool/ROOT/pve-1 iommu=soft boot=zfs\n"
 SWAPPINESS = "/root/kernel/sys/vm/swappiness"
-MOCKS = {
-    # grub-mkconfig and 10_linux
-    "update-grub": """grub_mkconfig_dir=/etc/grub.d
-[ ! -e /root/fail ] || exit 1
-for file in /etc/default/grub /etc/default/grub.d/*.cfg; do [ ! -e "$file" ] || . "$file"; done
-echo "linux /vmlinuz root=/dev/sda $GRUB_CMDLINE_LINUX $GRUB_CMDLINE_LINUX_DEFAULT" >/boot/grub/grub.cfg""",
-    # update_esps in zz-proxmox-boot
-    "proxmox-boot-tool": "head -n 1 /etc/kernel/cmdline >/boot/entry",
-    "update-initramfs": "cat /etc/modprobe.d/* >/boot/initrd 2>/dev/null || true",
-    "modprobe": """case $1 in
+READ_INITRAMFS = "cat /boot/initrd.img-*"
+GRUB_DEFAULTS = 'GRUB_CMDLINE_LINUX_DEFAULT="quiet iommu=soft"\n'
+MODPROBE = """#!/bin/sh
+case $1 in
     -n) grep -q "^$3 " /root/kernel/modules || echo "insmod $3.ko" ;;
     *) echo "$1 1 0" >>/root/kernel/modules; echo 5 >"/root/kernel/sys/vm/$1" ;;
-esac""",
-}
-RESET = f"""rm -rf /var/lib/pvegen /run/pvegen /root/kernel /root/fail /boot/* /etc/kernel /etc/default/grub.d
-rm -rf /etc/modprobe.d /etc/modules-load.d /etc/sysctl.d
-mkdir -p /root/kernel/sys/vm /boot/grub /etc/kernel /etc/modprobe.d /etc/sysctl.d
-echo 60 >{SWAPPINESS}; echo 'nouveau 1 0' >/root/kernel/modules
-echo 'GRUB_CMDLINE_LINUX_DEFAULT="quiet iommu=soft"' >/etc/default/grub
-update-grub && cp /boot/grub/grub.cfg /root/kernel/cmdline"""
+esac
+"""
+# grub-mkconfig and 10_linux
+ALT_UPDATE_GRUB = """#!/bin/sh
+grub_mkconfig_dir=/etc/grub.d
+. /etc/sysconfig/grub2
+echo "linux /vmlinuz root=/dev/sda $GRUB_CMDLINE_LINUX $GRUB_CMDLINE_LINUX_DEFAULT" >/boot/grub/grub.cfg
+"""
 
 
-def start_node(system: str) -> Iterator[Sandbox]:
-    with Sandbox(system, hostname="pve1") as node:
-        node.run("ip address add 10.0.0.251/24 dev lo").check()
-        for name, text in MOCKS.items():
-            node.put(f"/usr/sbin/{name}", f"#!/bin/sh\n{text}\n", 0o755)
-        yield node
-
-
-@pytest.fixture(scope="module")
-def shared_box() -> Iterator[Sandbox]:
-    yield from start_node("pve-9")
+def start_node(system: str, files: Mapping[str, str | tuple[bytes, int]]) -> Sandbox:
+    kernel = {"/root/kernel/modules": "nouveau 1 0\n", SWAPPINESS: "60\n"}
+    return Sandbox(system, files={**kernel, "/usr/sbin/modprobe": (MODPROBE.encode(), 0o755), **files})
 
 
 @pytest.fixture
-def box(shared_box: Sandbox) -> Sandbox:
-    shared_box.run(RESET).check()
-    return shared_box
+def box() -> Iterator[Sandbox]:
+    with start_node("pve-9:iso-lvm", {"/etc/default/grub": GRUB_DEFAULTS}) as node:
+        yield node
+
+
+@pytest.fixture
+def zfs_box() -> Iterator[Sandbox]:
+    with start_node("pve-9:iso-zfs-uefi", {"/etc/kernel/cmdline": f"iommu=soft {ZFS_ROOT}\n"}) as node:
+        yield node
 
 
 @pytest.fixture
 def alt_box() -> Iterator[Sandbox]:
-    yield from start_node("alt-p10")
+    files = {
+        "/usr/sbin/update-grub": (ALT_UPDATE_GRUB.encode(), 0o755),
+        "/usr/sbin/make-initrd": (b'#!/bin/sh\necho "$*" >>/boot/initrd\n', 0o755),
+    }
+    with start_node("alt-p10", {**files, "/etc/sysconfig/grub2": GRUB_DEFAULTS, "/boot/vmlinuz-6.1": ""}) as node:
+        node.run("mkdir -p /boot/grub /lib/modules/6.1 && ln -s -f ../sysconfig/grub2 /etc/default/grub").check()
+        node.run(
+            "update-grub && cp /boot/grub/grub.cfg /root/cmdline && mount --bind /root/cmdline /proc/cmdline"
+        ).check()
+        yield node
 
 
 def describe(box: Sandbox, tables: str, target: str = "pve-9") -> None:
-    text = support.ONE.format(target=target).replace('nic = "eth0"\n', "").replace('gateway = "10.0.0.1"\n', "")
+    text = support.remove_nic(support.ONE.format(target=target))
     script = support.replace_each(
         support.build(text + tables)["pve1"],
-        ("/proc/cmdline", "/root/kernel/cmdline"),
         ("/proc/modules", "/root/kernel/modules"),
         ("s|^|/proc/sys/|", "s|^|/root/kernel/sys/|"),
     )
-    box.put(support.PLACE, insert_script_digest(script.replace("/dev/disk/by-uuid/", "/root/kernel/")))
+    box.put(support.PLACE, insert_script_digest(script))
 
 
 def run_steps(box: Sandbox, first: str, *arguments: str) -> Run:
@@ -82,7 +82,18 @@ def run_steps(box: Sandbox, first: str, *arguments: str) -> Run:
 
 
 def reboot(box: Sandbox) -> None:
-    box.run("rm -r /run/pvegen; cp /boot/grub/grub.cfg /root/kernel/cmdline; sed -i /nouveau/d /root/kernel/modules")
+    box.run("sed -i /nouveau/d /root/kernel/modules").check()
+    box.reboot()
+
+
+def read_grub_entry(box: Sandbox) -> list[str]:
+    """Returns the parameters of the first entry, from root= on."""
+    return box.run(r"grep -m 1 '^\s*linux\s' /boot/grub/grub.cfg").check().stdout.split()[2:]
+
+
+def read_loader_entries(box: Sandbox) -> list[str]:
+    """Returns the parameters of systemd-boot's entry on each EFI system partition."""
+    return box.run("sed -n 's/^options *//p' /var/lib/esp/*/loader/entries/*").check().stdout.splitlines()
 
 
 def list_faults(run: Run) -> list[str]:
@@ -95,8 +106,8 @@ def test_settings_are_planned_applied_and_undone_when_deleted(box: Sandbox) -> N
     box.run(f"sh {support.PLACE} plan /root/plan --from kernel")
     assert "nouveau iommu # TODO" in run_steps(box, "kernel", "apply", "--plan", "/root/plan").expect(0).stdout
     assert tasks.needs_only_reboot(parse_receipt("", box.read(APPLIED).encode()))
-    assert box.read("/boot/grub/grub.cfg").split()[3:] == ["quiet", "iommu=pt"]
-    assert "blacklist nouveau" in box.read("/boot/initrd")
+    assert read_grub_entry(box)[2:] == ["nomodeset", "quiet", "iommu=pt"]
+    assert "blacklist nouveau" in box.run(READ_INITRAMFS).stdout
     assert box.run("cat /root/kernel/sys/vm/*").stdout == "10\n7\n"
     assert list_faults(run_steps(box, "kernel", "verify").expect(1)) == ["kernel.reboot"]
     reboot(box)
@@ -106,8 +117,9 @@ def test_settings_are_planned_applied_and_undone_when_deleted(box: Sandbox) -> N
     plan = box.run(f"sh {support.PLACE} plan /root/plan --from sysctl >/dev/null; cat /root/plan").stdout
     assert "\n-pvegen_parameters='iommu=pt'\n" in plan and "(hidden)" not in plan, plan
     assert "iommu # TODO" in run_steps(box, "sysctl", "apply", "--plan", "/root/plan").expect(0).stdout
-    assert box.read("/boot/grub/grub.cfg").split()[3:] == ["quiet", "iommu=soft"]
-    assert box.run("cat /boot/initrd /root/kernel/sys/vm/*; find /etc -name '*pvegen*'").stdout == "60\n5\n"
+    assert read_grub_entry(box)[2:] == ["nomodeset", "quiet", "iommu=soft"]
+    assert "nouveau" not in box.run(READ_INITRAMFS).check().stdout
+    assert box.run("cat /root/kernel/sys/vm/*; find /etc -name '*pvegen*'").stdout == "60\n5\n"
     assert "kernel" not in box.run(f"sh {support.PLACE} steps").check().stdout
 
 
@@ -125,10 +137,10 @@ def test_only_an_unedited_file_of_an_earlier_description_is_shown(box: Sandbox) 
 
 def test_described_files_reach_the_initramfs_and_the_boot_entries(box: Sandbox) -> None:
     tables = '[[file]]\npath = "/etc/modprobe.d/a.conf"\ncontent = "softdep a pre: b"\n'
-    describe(box, tables + '[[file]]\npath = "/etc/default/grub.d/a.cfg"\ncontent = "GRUB_CMDLINE_LINUX=softdep"\n')
+    describe(box, tables + '[[file]]\npath = "/etc/default/grub.d/site.cfg"\ncontent = "GRUB_CMDLINE_LINUX=softdep"\n')
     box.run(f"sh {support.PLACE} plan /root/plan --from files")
     run_steps(box, "files", "apply", "--plan", "/root/plan").expect(0)
-    count = "cat /boot/grub/grub.cfg /boot/initrd | grep -c softdep"
+    count = "grep -l softdep /boot/grub/grub.cfg /boot/initrd.img-* | wc -l"
     assert box.run(count).stdout == "2\n"
     describe(box, "")
     run_steps(box, "files", "apply").expect(0)
@@ -139,24 +151,25 @@ def test_the_next_apply_finishes_the_boot_entries(box: Sandbox) -> None:
     describe(box, '[kernel]\nparameters = ["iommu=pt"]\n')
     run_steps(box, "kernel", "apply").expect(0)
     describe(box, "")
-    box.put("/root/fail", "")
+    # Only the trial of update-grub has this variable, so the real run fails.
+    box.put("/etc/default/grub.d/fail.cfg", '[ -n "$PVE_EFIBOOT_UNSHARED" ] || exit 1\n')
     run_steps(box, "kernel", "apply").expect(1)
-    box.run("rm /root/fail").check()
+    assert "iommu=pt" in read_grub_entry(box) and not box.exists("/etc/default/grub.d/zz-pvegen.cfg")
+    box.remove("/etc/default/grub.d/fail.cfg")
     assert tasks.PENDING_REBOOT not in run_steps(box, "kernel", "apply").expect(0).stdout
     assert "iommu=pt" not in box.read("/boot/grub/grub.cfg")
 
 
-def test_a_deleted_parameter_leaves_the_cmdline_file_and_manual_ones_stay(box: Sandbox) -> None:
-    box.put("/etc/kernel/cmdline", CMDLINE)
-    box.run("echo 12AB-34CD >/etc/kernel/proxmox-boot-uuids; touch /root/kernel/12AB-34CD").check()
+def test_a_deleted_parameter_leaves_the_cmdline_file_and_manual_ones_stay(zfs_box: Sandbox) -> None:
+    box = zfs_box
     describe(box, '[kernel]\nparameters = ["iommu=pt", "nomodeset"]\n')
     run_steps(box, "kernel", "apply").expect(0)
-    assert box.read("/boot/entry") == "root=ZFS=rpool/ROOT/pve-1 boot=zfs iommu=pt nomodeset\n"
+    assert read_loader_entries(box) == [f"{ZFS_ROOT} iommu=pt nomodeset"] * len(ESPS)
     box.run("sed -i 's/$/ password=secret/' /etc/kernel/cmdline").check()
     describe(box, '[kernel]\nparameters = ["iommu=pt"]\n')
     assert "secret" not in run_steps(box, "kernel", "apply").expect(0).stdout
     run_steps(box, "kernel", "rollback").expect(0)
-    assert box.read("/boot/entry") == "root=ZFS=rpool/ROOT/pve-1 boot=zfs password=secret iommu=soft\n"
+    assert read_loader_entries(box) == [f"{ZFS_ROOT} password=secret iommu=soft"] * len(ESPS)
     assert box.run(f"ls {support.STATE}").status != 0
 
 
@@ -170,14 +183,11 @@ def test_settings_that_cannot_take_effect_are_refused(box: Sandbox) -> None:
 
 def test_alt_linux_has_its_own_files(alt_box: Sandbox) -> None:
     box = alt_box
-    box.run(f"{RESET}; mkdir -p /etc/sysconfig /lib/modules/6.1 && touch /boot/vmlinuz-6.1").check()
-    box.run("mv /etc/default/grub /etc/sysconfig/grub2 && ln -s ../sysconfig/grub2 /etc/default/grub").check()
-    box.put("/usr/sbin/make-initrd", '#!/bin/sh\necho "$*" >>/boot/initrd\n', 0o755)
     box.put("/etc/net/sysctl.conf", "vm.swappiness = 30\n")
     before = box.read("/etc/sysconfig/grub2")
     describe(box, '[kernel]\nparameters = ["iommu=pt"]\nblacklist = ["a"]\n[sysctl]\nvm.swappiness = 1\n', "alt-p10")
     run_steps(box, "kernel", "apply").expect(0)
-    assert box.read("/boot/grub/grub.cfg").split()[3:] == ["quiet", "iommu=pt"]
+    assert read_grub_entry(box) == ["root=/dev/sda", "quiet", "iommu=pt"]
     assert box.read("/boot/initrd") == "-k 6.1\n"
     found = run_steps(box, "sysctl", "verify").expect(1).failure_ids
     assert found == ["sysctl.overridden|key=vm.swappiness|path=/etc/net/sysctl.conf"]

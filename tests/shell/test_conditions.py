@@ -49,6 +49,14 @@ def format_link_file(name: str) -> str:
     return f"[Match]\nMACAddress={MAC}\n[Link]\nName={name}\nMTUBytes=1400\n"
 
 
+def format_policy_files(policy: str) -> dict[str, str]:
+    """Returns files with which udev offers the NIC two names, and chooses by this policy."""
+    return {
+        RULE: 'SUBSYSTEM=="net", ENV{ID_NET_NAME_PATH}="lan0", ENV{ID_NET_NAME_MAC}="enx02"\n',
+        LINK: f"[Match]\nOriginalName=lan*\n[Link]\nNamePolicy={policy}\n",
+    }
+
+
 def run_with_udev(files: dict[str, str], commands: str) -> str:
     """Runs commands of the runtime where lan0 is the only NIC in use, and these files exist."""
     writes = "".join(f"printf %s {shlex.quote(text)} >{path}\n" for path, text in files.items())
@@ -66,8 +74,12 @@ def run_with_udev(files: dict[str, str], commands: str) -> str:
         ({LINK: format_link_file("lan0")}, "works", ""),
         ({LINK: format_link_file("lan0"), RULE: 'SUBSYSTEM=="net", NAME="wan1"\n'}, "broken", f"{RULE}:1 renames"),
         ({}, "unsure", "no udev rule"),
+        (PREDICTABLE_NAME, "works", ""),
+        (format_policy_files("keep mac path"), "broken", f"{LINK} renames it to enx02"),
+        (format_policy_files(""), "unsure", "no udev rule"),
+        ({RULE: PREDICTABLE_NAME[RULE].replace("lan0", "enp1s0")}, "unsure", "/usr/lib/systemd/network/99-default"),
     ],
-    ids=["renamed", "pinned", "rule", "pin-deleted"],
+    ids=["renamed", "pinned", "rule", "pin-deleted", "predictable", "policy-after-keep", "no-policy", "unknown-pin"],
 )
 def test_udev_names_the_nic_without_changing_it(files: dict[str, str], verdict: str, cause: str) -> None:
     answer, link = run_with_udev(files, "judge_nic_names\nip -o link show lan0").splitlines()
@@ -110,17 +122,24 @@ def test_a_boot_entry_that_renames_a_nic_is_worse(
     assert loss.partition(":")[0] == "the name of NIC lan0 after a reboot" * is_lost
 
 
+@pytest.mark.needs("root", "udevadm")
+def test_udev_sees_the_candidate_files_of_a_preview() -> None:
+    candidates = f"$(print_candidate {LINK} printf %s {shlex.quote(format_link_file('wan0'))})"
+    commands = f'with_preview "{candidates}" judge_nic_names; with_preview "{LINK}|-" judge_nic_names; judge_nic_names'
+    verdicts = run_with_udev({LINK: format_link_file("lan0")}, commands).splitlines()
+    assert [verdict.partition("|")[0] for verdict in verdicts] == ["broken", "unsure", "works"]
+
+
 @pytest.mark.parametrize(
     ("policy", "is_renamed", "verdict"),
     [
-        ("Policy *keep*: keeping existing userspace name", True, "works"),
+        ('Policy *onboard* yields "eno1".', True, "works"),
         ("Policies didn't yield a name and Name= is not given, not renaming.", True, "unsure"),
         ("Policies didn't yield a name and Name= is not given, not renaming.", False, "works"),
     ],
 )
 def test_a_predictable_name_depends_on_the_naming_policy(policy: str, is_renamed: bool, verdict: str) -> None:
-    trace = f"eno1: {policy}\neno1: /usr/lib/udev/rules.d/80-net-setup-link.rules:11 NAME 'eno1'\n"
-    trace += "SUBSYSTEM=net\nID_NET_NAME_ONBOARD=eno1\nID_NET_NAME_PATH=enp0s25\n"
+    trace = f"eno1: {policy}\neno1: /usr/lib/udev/rules.d/80-net-setup-link.rules:11 NAME 'eno1'\nSUBSYSTEM=net\n"
     mocks = mock_output("print_trace", trace) + f"is_renamed_nic() {{ {str(is_renamed).lower()}; }}\n"
     assert run_runtime(f"{mocks}print_trace | read_next_nic_name | print_nic_verdict eno1").startswith(f"{verdict}|")
 

@@ -35,9 +35,3 @@ reload_condition_boot() {
     fi
     sync -f /boot/. 2>/dev/null || flush /boot/.
 }
-
-# reload_condition_nic_names: does the same, because the initramfs has its own copy of the link files, and the boot
-# entries have the parameters that select the naming scheme.
-reload_condition_nic_names() {
-    reload_condition_boot
-}

@@ -8,7 +8,7 @@ modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d 
 list_boot_inputs() {
     # shellcheck disable=SC2086 # split into words
     printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline /boot \
-        $modprobe_directories
+        /etc/initramfs-tools/modules $modprobe_directories
     # The ESPs have no timestamps to compare. proxmox-boot-tool creates a mount point in this directory for each visit.
     echo /var/tmp/espmounts
 }
