@@ -148,8 +148,9 @@ finish_boot_files() {
 # is_kernel_step_ahead: returns whether this run has yet to come to the step "kernel", which knows more reasons for a
 # reboot.
 is_kernel_step_ahead() {
+    if [ "$call" = rollback ] || is_word "$step" "${absent_steps:-}"; then return 1; fi
     set -- " $step_names "
-    [ "$call" != rollback ] && ! is_word "$step" "${absent_steps:-}" && is_word kernel "${1#*" $step "}" && comes_to kernel
+    is_word kernel "${1#*" $step "}" && comes_to kernel
 }
 
 # runs_foreign_code STEP: returns whether the step can change the boot files without the runtime's knowledge.

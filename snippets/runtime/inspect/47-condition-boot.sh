@@ -214,7 +214,8 @@ print_default_loss() {
     if [ "$(rank_default_entries "$2")" -lt "$(rank_default_entries "$1")" ]; then
         printf '%s\n' "$2" | grep -e '^[^ ]* default ' | judge_entries | print_entry_verdicts | cut -s -d '|' -f 3-
     else
-        list_renamed_nics "$(printf '%s\n' "$1" | print_default_parameters)" "$(printf '%s\n' "$2" | print_default_parameters)"
+        list_renamed_nics "$(printf '%s\n' "$1" | print_default_parameters)" \
+            "$(printf '%s\n' "$2" | print_default_parameters)"
     fi | grep -m 1 -e .
 }
 

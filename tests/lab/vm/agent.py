@@ -3,6 +3,7 @@
 import json
 import subprocess
 import tempfile
+import time
 from pathlib import Path
 
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "LANG": "C"}
@@ -21,7 +22,9 @@ def run_command(command: str, stdin: str) -> dict[str, object]:
 
 
 def serve_requests() -> None:
-    (path,) = Path("/dev").glob("vport*p1")
+    # On a busy machine, the service can start before udev has loaded the port's driver.
+    while not (path := next(Path("/dev").glob("vport*p1"), None)):
+        time.sleep(0.2)
     with path.open("r+b", buffering=0) as port, open(port.fileno(), "rb", closefd=False) as requests:
         for line in requests:
             answer = json.dumps(run_command(**json.loads(line))).encode() + b"\n"

@@ -32,7 +32,14 @@ _FILES = {
         f"auto vmbr0\niface vmbr0 inet static\n\taddress 10.0.0.251/24\n\tbridge-ports {NIC}\n\tbridge-fd 0\n"
     ),
     "/etc/initramfs-tools/conf.d/lab": "MODULES=dep\nCOMPRESSLEVEL=1\nRESUME=none\n",
-    "/usr/lib/systemd/system/lab-agent.service": "[Service]\nExecStart=/usr/bin/python3 -IS /usr/lib/lab-agent.py\n",
+    "/usr/lib/systemd/system/lab-agent.service": (
+        "[Unit]\nWants=lab-settle.service\n[Service]\nExecStart=/usr/bin/python3 -IS /usr/lib/lab-agent.py\n"
+    ),
+    # The network waits until udev has named the NIC, as it does by Proxmox's ifupdown2-pre.service.
+    "/usr/lib/systemd/system/lab-settle.service": (
+        "[Unit]\nDefaultDependencies=no\nAfter=systemd-udev-trigger.service\nBefore=networking.service\n"
+        "[Service]\nType=oneshot\nExecStart=udevadm settle --timeout=900\n"
+    ),
     # As on ZFS, the first root= does not work, and the installer's zfs.cfg appends one that does.
     "/etc/default/grub": (
         f'GRUB_TIMEOUT=0\nGRUB_TERMINAL=console\nGRUB_CMDLINE_LINUX_DEFAULT="{PARAMETERS}"\n'
@@ -60,8 +67,9 @@ class BootNode(QemuNode):
         self.boot_disk: str | None = None
         self._root = get_boot_root()
         status = {"/var/lib/dpkg/status": _add_proxmox_packages((self._root / "var/lib/dpkg/status").read_text())}
-        timers = list(self._root.glob("etc/systemd/system/timers.target.wants/*"))
-        create_system_disk(self._root, folder, _FILES | status, timers)
+        units = self._root / "etc/systemd/system"
+        unwanted = [*units.glob("timers.target.wants/*"), *units.glob("*.wants/e2scrub_reap.service")]
+        create_system_disk(self._root, folder, _FILES | status, unwanted)
         with (folder / "esp.disk").open("xb") as disk:
             disk.truncate(512 << 20)
 
