@@ -15,6 +15,9 @@ KERNELS = ("6.14.11-4-pve", "6.17.4-1-pve")
 ESPS = ("1A2B-3C4D", "5E6F-7A8B")
 """The UUIDs of the EFI system partitions. Each is the directory /var/lib/esp/UUID."""
 ZFS_ROOT = "root=ZFS=rpool/ROOT/pve-1 boot=zfs"
+BOOT_SOURCES = ("/boot/", "/etc/default/grub", "/etc/kernel/", "/etc/modprobe.d/")
+BOOT_FILES = ("/boot/", "/var/lib/esp/")
+"""The first boot builds the files below these paths from those below BOOT_SOURCES, as the installer does."""
 
 _MOCKS = Path(__file__).parents[1] / "mocks/boot"
 _UNIT = """\

@@ -13,6 +13,7 @@ from types import TracebackType
 from sandbox import failure_summary, keys, network
 
 from .base import get_base_root
+from .boot_layouts import BOOT_FILES, BOOT_SOURCES
 from .holder import Holder
 from .inroot import Root
 from .machine import Machine
@@ -298,7 +299,10 @@ class Sandbox(Machine):
     def _get_network_state(self) -> dict[str, tuple[bytes, int]]:
         """Returns {path: (content, mode)} of the files that a real boot with this configuration writes."""
         text = network.build_files(self)[self._interfaces_file]
-        return make_once(f"network of {self.system.name}: {text}", self._boot_real_network)
+        state = make_once(f"network of {self.system.name}: {text}", self._boot_real_network)
+        if any(path.startswith(BOOT_SOURCES) for path in self._files):
+            return {path: file for path, file in state.items() if not path.startswith(BOOT_FILES)}
+        return state
 
     def _boot_real_network(self) -> dict[str, tuple[bytes, int]]:
         others = [name for name in self.system.units if name != "networking"]

@@ -24,6 +24,7 @@ GRUB_DEFAULTS = 'GRUB_CMDLINE_LINUX_DEFAULT="quiet iommu=soft"\n'
 MODPROBE = """#!/bin/sh
 case $1 in
     -n) grep -q "^$3 " /root/kernel/modules || echo "insmod $3.ko" ;;
+    -*) ;;
     *) echo "$1 1 0" >>/root/kernel/modules; echo 5 >"/root/kernel/sys/vm/$1" ;;
 esac
 """
