@@ -177,5 +177,6 @@ def test_a_package_that_changes_the_boot_files_is_reported(fresh: Node, tmp_path
         assert tasks.PENDING_REBOOT in fresh.run('install = ["microcode"]', *apply).expect(0).stdout
         broken = fresh.run('install = ["driver"]', *apply).expect(1)
         assert broken.failure_ids == ["condition.lost"] and f"blacklist igc in {rules}" in broken.stdout, broken
+        assert "installed or removed: driver." in broken.stdout
     finally:
         fresh.box.run("dpkg --purge microcode driver && rm -rf /run/pvegen").check()

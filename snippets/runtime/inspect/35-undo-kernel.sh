@@ -169,6 +169,8 @@ finish_foreign_code() {
     if [ "$phase" != want ] || ! runs_foreign_code "$subtest"; then return 0; fi
     if [ -n "${earlier_boot_files:-}" ] && [ -z "${is_reverting:-}" ]; then note_boot_changes "$earlier_boot_files"; fi
     earlier_boot_files=''
+    # A node may not boot after a step that has failed.
+    if is_changing && [ "$points_bad" != 0 ]; then return 0; fi
     if ! is_kernel_step_ahead; then report_pending_reboot; fi
 }
 

@@ -77,12 +77,20 @@ revert_guarded_step() {
         failed {{ fault("condition.reverted") }} found "$(print_without_names "$1")" help {{ m("condition.reverted_do") }}
     else
         failed {{ fault("condition.lost") }} found "$(print_without_names "$lost_subjects")" \
-            help "$(print_repairs "$lost_subjects")"
+            help "$(print_repairs "$lost_subjects" && print_package_repair)"
     fi
     close_journal
     subtest_end
     lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
     abort_run 1 {{ m("end.stopped", step=v("$step"), why=v("$lost_subjects")) }}
+}
+
+# print_package_repair: names the packages that the step has installed or removed, if there are any.
+print_package_repair() {
+    if [ "$step" != install ] || [ -z "${changing_packages:-}" ]; then return 0; fi
+    # shellcheck disable=SC2086 # split into words
+    set -- $changing_packages
+    say {{ m("condition.packages_do", names=v("$*")) }}
 }
 
 # list_journal_files: prints each file that the step may have changed, created or removed, before its directory.
