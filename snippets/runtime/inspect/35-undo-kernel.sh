@@ -166,7 +166,7 @@ begin_foreign_code() {
 
 # finish_foreign_code: reports a pending reboot at the end of such a step.
 finish_foreign_code() {
-    if [ "$phase" != want ] || ! runs_foreign_code "$subtest"; then return 0; fi
+    if ! runs_foreign_code "$subtest" || [ "$phase" != want ]; then return 0; fi
     if [ -n "${earlier_boot_files:-}" ] && [ -z "${is_reverting:-}" ]; then note_boot_changes "$earlier_boot_files"; fi
     earlier_boot_files=''
     # A node may not boot after a step that has failed.
