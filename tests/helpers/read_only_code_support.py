@@ -93,7 +93,7 @@ DIRECTLY_CALLABLE = {
     "open_apt_lists", "limit_apt_sources", "update_apt_lists", "query_apt", "close_apt_lists",
     "begin_changes", "cannot_write", "copy_cluster", "end_earlier_network_change", "roll_back", "take_lock",
     "adopt_entry", "run", "save_plan", "stage_file", "take_over",
-    "record_host_file",
+    "record_host_file", "note_boot_changes", "print_udev_trace",
     "begin_sharing", "save_findings", "save_watch_receipt", "mail_root", "need_place_for_token", "wait_for_other_runs",
     "confirm_switch", "forget_receipts", "restore_output", "switch_part", "tidy", "write_receipt",
     "open_journal", "close_journal", "add_to_journal", "add_trees_to_journal", "with_preview", "consult",
