@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='88752be6e77b753f32490e9e19be002f6f2e3f2a64a45b8058b2137b108c9179'
+digest='ebadc27d594dffb40796208e7dfe7842fb87880afda728371bb0ae5bf3be253b'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1537,7 +1537,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 a88f10b0fbb4bdc1f36d0b5d9c0de6c643f95cbffb2ce283d86e9090c7002ef2
+# RUNTIME 0.6.0 ifupdown2 59d4262ca1f865e3d964611000412cbb17a3488e3394a2cf5cc13e2730d0f23b
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1545,7 +1545,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 9e52f6360bdf13bc6d4179d947788e2c300c67ef9de3aa9f2296a7defcbd60e1
+# HANDS f93adff30e96628ea85bf35dd4130bf16f3ed4373804802d1e888dcd80ad84bf
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2094,10 +2094,16 @@ update_boot_files() {
     forget_pending "$1"
 }
 
-# note_default_entry: notes a checksum of the default boot entry's parameters, in which their order does not count.
+# note_default_entry: notes the checksum of the default boot entry.
 note_default_entry() {
-    set -- "$(list_present_entries | print_default_parameters | tr ' ' '\n' | sort -u | cksum)"
-    add_kernel_note "entry ${1%% *}"
+    add_kernel_note "entry $(print_entry_checksum)"
+}
+
+# note_boot_changes CHECKSUMS: notes how the boot files differ from this earlier output of print_boot_checksums.
+note_boot_changes() {
+    set -- "$1" "$(print_boot_checksums)"
+    if [ "${1%% *}" != "${2%% *}" ]; then add_kernel_note "entry ${1%% *}${line_break}entry ${2%% *}"; fi
+    if [ "${1#* }" != "${2#* }" ]; then add_kernel_note initramfs; fi
 }
 
 # make_all_initrds: rebuilds the initramfs of each kernel on ALT Linux, where make-initrd takes one at a time.
@@ -2524,11 +2530,13 @@ try_update_grub() {
 
 # reload_condition_boot: builds the boot files again, if the step has built them from the files that were put back.
 reload_condition_boot() {
+    if [ -n "${has_reloaded_boot_files:-}" ]; then return 0; fi
+    has_reloaded_boot_files=yes
     if [ -n "$(find /boot/ -maxdepth 1 -name 'initr*' -newer "$state_dir/journal/step" 2>/dev/null)" ]; then
         # shellcheck disable=SC2046 # split into words
         run initramfs $(get_initramfs_command)
     fi
-    if is_worse_default "$(list_present_entries)" "$(list_next_entries)"; then
+    if [ -n "$(print_default_loss "$(list_next_entries)" "$(list_present_entries)")" ]; then
         # shellcheck disable=SC2046 # split into words
         run boot-entries $(get_entries_command)
     fi
@@ -2542,6 +2550,29 @@ reload_condition_logins() {
         if run "$login_unit" systemctl reload "$login_unit"; then rm -f "$state_dir/pending/$login_unit"; fi
         return 0
     done
+}
+
+# --- The condition "nic_names": the trial of udev, and the boot files after a step's files were put back
+
+# print_udev_trace NIC COMMAND-LINE: prints what udev would do if the NIC appeared in a kernel with this command line.
+# The policy "keep" hides all later ones once a NIC is renamed. So in a private mount namespace, name_assign_type gets
+# its value at boot: 1, which is also the index of lo. Before systemd 256, "udevadm test" applies link settings and
+# renames the NIC (link_apply_config, rename_netif), so it runs as a user who can only read.
+print_udev_trace() {
+    # shellcheck disable=SC2016 # for that shell
+    consult unshare -m --propagation private /bin/sh -c '
+        if [ "$(cat "$0/name_assign_type")" = 4 ]; then
+            mount -n --bind /sys/class/net/lo/ifindex "$0/name_assign_type" || exit 1
+        fi
+        SYSTEMD_PROC_CMDLINE=$1 SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_LEVEL=debug exec timeout 30 \
+            setpriv --reuid=65534 --regid=65534 --clear-groups --inh-caps=+dac_read_search \
+            --ambient-caps=+dac_read_search udevadm test --action=add "$0"' "/sys/class/net/$1" "$2" 2>&1
+}
+
+# reload_condition_nic_names: builds the boot files again. The initramfs has its own copy of the link files, and the
+# boot entries have the parameters that select the naming scheme.
+reload_condition_nic_names() {
+    reload_condition_boot
 }
 
 # --- Services and the node's certificate
@@ -3140,8 +3171,8 @@ step() {
         need_pve_answers
         if [ -n "${build_to_record:-}" ]; then record_cluster_build "$build_to_record"; fi
     fi
-    step=$1 touched='' on_change=''
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
+    step=$1 touched='' on_change=''
     case $1 in site-*) guard_site_step ;; esac
 }
 
@@ -3443,6 +3474,7 @@ subtest() {
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
     end_guard
+    finish_foreign_code
     top=$((top + 1))
     case $points_bad-$points_todo in
         0-0) sum="ok $top - $subtest_title" ;;
@@ -6267,16 +6299,22 @@ may_update_boot_files() {
     guard_conditions
     present_entries=$(list_present_entries)
     if [ -z "$present_entries" ]; then return 0; fi
-    if is_changing; then
-        next_entries=$(list_next_entries)
-    else
-        next_entries=$(with_preview "${candidates:-}" list_next_entries)
-    fi
-    if ! is_worse_default "$next_entries" "$present_entries"; then return 0; fi
-    set -- "$(printf '%s\n' "$next_entries" | head -n 1 | judge_entries | print_entry_verdicts | cut -d '|' -f 3-)"
+    next_entries=$(with_described_files list_next_entries)
+    set -- "$(with_described_files print_update_loss)"
+    if [ -z "$1" ]; then return 0; fi
     if [ "$call" != rollback ]; then stop "updating the boot files would break the default boot entry: $1" 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'; fi
     failed --fault "boot.update_harmful|cause=$1" "updating the boot files would break the default boot entry: $1" help 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'
     return 1
+}
+
+# with_described_files FUNCTION: runs the function with the files that this run has written, or would write.
+with_described_files() {
+    if is_changing; then "$1"; else with_preview "${candidates:-}" "$1"; fi
+}
+
+# print_update_loss: prints the cause if $next_entries are worse than $present_entries.
+print_update_loss() {
+    print_default_loss "$present_entries" "$next_entries"
 }
 
 # want_new_boot_entries PARAMETERS: updates the entries, and shows the default one's command line before and after.
@@ -6320,9 +6358,46 @@ finish_boot_files() {
     if [ -n "$1" ] && [ "$1 $(get_boot_loader)" != 'boot-entries systemd-boot' ]; then
         note "also: "'the changed module or boot loader settings take effect at the next boot'
     fi
-    # The step "kernel" comes later, and knows more reasons.
-    if [ "$step" = files ] && { [ "$call" = rollback ] || ! is_word kernel "$step_names" || ! comes_to kernel ||
-        is_word files "$absent_steps"; }; then report_pending_reboot; fi
+    if [ "$step" = files ] && ! is_kernel_step_ahead; then report_pending_reboot; fi
+}
+
+# is_kernel_step_ahead: returns whether this run has yet to come to the step "kernel", which knows more reasons for a
+# reboot.
+is_kernel_step_ahead() {
+    if [ "$call" = rollback ] || is_word "$step" "${absent_steps:-}"; then return 1; fi
+    set -- " $step_names "
+    is_word kernel "${1#*" $step "}" && comes_to kernel
+}
+
+# runs_foreign_code STEP: returns whether the step can change the boot files without the runtime's knowledge.
+runs_foreign_code() {
+    case $1 in install | site-*) return 0 ;; esac
+    return 1
+}
+
+# begin_foreign_code: records the boot files before the first change of such a step.
+begin_foreign_code() {
+    if runs_foreign_code "$step"; then earlier_boot_files=$(print_boot_checksums); fi
+}
+
+# finish_foreign_code: reports a pending reboot at the end of such a step.
+finish_foreign_code() {
+    if ! runs_foreign_code "$subtest" || [ "$phase" != want ]; then return 0; fi
+    if [ -n "${earlier_boot_files:-}" ] && [ -z "${is_reverting:-}" ]; then note_boot_changes "$earlier_boot_files"; fi
+    earlier_boot_files=''
+    # A node may not boot after a step that has failed.
+    if is_changing && [ "$points_bad" != 0 ]; then return 0; fi
+    if ! is_kernel_step_ahead; then report_pending_reboot; fi
+}
+
+# print_boot_checksums: prints "ENTRY INITRAMFS", the checksums of the default entry and of the images' timestamps.
+print_boot_checksums() {
+    echo "$(print_entry_checksum) $(find /boot/ -maxdepth 1 -type f -name 'initr*' -printf '%p %T@\n' | sort | cksum)"
+} 2>/dev/null
+
+# print_entry_checksum: prints a checksum of the default boot entry's parameters, in which their order does not count.
+print_entry_checksum() {
+    list_present_entries | print_default_parameters | tr ' ' '\n' | sort -u | cksum | cut -d ' ' -f 1
 }
 
 # expect_grub_in_use PATH: tests that the node's boot loader reads this file of /etc/default/grub.d.
@@ -7536,6 +7611,7 @@ begin_guard() {
     if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
     judge_conditions
     open_journal "$verdicts"
+    begin_foreign_code
     guarded_step=$step
 }
 
@@ -7606,12 +7682,20 @@ revert_guarded_step() {
         failed --fault 'condition.reverted' 'this step broke something that worked, so its files were put back' found "$(print_without_names "$1")" help 'The node works as before. Correct the description, or the node'\''s configuration that this change depends on, and run the script again.'
     else
         failed --fault 'condition.lost' 'this step broke something that worked, and putting its files back has not repaired it' found "$(print_without_names "$lost_subjects")" \
-            help "$(print_repairs "$lost_subjects")"
+            help "$(print_repairs "$lost_subjects" && print_package_repair)"
     fi
     close_journal
     subtest_end
     lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
     abort_run 1 "STOPPED in step $step: $lost_subjects"
+}
+
+# print_package_repair: names the packages that the step has installed or removed, if there are any.
+print_package_repair() {
+    if [ "$step" != install ] || [ -z "${changing_packages:-}" ]; then return 0; fi
+    # shellcheck disable=SC2086 # split into words
+    set -- $changing_packages
+    say "Packages are not put back. This step has installed or removed: $*. Reverse that with apt-get, and correct [packages]."
 }
 
 # list_journal_files: prints each file that the step may have changed, created or removed, before its directory.
@@ -7982,7 +8066,7 @@ modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d 
 list_boot_inputs() {
     # shellcheck disable=SC2086 # split into words
     printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline /boot \
-        $modprobe_directories
+        /etc/initramfs-tools/modules $modprobe_directories
     # The ESPs have no timestamps to compare. proxmox-boot-tool creates a mount point in this directory for each visit.
     echo /var/tmp/espmounts
 }
@@ -8182,10 +8266,15 @@ list_rule_files() {
         awk -F / '!seen[$NF]++ { files = files " " $0 } END { print files == "" ? "/proc/cmdline" : substr(files, 2) }'
 }
 
-# is_worse_default ENTRIES OTHER-ENTRIES: returns whether a default entry among the first has a worse verdict than each
-# one among the others.
-is_worse_default() {
-    [ "$(rank_default_entries "$1")" -lt "$(rank_default_entries "$2")" ]
+# print_default_loss ENTRIES OTHER-ENTRIES: prints the cause if the default entry among the others has a worse verdict,
+# or renames a NIC. Otherwise it prints nothing.
+print_default_loss() {
+    if [ "$(rank_default_entries "$2")" -lt "$(rank_default_entries "$1")" ]; then
+        printf '%s\n' "$2" | grep -e '^[^ ]* default ' | judge_entries | print_entry_verdicts | cut -s -d '|' -f 3-
+    else
+        list_renamed_nics "$(printf '%s\n' "$1" | print_default_parameters)" \
+            "$(printf '%s\n' "$2" | print_default_parameters)"
+    fi | grep -m 1 -e .
 }
 
 # rank_default_entries ENTRIES: prints 2 if all default entries work, 1 if one is unsure, and 0 if one is broken.
@@ -8358,11 +8447,22 @@ list_nic_names_inputs() {
 # judge_nic_names: asks udev about each NIC that is in use.
 judge_nic_names() {
     command -v udevadm >/dev/null || return 0
-    next_command_line=$(print_next_command_line | grep . || cat /proc/cmdline)
+    judge_nics_with "$(print_next_command_line | grep . || cat /proc/cmdline)"
+}
+
+# judge_nics_with COMMAND-LINE: prints the verdict on each NIC that is in use, for a boot with these kernel parameters.
+judge_nics_with() {
     for nic in $(list_used_nics); do
-        print_udev_trace "$nic" "$next_command_line" | read_next_nic_name | print_nic_verdict "$nic"
+        print_udev_trace "$nic" "$1" | read_next_nic_name | print_nic_verdict "$nic"
     done
 }
+
+# list_renamed_nics COMMAND-LINE OTHER-COMMAND-LINE: prints "SUBJECT: CAUSE" for each NIC that keeps its name with the
+# first one, and loses it with the other.
+list_renamed_nics() {
+    if [ -z "$1" ] || [ -z "$2" ] || [ "$1" = "$2" ]; then return 0; fi
+    list_lost_subjects "$(judge_nics_with "$1" | sed 's/^/|/')" "$(judge_nics_with "$2" | sed 's/^/|/')" | cut -c 2-
+} 2>/dev/null
 
 # print_nic_names_repair: prints the advice for a NIC that would be renamed.
 print_nic_names_repair() {
@@ -8378,42 +8478,23 @@ list_used_nics() {
     done
 }
 
-# print_udev_trace NIC COMMAND-LINE: prints what udev would do if the NIC appeared in a kernel with this command line.
-# Before systemd 256, "udevadm test" applies link settings and renames the NIC (link_apply_config, rename_netif), so it
-# runs as a user who can only read.
-print_udev_trace() {
-    consult timeout 30 env SYSTEMD_PROC_CMDLINE="$2" SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_LEVEL=debug \
-        setpriv --reuid=65534 --regid=65534 --clear-groups --inh-caps=+dac_read_search --ambient-caps=+dac_read_search \
-        udevadm test --action=add "/sys/class/net/$1" 2>&1
-}
-
-# read_next_nic_name <TRACE: prints "HOW NAME FILE", or nothing if udev gave no answer. HOW is "assigned" if FILE gives
-# that name, and "kernel" if nothing renames the NIC. It is "default" for the policy "keep": that holds only once a NIC
-# is renamed, so at boot the next policy of 99-default.link decides (link_generate_new_name in systemd's link-config.c).
+# read_next_nic_name <TRACE: prints "assigned NAME FILE" if FILE gives that name, "kernel" if nothing renames the NIC,
+# and nothing if udev gave no answer (link_get_config and link_generate_new_name in systemd's link-config.c).
 read_next_nic_name() {
     awk '
         /^ *SUBSYSTEM=net$/ { has_answer = 1 }
-        /Config file .* is applied/ { link_file = $(NF - 2) }
-        /Policy \*keep\*/ { is_kept = 1 }
+        sub(/.*Config file /, "") && / is applied/ { link_file = $1 }
         /Policy \*[a-z]*\* yields|using specified Name=/ { is_named = 1 }
-        sub(/^ *ID_NET_NAME_/, "") { split($0, property, "="); offered[property[1]] = property[2] }
         /[.]rules:[0-9]+ NAME \047.*\047$/ { has_answer = 1; rule = $(NF - 2); name = substr($NF, 2, length($NF) - 2) }
         END {
             if (!has_answer) exit
             if (rule != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
             else if (rule != "" && is_named) print "assigned", name, link_file
-            else if (rule != "" && is_kept) print "default", find_default_name(), link_file
             else print "kernel"
-        }
-        function find_default_name(    policies, i) {
-            for (i = split("PATH SLOT ONBOARD FROM_DATABASE", policies, " "); i > 0; i--)
-                if (policies[i] in offered) return offered[policies[i]]
-            return "-"
         }'
 }
 
-# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict. udev sees the present name and MAC address, so a rule for
-# the kernel's name, or for the address that a bond has replaced, matches only at boot. Then no other name is certain.
+# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict.
 print_nic_verdict() {
     read -r named_how next_name naming_file || return 0
     nic_verdict=unsure nic_cause='no udev rule or .link file is known to give it this name'
@@ -8422,10 +8503,17 @@ print_nic_verdict() {
         kernel:*) if ! is_renamed_nic "$1"; then nic_verdict=works nic_cause=''; fi ;;
         assigned:*)
             nic_cause="$naming_file renames it to $next_name"
-            if ! ip -o link show dev "$1" | grep -q -e ' permaddr '; then nic_verdict=broken; fi
+            if ! may_match_other_rule "$1" "$naming_file"; then nic_verdict=broken; fi
             ;;
     esac
     printf '%s|%s|%s\n' "$nic_verdict" "the name of NIC $1 after a reboot" "$nic_cause"
+}
+
+# may_match_other_rule NIC FILE: returns whether another rule than FILE may name the NIC at boot. udev sees the present
+# name and MAC address, so a rule for the kernel's name, or for the address that a bond has replaced, matches only then.
+may_match_other_rule() {
+    if [ "${2##*/}" = 99-default.link ] && is_renamed_nic "$1"; then return 0; fi
+    ip -o link show dev "$1" | grep -q -e ' permaddr '
 }
 
 # is_renamed_nic NIC: returns whether the NIC no longer has the kernel's name (NET_NAME_RENAMED in linux/netdevice.h).

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='066f4d7ff2b46c225c2d34dd435346629c5d5c683d144b5b74d63bb50fa210f8'
+digest='101948d8e0de52adf09206061287234d8dd9937880be70898f4a8b6438cfb9ba'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

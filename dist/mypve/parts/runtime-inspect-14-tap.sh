@@ -59,6 +59,7 @@ subtest() {
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
     end_guard
+    finish_foreign_code
     top=$((top + 1))
     case $points_bad-$points_todo in
         0-0) sum="ok $top - $subtest_title" ;;

@@ -74,7 +74,7 @@ modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d 
 list_boot_inputs() {
     # shellcheck disable=SC2086 # split into words
     printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline /boot \
-        $modprobe_directories
+        /etc/initramfs-tools/modules $modprobe_directories
     # The ESPs have no timestamps to compare. proxmox-boot-tool creates a mount point in this directory for each visit.
     echo /var/tmp/espmounts
 }
@@ -274,10 +274,15 @@ list_rule_files() {
         awk -F / '!seen[$NF]++ { files = files " " $0 } END { print files == "" ? "/proc/cmdline" : substr(files, 2) }'
 }
 
-# is_worse_default ENTRIES OTHER-ENTRIES: returns whether a default entry among the first has a worse verdict than each
-# one among the others.
-is_worse_default() {
-    [ "$(rank_default_entries "$1")" -lt "$(rank_default_entries "$2")" ]
+# print_default_loss ENTRIES OTHER-ENTRIES: prints the cause if the default entry among the others has a worse verdict,
+# or renames a NIC. Otherwise it prints nothing.
+print_default_loss() {
+    if [ "$(rank_default_entries "$2")" -lt "$(rank_default_entries "$1")" ]; then
+        printf '%s\n' "$2" | grep -e '^[^ ]* default ' | judge_entries | print_entry_verdicts | cut -s -d '|' -f 3-
+    else
+        list_renamed_nics "$(printf '%s\n' "$1" | print_default_parameters)" \
+            "$(printf '%s\n' "$2" | print_default_parameters)"
+    fi | grep -m 1 -e .
 }
 
 # rank_default_entries ENTRIES: prints 2 if all default entries work, 1 if one is unsure, and 0 if one is broken.

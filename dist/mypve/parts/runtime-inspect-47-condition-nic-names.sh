@@ -11,11 +11,22 @@ list_nic_names_inputs() {
 # judge_nic_names: asks udev about each NIC that is in use.
 judge_nic_names() {
     command -v udevadm >/dev/null || return 0
-    next_command_line=$(print_next_command_line | grep . || cat /proc/cmdline)
+    judge_nics_with "$(print_next_command_line | grep . || cat /proc/cmdline)"
+}
+
+# judge_nics_with COMMAND-LINE: prints the verdict on each NIC that is in use, for a boot with these kernel parameters.
+judge_nics_with() {
     for nic in $(list_used_nics); do
-        print_udev_trace "$nic" "$next_command_line" | read_next_nic_name | print_nic_verdict "$nic"
+        print_udev_trace "$nic" "$1" | read_next_nic_name | print_nic_verdict "$nic"
     done
 }
+
+# list_renamed_nics COMMAND-LINE OTHER-COMMAND-LINE: prints "SUBJECT: CAUSE" for each NIC that keeps its name with the
+# first one, and loses it with the other.
+list_renamed_nics() {
+    if [ -z "$1" ] || [ -z "$2" ] || [ "$1" = "$2" ]; then return 0; fi
+    list_lost_subjects "$(judge_nics_with "$1" | sed 's/^/|/')" "$(judge_nics_with "$2" | sed 's/^/|/')" | cut -c 2-
+} 2>/dev/null
 
 # print_nic_names_repair: prints the advice for a NIC that would be renamed.
 print_nic_names_repair() {
@@ -31,42 +42,23 @@ list_used_nics() {
     done
 }
 
-# print_udev_trace NIC COMMAND-LINE: prints what udev would do if the NIC appeared in a kernel with this command line.
-# Before systemd 256, "udevadm test" applies link settings and renames the NIC (link_apply_config, rename_netif), so it
-# runs as a user who can only read.
-print_udev_trace() {
-    consult timeout 30 env SYSTEMD_PROC_CMDLINE="$2" SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_LEVEL=debug \
-        setpriv --reuid=65534 --regid=65534 --clear-groups --inh-caps=+dac_read_search --ambient-caps=+dac_read_search \
-        udevadm test --action=add "/sys/class/net/$1" 2>&1
-}
-
-# read_next_nic_name <TRACE: prints "HOW NAME FILE", or nothing if udev gave no answer. HOW is "assigned" if FILE gives
-# that name, and "kernel" if nothing renames the NIC. It is "default" for the policy "keep": that holds only once a NIC
-# is renamed, so at boot the next policy of 99-default.link decides (link_generate_new_name in systemd's link-config.c).
+# read_next_nic_name <TRACE: prints "assigned NAME FILE" if FILE gives that name, "kernel" if nothing renames the NIC,
+# and nothing if udev gave no answer (link_get_config and link_generate_new_name in systemd's link-config.c).
 read_next_nic_name() {
     awk '
         /^ *SUBSYSTEM=net$/ { has_answer = 1 }
-        /Config file .* is applied/ { link_file = $(NF - 2) }
-        /Policy \*keep\*/ { is_kept = 1 }
+        sub(/.*Config file /, "") && / is applied/ { link_file = $1 }
         /Policy \*[a-z]*\* yields|using specified Name=/ { is_named = 1 }
-        sub(/^ *ID_NET_NAME_/, "") { split($0, property, "="); offered[property[1]] = property[2] }
         /[.]rules:[0-9]+ NAME \047.*\047$/ { has_answer = 1; rule = $(NF - 2); name = substr($NF, 2, length($NF) - 2) }
         END {
             if (!has_answer) exit
             if (rule != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
             else if (rule != "" && is_named) print "assigned", name, link_file
-            else if (rule != "" && is_kept) print "default", find_default_name(), link_file
             else print "kernel"
-        }
-        function find_default_name(    policies, i) {
-            for (i = split("PATH SLOT ONBOARD FROM_DATABASE", policies, " "); i > 0; i--)
-                if (policies[i] in offered) return offered[policies[i]]
-            return "-"
         }'
 }
 
-# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict. udev sees the present name and MAC address, so a rule for
-# the kernel's name, or for the address that a bond has replaced, matches only at boot. Then no other name is certain.
+# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict.
 print_nic_verdict() {
     read -r named_how next_name naming_file || return 0
     nic_verdict=unsure nic_cause='no udev rule or .link file is known to give it this name'
@@ -75,10 +67,17 @@ print_nic_verdict() {
         kernel:*) if ! is_renamed_nic "$1"; then nic_verdict=works nic_cause=''; fi ;;
         assigned:*)
             nic_cause="$naming_file renames it to $next_name"
-            if ! ip -o link show dev "$1" | grep -q -e ' permaddr '; then nic_verdict=broken; fi
+            if ! may_match_other_rule "$1" "$naming_file"; then nic_verdict=broken; fi
             ;;
     esac
     printf '%s|%s|%s\n' "$nic_verdict" "the name of NIC $1 after a reboot" "$nic_cause"
+}
+
+# may_match_other_rule NIC FILE: returns whether another rule than FILE may name the NIC at boot. udev sees the present
+# name and MAC address, so a rule for the kernel's name, or for the address that a bond has replaced, matches only then.
+may_match_other_rule() {
+    if [ "${2##*/}" = 99-default.link ] && is_renamed_nic "$1"; then return 0; fi
+    ip -o link show dev "$1" | grep -q -e ' permaddr '
 }
 
 # is_renamed_nic NIC: returns whether the NIC no longer has the kernel's name (NET_NAME_RENAMED in linux/netdevice.h).

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='57862734958e97ff2da8f36dc953de6075a7e613164678d0b33f798ea6124b10'
+digest='b4d058d1e67a3e41404196ab92da006d93b89f437284e984fd32cf838215971d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

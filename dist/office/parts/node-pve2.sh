@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9d598e4c11dffcaf01b06d5d06717fa9df336ab2d3c940cc555f6bcd94379089'
+digest='56214aba7bc5eee18cb5053d1144a76fb0e9682610364e5e7aecdcdb1251f823'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='88752be6e77b753f32490e9e19be002f6f2e3f2a64a45b8058b2137b108c9179'
+digest='ebadc27d594dffb40796208e7dfe7842fb87880afda728371bb0ae5bf3be253b'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

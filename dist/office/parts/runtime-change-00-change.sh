@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 9e52f6360bdf13bc6d4179d947788e2c300c67ef9de3aa9f2296a7defcbd60e1
+# HANDS f93adff30e96628ea85bf35dd4130bf16f3ed4373804802d1e888dcd80ad84bf
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -52,10 +52,16 @@ update_boot_files() {
     forget_pending "$1"
 }
 
-# note_default_entry: notes a checksum of the default boot entry's parameters, in which their order does not count.
+# note_default_entry: notes the checksum of the default boot entry.
 note_default_entry() {
-    set -- "$(list_present_entries | print_default_parameters | tr ' ' '\n' | sort -u | cksum)"
-    add_kernel_note "entry ${1%% *}"
+    add_kernel_note "entry $(print_entry_checksum)"
+}
+
+# note_boot_changes CHECKSUMS: notes how the boot files differ from this earlier output of print_boot_checksums.
+note_boot_changes() {
+    set -- "$1" "$(print_boot_checksums)"
+    if [ "${1%% *}" != "${2%% *}" ]; then add_kernel_note "entry ${1%% *}${line_break}entry ${2%% *}"; fi
+    if [ "${1#* }" != "${2#* }" ]; then add_kernel_note initramfs; fi
 }
 
 # make_all_initrds: rebuilds the initramfs of each kernel on ALT Linux, where make-initrd takes one at a time.

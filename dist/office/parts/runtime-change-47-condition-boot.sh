@@ -23,11 +23,13 @@ try_update_grub() {
 
 # reload_condition_boot: builds the boot files again, if the step has built them from the files that were put back.
 reload_condition_boot() {
+    if [ -n "${has_reloaded_boot_files:-}" ]; then return 0; fi
+    has_reloaded_boot_files=yes
     if [ -n "$(find /boot/ -maxdepth 1 -name 'initr*' -newer "$state_dir/journal/step" 2>/dev/null)" ]; then
         # shellcheck disable=SC2046 # split into words
         run initramfs $(get_initramfs_command)
     fi
-    if is_worse_default "$(list_present_entries)" "$(list_next_entries)"; then
+    if [ -n "$(print_default_loss "$(list_next_entries)" "$(list_present_entries)")" ]; then
         # shellcheck disable=SC2046 # split into words
         run boot-entries $(get_entries_command)
     fi

@@ -90,8 +90,8 @@ step() {
         need_pve_answers
         if [ -n "${build_to_record:-}" ]; then record_cluster_build "$build_to_record"; fi
     fi
-    step=$1 touched='' on_change=''
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
+    step=$1 touched='' on_change=''
     case $1 in site-*) guard_site_step ;; esac
 }
 

@@ -150,16 +150,22 @@ may_update_boot_files() {
     guard_conditions
     present_entries=$(list_present_entries)
     if [ -z "$present_entries" ]; then return 0; fi
-    if is_changing; then
-        next_entries=$(list_next_entries)
-    else
-        next_entries=$(with_preview "${candidates:-}" list_next_entries)
-    fi
-    if ! is_worse_default "$next_entries" "$present_entries"; then return 0; fi
-    set -- "$(printf '%s\n' "$next_entries" | head -n 1 | judge_entries | print_entry_verdicts | cut -d '|' -f 3-)"
+    next_entries=$(with_described_files list_next_entries)
+    set -- "$(with_described_files print_update_loss)"
+    if [ -z "$1" ]; then return 0; fi
     if [ "$call" != rollback ]; then stop "updating the boot files would break the default boot entry: $1" 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'; fi
     failed --fault "boot.update_harmful|cause=$1" "updating the boot files would break the default boot entry: $1" help 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'
     return 1
+}
+
+# with_described_files FUNCTION: runs the function with the files that this run has written, or would write.
+with_described_files() {
+    if is_changing; then "$1"; else with_preview "${candidates:-}" "$1"; fi
+}
+
+# print_update_loss: prints the cause if $next_entries are worse than $present_entries.
+print_update_loss() {
+    print_default_loss "$present_entries" "$next_entries"
 }
 
 # want_new_boot_entries PARAMETERS: updates the entries, and shows the default one's command line before and after.
@@ -203,9 +209,46 @@ finish_boot_files() {
     if [ -n "$1" ] && [ "$1 $(get_boot_loader)" != 'boot-entries systemd-boot' ]; then
         note "also: "'the changed module or boot loader settings take effect at the next boot'
     fi
-    # The step "kernel" comes later, and knows more reasons.
-    if [ "$step" = files ] && { [ "$call" = rollback ] || ! is_word kernel "$step_names" || ! comes_to kernel ||
-        is_word files "$absent_steps"; }; then report_pending_reboot; fi
+    if [ "$step" = files ] && ! is_kernel_step_ahead; then report_pending_reboot; fi
+}
+
+# is_kernel_step_ahead: returns whether this run has yet to come to the step "kernel", which knows more reasons for a
+# reboot.
+is_kernel_step_ahead() {
+    if [ "$call" = rollback ] || is_word "$step" "${absent_steps:-}"; then return 1; fi
+    set -- " $step_names "
+    is_word kernel "${1#*" $step "}" && comes_to kernel
+}
+
+# runs_foreign_code STEP: returns whether the step can change the boot files without the runtime's knowledge.
+runs_foreign_code() {
+    case $1 in install | site-*) return 0 ;; esac
+    return 1
+}
+
+# begin_foreign_code: records the boot files before the first change of such a step.
+begin_foreign_code() {
+    if runs_foreign_code "$step"; then earlier_boot_files=$(print_boot_checksums); fi
+}
+
+# finish_foreign_code: reports a pending reboot at the end of such a step.
+finish_foreign_code() {
+    if ! runs_foreign_code "$subtest" || [ "$phase" != want ]; then return 0; fi
+    if [ -n "${earlier_boot_files:-}" ] && [ -z "${is_reverting:-}" ]; then note_boot_changes "$earlier_boot_files"; fi
+    earlier_boot_files=''
+    # A node may not boot after a step that has failed.
+    if is_changing && [ "$points_bad" != 0 ]; then return 0; fi
+    if ! is_kernel_step_ahead; then report_pending_reboot; fi
+}
+
+# print_boot_checksums: prints "ENTRY INITRAMFS", the checksums of the default entry and of the images' timestamps.
+print_boot_checksums() {
+    echo "$(print_entry_checksum) $(find /boot/ -maxdepth 1 -type f -name 'initr*' -printf '%p %T@\n' | sort | cksum)"
+} 2>/dev/null
+
+# print_entry_checksum: prints a checksum of the default boot entry's parameters, in which their order does not count.
+print_entry_checksum() {
+    list_present_entries | print_default_parameters | tr ' ' '\n' | sort -u | cksum | cut -d ' ' -f 1
 }
 
 # expect_grub_in_use PATH: tests that the node's boot loader reads this file of /etc/default/grub.d.

@@ -6,6 +6,7 @@ begin_guard() {
     if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
     judge_conditions
     open_journal "$verdicts"
+    begin_foreign_code
     guarded_step=$step
 }
 
@@ -76,12 +77,20 @@ revert_guarded_step() {
         failed --fault 'condition.reverted' 'this step broke something that worked, so its files were put back' found "$(print_without_names "$1")" help 'The node works as before. Correct the description, or the node'\''s configuration that this change depends on, and run the script again.'
     else
         failed --fault 'condition.lost' 'this step broke something that worked, and putting its files back has not repaired it' found "$(print_without_names "$lost_subjects")" \
-            help "$(print_repairs "$lost_subjects")"
+            help "$(print_repairs "$lost_subjects" && print_package_repair)"
     fi
     close_journal
     subtest_end
     lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
     abort_run 1 "STOPPED in step $step: $lost_subjects"
+}
+
+# print_package_repair: names the packages that the step has installed or removed, if there are any.
+print_package_repair() {
+    if [ "$step" != install ] || [ -z "${changing_packages:-}" ]; then return 0; fi
+    # shellcheck disable=SC2086 # split into words
+    set -- $changing_packages
+    say "Packages are not put back. This step has installed or removed: $*. Reverse that with apt-get, and correct [packages]."
 }
 
 # list_journal_files: prints each file that the step may have changed, created or removed, before its directory.
