@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Sequence
+from functools import partial
 from typing import NamedTuple
 
 import click
@@ -15,7 +16,15 @@ from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.nodes import Node
 from pvegen.remote.secret_kinds import format_secret_command, get_secret_kind, list_secret_names
-from pvegen.remote.secret_transfer import SecretTask, SecretValue, find_missing_secrets, log_in_to_nodes, set_secret
+from pvegen.remote.secret_transfer import (
+    ScriptOutput,
+    SecretTask,
+    SecretValue,
+    find_missing_secrets,
+    log_in_to_nodes,
+    print_node_output,
+    set_secret,
+)
 from pvegen.support import textfile
 from pvegen.support.wrapping import print_wrapped
 
@@ -49,7 +58,7 @@ def set_named_secret(
     values = _get_values(task, files)
     if values is None:
         raise run_error("secret_empty", name=name)
-    if not set_secret(task, values, _choose_script_options(verbose), advice):
+    if not set_secret(task, values, choose_script_output(advice, verbose=verbose)):
         return errors.EXIT_FAILURE
     _print_message("secret_set", name=name, nodes=_join_node_names(task))
     _print_advice(advice, run_message("secret_next"))
@@ -64,7 +73,8 @@ def set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool)
         if _has_terminal():
             _print_message("secrets_checking")
         tasks = find_missing_secrets(nodes, advice)
-    skipped, failed = ask_for_secrets(tasks, advice, verbose=verbose) if _has_terminal() else (tasks, [])
+    output = choose_script_output(advice, verbose=verbose)
+    skipped, failed = ask_for_secrets(tasks, output) if _has_terminal() else (tasks, [])
     if left := [task for task in tasks if task in skipped or task in failed]:
         commands = (f"  {format_secret_command(task.name, task.nodes[0].name)}" for task in left)
         _print_advice(advice, run_message("secrets_missing"), *commands)
@@ -73,9 +83,7 @@ def set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool)
     return 0
 
 
-def ask_for_secrets(
-    tasks: Sequence[SecretTask], advice: Advice, *, verbose: bool
-) -> tuple[list[SecretTask], list[SecretTask]]:
+def ask_for_secrets(tasks: Sequence[SecretTask], output: ScriptOutput) -> tuple[list[SecretTask], list[SecretTask]]:
     """Prompts for each secret on the terminal and sets it. Returns the skipped ones and the failed ones."""
     skipped, failed = [], []
     for task in tasks:
@@ -83,7 +91,7 @@ def ask_for_secrets(
             values = _ask_for_values(task)
             if values is None:
                 skipped.append(task)
-            elif set_secret(task, values, _choose_script_options(verbose), advice):
+            elif set_secret(task, values, output):
                 _print_message("secret_set", name=task.name, nodes=_join_node_names(task))
             else:
                 failed.append(task)
@@ -186,8 +194,10 @@ def _has_terminal() -> bool:
     return sys.stdin is not None and sys.stdin.isatty()
 
 
-def _choose_script_options(verbose: bool) -> list[str]:
-    return [*(["--text"] if sys.stderr.isatty() else []), *([] if verbose else ["--quiet"])]
+def choose_script_output(advice: Advice, *, verbose: bool) -> ScriptOutput:
+    """Returns the output of `pvegen run secret`: everything that the scripts print, as text on a terminal."""
+    options = [*(["--text"] if sys.stderr.isatty() else []), *([] if verbose else ["--quiet"])]
+    return ScriptOutput(options, partial(print_node_output, advice=advice))
 
 
 def _join_node_names(task: SecretTask) -> str:

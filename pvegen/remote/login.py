@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pvegen.remote import run_message
+from pvegen.remote.monitor import ProgressMessage
 from pvegen.remote.nodes import Node
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
@@ -44,7 +45,7 @@ def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining
     """
     destination = node.ssh.destination
     notice = run_message("login_waits", destination=destination, seconds=round(LOGIN_TIMEOUT))
-    timer = threading.Timer(LOGIN_NOTICE_DELAY, print_line, [notice])
+    timer = threading.Timer(LOGIN_NOTICE_DELAY, print_line, [ProgressMessage(notice)])
     timer.daemon = True
     timer.start()
     try:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import base64
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -46,12 +46,19 @@ class SecretTask(NamedTuple):
     nodes: list[Node]
 
 
+class ScriptOutput(NamedTuple):
+    """The script options that choose the form of the output, and the function that prints a node's output."""
+
+    options: Sequence[str]
+    show: Callable[[Node, str], None]
+
+
 def log_in_to_nodes(nodes: Sequence[Node]) -> dict[str, Login]:
     """Test the login to each node, and return the results by name. Raises UserError if one fails."""
     logins: dict[str, Login] = {}
 
     def log_in(node: Node) -> bool:
-        logins[node.name] = check_login(node, partial(_print_node_output, node, advice=Advice()), may_be_joining=False)
+        logins[node.name] = check_login(node, partial(print_node_output, node, advice=Advice()), may_be_joining=False)
         return True
 
     run_parallel(log_in, nodes, len(nodes), partial(_disconnect, nodes))
@@ -68,7 +75,7 @@ def find_missing_secrets(nodes: Sequence[Node], advice: Advice) -> list[SecretTa
         node.upload_script()
         result = node.run_with_uploads("check")
         if result.status not in (0, CHANGES_PENDING):
-            _print_node_output(node, result.out + result.err, advice)
+            print_node_output(node, result.out + result.err, advice)
             raise run_error("failed_last", nodes=node.name, call="check", status=result.status)
         requested[node.name] = list_requested_secrets(result.out)
         return True
@@ -90,13 +97,13 @@ def group_secret_requests(nodes: Sequence[Node], requested: Mapping[str, Sequenc
     return list(tasks.values())
 
 
-def set_secret(task: SecretTask, values: Sequence[SecretValue], options: Sequence[str], advice: Advice) -> bool:
+def set_secret(task: SecretTask, values: Sequence[SecretValue], output: ScriptOutput) -> bool:
     """Set the secret on one node after another, and return whether that succeeded. It stops at the first failure.
 
-    A new token is printed to standard output, and everything else to standard error. `options` are for the scripts.
+    A new token is printed to standard output, and everything else to standard error.
     """
     for number, node in enumerate(task.nodes, 1):
-        if status := _run_secret_command(node, task.name, values, options, advice):
+        if status := _run_secret_command(node, task.name, values, output):
             left = ", ".join(other.name for other in task.nodes[number:])
             text = "secret_lost" if status == LOST else "failed" if left else "failed_last"
             failure = run_message(text, node=node.name, nodes=node.name, call="secret", status=status, left=left)
@@ -105,9 +112,7 @@ def set_secret(task: SecretTask, values: Sequence[SecretValue], options: Sequenc
     return True
 
 
-def _run_secret_command(
-    node: Node, name: str, values: Sequence[SecretValue], options: Sequence[str], advice: Advice
-) -> int:
+def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], output: ScriptOutput) -> int:
     """Run the command on one node, print its output, and return its exit status.
 
     Unlike other commands it is not detached from the login, because that would need a file for a token's value.
@@ -115,19 +120,20 @@ def _run_secret_command(
     form = get_secret_kind(name).form
     node.upload_script()
     lines = [base64.b64encode(value.data) + b"\n" for value in values] + [b"\n"] * (len(_VALUE_PIPES) - len(values))
-    arguments = [node.script_path, "secret", name, *_OPTIONS[form], *options]
+    arguments = [node.script_path, "secret", name, *_OPTIONS[form], *output.options]
     result = node.run_with_uploads("secret", b"".join(lines), arguments)
     # The value is shown even after a failure, because Proxmox VE never shows it again.
     if token := result.out.partition(_OUTPUT_MARKER)[2].strip():
         print(escape_unprintable(token), flush=True)
-    output = result.err.replace(_TOKEN_PIPE, run_message("standard_output"))
+    text = result.err.replace(_TOKEN_PIPE, run_message("standard_output"))
     for pipe, value in zip(_VALUE_PIPES, values, strict=False):
-        output = output.replace(pipe, value.origin)
-    _print_node_output(node, output, advice)
+        text = text.replace(pipe, value.origin)
+    output.show(node, text)
     return result.status if result.status >= 0 else LOST
 
 
-def _print_node_output(node: Node, text: str, advice: Advice) -> None:
+def print_node_output(node: Node, text: str, advice: Advice) -> None:
+    """Print all of a script's output to standard error."""
     for line in text.strip("\n").splitlines():
         print_node_line(node.name, escape_unprintable(advice.convert(line)), sys.stderr)
 

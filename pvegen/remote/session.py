@@ -144,6 +144,8 @@ class Session:
             return True
 
         run_parallel(log_in, nodes, 1 if isinstance(nodes[0].ssh, DryRunSsh) else len(nodes), self._disconnect_all)
+        if self._monitor:
+            self._monitor.finish_logins()
         needed = {node.name for node in self._nodes}
         needed |= {node.joins for node in self._nodes if self._is_about_to_join(node)}
         failed = [self._logins[node.name] for node in nodes if node.name in needed and self._logins[node.name].error]

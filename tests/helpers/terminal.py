@@ -27,7 +27,7 @@ class Terminal:
         fcntl.ioctl(device, termios.TIOCSWINSZ, struct.pack("4H", _ROWS, _COLUMNS, 0, 0))
         # Ctrl+C reaches only a process that has the terminal as its controlling one, and does not ignore SIGINT.
         self._process = subprocess.Popen(
-            ["setsid", "--ctty", "env", "--default-signal=INT", "--unset=COLUMNS", "TERM=xterm", *command],
+            ["setsid", "--ctty", "env", "--default-signal=INT", "--unset=COLUMNS", "TERM=xterm", "NO_COLOR=1", *command],
             cwd=folder, env=env, stdin=device, stdout=device, stderr=device,
         )  # fmt: skip
         os.close(device)

@@ -11,6 +11,7 @@ from pvegen.commands.workflow import status_line
 from pvegen.commands.workflow.findings import format_findings
 from pvegen.commands.workflow.progress import ProgressMonitor
 from pvegen.commands.workflow.request import Request, WorkflowAdvice
+from pvegen.remote.monitor import ProgressMessage
 
 APPLY = """TAP version 14
 # Node pve1, cluster office: apply
@@ -46,6 +47,8 @@ def make_monitor(action: str = "apply") -> ProgressMonitor:
 
 def test_a_successful_apply_takes_one_line(capsys: pytest.CaptureFixture[str]) -> None:
     monitor = make_monitor()
+    monitor.add_output("pve1", ProgressMessage("no answer yet"))
+    monitor.finish_logins()
     monitor.add_output("pve1", APPLY)
     monitor.finish_node("pve1", 0)
     assert capsys.readouterr().out == "pve1: 1 change made\n"

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen.commands.run_secret import ask_for_secrets
+from pvegen.commands.run_secret import ask_for_secrets, choose_script_output
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment, UnreachableNodes
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
@@ -17,7 +17,7 @@ from pvegen.messages import errors
 from pvegen.remote import run_message
 from pvegen.remote.outcome import Outcome, add_remaining_access
 from pvegen.remote.removals import can_ask
-from pvegen.remote.secret_transfer import group_secret_requests
+from pvegen.remote.secret_transfer import ScriptOutput, group_secret_requests
 from pvegen.remote.session import PlansRefused, Session
 from pvegen.results.plans.parser import SavedPlan
 from pvegen.results.receipts.parser import Receipt
@@ -179,7 +179,10 @@ class Application:
             return False
         self._offered_secrets |= {(task.name, task.nodes[0].name) for task in tasks}
         print_wrapped(workflow_message("secrets_missing"))
-        skipped, failed = ask_for_secrets(tasks, self._deployment.advice, verbose=self._deployment.request.verbose)
+        output = ScriptOutput(["--tap"], self._deployment.print_result)
+        if self._deployment.request.verbose:
+            output = choose_script_output(self._deployment.advice, verbose=True)
+        skipped, failed = ask_for_secrets(tasks, output)
         return len(skipped) + len(failed) < len(tasks)
 
 

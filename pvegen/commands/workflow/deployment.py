@@ -16,7 +16,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.messages.errors import UserError
 from pvegen.output.manifest import MANIFEST
 from pvegen.output.parts import GITIGNORE
-from pvegen.remote.nodes import load_cluster
+from pvegen.remote.nodes import Node, load_cluster
 from pvegen.remote.receipt_files import save_receipts
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import Ssh
@@ -59,6 +59,12 @@ class Deployment:
         """Keep apply from repeating the notes that the summary of these plans has shown."""
         self._printed |= {(node, self.advice.convert(note)) for node, plan in plans.items() for note in plan.notes}
 
+    def print_result(self, node: Node, tap: str) -> None:
+        """Print the announcements and the failed checks of a script that has run outside a session."""
+        monitor = ProgressMonitor("apply", [node.name], self.advice.convert, (), self._printed)
+        monitor.add_output(node.name, tap)
+        self._print_findings(monitor)
+
     def run(
         self,
         action: str,
@@ -94,11 +100,14 @@ class Deployment:
                 raise UnreachableNodes(str(error), session) from error
             raise
         finally:
-            if findings := format_findings(monitor.transcripts, self.advice.convert):
-                print_wrapped(*findings)
+            self._print_findings(monitor)
         if action != "plan":
             save_receipts(session.receipts, self.receipt_folder, action)
         return session
+
+    def _print_findings(self, monitor: ProgressMonitor) -> None:
+        if findings := format_findings(monitor.transcripts, self.advice.convert):
+            print_wrapped(*findings)
 
 
 def build_deployment(request: Request, view: View, targets: Targets) -> Deployment:

@@ -9,7 +9,7 @@ from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.status_line import StatusLine
 from pvegen.commands.workflow.transcript import Transcript
 from pvegen.messages.catalogue import escape_unprintable
-from pvegen.remote.monitor import RoutineMessage
+from pvegen.remote.monitor import ProgressMessage, RoutineMessage
 
 
 class ProgressMonitor:
@@ -40,10 +40,19 @@ class ProgressMonitor:
         if isinstance(text, RoutineMessage):
             return
         self._latest = node
+        if isinstance(text, ProgressMessage):
+            self.transcripts[node].activity = text
+            return
         for line in text.removeprefix(f"{node}: ").split("\n"):
             message = self.transcripts[node].read_line(line)
             if not any(code in message for code in self._plan_codes):
                 self._print_once(node, message)
+
+    def finish_logins(self) -> None:
+        """Stop showing the wait for a login, because a password prompt may follow."""
+        for transcript in self.transcripts.values():
+            transcript.activity = ""
+        self.status_line.refresh()
 
     def finish_node(self, node: str, status: int) -> None:
         """Print the result of an apply that has succeeded on a node, with the notes that its plan did not have."""

@@ -38,7 +38,7 @@ class StatusLine:
             # The main thread reports a closed output.
             with contextlib.suppress(OSError):
                 while not ended.wait(REFRESH_INTERVAL):
-                    self._refresh()
+                    self.refresh()
 
         thread = threading.Thread(target=refresh_until_ended, daemon=True)
         thread.start()
@@ -56,12 +56,14 @@ class StatusLine:
             print_wrapped(text)
             self._last_output = time.monotonic()
 
-    def _refresh(self) -> None:
-        status, width = escape_unprintable(self._get_status()), get_terminal_width()
-        if width and os.environ.get("TERM") != "dumb":
-            self._draw(status[:width])
-        elif status and self._is_logged and time.monotonic() - self._last_output >= LOG_INTERVAL:
-            self.print(status)
+    def refresh(self) -> None:
+        """Show the present status."""
+        with self._lock:
+            status, width = escape_unprintable(self._get_status()), get_terminal_width()
+            if width and os.environ.get("TERM") != "dumb":
+                self._draw(status[:width])
+            elif status and self._is_logged and time.monotonic() - self._last_output >= LOG_INTERVAL:
+                self.print(status)
 
     def _draw(self, text: str) -> None:
         """Replace the status on the screen. Spaces erase it, because a Windows console may not know escape codes."""
