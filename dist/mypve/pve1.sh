@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='101948d8e0de52adf09206061287234d8dd9937880be70898f4a8b6438cfb9ba'
+digest='9bdd8ada73cfb2e7504afebe0fc261913597b0c57a39dd164c6670071d84270b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1280,7 +1280,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 4c98bbfaeb9e8a7b3cf5fb24bc84561a4a39051c5a59a97a886479f09a0675f7
+# RUNTIME 0.6.0 etcnet 841706e2f1cf920d2d1fb7b51387aec113a033d553ef34482187fa13c10908fa
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8883,7 +8883,7 @@ need_cluster_build() {
     if [ "$node" = "$2" ]; then build_to_record=$1; fi
     if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
     if [ "$call" != verify ] && [ -n "$take_back" ]; then
-        # Taking back some steps does not return the cluster to this build.
+        # Reverting only some steps does not return the cluster to this build.
         if [ -n "$only$from" ]; then build_to_record=''; fi
         return 0
     fi

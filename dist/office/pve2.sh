@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='56214aba7bc5eee18cb5053d1144a76fb0e9682610364e5e7aecdcdb1251f823'
+digest='5dcee361f49841ae6e3d597d9aa86117acec1a673fcb51b5e060d2728accef7f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1537,7 +1537,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 59d4262ca1f865e3d964611000412cbb17a3488e3394a2cf5cc13e2730d0f23b
+# RUNTIME 0.6.0 ifupdown2 27f27a8b05f41f0a60f92bfbbf7971ef2d09538433b354ba05cf8a2e128f998c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9143,7 +9143,7 @@ need_cluster_build() {
     if [ "$node" = "$2" ]; then build_to_record=$1; fi
     if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
     if [ "$call" != verify ] && [ -n "$take_back" ]; then
-        # Taking back some steps does not return the cluster to this build.
+        # Reverting only some steps does not return the cluster to this build.
         if [ -n "$only$from" ]; then build_to_record=''; fi
         return 0
     fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='101948d8e0de52adf09206061287234d8dd9937880be70898f4a8b6438cfb9ba'
+digest='9bdd8ada73cfb2e7504afebe0fc261913597b0c57a39dd164c6670071d84270b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0c04a2bd7437cedd47c98423da9e2412da4cc8430c2fd8257df2d0a23420a03f'
+digest='eb4b352b07583028bfcd24db49970041382cf23ae559ce6ea184b8e030688c1f'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -7,7 +7,7 @@ need_cluster_build() {
     if [ "$node" = "$2" ]; then build_to_record=$1; fi
     if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
     if [ "$call" != verify ] && [ -n "$take_back" ]; then
-        # Taking back some steps does not return the cluster to this build.
+        # Reverting only some steps does not return the cluster to this build.
         if [ -n "$only$from" ]; then build_to_record=''; fi
         return 0
     fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b4d058d1e67a3e41404196ab92da006d93b89f437284e984fd32cf838215971d'
+digest='0dadcaa67c4171be45b90a50f4039bd202e296ec84c382fed37966013f11cf18'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='56214aba7bc5eee18cb5053d1144a76fb0e9682610364e5e7aecdcdb1251f823'
+digest='5dcee361f49841ae6e3d597d9aa86117acec1a673fcb51b5e060d2728accef7f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

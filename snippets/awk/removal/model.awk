@@ -1,6 +1,6 @@
 # Reads the rules of [exclusive] and the cluster's objects. The program decides what is removed, and changes nothing.
 #
-# The rules come first (pvegen/plan/exclusive.py):
+# The rules come first (pvegen/tables/exclusive/plan.py):
 #   kind KIND PREFIX FILE TYPES      a kind of object and its known section types, in the order of removal
 #   exclusive KIND                   objects of this kind must be described
 #   command|nested|also KIND TEXT    see pvegen/pve/removal.toml
