@@ -95,7 +95,7 @@ step_test() {{
 }}
 {start} step_test
 echo "batch $(ls /run/hidden)" >&2
-cd /etc/pve && for file in {files}; do echo "file $file"; [ ! -e "$file" ] || sort "$file"; done
+echo "== files"; cd /etc/pve && grep -s -H . {files} || true
 """
 
 
@@ -120,8 +120,11 @@ def run_commands(node: Node, program: str, in_batch: bool) -> str:
     node.put("/root/commands.sh", script)
     result = node.run(["sh", "/root/commands.sh"], timeout=300).check()
     assert result.stderr == f"batch {program if in_batch else ''}\n"
+    output, _, files = result.stdout.partition("== files\n")
     # The built-in storage has several content types.
-    return re.sub(r"(?m)(?<=^\tcontent ).*", lambda found: ",".join(sorted(found[0].split(","))), result.stdout)
+    files = re.sub(r"(?<=\tcontent ).*", lambda found: ",".join(sorted(found[0].split(","))), files)
+    assert files
+    return output + "\n".join(sorted(files.splitlines()))
 
 
 @pytest.mark.parametrize("program", COMMANDS)
