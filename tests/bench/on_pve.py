@@ -70,13 +70,13 @@ read -r ended _ </proc/uptime
 echo "$began $ended ${0##*/} $*" >>/var/log/timed
 exit "$status"
 """
-# Logs in and creates the users and permissions, with one request each, over one connection.
+# Logs in and creates the users and permissions, with one request each.
 _API_CLIENT = """
 import http.client, json, ssl, sys, urllib.parse
 password, role, users = json.loads(sys.argv[1])
 connection = http.client.HTTPSConnection("localhost", 8006, context=ssl.create_default_context(cafile="/etc/pve/pve-root-ca.pem"))
 headers = {"Content-Type": "application/x-www-form-urlencoded"}
-def request(method, path, **values):
+def request(method, path, /, **values):
     connection.request(method, "/api2/json/access/" + path, urllib.parse.urlencode(values), headers)
     response = connection.getresponse()
     if response.status != 200:
