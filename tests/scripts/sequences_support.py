@@ -1,4 +1,4 @@
-"""Generates sequences of descriptions of the host tables from a seed, and reads the state that they can change."""
+"""Generates sequences of descriptions from a seed, and reads the state that they can change."""
 
 from __future__ import annotations
 
@@ -25,6 +25,9 @@ FIRST_FILES = {
     "/usr/lib/systemd/system/blocked.service": UNIT.format("/bin/true"),
 }
 WATCHED_FOLDERS = (
+    "/boot/grub/grub.cfg",
+    "/etc/default/grub.d",
+    "/etc/modprobe.d",
     "/etc/site",
     "/etc/sysctl.d",
     "/etc/apt/apt.conf.d",
@@ -92,8 +95,12 @@ class Description:
 
 
 def generate_sequence(seed: int) -> list[Description]:
-    """Returns three descriptions, between which entries are added, changed, kept and deleted."""
+    """Returns three descriptions, between which entries are added, changed, kept and deleted.
+
+    To save time, a sequence has either [kernel] or cluster-wide objects, and every third has neither.
+    """
     chance = random.Random(seed)
+    generate_more = (_generate_objects, lambda _: "", _generate_kernel)[seed % 3]
     entries = [""] * len(_ENTRY_FORMS)
     sequence = []
     for _ in range(3):
@@ -104,6 +111,7 @@ def generate_sequence(seed: int) -> list[Description]:
         settings = "".join(f'"{key}" = {chance.choice([30, 60])}\n' for key in _pick_some(chance, *SYSCTLS))
         access_tables, access = _generate_access(chance)
         tables = "".join(entries) + (f"[sysctl]\n{settings}" if settings else "") + access_tables
+        tables += generate_more(chance)
         sequence.append(Description(HEAD.format(target="pve-9") + tables, frozenset(access)))
     return sequence
 
@@ -119,6 +127,29 @@ def _generate_access(chance: random.Random) -> tuple[str, set[str]]:
         tables += f"keys = {json.dumps([make_key(name) for name in keys])}\n"
         access |= {f"{account} key {name}" for name in keys} | {f"{account} group {name}" for name in groups}
     return tables, access
+
+
+def _generate_kernel(chance: random.Random) -> str:
+    """Returns the table [kernel]. The node's first command line has "quiet"."""
+    keys = {
+        "parameters": _pick_some(chance, chance.choice(["iommu=pt", "iommu=soft"]), "quiet"),
+        "blacklist": _pick_some(chance, "nouveau", "pcspkr"),
+    }
+    lines = "".join(f"{key} = {json.dumps(values)}\n" for key, values in keys.items() if values)
+    return f"[kernel]\n{lines}" if lines else ""
+
+
+def _generate_objects(chance: random.Random) -> str:
+    """Returns groups, users and permissions. They are exclusive, because deleted ones would stay otherwise."""
+    groups = _pick_some(chance, "dev", "ops")
+    tables = '[exclusive]\ntables = ["acl", "user", "group"]\n'
+    for group in groups:
+        role = chance.choice(["PVEAuditor", "PVEVMUser"])
+        tables += f'[[group]]\nname = "{group}"\n[[acl]]\npath = "/vms"\ngroups = ["{group}"]\nroles = ["{role}"]\n'
+    for user in _pick_some(chance, "udo@pve", "uta@pve"):
+        memberships = json.dumps(_pick_some(chance, *groups))
+        tables += f'[[user]]\nname = "{user}"\nneeds_password = false\ngroups = {memberships}\n'
+    return tables
 
 
 def _pick_some(chance: random.Random, *names: str) -> list[str]:
@@ -146,6 +177,11 @@ def read_settings(box: Sandbox) -> dict[str, str]:
     """
     facts = dict(line.split("=", 1) for line in box.run(commands).stdout.splitlines())
     return facts | {path: repr(entry) for path, entry in box.tree(*WATCHED_FOLDERS).items()}
+
+
+def read_objects(box: Sandbox) -> set[str]:
+    """Returns the cluster's users, groups and permissions, which a rollback leaves unchanged. Root is implied."""
+    return set(box.run("grep -s -v -e '^user:root@pam:' /etc/pve/user.cfg").stdout.split())
 
 
 def finish_boot(box: Sandbox) -> None:

@@ -24,6 +24,7 @@ from .sequences_support import (
     finish_boot,
     generate_sequence,
     read_access,
+    read_objects,
     read_settings,
 )
 from .test_host_files import install
@@ -31,14 +32,17 @@ from .test_undo import SYNC
 
 pytestmark = pytest.mark.sandbox
 
+SYSTEM = "pve-9:iso-lvm"
 INTERRUPTIONS = ("none", "kill", "reboot")
+GENERATORS = {"/boot/grub/grub.cfg": "run update-grub"}
+"""A plan names the command instead of the file that it writes."""
 SEEDS = [pytest.param(seed, id=f"seed-{seed:02}") for seed in range(1, 21)]
 
 
 @pytest.fixture(scope="module")
 def first_state() -> Saved:
     """A running node without any records."""
-    with Sandbox("pve-9", "pve1", files=FIRST_FILES) as box:
+    with Sandbox(SYSTEM, "pve1", files=FIRST_FILES) as box:
         install(box)
         support.apply(box).expect(0)
         box.run(
@@ -47,10 +51,10 @@ def first_state() -> Saved:
         return box.save()
 
 
-def read_state(box: Sandbox) -> tuple[dict[str, str], set[str], str]:
-    """Returns the settings, the access and the records."""
+def read_state(box: Sandbox) -> tuple[dict[str, str], set[str], set[str], str]:
+    """Returns the settings, the access, the cluster-wide objects and the records."""
     records = box.run(f"cat {support.STATE}/*/paths {support.STATE}/*/entries").stdout
-    return read_settings(box), read_access(box), records
+    return read_settings(box), read_access(box), read_objects(box), records
 
 
 def kill_apply(box: Sandbox, writes: int) -> None:
@@ -81,7 +85,7 @@ def plan_and_apply(box: Sandbox, interruption: str, writes: int) -> None:
     files = {
         path for path in before[0].keys() & after[0].keys() if path[0] == "/" and before[0][path] != after[0][path]
     }
-    assert [path for path in files if path not in plan] == [], plan
+    assert [path for path in files if GENERATORS.get(path, path) not in plan] == [], plan
 
 
 def assert_converged(box: Sandbox) -> None:
@@ -98,7 +102,7 @@ def assert_converged(box: Sandbox) -> None:
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_sequence_of_descriptions_obeys_the_laws(first_state: Saved, seed: int) -> None:
     sequence = generate_sequence(seed)
-    with Sandbox("pve-9", "pve1", saved=first_state) as box:
+    with Sandbox(SYSTEM, "pve1", saved=first_state) as box:
         finish_boot(box)
         first_settings, first_access = read_settings(box), read_access(box)
         ever_granted: set[str] = set()
@@ -109,14 +113,18 @@ def test_a_sequence_of_descriptions_obeys_the_laws(first_state: Saved, seed: int
             plan_and_apply(box, INTERRUPTIONS[(seed + number) % 3], writes=3 + seed * 7 % 40)
             ever_granted |= description.access
             assert read_access(box) & ever_granted == description.access
+        if any("[kernel]" in description.text for description in sequence):
+            box.reboot()
+            finish_boot(box)
         assert_converged(box)
-        last_settings, last_access = read_settings(box), read_access(box)
+        last_settings, last_access, last_objects, _ = read_state(box)
         support.run(box, "rollback").expect(0)
         assert read_settings(box) == first_settings
         assert read_access(box) <= first_access
-    with Sandbox("pve-9", "pve1", saved=first_state) as box:
+    with Sandbox(SYSTEM, "pve1", saved=first_state) as box:
         finish_boot(box)
         box.put(support.PLACE, script)
         support.apply(box).expect(0)
         assert read_settings(box) == last_settings
         assert read_access(box) >= last_access
+        assert read_objects(box) == last_objects
