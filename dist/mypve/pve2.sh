@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='eb4b352b07583028bfcd24db49970041382cf23ae559ce6ea184b8e030688c1f'
+digest='b4efb6aa10f1c73dd996cb23fdf3cfd1dd8dab468e7da95daf8b708e6833bc5e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1602,7 +1602,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 841706e2f1cf920d2d1fb7b51387aec113a033d553ef34482187fa13c10908fa
+# RUNTIME 0.6.0 etcnet 3dd1d83b87c98014cff5c1ca419610fa93d3ec9ca3c9534a42605c4906f162aa
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9023,7 +9023,7 @@ name_to_ssh() {
 print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     consult /usr/sbin/sshd -T -ddd -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
-        ${3:+"$3" "$4"} 2>&1 | read_sshd_settings
+        ${3:+"$3" "$4"} 2>&1 | read_sshd_settings 2>/dev/null # "grep -q" may close the pipe early
 }
 
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0dadcaa67c4171be45b90a50f4039bd202e296ec84c382fed37966013f11cf18'
+digest='7303d311bb0c7f9ccf76505170b47633566b08b9b411a2e8b4425d8c1ab93d22'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
@@ -1216,7 +1216,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 ifupdown2 27f27a8b05f41f0a60f92bfbbf7971ef2d09538433b354ba05cf8a2e128f998c
+# RUNTIME 0.6.0 ifupdown2 bcadfa29dd1f27ff55ea131102afba34ccbdff8fb43affc8859bef8ba1947f5a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8640,7 +8640,7 @@ name_to_ssh() {
 print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     consult /usr/sbin/sshd -T -ddd -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
-        ${3:+"$3" "$4"} 2>&1 | read_sshd_settings
+        ${3:+"$3" "$4"} 2>&1 | read_sshd_settings 2>/dev/null # "grep -q" may close the pipe early
 }
 
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if

@@ -212,3 +212,9 @@ def test_the_key_of_a_login_is_searched_in_every_file(tmp_path: Path, files: str
     fingerprint = f"$(read_authorized_keys <{tmp_path}/keys/root | cut -d ' ' -f 1)"
     question = f"list_key_faults root {fingerprint} 'strictmodes no\nauthorizedkeysfile {files}'"
     assert run_runtime(mock_account(home=str(tmp_path)) + question).partition(" ")[0] == verdict
+
+
+def test_a_reader_that_stops_early_causes_no_error_from_the_sshd_settings() -> None:
+    """Scripts ignore SIGPIPE. The output is larger than a pipe's buffer, so the write always fails."""
+    mocks = "trap '' PIPE\nip() { :; }\nconsult() { seq 100000; }\n"
+    assert run_runtime(f"{mocks}{{ print_sshd_settings root 0.0.0.0 | grep -q -x 1; }} 2>&1") == ""

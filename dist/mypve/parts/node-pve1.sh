@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9bdd8ada73cfb2e7504afebe0fc261913597b0c57a39dd164c6670071d84270b'
+digest='61a3e9f9b348ea302bd316becdbb075f30980f69d6872f7cd23f27fc94860423'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

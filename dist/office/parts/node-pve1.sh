@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0dadcaa67c4171be45b90a50f4039bd202e296ec84c382fed37966013f11cf18'
+digest='7303d311bb0c7f9ccf76505170b47633566b08b9b411a2e8b4425d8c1ab93d22'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5dcee361f49841ae6e3d597d9aa86117acec1a673fcb51b5e060d2728accef7f'
+digest='d3bb45fd4245fbb674c47665b9226f6b83ba18ada6f819ecef0387013bb897c4'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -6,7 +6,7 @@
 print_sshd_settings() {
     reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     consult /usr/sbin/sshd -T -ddd -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
-        ${3:+"$3" "$4"} 2>&1 | read_sshd_settings
+        ${3:+"$3" "$4"} 2>&1 | read_sshd_settings 2>/dev/null # "grep -q" may close the pipe early
 }
 
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
