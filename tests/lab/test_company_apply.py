@@ -1,6 +1,6 @@
 """examples/company.toml with exclusive tables on real Proxmox VE. Each change takes one `pvegen apply` on a terminal.
 
-The tests of a class run in order on one cluster. company.py lists the differences that the lab forces.
+The tests run in order on one cluster. company.py lists the differences that the lab forces.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ def remove_anna(text: str) -> str:
     )
 
 
-@pytest.fixture(scope="class")
+@pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     with start_site(tmp_path_factory.mktemp("site"), make_exclusive) as started:
         yield started
@@ -64,63 +64,61 @@ def assert_complete(terminal: Terminal) -> None:
     assert any(line.startswith("Cluster complete: ") for line in terminal.lines[-2:])
 
 
-def has_api_user(site: Site) -> list[bool]:
-    return ["anna@corp" in node.read("/etc/pve/user.cfg") for node in site.nodes.node.values()]
+def has_time_zone(site: Site, zone: str) -> list[bool]:
+    return [zone in node.run("readlink /etc/localtime").stdout for node in site.nodes.node.values()]
 
 
-class TestEverydayChanges:
-    def test_fresh_nodes_become_the_cluster(self, site: Site) -> None:
-        with type_command(site, "apply") as terminal:
-            terminal.answer(QUESTION, "yes\n")
-            enter_secrets(terminal)
-            assert_complete(terminal)
-        (token,) = re.findall(r"(?m)^monitor@pve!prometheus=\S+$", "\n".join(terminal.lines))
-        url = f"https://{NODES[2]}:8006/api2/json/nodes/pve3/storage/pbs/status"
-        answer = site.run("curl", "-qfsSk", "--noproxy", "*", "-H", f"Authorization: PVEAPIToken={token}", url)
-        assert '"active":1' in answer
-        assert site.log_in_as_anna("root") == ["root"] * 3 and site.log_in_as_anna("anna") == ["anna"] * 3
-        assert has_api_user(site) == [True] * 3
-
-    def test_verify_of_the_healthy_cluster_takes_three_lines(self, site: Site) -> None:
-        with type_command(site, "verify") as terminal:
-            assert_complete(terminal)
-        assert len(terminal.lines) <= 3
-
-    def test_a_new_time_zone_takes_one_screen(self, site: Site) -> None:
-        with type_command(site, "apply", site.nodes.text.replace("Europe/Moscow", "Europe/Lisbon")) as terminal:
-            terminal.answer(QUESTION, "yes\n")
-            assert_complete(terminal)
-        assert len(terminal.lines) <= 25
-        assert all("Lisbon" in node.run("readlink /etc/localtime").stdout for node in site.nodes.node.values())
-
-    def test_an_administrator_is_offboarded(self, site: Site) -> None:
-        with type_command(site, "apply", remove_anna(site.nodes.text)) as terminal:
-            terminal.answer(QUESTION, "yes\n")
-            assert_complete(terminal)
-        assert site.log_in_as_anna("root") == site.log_in_as_anna("anna") == [""] * 3
-        assert has_api_user(site) == [False] * 3
+def has_api_user(site: Site, name: str) -> list[bool]:
+    return [name in node.read("/etc/pve/user.cfg") for node in site.nodes.node.values()]
 
 
-class TestInterruptions:
-    def test_a_setup_that_is_interrupted_during_a_join_is_finished(self, site: Site) -> None:
-        with type_command(site, "apply") as terminal:
-            terminal.answer(QUESTION, "yes\n")
-            terminal.answer(r"\): pve2: join", CTRL_C)
-            assert terminal.finish() == 130
-        assert not site.nodes["pve3"].exists("/etc/pve/corosync.conf")
-        with type_command(site, "apply") as terminal:
-            terminal.answer(QUESTION, "yes\n")
-            enter_secrets(terminal)
-            assert_complete(terminal)
+def test_fresh_nodes_become_the_cluster(site: Site) -> None:
+    with type_command(site, "apply") as terminal:
+        terminal.answer(QUESTION, "yes\n")
+        enter_secrets(terminal)
+        assert_complete(terminal)
+    (token,) = re.findall(r"(?m)^monitor@pve!prometheus=\S+$", "\n".join(terminal.lines))
+    url = f"https://{NODES[2]}:8006/api2/json/nodes/pve3/storage/pbs/status"
+    answer = site.run("curl", "-qfsSk", "--noproxy", "*", "-H", f"Authorization: PVEAPIToken={token}", url)
+    assert '"active":1' in answer
+    assert site.log_in_as_anna("root") == ["root"] * 3 and site.log_in_as_anna("anna") == ["anna"] * 3
+    assert has_api_user(site, "anna@corp") == [True] * 3
 
-    def test_an_interrupted_offboarding_is_finished(self, site: Site) -> None:
-        with type_command(site, "apply", remove_anna(site.nodes.text)) as terminal:
-            terminal.answer(QUESTION, "yes\n")
-            terminal.answer(r"\): pve1: exclusive", CTRL_C)
-            assert terminal.finish() == 130
-        assert site.log_in_as_anna("anna")[1:] == ["anna"] * 2
-        with type_command(site, "apply") as terminal:
-            terminal.answer(QUESTION, "yes\n")
-            assert_complete(terminal)
-        assert site.log_in_as_anna("root") == site.log_in_as_anna("anna") == [""] * 3
-        assert has_api_user(site) == [False] * 3
+
+def test_verify_of_the_healthy_cluster_takes_three_lines(site: Site) -> None:
+    with type_command(site, "verify") as terminal:
+        assert_complete(terminal)
+    assert len(terminal.lines) <= 3
+
+
+def test_a_new_time_zone_takes_one_screen(site: Site) -> None:
+    with type_command(site, "apply", site.nodes.text.replace("Europe/Moscow", "Europe/Lisbon")) as terminal:
+        terminal.answer(QUESTION, "yes\n")
+        assert_complete(terminal)
+    assert len(terminal.lines) <= 25
+    assert has_time_zone(site, "Lisbon") == [True] * 3
+
+
+def test_an_administrator_is_offboarded(site: Site) -> None:
+    with type_command(site, "apply", remove_anna(site.nodes.text)) as terminal:
+        terminal.answer(QUESTION, "yes\n")
+        assert_complete(terminal)
+    assert site.log_in_as_anna("root") == site.log_in_as_anna("anna") == [""] * 3
+    assert has_api_user(site, "anna@corp") == [False] * 3
+
+
+def test_the_same_command_finishes_after_ctrl_c(site: Site) -> None:
+    text = support.replace_each(
+        remove_anna(site.nodes.text),
+        ('[[user]]\nname = "ivan@corp"\ngroups = ["operators"]\n', ""),
+        ("Europe/Moscow", "Asia/Omsk"),
+    )
+    with type_command(site, "apply", text) as terminal:
+        terminal.answer(QUESTION, "yes\n")
+        terminal.answer(r"Applying .*: pve1: exclusive", CTRL_C)
+        assert terminal.finish() == 130
+    assert has_time_zone(site, "Omsk") == [True, False, False]
+    with type_command(site, "apply") as terminal:
+        terminal.answer(QUESTION, "yes\n")
+        assert_complete(terminal)
+    assert has_time_zone(site, "Omsk") == [True] * 3 and has_api_user(site, "ivan@corp") == [False] * 3

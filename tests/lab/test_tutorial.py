@@ -80,7 +80,7 @@ def test_tutorial_runs_in_the_lab(lab_folder: Path, tmp_path_factory: pytest.Tem
     before = list_real_ssh_files()
     workstation = LabWorkstation(tmp_path_factory.mktemp("tutorial"), lab_folder)
     shown = PageRunner(workstation, lambda _: workstation).page(PAGE[PAGE.index("## 2 ") :])
-    assert shown.count("\nCluster complete: ") == 2, shown
+    assert shown.count("\nCluster complete: ") == 3, shown
 
     node = workstation.check(f"ssh root@{ADDRESSES[1]} 'ip -4 route; readlink /etc/localtime'")
     assert "default via 10.0.0.1 dev vmbr0" in node and "Europe/Lisbon" in node

@@ -1,7 +1,8 @@
 """Parses pages that a test runs: their commands, the output of each, and the preparations that they need.
 
 A `console` block has commands after prompts (`$ ` on the workstation, `pve1# ` on a node), each followed by its
-output. A line `[...]` replaces omitted lines. A failing command is followed by `echo $?`. Between blocks, hidden
+output. A line `[...]` replaces omitted lines. A failing command is followed by `echo $?`. A plain
+`pvegen apply` runs on a terminal, and is confirmed if the page shows its question. Between blocks, hidden
 comments describe the manual steps:
 
     <!-- test: file NAME -->            the next block is the text of this file
@@ -32,7 +33,7 @@ _MASKS = {
     "TIME": r"\b\d{4}-\d\d-\d\d[ T]\d\d:\d\d(?::\d\d)?(?:Z| UTC)?",
     "BYTES": r"(?<=head -c )\d+",
     # A service that is still starting on a busy machine is started once more. A count of zero is not masked.
-    "CHANGES": r"(?<=Changes: )[1-9]\d*",
+    "CHANGES": r"(?<=Changes: )[1-9]\d*|(?<=: )[1-9]\d* changes?(?= made$)",
     # Script lengths and line numbers change with every snippet.
     "LINES": r"(?<=the first )\d+(?= lines of )|(?<= The other )\d+(?= are\b)|(?<=\.sh:)\d+|^\d+(?=:\t)",
 }

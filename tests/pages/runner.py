@@ -11,6 +11,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Protocol
 
+from helpers.terminal import Terminal
 from sandbox import Sandbox
 from scripts.nodes import ANSWERS, Nodes, get_node_address
 
@@ -18,6 +19,7 @@ from .blocks import Command, Event, cut, mask_values, normalize_page, parse_even
 
 # The progress lines that a run prints only when something takes longer than two seconds.
 _WAITS = re.compile(r"^  \.\.\. .*\n(?: {24}.*\n)*", re.MULTILINE)
+_QUESTION = "Type yes: "
 _SHELL = """\
 [ ! -e {state} ] || . {state}
 ( exit {status} )
@@ -72,6 +74,13 @@ class PageWorkstation:
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600, check=False,
         )  # fmt: skip
         return done.returncode, done.stdout
+
+    def run_on_terminal(self, script: str, *, confirms: bool) -> tuple[int, str]:
+        """Runs a script on a terminal. With `confirms`, the answer to its question is yes."""
+        with Terminal([*self._enter_network, "sh", "-c", script], self.folder, self.env, timeout=600) as terminal:
+            if confirms:
+                terminal.answer(_QUESTION, "yes\n")
+            return terminal.finish(), "\n".join(terminal.lines)
 
     def connect(self) -> None:
         """Joins the nodes' network and authorizes a new SSH key on each node, as ssh-copy-id would."""
@@ -149,8 +158,14 @@ class PageRunner:
             self._assert_no_hidden_failure()
         host = self._get_host(command.node)
         line = self._printed.get(mask_values(command.line), command.line)  # copied off an earlier output
-        script = _SHELL.format(state=shlex.quote(host.state), status=self._status.get(command.node, 0), command=line)
-        status, output = host.run(script)
+        needs_terminal = line == "pvegen apply"
+        typed = f"TERM=xterm {line}" if needs_terminal else line
+        script = _SHELL.format(state=shlex.quote(host.state), status=self._status.get(command.node, 0), command=typed)
+        if needs_terminal:
+            confirms = any(_QUESTION in shown for shown in command.shown)
+            status, output = self.workstation.run_on_terminal(script, confirms=confirms)
+        else:
+            status, output = host.run(script)
         self._status[command.node] = status
         self._last = (command, output)
         now = [line.rstrip() for line in output.splitlines()]

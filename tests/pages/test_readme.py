@@ -19,6 +19,12 @@ def test_readme_starts_with_the_install_build_and_test_commands() -> None:
     assert build.endswith("/pvegen build examples/office.toml") and tests.endswith("/pytest")
 
 
+def test_readme_shows_output_that_the_tutorial_has_tested() -> None:
+    tutorial = (support.ROOT / "docs" / "tutorial.md").read_text("utf-8")
+    blocks = re.findall(r"^```text\n(\$ pvegen apply\n.*?)^```$", README, re.MULTILINE | re.DOTALL)
+    assert blocks and all(block in tutorial for block in blocks)
+
+
 def test_diagram_is_self_contained_and_supports_dark_mode() -> None:
     text = DIAGRAM.read_text("utf-8")
     assert "](docs/flow.svg)" in README and "prefers-color-scheme: dark" in text

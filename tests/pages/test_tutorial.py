@@ -1,4 +1,4 @@
-"""Runs docs/tutorial.md, from an empty folder to a cluster whose receipts show that it is complete.
+"""Runs docs/tutorial.md, from an empty folder to a complete cluster and its first change.
 
 pytest tests/pages/test_tutorial.py --renew     updates the output on the page
 """
@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from scripts.support import ROOT
 
-from .blocks import parse_events
+from .blocks import CUT, parse_events
 from .runner import Host, PageRunner, PageWorkstation, compare
 
 PAGE = ROOT / "docs" / "tutorial.md"
@@ -51,8 +51,13 @@ def test_tutorial_commands_print_the_output_that_it_shows(
 def test_tutorial_covers_every_step_from_installation_to_verify() -> None:
     """Every step is in a block that the test above runs."""
     lines = [command.line for event in parse_events(PAGE.read_text("utf-8")) for command in event.commands]
-    for call in (
-        "pip install", "pvegen check", "pvegen build", "git commit", "pvegen diff --since",
-        "pvegen run plan", "pvegen run apply --plan", "pvegen run verify",
-    ):  # fmt: skip
+    for call in ("pip install", "pvegen init", "pvegen apply", "pvegen verify", "git commit"):
         assert [line for line in lines if call in line], call
+
+
+def test_a_change_and_a_verify_fit_on_one_screen() -> None:
+    """The page has their complete output for three nodes, as the first test proves."""
+    shown = {one.line: one.shown for event in parse_events(PAGE.read_text("utf-8")) for one in event.commands}
+    change, verify = shown["pvegen apply"], shown["pvegen verify"]
+    assert "Lisbon" in "".join(change) and CUT not in (*change, *verify)
+    assert len(change) <= 25 and 1 <= len(verify) <= 3
