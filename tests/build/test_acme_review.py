@@ -72,6 +72,7 @@ def test_invalid_acme_settings_are_reported_at_build_time(text: str, codes: list
     ] == codes
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("second", "tables", "shared", "own"),
     [
@@ -158,6 +159,7 @@ def test_the_change_runbook_has_the_commands_that_verify_depends_on(tmp_path: Pa
     ]
 
 
+@pytest.mark.not_quick
 def test_the_runbook_has_no_second_apply_for_a_node_without_a_plugin(tmp_path: Path) -> None:
     text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + BY_HTTP + ACCOUNT + PLUGIN
     assert "--only acme-certificate" not in get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path)))

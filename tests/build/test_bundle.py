@@ -53,6 +53,7 @@ def _expect_user_error(call: Callable[[], object]) -> str:
     return str(caught.value)
 
 
+@pytest.mark.not_quick
 def test_a_bundle_contains_the_built_files_with_the_start_page_first(build_folder: Path, tar: bytes) -> None:
     with tarfile.open(fileobj=io.BytesIO(tar)) as opened:
         names = opened.getnames()
@@ -323,6 +324,7 @@ def test_a_missing_pycdlib_is_reported_with_the_install_command(
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.not_quick
 def test_the_start_page_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
     """It lists all of them in the same order, including those for the firewall and for secrets."""
     company = workstation.load_view(workstation.ROOT / "examples" / "company.toml")

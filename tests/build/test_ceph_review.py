@@ -62,6 +62,7 @@ def test_check_warns_about_too_few_disk_hosts_and_unknown_pools(text: str, codes
     assert [diagnostic.code for diagnostic in load_description_text("cluster.toml", text).diagnostics] == codes
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("old", "new", "effects", "run"),
     [

@@ -64,6 +64,7 @@ def test_update_sh_is_used_only_for_an_upgrade_to_the_next_release(
     assert UPDATE in built or not by_update
 
 
+@pytest.mark.not_quick
 def test_diff_suggests_and_writes_the_change_runbook(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(describe_cluster(1, 2, 3))
     (tmp_path / "new.toml").write_text(describe_cluster(1, 2))
@@ -81,6 +82,7 @@ def test_diff_suggests_and_writes_the_change_runbook(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.not_quick
 def test_a_change_runbook_is_kept_after_the_change_is_built(tmp_path: Path) -> None:
     """Requesting it again after the build explains how to regenerate it, and leaves the existing files unchanged."""
     (tmp_path / "cluster.toml").write_text(describe_cluster(1, 2), "utf-8")
@@ -102,6 +104,7 @@ def test_a_change_runbook_is_kept_after_the_change_is_built(tmp_path: Path) -> N
     assert sorted(path.name for path in (tmp_path / "change").iterdir()) == [MARKDOWN, HTML]
 
 
+@pytest.mark.not_quick
 def test_renaming_the_cluster_is_refused_with_one_explanation(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(describe_cluster(1, 2, 3, more=STORAGE_AND_USER))
     (tmp_path / "new.toml").write_text(describe_cluster(1, 2).replace("mypve", "other"))
@@ -112,6 +115,7 @@ def test_renaming_the_cluster_is_refused_with_one_explanation(tmp_path: Path) ->
     assert refused.returncode == 1 and answer in refused.stderr and not (tmp_path / "change").exists()
 
 
+@pytest.mark.not_quick
 def test_the_runbook_lists_all_scripts_to_copy_before_the_first_command(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(describe_cluster(1, 2, 3))
     (tmp_path / "new.toml").write_text(

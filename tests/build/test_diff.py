@@ -31,6 +31,8 @@ from pvegen.tables.access.model import Realm
 from pvegen.tables.jobs.model import Backup, Datacenter
 from pvegen.tables.storage.model import Storage
 
+pytestmark = pytest.mark.not_quick
+
 # Only pve-9 supports every key of this description.
 RICH = (workstation.ROOT / "tests" / "golden" / "rich.toml").read_text("utf-8").replace('"alt-p11"', '"pve-9"')
 WITH_CLUSTER_TABLES = (workstation.ROOT / "tests" / "fixtures" / "descriptions" / "whole_cluster.toml").read_text(

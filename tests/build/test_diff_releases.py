@@ -35,6 +35,7 @@ def test_the_scripts_of_a_release_are_split_into_their_parts(commit: str, curren
     assert compare_script_parts({"a": released}, {"a": edit_function(released, "main")}).node_parts == ()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("commit", RELEASES[2:])
 @pytest.mark.parametrize(("function", "changes_state"), [("main", False), ("set_unit", True)])
 def test_read_only_code_of_a_release_is_recognized(commit: str, function: str, changes_state: bool) -> None:

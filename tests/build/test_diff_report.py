@@ -54,6 +54,7 @@ def test_each_risk_is_stated_once_and_the_highest_comes_first() -> None:
     assert len([line for line in lines if "(users and permissions)" in line]) == 1
 
 
+@pytest.mark.not_quick
 def test_an_empty_list_is_a_setting_also_in_the_manifest(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(PLAIN + ADMINS + MEMBER, "utf-8")
     workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)
@@ -64,6 +65,7 @@ def test_an_empty_list_is_a_setting_also_in_the_manifest(tmp_path: Path) -> None
     assert workstation.run_pvegen("diff", "--exit-code", cwd=tmp_path).returncode == 0
 
 
+@pytest.mark.not_quick
 def test_shared_code_that_enters_the_scripts_is_named(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(PLAIN, "utf-8")
     workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)

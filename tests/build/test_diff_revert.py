@@ -9,6 +9,8 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
+pytestmark = pytest.mark.not_quick
+
 ORIGINAL = workstation.describe_small_cluster(target="pve-9")
 CHANGED = ORIGINAL.replace('name = "pve2"\n', 'name = "pve2"\nnic = "eth1"\n')
 

@@ -86,6 +86,7 @@ def test_ha_group_that_an_upgrade_converts_is_not_offered_for_removal(target: st
     assert [one.name for one in list_dropped_objects(old, new)] == names
 
 
+@pytest.mark.not_quick
 def test_diff_and_build_give_the_command_and_the_line(tmp_path: Path) -> None:
     workstation.write_build(HEAD + BEN + TOKEN + ONE_ROLE, tmp_path)
     (tmp_path / "cluster.toml").write_text(HEAD + BEN + declare_exclusive("group"), "utf-8")

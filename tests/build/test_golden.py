@@ -51,6 +51,7 @@ def test_dist_matches_a_fresh_build_of_the_examples(name: str, ignored: set[str]
     assert [file for file in {*fresh, *committed} - ignored if fresh.get(file) != committed.get(file)] == [], RENEW_HINT
 
 
+@pytest.mark.not_quick
 def test_git_ignores_only_the_assembled_files_of_the_office_example() -> None:
     built = {f"dist/office/{file}" for file in workstation.read_tree(workstation.build_examples() / "office")}
     ignored = subprocess.check_output(["git", "check-ignore", *built], cwd=workstation.ROOT, text=True).split()

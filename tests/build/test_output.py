@@ -137,6 +137,7 @@ def test_files_that_no_build_created_are_detected(dist: Path, make: object, foun
     )
 
 
+@pytest.mark.not_quick
 def test_a_foreign_file_stops_a_build_and_a_check(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster())
     assert workstation.run_pvegen("build", "--no-lint", cwd=tmp_path).returncode == 0
@@ -148,6 +149,7 @@ def test_a_foreign_file_stops_a_build_and_a_check(tmp_path: Path) -> None:
     assert (tmp_path / "dist" / "small" / "notes.txt").read_text() == "mine"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("where", ["dist", "dist/small", "."], ids=["output", "cluster", "above"])
 def test_a_file_in_place_of_an_output_folder_is_reported_and_kept(tmp_path: Path, where: str) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster())
@@ -164,6 +166,7 @@ def test_a_file_in_place_of_an_output_folder_is_reported_and_kept(tmp_path: Path
     assert workstation.read_tree(tmp_path) == before
 
 
+@pytest.mark.not_quick
 def test_an_unwritable_output_folder_is_reported(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster())
     done = workstation.run_pvegen("build", "--no-lint", "-o", "/proc/nowhere/dist", cwd=tmp_path)
@@ -380,6 +383,7 @@ def test_waiting_for_another_build_times_out_with_an_error(dist: Path, monkeypat
 # The output of --check.
 
 
+@pytest.mark.not_quick
 def test_check_reports_stale_files_and_writes_nothing(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(workstation.describe_small_cluster())
     check = ["build", "--no-lint", "--check"]
@@ -438,6 +442,7 @@ def test_a_script_that_is_no_longer_described_is_stale(dist: Path) -> None:
     assert f"--- {dist}/one/b.sh" in lines and "+++ /dev/null" in lines
 
 
+@pytest.mark.not_quick
 def test_check_of_several_descriptions_reports_a_folder_that_none_of_them_builds(tmp_path: Path) -> None:
     dist = tmp_path / "dist"
     files = [tmp_path / "a.toml", tmp_path / "b.toml"]

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from helpers import workstation
 
 OUTPUT_VARIABLES = "tap|shown|top|bad|points|points_bad|points_todo|subtest"
 SNIPPETS = workstation.ROOT / "snippets"
 
 
+@pytest.mark.not_quick
 def test_only_the_output_functions_assign_the_output_variables() -> None:
     """A function once stored a certificate in $shown, which made the script print all of its output again."""
     found = []

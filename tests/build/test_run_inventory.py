@@ -19,6 +19,7 @@ WITH_KEPT_ADDRESS = workstation.describe_small_cluster("kept").replace(
 )
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("dist", ["dist", "elsewhere"])
 def test_the_inventory_lists_each_clusters_nodes_and_the_member_that_each_joins(tmp_path: Path, dist: str) -> None:
     for number, text in enumerate((BY_API, WITH_KEPT_ADDRESS)):

@@ -139,6 +139,7 @@ def test_storages_are_in_the_diagram_of_the_nodes_that_have_them(tmp_path: Path)
     assert [tile.count('<path class="c1" d="M327 ') for tile in tiles] == [3, 3, 3]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_the_checksums_match_the_scripts(path: Path) -> None:
     one = load_runbook(path)
@@ -248,6 +249,7 @@ def test_the_ports_match_the_corosync_version_of_the_target(tmp_path: Path) -> N
     assert "corosync" not in alone and "`tcp 8006`" in alone
 
 
+@pytest.mark.not_quick
 def test_the_exit_statuses_match_the_scripts() -> None:
     one = load_runbook(workstation.ROOT / "examples" / "trio.toml")
     stated = re.findall(r"^\| `([0-9, ]+)` \|", extract_section(get_markdown(one), "Troubleshooting"), re.MULTILINE)
@@ -328,6 +330,7 @@ def test_the_runbook_is_complete_and_well_formed_for_any_description(
     assert not [line for line in text.splitlines() if line.rstrip() != line or not line.isprintable()]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_the_markdown_and_html_runbooks_have_the_same_content(path: Path) -> None:
     one, read = load_runbook(path), load_page(path)
@@ -340,6 +343,7 @@ def test_the_markdown_and_html_runbooks_have_the_same_content(path: Path) -> Non
             assert re.sub(r"\W+", "", cell) in words, cell
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_the_html_runbook_has_no_scripts_or_external_resources(path: Path) -> None:
     read = load_page(path)

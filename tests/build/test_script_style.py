@@ -70,6 +70,7 @@ def extract_state_changing_code(script: str) -> str:
     )
 
 
+@pytest.mark.not_quick
 def test_state_changing_functions_have_one_statement_per_line() -> None:
     assert find_multi_statement_lines(extract_state_changing_code("office/pve1")) == []
 

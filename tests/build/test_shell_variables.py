@@ -41,6 +41,7 @@ def test_no_function_overwrites_a_variable_of_its_callers(script: str) -> None:
     assert not unlisted, "\n".join([*unlisted.values(), "Rename the variable, or list it in snippets/variables.toml."])
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("script", SHARED)
 def test_every_listed_variable_and_function_is_still_shared(script: str) -> None:
     unused = set()

@@ -34,6 +34,7 @@ def repository(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return root
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("options", [[], ["--since", "HEAD"]])
 def test_diff_reports_a_changed_source_with_its_risk(repository: Path, options: list[str]) -> None:
     found = json.loads(workstation.run_pvegen("diff", "--format", "json", *options, FILE, cwd=repository).stdout)

@@ -18,6 +18,8 @@ from pvegen.review.trace import Tracer
 from pvegen.shell.render import Renderer
 from pvegen.shell.runtime import is_shared_snippet
 
+pytestmark = pytest.mark.not_quick
+
 SCRIPTS = [("local", 0), ("company", 0), ("mypve", 1)]
 """Pairs of example and node index: a standalone node, a cluster with all tables, and a joining node."""
 

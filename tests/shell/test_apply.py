@@ -20,6 +20,8 @@ from pvegen.messages.errors import run_with_error_handling
 from pvegen.remote import secret_transfer
 from pvegen.remote.secret_transfer import SecretTask
 
+pytestmark = pytest.mark.not_quick
+
 REMOVAL = "change exclusive removal user/eve@pve\ntitle user/eve@pve: remove\nrun pveum user delete eve@pve"
 PENDING_REMOVAL = "point not ok - user/eve@pve # TODO by plan: remove"
 COMPLETE = "Cluster complete: every node of mypve ran the current build, and is as described and healthy."

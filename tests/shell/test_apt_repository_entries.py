@@ -229,6 +229,7 @@ def format_call(mode: str, file: str, release: str, arguments: str) -> str:
     )
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("file", "wanted", "is_on", "off"),
     [

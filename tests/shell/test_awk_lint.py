@@ -130,6 +130,7 @@ def test_fields_are_documented(name: str) -> None:
     assert sorted({found for found in _FIELD.findall(program) if found[1] not in comments}) == []
 
 
+@pytest.mark.not_quick
 def test_every_function_is_called() -> None:
     snippets = "".join(path.read_text("utf-8") for path in (workstation.ROOT / "snippets").rglob("*.sh"))
     code = strip_literals(read_awk_program(*FILES))

@@ -145,6 +145,7 @@ def test_an_entry_is_judged_by_its_difference_from_the_running_kernel(parameters
     assert {find_fault(parameters, awk) for awk in AWKS} == {verdict}
 
 
+@pytest.mark.not_quick
 def test_an_unusual_command_line_that_has_booted_works() -> None:
     unusual = "root=/dev/nfs nfsroot=a:/b init=/sbin/myinit.sh modprobe.blacklist=igc"
     assert find_fault(f"{unusual} iommu=pt", running=unusual) == "works"

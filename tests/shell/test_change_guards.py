@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from helpers.change_steps_support import MockCluster, create_mock_cluster
 from helpers.change_support import STORAGE_AND_USER, describe_cluster
 
@@ -17,6 +18,7 @@ def create_cluster_with_dead_node(folder: Path, *staying: int) -> MockCluster:
     return pve
 
 
+@pytest.mark.not_quick
 def test_a_node_is_removed_only_on_request_if_another_is_also_offline(tmp_path: Path) -> None:
     pve = create_cluster_with_dead_node(tmp_path, 1, 3, 4, 5)
     pve.set_offline("pve3")
@@ -34,6 +36,7 @@ def test_quorum_is_never_forced_while_a_remaining_node_is_offline(tmp_path: Path
     assert (status, pve.calls) == (78, []) and "There is no quorum. Start these nodes: pve3" in output
 
 
+@pytest.mark.not_quick
 def test_no_osd_is_purged_while_ceph_does_not_report_its_status(tmp_path: Path) -> None:
     """Only the status shows whether some data exists on the removed node alone."""
     pve = create_cluster_with_dead_node(tmp_path, 1, 3)

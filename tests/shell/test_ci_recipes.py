@@ -16,6 +16,8 @@ from helpers import workstation
 from pydantic import ValidationError
 from pydantic_sarif.model import StaticAnalysisResultsFormatSarifVersion210JsonSchema as Sarif
 
+pytestmark = pytest.mark.not_quick
+
 HOOKS = workstation.ROOT / ".pre-commit-hooks.yaml"
 EXAMPLE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
 

@@ -171,6 +171,7 @@ def mock_account(shell: str = "/bin/sh", shadow: str = "*:20000:0::::", home: st
     }}\n"""
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("account", "pam", "cause", "blocks_described_keys"),
     [
@@ -195,6 +196,7 @@ def test_the_state_of_an_account_can_block_its_keys(
     assert blockers == (faults if blocks_described_keys else [])
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("files", "verdict"),
     [

@@ -49,6 +49,7 @@ def test_rollback_keeps_a_directory_that_has_replaced_a_file_and_the_backup(tmp_
     assert found == "rollback.left\noriginal\n" and (tmp_path / "file").is_dir()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("line", "is_first"),
     [

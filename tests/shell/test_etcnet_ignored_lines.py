@@ -49,6 +49,7 @@ def test_a_described_ipv6_address_replaces_an_ipv6_lease(tmp_path: Path) -> None
     assert "BOOTPROTO=static\n" in made["vmbr0/options"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("file", "before", "after"),
     [

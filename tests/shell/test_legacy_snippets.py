@@ -103,6 +103,7 @@ def test_current_snippets_do_not_need_the_legacy_version() -> None:
     assert [name for name in needing if name.startswith(("steps/", "files/", "messages/"))] == []
 
 
+@pytest.mark.not_quick
 def test_a_legacy_build_works_and_explains_how_to_migrate(tmp_path: Path, site: Path) -> None:
     done = workstation.run_pvegen(
         "build", "--no-lint", LOCAL, "-o", tmp_path / "dist", "--snippets", site, cwd=tmp_path
@@ -116,6 +117,7 @@ def test_a_legacy_build_works_and_explains_how_to_migrate(tmp_path: Path, site: 
     assert (done.returncode, "snippets/steps/names.sh" in done.stdout) == (0, True), done.stderr
 
 
+@pytest.mark.not_quick
 def test_a_legacy_build_refuses_a_table_that_the_old_version_does_not_know(tmp_path: Path, site: Path) -> None:
     (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8") + '\n[packages]\nproxmox = "no-subscription"\n')
     done = workstation.run_pvegen("build", "--no-lint", "--snippets", site, cwd=tmp_path)

@@ -296,6 +296,7 @@ def _build_with_snippets(site: Path, tmp_path: Path) -> subprocess.CompletedProc
     return workstation.run_pvegen("build", "--no-lint", example, "-o", tmp_path / "dist", "--snippets", site)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("name", "message"),
     [
@@ -313,6 +314,7 @@ def test_a_custom_snippet_that_overrides_nothing_is_refused(tmp_path: Path, name
     assert not (tmp_path / "dist").exists()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("make", [os.mkdir, os.mkfifo], ids=["folder", "pipe"])
 @pytest.mark.parametrize("name", ["steps/names.sh", "messages/en.toml"])
 def test_a_custom_snippet_that_is_not_a_regular_file_is_refused(
@@ -325,6 +327,7 @@ def test_a_custom_snippet_that_is_not_a_regular_file_is_refused(
     assert done.returncode == EXIT_FAILURE and f"  {name} is not a file" in done.stderr
 
 
+@pytest.mark.not_quick
 def test_a_snippets_folder_may_contain_included_and_unrelated_files(tmp_path: Path) -> None:
     site = _write_custom_snippet(tmp_path, "steps/stub.sh", "step_stub() {\n{% include 'steps/more/helper.sh' %}\n}\n")
     for name in ("steps/more/helper.sh", "README.md", ".git/x", "docs/notes.txt", "steps/.stub.sh.swp"):
@@ -363,6 +366,7 @@ def _mock_shellcheck(monkeypatch: pytest.MonkeyPatch, script: str) -> None:
     monkeypatch.setattr(lint, "build_shellcheck_command", lambda: ["sh", "-c", script])
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("script", "message"),
     [

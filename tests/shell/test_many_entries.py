@@ -89,6 +89,7 @@ def test_no_plan_is_saved_if_the_filter_fails(record: str, tmp_path: Path) -> No
     assert run(commands) == "refused\n" and not list(tmp_path.iterdir())
 
 
+@pytest.mark.not_quick
 def test_short_texts_give_the_same_output_as_the_programs(tmp_path: Path) -> None:
     chance = random.Random(1)
     texts = ["", "\n", "a", "a\n", "a\n\n", "pin: 1\n", "-u\ta:b\n", "x" * 1000 + "\n", "\n" * 500]

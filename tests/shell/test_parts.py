@@ -14,6 +14,8 @@ from helpers.repository_support import Repository, read_documented_command
 from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE
 from pvegen.output.parts import assemble_script, is_script_part_file, split_scripts_into_part_files
 
+pytestmark = pytest.mark.not_quick
+
 CHECK = ("build", "--no-lint", "--check")
 DESCRIPTION = workstation.describe_small_cluster(target="pve-9")
 

@@ -53,6 +53,7 @@ def add_sign(sign: str, text: str) -> str:
     return "".join(f"{sign}{line}\n" for line in text.splitlines())
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_described_lines_are_neither_hidden_nor_cut(tmp_path: Path, awk: str) -> None:
     plan = HostFile(tmp_path, OLD, mode=0o440).plan(WRITE, awk=awk)
@@ -115,6 +116,7 @@ def list_dropped(folder: Path, old: str, new: str, changes: str = "", node: int 
     return run_runtime(f"{setup}{call[1]}{call[2]}\nlist_dropped_objects").splitlines()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("old", "new", "dropped"),
     [

@@ -90,6 +90,7 @@ def test_root_keys_of_every_file_that_sshd_reads_are_printed(tmp_path: Path) -> 
     ]
 
 
+@pytest.mark.not_quick
 def test_skipped_kernel_settings_are_named_without_their_values(tmp_path: Path) -> None:
     files = {
         "proc/cmdline": "root=/dev/a ro quiet\n",

@@ -24,6 +24,8 @@ from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import Ssh
 from pvegen.shell import lint
 
+pytestmark = pytest.mark.not_quick
+
 
 @pytest.fixture
 def admin_host(tmp_path: Path) -> MockSshWorkstation:

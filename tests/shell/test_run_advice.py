@@ -24,6 +24,7 @@ def host(tmp_path: Path) -> MockSshWorkstation:
     return MockSshWorkstation(tmp_path)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("call", "status", "point", "exit_status", "start", "command"),
     [
@@ -53,6 +54,7 @@ def test_the_recognized_causes_are_messages_of_the_scripts() -> None:
         assert f'"{key}" = ' in messages
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("call", ["verify", "status"])
 def test_apply_is_not_advised_for_a_node_that_is_off(host: MockSshWorkstation, call: str) -> None:
     members = 'members {"cluster":{"name":"mypve","quorate":1},"nodelist":{"pve1":{"online":1},"pve2":{"online":1},"pve3":{}}}'

@@ -11,6 +11,8 @@ from helpers.change_steps_support import MockCluster
 from helpers.change_support import SECOND_LINK, describe_cluster
 from helpers.run_support import NODES, MockSshWorkstation
 
+pytestmark = pytest.mark.not_quick
+
 
 def set_up_cluster(folder: Path, built: str, members: int) -> MockSshWorkstation:
     """Returns a workstation that has built this description, with a running cluster of this many members."""

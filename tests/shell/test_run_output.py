@@ -67,6 +67,7 @@ def test_a_dry_run_fits_on_a_screen(admin_host: MockSshWorkstation) -> None:
     assert len(admin_host.run("apply", "--dry-run").stdout.splitlines()) < 25
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("call", "last"),
     [
@@ -81,12 +82,14 @@ def test_only_the_last_line_names_the_next_command(admin_host: MockSshWorkstatio
     assert "not complete" not in output and "What to do next" not in output
 
 
+@pytest.mark.not_quick
 def test_the_suggested_next_command_keeps_the_host_option(admin_host: MockSshWorkstation) -> None:
     admin_host.get_node_folder("pve3").rename(admin_host.folder / "mgmt3")
     output = admin_host.run("apply", "--host", "pve3=mgmt3").stdout
     assert output.endswith("pvegen run verify --host pve3=mgmt3\n")
 
 
+@pytest.mark.not_quick
 def test_the_advice_for_a_failed_node_names_pvegen_run_and_not_the_script(admin_host: MockSshWorkstation) -> None:
     (admin_host.get_node_folder("pve2") / "behave").write_text("status=1\n")
     path = admin_host.get_node_folder("pve2") / "verify.receipt"

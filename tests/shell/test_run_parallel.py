@@ -14,6 +14,8 @@ from sandbox.waiting import wait_until
 from pvegen.remote.node_printer import NodePrinter
 from pvegen.remote.ordered_output import OrderedOutput
 
+pytestmark = pytest.mark.not_quick
+
 
 @pytest.fixture
 def admin_host(tmp_path: Path) -> MockSshWorkstation:

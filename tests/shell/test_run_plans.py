@@ -15,6 +15,8 @@ from helpers.saved_plan_support import build_plan
 
 from pvegen.results.receipts import tasks
 
+pytestmark = pytest.mark.not_quick
+
 
 @pytest.fixture
 def admin_host(tmp_path: Path) -> MockSshWorkstation:

@@ -14,6 +14,8 @@ from pvegen.remote.removals import list_nodes_with_removals
 from pvegen.results.digest import compute_short_digest
 from pvegen.results.receipts.parser import parse_receipt
 
+pytestmark = pytest.mark.not_quick
+
 ALL = "pve1, pve2, pve3"
 NEW_KEY = "access root-key/SHA256:a\npoint not ok - root-key/SHA256:a # TODO by plan: remove"
 

@@ -94,6 +94,7 @@ def test_a_password_is_the_first_line_of_the_input_and_is_set_on_the_first_node(
     assert workstation.list_calls()["pve1"] == ["secret storage/pbs --password-fd 0 --quiet"]
 
 
+@pytest.mark.not_quick
 def test_a_file_reaches_each_node_that_has_it_unchanged(workstation: MockSshWorkstation) -> None:
     data = bytes(range(256)) * 300 + b"\r\n\n"
     (workstation.folder / "key").write_bytes(data)
@@ -178,6 +179,7 @@ def test_a_failure_names_the_local_file_and_skips_the_other_nodes(workstation: M
     assert not read_values(workstation)
 
 
+@pytest.mark.not_quick
 def test_without_a_name_or_a_terminal_the_missing_secrets_are_listed(workstation: MockSshWorkstation) -> None:
     assert workstation.run("secret").returncode == 0
     report_missing(workstation, "pve1", "storage/pbs", f"'{TOKEN}'")

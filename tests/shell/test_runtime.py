@@ -220,6 +220,7 @@ printf '%s\n' "$answered" | sort
 # pvegen runtime
 
 
+@pytest.mark.not_quick
 def test_runtime_command_prints_the_runtime_of_the_described_scripts(tmp_path: Path) -> None:
     script = workstation.render_scripts(workstation.load_view(LOCAL))[0].text
     printed = workstation.run_pvegen("runtime", LOCAL)
@@ -238,6 +239,7 @@ def test_runtime_command_prints_the_runtime_of_the_described_scripts(tmp_path: P
     assert workstation.run_pvegen("runtime", cwd=tmp_path).stdout == printed.stdout
 
 
+@pytest.mark.not_quick
 def test_runtime_command_defaults_to_pve_9_and_rejects_an_unknown_target(tmp_path: Path) -> None:
     done = workstation.run_pvegen("runtime", cwd=tmp_path)
     assert f"\n# RUNTIME {__version__} ifupdown2 " in done.stdout and "this is the runtime for pve-9" in done.stderr
@@ -245,6 +247,7 @@ def test_runtime_command_defaults_to_pve_9_and_rejects_an_unknown_target(tmp_pat
     assert (done.returncode, done.stdout) == (2, "") and "Did you mean pve-9?" in done.stderr
 
 
+@pytest.mark.not_quick
 def test_runtime_command_prints_one_function_with_its_callees() -> None:
     done = workstation.run_pvegen("runtime", "--target", "pve-9", "--function", "call_close")
     names = DEFINED.findall(done.stdout)

@@ -14,6 +14,8 @@ from helpers.run_support import MockSshWorkstation
 from pvegen.output.manifest import compute_sha256sums, hash_description, render_manifest
 from pvegen.review.stale_build import find_edited_description
 
+pytestmark = pytest.mark.not_quick
+
 USER = '[[user]]\nname = "eve@pve"\n'
 TEXT = f"""format = 1
 [cluster]

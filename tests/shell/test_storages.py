@@ -62,6 +62,7 @@ def test_tests_cover_every_storage_type() -> None:
     assert TYPES.keys() == known.TYPES.keys()
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", targets.list_builtin_target_names())
 def test_every_target_accepts_each_storage_type_or_rejects_it_at_its_line(name: str, tmp_path: Path) -> None:
     path = tmp_path / "x.toml"

@@ -27,6 +27,7 @@ def test_the_example_uses_its_table_and_builds_without_a_warning(path: Path, tmp
     )
 
 
+@pytest.mark.not_quick
 def test_the_home_lab_builds_without_a_warning(tmp_path: Path) -> None:
     built = workstation.run_pvegen("build", "--strict", workstation.HOMELAB, "-o", tmp_path)
     assert (built.returncode, built.stderr) == (0, "")

@@ -41,6 +41,7 @@ def test_the_documented_command_fails_unless_git_lists_the_scripts(renamed: Repo
     assert "FAILED" in renamed.run(f"{setup}\n{read_documented_command('cmp')}", status=1)
 
 
+@pytest.mark.not_quick
 def test_check_fails_on_an_edited_script_of_a_renamed_cluster(renamed: Repository) -> None:
     renamed.pvegen(*CHECK)
     renamed.run("echo : >>dist/small/pve2.sh")

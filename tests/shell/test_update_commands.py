@@ -402,6 +402,7 @@ def test_the_maintenance_mode_also_ends_if_ha_was_disarmed_meanwhile(node: Scrip
     assert node.list_calls("crm-command .*") == ["crm-command node-maintenance disable pve1"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("program", ["mkdir", "find", "grep", "sed"])
 def test_notes_in_the_lock_file_survive_a_killed_run(node: ScriptedNode, program: str) -> None:
     lock = node.write(LOCK, "qm 100\n")

@@ -68,6 +68,7 @@ def test_a_nic_is_pinned_by_its_permanent_mac_address(node: ScriptedNode) -> Non
     assert "MACAddress=02:00:00:00:00:09\n" in read_links(node)["90-pvegen-eno1.link"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("function", ["pin_nic_names", "rename_old_link_files"])
 def test_files_of_earlier_versions_are_renamed(node: ScriptedNode, function: str) -> None:
     """A file of Proxmox VE 8 or 9.0 has the same prefix, and must stay."""
@@ -79,6 +80,7 @@ def test_files_of_earlier_versions_are_renamed(node: ScriptedNode, function: str
     assert read_links(node) == {**PINS, "50-pve-nic7.link": proxmox}
 
 
+@pytest.mark.not_quick
 def test_a_pin_of_proxmox_replaces_that_of_the_script(node: ScriptedNode) -> None:
     node.run("require_stable_nic_names; pin_nic_names")
     proxmox = node.write(f"{LINKS}/50-pmx-nic0.link", format_pin("nic0", f"MACAddress={FIRST}", ""))

@@ -130,6 +130,7 @@ def test_a_repository_that_answers_401_is_named_with_its_file(node: ScriptedNode
     )
 
 
+@pytest.mark.not_quick
 def test_an_unreachable_mirror_is_an_error_until_the_packages_are_downloaded(node: ScriptedNode) -> None:
     """The APT of Debian 10 has no APT::Update::Error-Mode, and exits with 0."""
     node.mock(

@@ -19,6 +19,7 @@ def parse_markers(lines: list[str]) -> Step | None:
     return parse_next_step("\n".join(line for line in lines if get_visible_text(line) is None))
 
 
+@pytest.mark.not_quick
 def test_markers_name_the_next_action_and_its_reason(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path)
     node.set_version("9.0.3")

@@ -40,6 +40,7 @@ def test_only_a_described_role_may_keep_vm_monitor_until_after_the_upgrade(
 LOADER_FAILURE = "FAIL: systemd-boot meta-package installed. This will cause problems on upgrades of other packages."
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("notes", "failure", "status"),
     [("changed release", LOADER_FAILURE, 78), ("changed release", ROLE_FAILURE, 0), ("", LOADER_FAILURE, 0)],

@@ -47,6 +47,7 @@ def run_shell(functions: str, pve: Path, code: str, hours: dict[str, int], versi
     return done.stdout
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("files", "versions", "counts"),
     [

@@ -12,6 +12,7 @@ from helpers.runtime_support import run_runtime
 USAGE = re.compile(r"^# Run it as root .*?^#$", re.MULTILINE | re.DOTALL)
 
 
+@pytest.mark.not_quick
 def test_the_usage_fits_on_a_console() -> None:
     scripts = workstation.list_example_scripts()
     assert scripts

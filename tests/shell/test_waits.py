@@ -23,6 +23,7 @@ def test_a_wait_lasts_its_full_time_wherever_in_a_second_it_starts(start: int) -
     assert run_runtime(f"{CLOCK}clock={start}; within 6 false || echo $((clock - {start}))") == "606\n"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("decided", "verdict", "expected"),
     [

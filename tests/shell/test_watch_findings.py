@@ -93,6 +93,7 @@ def test_a_finding_accepted_before_ids_stays_accepted(
     assert run_scheduled_check(current, tmp_path, FAULTS[fault], migrated) == migrated
 
 
+@pytest.mark.not_quick
 def test_an_accepted_diff_that_is_now_hidden_is_reported_once_more(
     current: str, old_release: str, tmp_path: Path
 ) -> None:

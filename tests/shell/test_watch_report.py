@@ -74,6 +74,7 @@ def test_mail_reports_both_an_outage_and_drift(functions: str, tmp_path: Path) -
     assert "cron: start" in body and "sh pve1.sh apply" in body
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("check", ["expect 'it works' 0 Repair false", "leave_to_people 'it works' how Repair false"])
 def test_a_failed_condition_is_not_reported_as_a_fact(functions: str, tmp_path: Path, check: str) -> None:
     subject, body = get_mail(functions, tmp_path, f"subtest manager; actual=''; {check}")

@@ -135,6 +135,7 @@ def test_following_the_advice_fixes_all_errors(case: str, tmp_path: Path) -> Non
         assert list_errors(path) == []
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("value", ['"x"', "1", "[1, 2]", "1.5"])
 def test_value_in_place_of_a_table_is_reported_with_the_header_to_use(value: str) -> None:
     for name in Description.KEYS:

@@ -19,6 +19,7 @@ node = [{ name = "pve1", address = "10.0.0.251/24", gateway = "10.0.0.1", nic = 
 PLAIN = set(" !#%&()*+,-./0123456789:;<=>?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_abcdefghijklmnopqrstuvwxyz{|}~")
 
 
+@pytest.mark.not_quick
 def test_only_plain_characters_are_accepted() -> None:
     passed = {chr(code) for code in range(0x3000) if not characters.find_invalid_characters(f"a{chr(code)}b")}
     assert passed == PLAIN

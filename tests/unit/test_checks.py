@@ -222,6 +222,7 @@ def list_table_classes(kind: type[Table] = Description) -> list[type[Table]]:
     return found
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("table", "name", "key"),
     [(t.__name__, n, k) for t in list_table_classes() for n, k in t.KEYS.items() if not isinstance(k.kind, type)],

@@ -83,6 +83,7 @@ def test_cluster_wide_tables_build_on_every_target(name: str, tmp_path: Path) ->
     assert ("want_job nightly" in first) == has_names and ("want_nameless_job nightly" in first) != has_names
 
 
+@pytest.mark.not_quick
 def test_version_dependent_privilege_is_checked_on_the_node(tmp_path: Path) -> None:
     path = tmp_path / "x.toml"
     role = '[[role]]\nname = "Old"\nprivileges = ["VM.Monitor"]\n'

@@ -104,6 +104,7 @@ def test_show_prints_a_valid_description(tmp_path: Path, capsys: pytest.CaptureF
     assert run_pvegen("check", os.fspath(copy)) == 0
 
 
+@pytest.mark.not_quick
 def test_redirected_output_is_utf8_with_unix_line_endings(tmp_path: Path) -> None:
     """The workstation's encoding must not matter: TOML, JSON and shell files are always UTF-8."""
     text = Path(CLEAN).read_text("utf-8").replace("format = 1", "# узел\nформат = 1\nformat = 1", 1)
@@ -121,6 +122,7 @@ def test_show_prints_the_same_data_as_json_and_toml(capsys: pytest.CaptureFixtur
     assert json.loads(capsys.readouterr().out) == toml
 
 
+@pytest.mark.not_quick
 def test_commands_load_only_what_they_need() -> None:
     program = (
         "import sys\nfrom pvegen.messages.errors import run_with_error_handling\nfrom pvegen.main import run\n"
@@ -185,6 +187,7 @@ def test_broken_pipe_exits_silently_with_141() -> None:
     assert (done.returncode, done.stderr) == (141, "")
 
 
+@pytest.mark.not_quick
 def test_full_disk_is_reported() -> None:
     with open("/dev/full", "w") as full:
         done = run_subprocess("schema", stdout=full.fileno())

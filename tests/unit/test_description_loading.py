@@ -183,6 +183,7 @@ def test_description_is_read_from_standard_input(monkeypatch: pytest.MonkeyPatch
     assert loaded.view is not None
 
 
+@pytest.mark.not_quick
 def test_report_says_that_parsing_stopped_after_many_syntax_errors(tmp_path: Path) -> None:
     lines = b"".join(b"x%d = a b =\n" % number for number in range(400))
     loaded = load_description(write_description(tmp_path, GOOD + lines))

@@ -74,6 +74,7 @@ def test_a_script_without_interfaces_has_no_network_code(target: str) -> None:
         assert find_network_code(script) == set()
 
 
+@pytest.mark.not_quick
 def test_the_search_finds_network_code_in_a_script_with_nic() -> None:
     (script,) = build_scripts(load_node('nic = "eth0"\n'))
     assert {"ifreload", "/etc/network/"} <= find_network_code(script)
@@ -148,6 +149,7 @@ def test_a_site_step_cannot_call_the_missing_network_code(tmp_path: Path) -> Non
         Renderer(tmp_path).render_script(script)
 
 
+@pytest.mark.not_quick
 def test_runtime_command_prints_the_runtime_of_the_scripts(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     plain = tmp_path / "cluster.toml"
     plain.write_text(NODE.format(target="pve-9"))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import pytest
 from helpers import workstation
 
 from pvegen.pve.collections import list_described_objects
@@ -24,6 +25,7 @@ sid = "ct:101"
 """
 
 
+@pytest.mark.not_quick
 def test_the_printed_table_is_the_converted_rule_and_is_valid(tmp_path: Path) -> None:
     cluster = workstation.describe_small_cluster(target="pve-9")
     (tmp_path / "cluster.toml").write_text(cluster + GROUP)

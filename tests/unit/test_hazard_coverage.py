@@ -28,5 +28,6 @@ def test_every_hazard_has_a_test_that_runs_in_ci() -> None:
     assert [name for name, tests in traps.find_guards().items() if not set(tests) & traps.find_ci_tests()] == []
 
 
+@pytest.mark.not_quick
 def test_no_test_is_marked_with_an_unknown_hazard() -> None:
     assert set(traps.find_guards()) - set(traps.load_hazards()) == set()

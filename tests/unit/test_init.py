@@ -194,6 +194,7 @@ def test_prompt_can_be_cancelled(
     assert not Path("cluster.toml").exists()
 
 
+@pytest.mark.not_quick
 @pytest.mark.skipif(os.name == "nt", reason="Windows has no such limit")
 def test_failed_write_leaves_no_partial_file() -> None:
     """A partial file would block the next `pvegen init`."""

@@ -46,6 +46,7 @@ def test_no_table_has_two_keys_that_differ_only_in_spelling() -> None:
         assert len(set(map(spell_key, kind.KEYS))) == len(kind.KEYS), header
 
 
+@pytest.mark.not_quick
 def test_both_spellings_give_the_same_description_and_fit_the_schema() -> None:
     texts = [respell(WHOLE, separator) for separator in "-_"]
     first, second = (load_description_text("cluster.toml", text).view for text in texts)

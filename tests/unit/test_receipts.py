@@ -288,6 +288,7 @@ def test_line_ends_that_a_mail_program_changed_do_not_matter() -> None:
     assert parse_receipt("x", build_receipt_bytes().replace(b"\n", b" \n")) == parse_receipt("x", build_receipt_bytes())
 
 
+@pytest.mark.not_quick
 @given(st.binary(max_size=400))
 def test_random_bytes_are_refused(data: bytes) -> None:
     for one in (data, b"pvegen-receipt 1\n" + data):

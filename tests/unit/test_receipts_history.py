@@ -86,6 +86,7 @@ def test_squash_merged_build_belongs_to_the_current_branch(repository: Repositor
     assert repository.find_build(B, C) == ("older", squashed)
 
 
+@pytest.mark.not_quick
 def test_build_made_in_a_merge_is_attributed_to_the_merge_commit(repository: Repository) -> None:
     repository.commit_build(A)
     side = repository.commit_on_side_branch(B)
@@ -177,6 +178,7 @@ def test_build_is_found_in_a_non_utf8_path(tmp_path: Path) -> None:
     assert one.find_build(A, B) == ("older", first)
 
 
+@pytest.mark.not_quick
 def test_programs_configured_in_the_repository_are_not_run(repository: Repository, tmp_path: Path) -> None:
     """Covers the programs that verify signatures, display files and fetch missing objects."""
     first = repository.commit_build(A)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from pvegen.describe.document.source import Source
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
@@ -13,6 +15,7 @@ class Sources(Table):
     files = declare_toml_key(ListOf(SOURCE_FILE), "", "", '["a"]')
 
 
+@pytest.mark.not_quick
 def test_total_size_is_refused_once_and_later_files_are_not_read() -> None:
     read: list[str] = []
 
