@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b4efb6aa10f1c73dd996cb23fdf3cfd1dd8dab468e7da95daf8b708e6833bc5e'
+digest='64b325d059d58522eda5fa814aae883cd6fa65e3176e67cdc8c2fcc4a37408fd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1602,7 +1602,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 3dd1d83b87c98014cff5c1ca419610fa93d3ec9ca3c9534a42605c4906f162aa
+# RUNTIME 0.6.0 etcnet 1ee0945fc3b1a2feb0b7ca0e9b0126f804604c3115c19ed6bd77acfa95ac2e34
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7555,8 +7555,8 @@ has_answer() {
 # ask_once COMMAND...: runs a test or a reader that many entries need, unless it has already succeeded with these
 # arguments. A failure is never remembered. While changes are made, the command always runs.
 ask_once() {
-    case "${phase:-} ${call:-}" in
-        'need '* | *' check' | *' verify') ;;
+    case ${phase:-}:${call:-} in
+        need:* | *:check | *:verify) ;;
         *) "$@"; return ;;
     esac
     case ${answered_commands:-} in *"<$*>"*) return 0 ;; esac

@@ -62,7 +62,8 @@ def test_a_line_with_an_address_is_traced_to_the_key_that_holds_it(example: str,
     for line in list_node_specific_lines(one):
         text = one.lines[line - 1]
         found = [held[address] for address in ADDRESS.findall(text) if address in held]
-        if not found or text.lstrip().startswith("#"):
+        # An object's name moves in the sorted list of names when its address changes, so only its presence is traced.
+        if not found or text.lstrip().startswith("#") or text.startswith("firewall/"):
             continue
         keys = {
             ".".join(map(str, part.leaf.path)) for part in one.trace_lines(line, line).keys if part.leaf and part.sets

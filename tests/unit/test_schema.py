@@ -47,11 +47,11 @@ SHAPE = (
     "value_ntp_server",
     "value_target_name",
 )
-# For JSON Schema 1500.0 is an integer.
+# For JSON Schema 1500.0 is an integer, and it does not look into the tables that a dotted key of [sysctl] creates.
 WRONG = sorted(
     path
     for path in ERROR_CASES.glob("*.toml")
-    if path.name.startswith(SHAPE) and path.stem != "type_integer_is_no_float"
+    if path.name.startswith(SHAPE) and path.stem not in ("type_integer_is_no_float", "type_in_a_map")
 )
 RIGHT = [
     *sorted((ROOT / "examples").glob("*.toml")), *sorted(ERROR_CASES.glob("warning_*.toml")),

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='61a3e9f9b348ea302bd316becdbb075f30980f69d6872f7cd23f27fc94860423'
+digest='5d9e26f3654b3067009da1c0ce9a7c659dc1f30043175203ec9fa792e31f88bc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

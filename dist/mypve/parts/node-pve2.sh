@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b4efb6aa10f1c73dd996cb23fdf3cfd1dd8dab468e7da95daf8b708e6833bc5e'
+digest='64b325d059d58522eda5fa814aae883cd6fa65e3176e67cdc8c2fcc4a37408fd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

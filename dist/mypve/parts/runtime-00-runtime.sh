@@ -2,7 +2,7 @@
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 3dd1d83b87c98014cff5c1ca419610fa93d3ec9ca3c9534a42605c4906f162aa
+# RUNTIME 0.6.0 etcnet 1ee0945fc3b1a2feb0b7ca0e9b0126f804604c3115c19ed6bd77acfa95ac2e34
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7303d311bb0c7f9ccf76505170b47633566b08b9b411a2e8b4425d8c1ab93d22'
+digest='a6ff5d663fa1d3833215b88f05ca804c40f0598904196708649e3adb8b7e64a7'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

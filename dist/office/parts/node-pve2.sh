@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d3bb45fd4245fbb674c47665b9226f6b83ba18ada6f819ecef0387013bb897c4'
+digest='ab10bff2a23b24a461fd3d2f22a7864f6d4bf236d4b797d53e75a40ba2038fbe'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='39799b880424bd4f949c21911d7e9640b0d6c7618ce8038a88b1c386317016b7'
+digest='0edbfc870abaa35416c39d43546b8bc623188c67bd7f3ec6b676596c42867169'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -14,8 +14,8 @@ has_answer() {
 # ask_once COMMAND...: runs a test or a reader that many entries need, unless it has already succeeded with these
 # arguments. A failure is never remembered. While changes are made, the command always runs.
 ask_once() {
-    case "${phase:-} ${call:-}" in
-        'need '* | *' check' | *' verify') ;;
+    case ${phase:-}:${call:-} in
+        need:* | *:check | *:verify) ;;
         *) "$@"; return ;;
     esac
     case ${answered_commands:-} in *"<$*>"*) return 0 ;; esac
