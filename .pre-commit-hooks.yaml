@@ -1,9 +1,11 @@
 - id: pvegen-check
-  name: mistakes of the cluster's description
-  description: Show every mistake of the descriptions that are committed.
-  entry: pvegen check
+  name: errors in the cluster descriptions
+  description: Show every error in the descriptions that are committed.
+  entry: pvegen check --with-includes
   language: python
   files: (^|/)cluster\.toml$
+  # A commit may change only an included file, which can have any name.
+  always_run: true
 - id: pvegen-build
   name: scripts are what the description makes
   description: Show where dist/ is stale. State other descriptions, or -o DIR, in args.

@@ -174,7 +174,7 @@ class _TraceReport:
             "key": part.name,
             "sets": part.sets,
             "stated": stated,
-            "file": catalogue.escape_unprintable(self._source.name),
+            "file": catalogue.escape_unprintable(self._source.find_origin(part.leaf.path).source.name),
             "line": place.line,
             "column": place.column,
             "value": format_os_property_value(to_plain_value(value)) if value is not None and value != () else None,

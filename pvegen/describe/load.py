@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pvegen.describe.derivation.views import View, derive_cluster_settings
-from pvegen.describe.document.source import Source
+from pvegen.describe.document.source import MergedSource, Source
 from pvegen.describe.parsing.reader import Read, UnreadableDescription, parse_description_bytes, read_description_file
 from pvegen.describe.parsing.source_folder import DiskFolder
 from pvegen.messages.diagnostic import Diagnostic, has_errors
@@ -54,11 +54,12 @@ def load_unchecked_description(path: Path) -> View | None:
     """Read a description's values without the checks, which need its target. Return None if they cannot be read."""
     from pvegen.describe.parsing.converter import convert_to_description
 
+    read_source = DiskFolder(path.parent).read_file
     try:
-        source, data, diagnostics = read_description_file(os.fspath(path))
+        source, data, diagnostics = _add_included_files(read_description_file(os.fspath(path)), read_source)
     except UnreadableDescription:
         return None
-    converted = convert_to_description(source, data, None, DiskFolder(path.parent).read_file)
+    converted = convert_to_description(source, data, None, read_source)
     return None if has_errors(diagnostics + converted.diagnostics) else derive_cluster_settings(converted.description)
 
 
@@ -74,11 +75,37 @@ def load_description_text(
     return _load_with_reader(lambda: parse_description_bytes(name, data), targets, read_source)
 
 
+def list_included_files(path: Path) -> list[str]:
+    """Return the paths in the `include` of a cluster's description. Any other file, and an unreadable one, has none."""
+    try:
+        _, data, _ = read_description_file(os.fspath(path))
+    except UnreadableDescription:
+        return []
+    included = data.get("include") if "cluster" in data else None
+    return [one for one in included if isinstance(one, str)] if isinstance(included, list) else []
+
+
+def _add_included_files(main: Read, read_source: SourceReader) -> Read:
+    if "include" not in main[1]:
+        return main
+    from pvegen.describe.parsing.includes import merge_included_files
+
+    return merge_included_files(main, read_source)
+
+
 def _load_with_reader(read: Callable[[], Read], targets: Targets | None, read_source: SourceReader) -> LoadResult:
     try:
-        source, data, diagnostics = read()
+        merged = _add_included_files(read(), read_source)
     except UnreadableDescription as unreadable:
-        return LoadResult(None, unreadable.diagnostics, unreadable.diagnostics[0].source)
+        return LoadResult(None, unreadable.diagnostics, unreadable.source)
+    loaded = _check_description(merged, targets, read_source)
+    for diagnostic in loaded.diagnostics:
+        diagnostic.move_to_origin()
+    return loaded
+
+
+def _check_description(read: Read, targets: Targets | None, read_source: SourceReader) -> LoadResult:
+    source, data, diagnostics = read
     if isinstance(nodes := data.get("node"), list) and len(nodes) > MOST_NODES:
         facts = {"count": len(nodes), "most": MOST_NODES}
         return LoadResult(None, [*diagnostics, Diagnostic("PVE015", source, ("node", MOST_NODES), facts=facts)], source)
@@ -98,6 +125,8 @@ def _recover_missing_headers(source: Source, diagnostics: list[Diagnostic]) -> R
     """Parse a description again after inserting forgotten table headers. Return None if none is missing."""
     from pvegen.describe.parsing.recovery import recover_missing_headers
 
+    if isinstance(source, MergedSource):
+        return None
     recovered = (
         None if any(diagnostic.code == "PVE041" for diagnostic in diagnostics) else recover_missing_headers(source)
     )
@@ -135,6 +164,7 @@ def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets 
         other = first.setdefault(cluster.lower(), one)
         if other is not one:
             facts = {"value": cluster, "file": other.source.name}
-            one.diagnostics.append(Diagnostic("PVE012", one.source, ("cluster", "name"), facts=facts))
+            main_file = one.source.list_files()[0]
+            one.diagnostics.append(Diagnostic("PVE012", main_file, ("cluster", "name"), facts=facts))
             one.view = None
     return loaded

@@ -89,8 +89,9 @@ class Catalogue:
         if isinstance(value, GlossaryTerm):
             return str(self.get_message_section("words")[value])
         if isinstance(value, LineReference):
-            line = diagnostic.source.locate(value.path, value.part).line
-            return str(self.get_message_section("words")["line"].format(n=line))
+            source = value.source or diagnostic.source
+            words = self.get_message_section("words")["line" if source is diagnostic.source else "line_of_file"]
+            return str(words.format(n=source.locate(value.path, value.part).line, file=escape_unprintable(source.name)))
         if isinstance(value, list | tuple):
             return ", ".join(self._format_placeholder_value(item, diagnostic) for item in value)
         return escape_unprintable(_truncate_value(value))

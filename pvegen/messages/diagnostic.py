@@ -37,12 +37,24 @@ class Diagnostic:
         """Whether this is a warning, which does not stop a build."""
         return is_warning(self.code)
 
+    def move_to_origin(self) -> None:
+        """Makes this diagnostic and its references point to the files in which their keys are written."""
+        for name, fact in self.facts.items():
+            if isinstance(fact, LineReference) and fact.source is None:
+                source, path = self.source.find_origin(fact.path)
+                self.facts[name] = LineReference(path, fact.part, source)
+        self.source, self.path = self.source.find_origin(self.path)
+
 
 class LineReference(NamedTuple):
-    """A reference to another TOML key in the same file. An error message shows it as that key's line number."""
+    """A reference to another TOML key. An error message shows it as that key's line number.
+
+    `source` is the key's file, if it may differ from that of the diagnostic.
+    """
 
     path: Path
     part: str = "value"
+    source: Source | None = None
 
 
 class GlossaryTerm(str):

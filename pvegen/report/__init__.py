@@ -62,11 +62,16 @@ def render_report(
     from pvegen.messages import catalogue
 
     texts = catalogue.load_catalogue()
-    findings: list[Finding] = []
-    sources = []
+    sources: list[Source] = []
+    by_file: dict[str, list[Diagnostic]] = {}
     for source, diagnostics in checked:
-        sources.append(source)
-        findings += _collect_findings(texts, diagnostics)
+        # Several descriptions can include the same file. It is counted once, and so is each of its errors.
+        main, *included = source.list_files()
+        sources += [main, *(file for file in included if file.name not in by_file)]
+        by_file |= {file.name: by_file.get(file.name, []) for file in (main, *included)}
+        for diagnostic in diagnostics:
+            by_file.setdefault(diagnostic.source.name, []).append(diagnostic)
+    findings = [finding for diagnostics in by_file.values() for finding in _collect_findings(texts, diagnostics)]
     module = import_module(f"pvegen.report.{form}")
     rendered: str = module.render(Report(findings, sources, strict, colour), texts)
     return rendered

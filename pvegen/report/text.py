@@ -104,6 +104,8 @@ def _format_summary(report: Report, texts: Catalogue) -> str:
     counts = [texts.format_count("errors", report.errors)] if report.errors else []
     counts += [texts.format_count("warnings", report.warnings)] if report.warnings else []
     names = [escape_unprintable(source.name) for source in report.sources]
+    # An included file that cannot be parsed is known only from its errors.
+    names += {escape_unprintable(finding.diagnostic.source.name) for finding in report.findings} - set(names)
     where = names[0] if len(names) == 1 else texts.format_count("files", len(names))
     if not counts:
         return str(texts.get_message_section("report")["fine"].format(where=where)) + "\n"

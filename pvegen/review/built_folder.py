@@ -105,4 +105,5 @@ def _looks_like_description(path: Path) -> bool:
         text = textfile.normalize_text_bytes(path.read_bytes()) if path.is_file() else b""
     except OSError:
         return False
-    return b"cluster" in text and b"node" in text and b"format" in text and path.name != MANIFEST
+    has_nodes = b"node" in text or b"include" in text
+    return b"cluster" in text and has_nodes and b"format" in text and path.name != MANIFEST

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View
-from pvegen.describe.load import load_description_text
+from pvegen.describe.load import list_included_files, load_description_text
 from pvegen.describe.model.source_file import SourceFile
 from pvegen.output.manifest import hash_description
 from pvegen.review.committed_folder import CommittedFolder
@@ -61,10 +61,10 @@ def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
 def _read_description_git_history(path: Path, now: View, targets: Targets) -> Iterator[tuple[str, View]]:
     """Yields (commit, description) for the valid committed versions of a description, newest first.
 
-    A commit also counts if it changes only a source file of the current description `now`.
+    A commit also counts if it changes only an included file or a source file of the current description `now`.
     """
     sources = {leaf.value.path for leaf in list_leaf_keys(now.description) if isinstance(leaf.value, SourceFile)}
-    files = [path.name, *sorted(sources)]
+    files = [path.name, *list_included_files(path), *sorted(sources)]
     try:
         log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", *files)
         for commit in log.stdout.decode().split():

@@ -42,6 +42,8 @@ def list_leaf_keys(table: Table, path: Path = ()) -> Iterator[Leaf]:
                 yield from list_leaf_keys(item, (*path, name, number))
         elif isinstance(key.kind, type):
             yield from list_leaf_keys(value or key.kind(), (*path, name))
+        elif (*path, name) == ("include",):  # loading replaces it with the settings of its files
+            continue
         elif value is not None or name not in table.OPTIONS:
             yield Leaf((*path, name), key, value)
 

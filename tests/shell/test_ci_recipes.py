@@ -129,6 +129,21 @@ def test_pre_commit_hooks_detect_a_stale_dist_and_an_invalid_description(reposit
     assert "PVE211" in repository.run(call, status=1)
 
 
+@pytest.mark.slow
+def test_pre_commit_hooks_see_a_commit_that_changes_only_an_included_file(repository: Repository) -> None:
+    local = [{**hook, "language": "system"} for hook in yaml.safe_load(HOOKS.read_text("utf-8"))]
+    config = {"repos": [{"repo": "local", "hooks": local}]}
+    (repository.place / ".pre-commit-config.yaml").write_text(yaml.safe_dump(config), "utf-8")
+    repository.change("format = 1", 'format = 1\ninclude = ["people.toml"]')
+    call = f'git add . && "{sys.executable}" -m pre_commit run'
+    repository.run("touch people.toml && pvegen build --no-lint && git add . && git commit -q -m second")
+    (repository.place / "people.toml").write_text('[[group]]\nname = "admins"\n')
+    output = repository.run(call, status=1)
+    assert output.count("Passed") == 1 and "dist/mypve/pve1.sh: differs" in output
+    (repository.place / "people.toml").write_text('[[group]]\nnme = "admins"\n')
+    assert "people.toml:2:1: error" in repository.run(call + " pvegen-check", status=1)
+
+
 # ------------------------------------------------------------ SARIF
 
 

@@ -110,7 +110,8 @@ class CheckContext:
 
     def is_written(self, path: Path) -> bool:
         """Return whether a key appears in the description file, even if it is set to its default value."""
-        return self._source.text is not None and str(path[-1]) in self._source.text and self._source.has_path(path)
+        source = self._source.find_origin(path).source
+        return source.text is not None and str(path[-1]) in source.text and self._source.has_path(path)
 
     def mark_invalid(self, path: Path) -> None:
         """Mark the value at `path` as invalid, so that later checks do not report follow-up errors."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
@@ -18,6 +18,13 @@ class Place(NamedTuple):
     end_column: int
 
 
+class Origin(NamedTuple):
+    """The file in which a key is written, and the key's path in that file."""
+
+    source: Source
+    path: Path
+
+
 class Source:
     """The text of one description file, with the positions needed for error messages.
 
@@ -26,6 +33,7 @@ class Source:
     - `parsed`: the text that was parsed, if syntax errors had to be repaired first.
     - `repaired`: for each repaired line of `parsed` (from 1), the position of its value in `text`.
     - `rows`: for each line of `parsed`, the index of the corresponding line of `text`, if the two differ.
+    - `folder`: for an included file, its folder inside that of the main file, with a final slash.
     """
 
     def __init__(
@@ -38,6 +46,7 @@ class Source:
     ) -> None:
         self.name = name
         self.text = text
+        self.folder = ""
         self._parsed = text if parsed is None else parsed
         self._repaired = repaired or {}
         self._rows = rows
@@ -52,6 +61,14 @@ class Source:
     def lines(self) -> list[str]:
         """The lines of the text, without line endings."""
         return (self.text or "").split("\n")
+
+    def list_files(self) -> list[Source]:
+        """Return the main file and the files that it includes."""
+        return [self]
+
+    def find_origin(self, path: Path) -> Origin:
+        """Return where a key is written. An omitted key belongs to the file that has the nearest enclosing table."""
+        return Origin(self, path)
 
     def locate(self, path: Path, part: str = "value", inside: tuple[int, int] | None = None) -> Place:
         """Return the line and column range of a key or value in the description file.
@@ -79,7 +96,7 @@ class Source:
         """Return the last key of a path, with `-` or `_` as the text has it."""
         meant, written = (
             next((part for part in reversed(one) if isinstance(part, str)), "")
-            for one in (path, self._resolve_path_alias(path))
+            for one in (path, self._find_written_path(path))
         )
         return written if written.replace("-", "_") == meant.replace("-", "_") else meant
 
@@ -89,6 +106,9 @@ class Source:
         `meant` is the correct key path. The misspelled one is `parts` inside `table`.
         """
         self._aliases[meant] = table, parts
+
+    def _find_written_path(self, path: Path) -> Path:
+        return self._resolve_path_alias(path)
 
     def _resolve_path_alias(self, path: Path) -> Path:
         for length in range(len(path), 0, -1) if self._aliases else ():
@@ -122,3 +142,44 @@ class Source:
             return place
         offset = place.column + (1 if raw.startswith(('"', "'")) else 0)
         return Place(place.line, offset + inside[0], place.line, offset + inside[1])
+
+
+class MergedSource(Source):
+    """A description with included files. Its key paths are those of the merged data.
+
+    `origins` has the origin of the root, and of each value or table that the merge has moved or renamed.
+    """
+
+    def __init__(self, main: Source, included: Sequence[Source], origins: Mapping[Path, Origin]) -> None:
+        super().__init__(main.name, main.text)
+        self._files = [main, *included]
+        self._origins = origins
+
+    @property
+    def is_repaired(self) -> bool:
+        """Whether syntax errors were repaired in any file."""
+        return any(file.is_repaired for file in self._files)
+
+    def list_files(self) -> list[Source]:
+        """Return the main file and the files that it includes."""
+        return self._files
+
+    def find_origin(self, path: Path) -> Origin:
+        """Return where a key is written. An omitted key belongs to the file that has the nearest enclosing table."""
+        path = self._resolve_path_alias(path)
+        length = next(length for length in range(len(path), -1, -1) if path[:length] in self._origins)
+        source, written = self._origins[path[:length]]
+        return Origin(source, (*written, *path[length:]))
+
+    def locate(self, path: Path, part: str = "value", inside: tuple[int, int] | None = None) -> Place:
+        """Return the position of a key or value in the file that `find_origin` names."""
+        source, written = self.find_origin(path)
+        return source.locate(written, part, inside)
+
+    def has_path(self, path: Path) -> bool:
+        """Return whether a key or table appears in one of the files."""
+        source, written = self.find_origin(path)
+        return source.has_path(written)
+
+    def _find_written_path(self, path: Path) -> Path:
+        return self.find_origin(path).path

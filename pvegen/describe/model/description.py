@@ -13,6 +13,7 @@ from pvegen.describe.model.declarations import Table, declare_table, declare_tab
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.node import Node
+from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
 from pvegen.tables import AllTableKeys
 from pvegen.tables.accounts.model import LOGIN_KEY, LOGIN_KEY_EXAMPLE
 
@@ -238,6 +239,14 @@ class Description(AllTableKeys):
         "Version of the description's format.",
         "the available keys",
         "1",
+    )
+    include: tuple[SourceFile, ...] = declare_toml_key(
+        ListOf(SOURCE_FILE),
+        "Files with further parts of this description, which several clusters can share. They must be inside this "
+        "file's folder. Tables merge and their entries are joined; a value that two files set is an error.",
+        "no script; the included settings count as if this file had them",
+        '["common/people.toml"]',
+        default=(),
     )
     cluster: Cluster = declare_table(Cluster, "Settings that are the same on every node.", required=True)
     network: Network = declare_table(Network, "Network settings that all nodes share.")

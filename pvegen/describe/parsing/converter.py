@@ -64,6 +64,14 @@ def convert_to_description(
     return ConversionResult(description, diagnostics, converter.invalid_paths)
 
 
+def convert_include_list(
+    source: Source, value: Any, read_source: SourceReader
+) -> tuple[tuple[SourceFile, ...], list[Diagnostic]]:
+    """Return the files that the value of `include` names, with their content, and the errors in that value."""
+    converter = _Converter(source, {}, None, read_source)
+    return converter.convert_value_of_key(Description.KEYS["include"], ("include",), value), converter.diagnostics
+
+
 class _Converter:
     """Converts parsed TOML to a `Description` and collects the errors.
 
@@ -112,7 +120,7 @@ class _Converter:
         for name, key in kind.KEYS.items():
             here = (*path, name)
             if name in data:
-                values[name] = self._convert_value_of_key(key, here, data[name])
+                values[name] = self.convert_value_of_key(key, here, data[name])
             else:
                 values[name] = self._get_default_or_report_missing_key(
                     key, here, name in meant or here in self.invalid_paths
@@ -253,7 +261,7 @@ class _Converter:
         code, facts = suggestions.diagnose_missing_key(key, path, self._data, self._targets)
         self._reject_value(code, path, **facts)
 
-    def _convert_value_of_key(self, key: Key, path: Path, value: Any) -> Any:
+    def convert_value_of_key(self, key: Key, path: Path, value: Any) -> Any:
         """Return the converted value of a key, or a placeholder if the value is invalid."""
         if value == BROKEN:
             self.invalid_paths.add(path)
@@ -335,7 +343,7 @@ class _Converter:
             self._report_wrong_type(GlossaryTerm("table"), path, value)
             return make_placeholder_value(key, path)
         entries: dict[str, Any] = {}
-        for parts, item in _list_map_entries(value):
+        for parts, item in list_map_entries(value):
             here, before = (*path, *parts), len(self.diagnostics)
             try:
                 name = kind.key.parse(".".join(parts))
@@ -394,7 +402,8 @@ class _Converter:
         try:
             if self._read_source is None:
                 return SourceFile.from_record(value)
-            name = SOURCE_FILE.parse(value).path
+            relative = SOURCE_FILE.parse(value).path
+            name = SOURCE_FILE.parse(self.source.find_origin(path).source.folder + relative).path
             if self._total_source_size > MAX_TOTAL_SIZE:  # already reported
                 self.invalid_paths.add(path)
                 return SourceFile(name)
@@ -433,10 +442,10 @@ class _Converter:
             self._reject_value("PVE104", path, wanted=wanted, found=GlossaryTerm(found), topic=topic)
 
 
-def _list_map_entries(table: dict[str, Any]) -> Iterator[tuple[tuple[str, ...], Any]]:
+def list_map_entries(table: dict[str, Any]) -> Iterator[tuple[tuple[str, ...], Any]]:
     """Yield the parts of each key, and its value. TOML reads a key with dots as nested tables unless it is quoted."""
     for name, value in table.items():
         if isinstance(value, dict) and value:
-            yield from (((name, *parts), item) for parts, item in _list_map_entries(value))
+            yield from (((name, *parts), item) for parts, item in list_map_entries(value))
         else:
             yield (name,), value

@@ -18,10 +18,14 @@ _MAX_DOTS = 1000
 
 
 class UnreadableDescription(Exception):
-    """Raised if a file cannot be read as TOML. `diagnostics` holds at least one reason."""
+    """Raised if a file cannot be read as TOML. `diagnostics` holds at least one reason.
 
-    def __init__(self, *diagnostics: Diagnostic) -> None:
+    `main` is the description's main file, if the reason may lie in a file that it includes.
+    """
+
+    def __init__(self, *diagnostics: Diagnostic, main: Source | None = None) -> None:
         super().__init__(*(diagnostic.code for diagnostic in diagnostics))
+        self.source = main or diagnostics[0].source
         self.diagnostics = list(diagnostics)
 
 
@@ -40,10 +44,10 @@ def read_description_file(name: str) -> Read:
     )
 
 
-def parse_description_bytes(name: str, data: bytes) -> Read:
+def parse_description_bytes(name: str, data: bytes, *, may_be_empty: bool = False) -> Read:
     """Return the source, the TOML data and the syntax errors of a file's content."""
     text = _decode_text(Source(name, None), data)
-    return _parse_toml(Source(name, text), text)
+    return _parse_toml(Source(name, text), text, may_be_empty)
 
 
 def _make_read_error(code: str, source: Source, place: Place | None = None, **facts: Any) -> UnreadableDescription:
@@ -134,7 +138,7 @@ def _has_overlong_toml_key(line: str) -> bool:
     return line.count(".") > _MAX_DOTS and not line.lstrip().startswith("#")
 
 
-def _parse_toml(source: Source, text: str) -> tuple[Source, dict[str, Any], list[Diagnostic]]:
+def _parse_toml(source: Source, text: str, may_be_empty: bool) -> Read:
     """Parse a description's text as TOML, recovering from syntax errors where possible.
 
     Raises UnreadableDescription if recovery fails or the description is empty.
@@ -154,6 +158,6 @@ def _parse_toml(source: Source, text: str) -> tuple[Source, dict[str, Any], list
         if recovered.data is None:
             raise UnreadableDescription(*recovered.diagnostics) from None
         return recovered.source, recovered.data, recovered.diagnostics
-    if not data:
+    if not data and not may_be_empty:
         raise _make_read_error("PVE009", source, file=source.name)
     return source, data, []
