@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5d9e26f3654b3067009da1c0ce9a7c659dc1f30043175203ec9fa792e31f88bc'
+digest='4f8a109edf908dc7f743af756efc059aca921fc2dd029482e43ddb6ed4ff6a88'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1280,7 +1280,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 1ee0945fc3b1a2feb0b7ca0e9b0126f804604c3115c19ed6bd77acfa95ac2e34
+# RUNTIME 0.6.0 etcnet d95505e683310537c3370766daa97dd9fe17b73254c380bfb303e70ec6d23396
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1288,7 +1288,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ac010c23884377d363fb4cb9fc9be85d1e1491031f24dc3e4a166e9968e67010
+# HANDS 1759dd4c04ed176b767b27521e7b890d2206841fc7001f4094dda86b58a68a90
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2071,7 +2071,7 @@ put_back_unit() {
         sed -i -e '' /root/.ssh/authorized_keys || cannot_write /root/.ssh
     fi
     look_at_unit "$1"
-    if [ "$unit_load" != not-found ] && ! run "$1" systemctl "$2" "$1"; then
+    if [ "$unit_load" != not-found ] && ! with_commands_allowed run "$1" systemctl "$2" "$1"; then
         failed --fault "unit.run_failed|command=systemctl $2 $1" "systemctl $2 $1 failed" help "To find the cause: systemctl status $1; journalctl -b -u $1"
         return 1
     fi

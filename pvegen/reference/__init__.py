@@ -5,6 +5,7 @@ Run `python -m pvegen.reference` to update them. A test fails if they are out of
 
 from __future__ import annotations
 
+import textwrap
 from pathlib import Path
 
 from pvegen.messages import catalogue
@@ -56,13 +57,35 @@ def render_messages_page() -> str:
     return "\n".join(["| Message | What to do |", "|---|---|", *rows, ""])
 
 
+# The functions that the recipes of docs/steps.md teach.
+GUIDE_FUNCTIONS = (
+    "want_state",
+    "need",
+    "need_packages",
+    "works",
+    "want_file",
+    "want_block",
+    "want_setting",
+    "on_change",
+    "settle",
+    "expect",
+)
+_INTERNAL_FUNCTIONS = """\
+pvegen's own steps also call these. They keep working in a step of yours, but most assume the built-in step that
+they were written for. Runtime functions that this page does not name may change.
+"""
+
+
 def render_functions_page() -> str:
-    """Returns the generated part of docs/reference/words.md: the shell functions that steps can call."""
+    """Returns the generated part of docs/reference/words.md: the guide's functions, and the names of the others."""
+    functions = load_documented_functions()
     rows = []
-    for name, function in load_documented_functions().items():
-        call, summary = parse_function_comment(name, function)
+    for name in GUIDE_FUNCTIONS:
+        call, summary = parse_function_comment(name, functions[name])
         rows.append(f"| {format_code_span(call)} | {escape_markdown(summary)} |")
-    return "\n".join(["| Function | What it does |", "|---|---|", *rows, ""])
+    internal = ", ".join(format_code_span(name) for name in functions if name not in GUIDE_FUNCTIONS)
+    lines = ["| Function | What it does |", "|---|---|", *rows, ""]
+    return "\n".join([*lines, "## Internal functions", "", _INTERNAL_FUNCTIONS, *textwrap.wrap(internal, 150), ""])
 
 
 def render_reference_pages(project: Path) -> dict[str, str]:

@@ -14,7 +14,7 @@ import pytest
 from sandbox.iso import get_default_system
 from sandbox.requirements import require_sandbox
 from scripts.nodes import Nodes
-from scripts.support import ROOT, get_target
+from scripts.support import ROOT, get_target, use_source_folder
 
 from .runner import Console, Host, PageWorkstation
 
@@ -51,6 +51,8 @@ def nodes(page_workstation: PageWorkstation) -> Iterator[dict[str, Host]]:
             def __missing__(self, name: str) -> Host:
                 require_sandbox()
                 text = (page_workstation.folder / "cluster.toml").read_text("utf-8")
+                use_source_folder(page_workstation.folder)
+                stack.callback(use_source_folder, None)
                 made = stack.enter_context(Nodes(text, key=False, system=get_default_system(get_target(text))))
                 page_workstation.nodes = made
                 for node, box in made.node.items():

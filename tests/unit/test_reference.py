@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from pvegen import reference
+from pvegen.shell.documented_functions import find_shell_command_names, load_documented_functions
 
 ROOT = Path(__file__).parents[2]
 DOCS = ROOT / reference.FOLDER
@@ -37,6 +38,14 @@ def test_every_step_function_and_message_is_fully_explained() -> None:
     assert [row for row in rows if row.endswith("|  |")] == []
     # A placeholder is separated from the preceding word.
     assert [row for row in rows if re.search(r"[a-z]:?[A-Z]{4}", row)] == []
+
+
+def test_recipes_teach_exactly_the_functions_that_are_not_listed_as_internal() -> None:
+    recipes = "".join(re.findall(r"(?ms)^```sh\n(.*?)^```$", (ROOT / "docs" / "steps.md").read_text("utf-8")))
+    functions = load_documented_functions().keys()
+    taught = functions & set(find_shell_command_names(recipes))
+    assert taught == set(reference.GUIDE_FUNCTIONS)
+    assert set(re.findall(r"`(\w+)`", PAGES["words.md"].partition("## Internal functions")[2])) == functions - taught
 
 
 def test_no_page_is_left_from_a_removed_table() -> None:

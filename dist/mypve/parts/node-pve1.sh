@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5d9e26f3654b3067009da1c0ce9a7c659dc1f30043175203ec9fa792e31f88bc'
+digest='4f8a109edf908dc7f743af756efc059aca921fc2dd029482e43ddb6ed4ff6a88'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

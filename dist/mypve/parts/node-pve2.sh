@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='64b325d059d58522eda5fa814aae883cd6fa65e3176e67cdc8c2fcc4a37408fd'
+digest='a203e14146a1823216253bf716cda64cb86a3cf4a9932494a24c17bc8df1fd60'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ac010c23884377d363fb4cb9fc9be85d1e1491031f24dc3e4a166e9968e67010
+# HANDS 1759dd4c04ed176b767b27521e7b890d2206841fc7001f4094dda86b58a68a90
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a6ff5d663fa1d3833215b88f05ca804c40f0598904196708649e3adb8b7e64a7'
+digest='744ab80feca8a1d1e44c94097fbb869328ee8dff5ef4d61d8e294ea25b1b36bf'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ab10bff2a23b24a461fd3d2f22a7864f6d4bf236d4b797d53e75a40ba2038fbe'
+digest='042e562ce66198f2c179f3400f373e1d7febd6e7324860b22ee8aa9a0ee629d7'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

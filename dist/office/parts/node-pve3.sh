@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0edbfc870abaa35416c39d43546b8bc623188c67bd7f3ec6b676596c42867169'
+digest='c876ff484dd6f5f057acf88aad6d2131f2925b7fcf5e695de806fae6ad76af8e'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

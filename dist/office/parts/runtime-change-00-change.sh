@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS f93adff30e96628ea85bf35dd4130bf16f3ed4373804802d1e888dcd80ad84bf
+# HANDS a9f773a8da8c921c875503b40ec330ba954b720cb5b0e3819bd6ccfb9b170896
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -131,7 +131,7 @@ put_back_unit() {
         sed -i -e '' /root/.ssh/authorized_keys || cannot_write /root/.ssh
     fi
     look_at_unit "$1"
-    if [ "$unit_load" != not-found ] && ! run "$1" systemctl "$2" "$1"; then
+    if [ "$unit_load" != not-found ] && ! with_commands_allowed run "$1" systemctl "$2" "$1"; then
         failed --fault "unit.run_failed|command=systemctl $2 $1" "systemctl $2 $1 failed" help "To find the cause: systemctl status $1; journalctl -b -u $1"
         return 1
     fi

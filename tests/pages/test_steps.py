@@ -1,0 +1,85 @@
+"""Applies each recipe of docs/steps.md on a node."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+
+import pytest
+from scripts.support import ROOT
+
+from .runner import Host, PageRunner, PageWorkstation
+
+PAGE = ROOT / "docs" / "steps.md"
+PROGRAM = b"#!/bin/sh\necho agent\n"
+OTHER_RECIPES = """
+[[step]]
+name = "editor"
+script = "editor.sh"
+
+[[step]]
+name = "hardware"
+script = "hardware.sh"
+"""
+# The sandbox has neither vim nor ksmtuned, and its package database lacks curl.
+INSTALL_PROGRAMS = """set -e
+echo 'curl 8.14.1-2' >>/var/lib/standin/packages
+mkdir -p /usr/local/bin
+cp /usr/bin/true /usr/bin/vim.tiny
+update-alternatives --install /usr/bin/editor editor /usr/bin/vim.tiny 15
+update-alternatives --install /usr/bin/editor editor /usr/bin/cat 900
+printf 'KSM_SLEEP_MSEC=100\\n# KSM_NPAGES_MAX=1250\\n' >/etc/ksmtuned.conf
+"""
+
+
+def run(host: Host, command: str, status: int = 0) -> str:
+    """Returns the output of a command, which must exit with STATUS."""
+    found, output = host.run(command)
+    assert found == status, output
+    return output
+
+
+@pytest.mark.sandbox
+@pytest.mark.needs("ssh-keygen")
+def test_recipes_do_what_the_page_says(page_workstation: PageWorkstation, nodes: dict[str, Host]) -> None:
+    PageRunner(page_workstation, nodes.__getitem__).page(PAGE.read_text("utf-8"))
+    node = nodes["pve1"]
+    description = page_workstation.get("cluster.toml").decode()
+    description = re.sub(r"https://[^\"]+", "file:///root/download", description)
+    description = re.sub(r"[0-9a-f]{64}", hashlib.sha256(PROGRAM).hexdigest(), description)
+    page_workstation.put("cluster.toml", (description + OTHER_RECIPES).encode())
+    run(page_workstation, "pvegen check --strict && pvegen build")
+    node.put("pve1.sh", page_workstation.get("dist/alone/pve1.sh"))
+
+    assert "Install vim-tiny first." in run(node, "sh pve1.sh apply", 78)
+    run(node, INSTALL_PROGRAMS)
+    assert page_workstation.nodes is not None
+    box = page_workstation.nodes.node["pve1"]
+    box.set_unit("ksmtuned", WantedBy="multi-user.target")
+    node.put("download", b"another program\n")
+    assert "agent.new: FAILED" in run(node, "sh pve1.sh apply --only site-agent", 1)
+    assert "agent" not in run(node, "ls /usr/local/bin")
+
+    node.put("download", PROGRAM)
+    run(node, "sh pve1.sh plan plan", 2)
+    assert "\nrun systemctl restart ksmtuned\n" in node.get("/root/plan").decode()
+    run(node, "sh pve1.sh apply --plan plan && sh pve1.sh check && sh pve1.sh verify")
+    assert run(node, "/usr/local/bin/agent; readlink /etc/alternatives/editor").split() == [
+        "agent",
+        "/usr/bin/vim.tiny",
+    ]
+    cpus = int(run(node, "nproc"))
+    lines = {
+        "/etc/profile.d/make.sh": f"export MAKEFLAGS=-j{cpus}",
+        "/etc/motd": f"This node has {cpus} CPUs.",
+        "/etc/ksmtuned.conf": f"KSM_NPAGES_MAX={cpus * 100}",
+    }
+    for path, line in lines.items():
+        run(node, f"grep -x -F '{line}' {path}")
+
+    box.forget_calls()
+    run(node, "sh pve1.sh rollback")
+    assert ["systemctl", "reload-or-try-restart", "ksmtuned"] in box.calls()
+    for path, line in lines.items():
+        run(node, f"! grep -s -x -F '{line}' {path}")
+    assert node.get("/usr/local/bin/agent") == PROGRAM

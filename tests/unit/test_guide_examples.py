@@ -1,0 +1,67 @@
+"""The examples in the guides to networks, rented servers, storage and Ceph are valid, and compose into scripts."""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from pathlib import Path
+from typing import Any
+
+import pytest
+import tomli_w
+
+from pvegen import targets
+from pvegen.compose import plan_node_scripts
+from pvegen.describe.load import load_description_text
+
+DOCS = Path(__file__).parents[2] / "docs"
+
+
+def read_examples(page: str) -> list[dict[str, Any]]:
+    blocks = re.findall(r"(?ms)^```toml\n(.*?)^```$", (DOCS / page).read_text("utf-8"))
+    assert blocks, page
+    return [tomllib.loads(block) for block in blocks]
+
+
+def assert_composes(example: dict[str, Any], target: str) -> None:
+    """Asserts that the example, with a cluster and a node if it has none, gives a script for each of its nodes."""
+    description = {"format": 1, "node": [{"name": "pve1", "address": "10.0.0.251/24"}], **example}
+    description["cluster"] = {"name": "shown", "domain": "example.org", **example.get("cluster", {}), "target": target}
+    loaded = load_description_text("cluster.toml", tomli_w.dumps(description))
+    assert [str(diagnostic) for diagnostic in loaded.diagnostics if not diagnostic.is_warning] == []
+    assert loaded.view is not None
+    scripts = plan_node_scripts(loaded.view, targets.load_builtin_target(target))
+    assert [script.node for script in scripts] == [node["name"] for node in description["node"]]
+
+
+@pytest.mark.parametrize("target", targets.list_builtin_target_names())
+@pytest.mark.parametrize("page", ["network.md", "rented.md"])
+def test_network_examples_compose_on_every_target(page: str, target: str) -> None:
+    for example in read_examples(page):
+        if not targets.load_builtin_target(target).network["vlan_aware"]:
+            example.get("network", {}).pop("vlan_aware", None)
+        assert_composes(example, target)
+
+
+@pytest.mark.not_quick
+def test_storage_examples_compose() -> None:
+    for example in read_examples("storage.md"):
+        assert_composes(example, "pve-9")
+
+
+@pytest.mark.not_quick
+def test_ceph_examples_compose_into_one_cluster() -> None:
+    cluster, disk, pools, file_system = read_examples("ceph.md")
+    cluster["node"][0] |= disk["node"]
+    cluster["node"] += [
+        {
+            "name": f"pve{number}",
+            "address": f"10.0.0.25{number}/24",
+            "addresses": [f"10.10.10.{number}/24", f"10.10.20.{number}/24"],
+            "ceph_disks": [f"/dev/disk/by-id/wwn-0x5000c500a000000{number}"],
+        }
+        for number in (2, 3)
+    ]
+    cluster["ceph"] |= pools["ceph"] | file_system["ceph"]
+    cluster["storage"] += file_system["storage"]
+    assert_composes(cluster, "pve-9")
