@@ -17,13 +17,17 @@ want_copy() {
     fi
 }
 
-# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
+# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE. In a file with
+# sections, it changes only the first one that has NAME.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
     # shellcheck disable=SC2016 # awk text
     setting_content=$(with_planned_file "$1" awk -v name="$2" -v value="$3" '
-        $0 !~ "^[ \t]*" name "=" { print; next }
+        { setting = $0; sub(/^[ \t]+/, "", setting) }
+        setting ~ /^\[[^ \t].*\][ \t\r]*([#;].*)?$/ { section = substr(setting, 1, index(setting, "]")) }
+        index(setting, name "=") != 1 || done && section != own_section { print; next }
         !done++ {
+            own_section = section
             plain = $0
             gsub(/["\047]/, "", plain)
             print plain == name "=" value ? $0 : name "=" value
