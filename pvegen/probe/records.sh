@@ -60,6 +60,7 @@ print_recorded_entries() {
             : | kernel:* | sysctl:* | accounts:*/*) ;; # printed with their files and accounts
             accounts:*) print_recorded_account "$1" "$recorded_key" ;;
             root-keys:*) print_recorded_root_key "$recorded_key" ;;
+            files:* | apt-files:*) fact record "$recorded_step" "${recorded_key%%|*}" ;;
             units:*) fact record units "$recorded_key" "$(get_service_state "$recorded_key")" ;;
             install:*) fact record install "$recorded_key" "$(get_package_state "$recorded_key")" ;;
             password-login:*)

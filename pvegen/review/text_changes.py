@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import difflib
+import json
 from typing import Any
 
 from pvegen.describe.model.source_file import SourceFile
 from pvegen.review.key_changes import KeyChange
 from pvegen.review.variants import list_leaf_keys
+from pvegen.tables.files.model import File
 
 
 def list_changed_lines(change: KeyChange) -> list[str]:
@@ -18,7 +20,19 @@ def list_changed_lines(change: KeyChange) -> list[str]:
         values = [(change.was, change.now)]
     else:
         values = []
-    return [line for was, now in values for line in _diff_lines(_split_lines(was), _split_lines(now))]
+    lines = [line for was, now in values for line in _diff_lines(_split_lines(was), _split_lines(now))]
+    return lines + (_diff_lines([], _list_file_actions(change.table)) if isinstance(change.table, File) else [])
+
+
+def _list_file_actions(file: File) -> list[str]:
+    """Returns the keys of a [[file]] that a reviewer must see although they are no content, in TOML."""
+    keys = [f"lines.{_format_value(start)} = {_format_value(line)}" for start, line in (file.lines or {}).items()]
+    names = [name for name in ("link", "absent", "validate", "run") if getattr(file, name)]
+    return keys + [f"{name} = {_format_value(getattr(file, name))}" for name in names]
+
+
+def _format_value(value: Any) -> str:
+    return json.dumps(value, ensure_ascii=False)
 
 
 def is_summarized(value: Any) -> bool:

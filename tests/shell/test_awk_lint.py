@@ -24,6 +24,7 @@ REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
     "kernel-cmdline": ("kernel/cmdline",),
+    "file-lines": ("files/lines",),
     "grub-entries": ("kernel/grub_entries",),
     "entry-faults": ("kernel/entry_faults",),
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter"),

@@ -92,6 +92,34 @@ def test_the_files_that_a_target_names_are_reserved(name: str) -> None:
         (format_file("/etc/modprobe.d/a.conf", 'content = "# a\\nblacklist nvme"'), "PVE788"),
         (format_file("/etc/modprobe.d/a.conf", 'content = "softdep nouveau pre: vfio-pci"'), ""),
         (format_file("/a", 'source = "../a"'), "PVE760"),
+        (format_file("/a", 'lines = { "a =" = "a =\\t-1 ", "# b" = "b" }\nrun = ["x", "-y", "", "$z"]'), ""),
+        (format_file("/a", "lines = {}"), "PVE774"),
+        (format_file("/a", 'lines = { a = "a\\nb" }'), "PVE789"),
+        (format_file("/a", 'lines = { " " = "a" }'), "PVE789"),
+        (format_file("/a", 'lines = { a = "a 1", ab = "ab 2" }'), "PVE824"),
+        (format_file("/a", 'lines = { a = "b 1", b = "b 2" }'), "PVE824"),
+        (format_file("/a", 'lines = { a = "a" }\nmode = "644"'), "PVE775"),
+        (format_file("/etc/sudoers.d/a", 'lines = { a = "a" }'), "PVE825"),
+        (format_file("/etc/ssh/sshd_config.d/a.conf", 'link = "/a"'), "PVE825"),
+        (format_file("/etc/modprobe.d/a.conf", 'lines = { a = "blacklist nvme" }'), "PVE788"),
+        (format_file("/etc/sudoers.d/a.old", "absent = true"), ""),
+        (format_file("/a", 'link = "a b"'), "PVE796"),
+        (format_file("/a", 'link = "b"\nabsent = true'), "PVE775"),
+        (format_file("/a", 'link = "b"') + format_file("/a/c"), "PVE785"),
+        (format_file("/a", 'absent = true\nvalidate = ["a", "%s"]'), "PVE775"),
+        (format_file("/a", 'directory = true\nrun = ["a"]'), "PVE775"),
+        (format_file("/a", "secret = true\ntemplate = true"), "PVE775"),
+        (format_file("/a", 'content = ""\nrun = ["postmap /a"]'), "PVE798"),
+        (format_file("/a", 'content = ""\nrun = ["./a"]'), "PVE798"),
+        (format_file("/a", 'content = ""\nrun = ["a", "b\\nc"]'), "PVE121"),
+        (format_file("/a", 'content = ""\nvalidate = ["postfix", "check"]'), "PVE799"),
+        (format_file("/a", 'content = "{{ a | upper }}"\ntemplate = true'), "PVE767"),
+        (format_file("/a", 'content = "{% if a %}"\ntemplate = true'), "PVE767"),
+        (format_file("/a", 'content = "{{ node.fqdn }}"\ntemplate = true'), "PVE768"),
+        (format_file("/a", f'content = "{"{{a}}" * 2000}"\ntemplate = true\n[values]\na = "{"x" * 600}"'), "PVE769"),
+        (format_file("/a", 'lines = { a = "{{ a }}" }\ntemplate = true\n[values]\na = ""'), "PVE789"),
+        (format_file("/a", 'content = "{{ a }}"\ntemplate = true\n[values]\na = true'), "PVE104"),
+        ('[values]\n"node.name" = "a"', "PVE797"),
     ],
 )
 def test_entry_is_accepted_or_refused(tables: str, code: str) -> None:
@@ -115,3 +143,45 @@ def test_each_node_gets_its_own_files_and_those_for_apt_come_first() -> None:
     assert (first.values["secrets"], second.values["secrets"]) == ("", "file/a")
     files = second.steps[names.index("files")].values["files"]
     assert [(file["kind"], file["attributes"]) for file in files] == [("secret", ["0600"]), ("escaped_text", ["0400"])]
+
+
+@pytest.mark.parametrize("kind", ['lines = { a = "a" }', 'link = "/a"', "absent = true"])
+def test_every_kind_of_entry_is_refused_at_a_reserved_path(kind: str) -> None:
+    for code in ("PVE776", "PVE777", "PVE778", "PVE779"):
+        assert list_codes(format_file(PATHS[code][0], kind)) == [code]
+
+
+@pytest.mark.parametrize(
+    ("path", "keys", "code"),
+    [
+        ("/a", 'content = "{{ a }}"', "PVE976"),
+        ("/a", 'lines = { a = "{{ a }}" }', "PVE976"),
+        ("/a", 'content = "{{ a }}"\ntemplate = false', ""),
+        ("/a", 'content = "\\u0000{{"', ""),
+        ("/etc/cron.d/a", 'content = "@daily root true"', "PVE977"),
+        ("/etc/sudoers.d/a", 'content = "anna ALL=ALL"', "PVE977"),
+        ("/etc/cron.d/a", 'content = "@daily root true\\n"', ""),
+        ("/etc/cron.d/a", 'content = ""', ""),
+    ],
+)
+def test_a_likely_oversight_in_a_text_is_a_warning(path: str, keys: str, code: str) -> None:
+    found = load(format_file(path, keys)).diagnostics
+    assert [(one.code, one.is_warning) for one in found if one.path[0] == "file"] == [(code, True)] * bool(code)
+
+
+def test_a_template_gets_the_values_of_each_node() -> None:
+    tables = 'values.port = 2\n[values]\nport = 1\nbraces = "{{ port }}"\n'
+    tables += format_file(
+        "/a", 'content = "{{node.name}} {{ node.address }}:{{ port }} {{ braces }}\\n"\ntemplate = true'
+    )
+    view = load(tables).view
+    assert view is not None
+    steps = [step for one in plan_node_scripts(view, load_builtin_target("pve-9")) for step in one.steps]
+    assert [step.values["files"][0]["text"] for step in steps if step.name == "files"] == [
+        f"| {node.name} {node.main.address.ip}:{port} {{{{ port }}}}\n"  # type: ignore[union-attr]
+        for node, port in zip(view.nodes, (1, 1, 2), strict=True)
+    ]
+
+
+def test_a_value_that_only_some_nodes_have_is_an_error() -> None:
+    assert list_codes("values.a = 1\n" + format_file("/a", 'content = "{{ a }}"\ntemplate = true')) == ["PVE768"]

@@ -23,6 +23,7 @@ from pvegen.tables.accounts.model import NodeSsh
 from pvegen.tables.acme.model import AcmeDomain, NodeAcme
 from pvegen.tables.ceph.model import Osd
 from pvegen.tables.disks.model import ARC_SIZE, Directory, LvmThin, Zfs
+from pvegen.tables.files.model import declare_values_key
 from pvegen.tables.firewall.model import NodeFirewall
 from pvegen.tables.install.model import Install
 from pvegen.tables.kernel.model import Kernel, declare_sysctl_key
@@ -192,6 +193,9 @@ class Node(Table):
     )
     sysctl: Any = declare_sysctl_key(
         "Sysctl settings of this node. They add to those in `[sysctl]`, and win in a conflict."
+    )
+    values: Any = declare_values_key(
+        "Values of this node for templates. They add to those in `[values]`, and win in a conflict."
     )
     kernel: Kernel = declare_table(
         Kernel, "Kernel parameters and modules of this node. They add to those in `[kernel]`, and win in a conflict."

@@ -13,7 +13,18 @@ from pvegen.pve import host_paths
 from pvegen.pve.units import NEEDED_UNITS, SHUTDOWN_UNITS, matches_unit
 from pvegen.tables.files.model import File
 
-_KINDS = ("source", "content", "secret", "directory")
+_FOLLOW_UPS = ("run", "reload", "restart")
+_ATTRIBUTES = ("mode", "owner", "group")
+# The keys that say what a path is, each with the optional keys that it can have.
+_KINDS = {
+    "source": ("template", "validate", *_ATTRIBUTES, *_FOLLOW_UPS),
+    "content": ("template", "validate", *_ATTRIBUTES, *_FOLLOW_UPS),
+    "secret": ("validate", *_ATTRIBUTES, *_FOLLOW_UPS),
+    "directory": _ATTRIBUTES,
+    "lines": ("template", "validate", *_FOLLOW_UPS),
+    "link": _FOLLOW_UPS,
+    "absent": _FOLLOW_UPS,
+}
 # The needed units that guests and the cluster do not notice when they are reloaded or restarted.
 _RELOADABLE = (
     "ssh", "sshd", "pveproxy", "pvedaemon", "pvestatd", "spiceproxy", "pvescheduler", "cron", "crond",
@@ -30,7 +41,6 @@ def check_files(context: CheckContext) -> None:
         _check_kind(context, here, file)
         if context.is_valid((*here, "path")) and _check_path(context, (*here, "path"), file):
             _check_login_file(context, here, file)
-            _check_boot_file(context, here, file)
         _check_reload_and_restart(context, here, file)
         if file.secret and file.mode and file.mode[-1] != "0":
             context.report("PVE780", (*here, "mode"), value=file.mode)
@@ -42,12 +52,16 @@ def check_files(context: CheckContext) -> None:
 
 
 def _check_kind(context: CheckContext, here: Path, file: File) -> None:
-    """Check that an entry has exactly one kind of content."""
-    given = [key for key in _KINDS if key in file.list_explicit_keys()]
+    """Check that an entry has exactly one kind of content, and only the keys that this kind can have."""
+    keys = [key for key in file.list_explicit_keys() if key not in ("path", "nodes") and (key != "lines" or file.lines)]
+    given = [key for key in _KINDS if key in keys]
     if len(given) > 1:
         context.report("PVE775", (*here, given[1]), "key", first=given[0], second=given[1])
     elif not given and context.is_valid(*((*here, key) for key in _KINDS)):
         context.report("PVE774", here)
+    elif given:
+        for key in (key for key in keys if key not in (given[0], *_KINDS[given[0]])):
+            context.report("PVE775", (*here, key), "key", first=given[0], second=key)
 
 
 def _check_path(context: CheckContext, path: Path, file: File) -> bool:
@@ -80,11 +94,11 @@ def _find_overridden_unit(name: str) -> str:
 def _check_reload_and_restart(context: CheckContext, here: Path, file: File) -> None:
     """Check that a file has only one of these keys, and that it cannot interrupt guests, the network or the cluster."""
     key, unit = ("restart", file.restart) if file.restart else ("reload", file.reload)
-    if unit is None:
+    if unit is None or file.directory:
         return
     name = unit.removesuffix(".service")
-    if file.directory or (file.reload and file.restart):
-        context.report("PVE775", (*here, key), "key", first="directory" if file.directory else "reload", second=key)
+    if file.reload and file.restart:
+        context.report("PVE775", (*here, key), "key", first="reload", second=key)
     elif host_paths.get_boot_follow_up(file.path):
         context.report("PVE787", (*here, key), value=file.path, name=key)
     elif matches_unit(name, (*NEEDED_UNITS, *SHUTDOWN_UNITS)) and not matches_unit(name, _RELOADABLE):
@@ -100,23 +114,18 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
     if program == "sshd" and context.target and not file.path.startswith(context.target.ssh["config"] + "/"):
         right = re.sub("^/etc/[a-z]+", context.target.ssh["config"], file.path)
         context.report("PVE782", (*here, "path"), value=file.path, program=program, right=right)
-    elif folder == "/etc/sudoers.d" and "." in name:
+    elif folder == "/etc/sudoers.d" and "." in name and not file.absent:
         # read_dir_files in sudo's toke.l skips these names.
         right = f"{folder}/{name.replace('.', '-')}"
         context.report("PVE782", (*here, "path"), value=file.path, program=program, right=right)
     if file.secret and (program == "sudo" or "/sshd_config" in file.path):
         context.report("PVE783", (*here, "secret"), program=program)
+    if file.lines or file.link:
+        context.report("PVE825", (*here, "lines" if file.lines else "link"), "key", program=program)
     if file.owner not in (None, "root", "0"):
         context.report("PVE784", (*here, "owner"), program=program)
     if file.mode and int(file.mode, 8) & 0o022:
         context.report("PVE784", (*here, "mode"), program=program)
-
-
-def _check_boot_file(context: CheckContext, here: Path, file: File) -> None:
-    """Check that a source of the boot files leaves blacklisting to [kernel]."""
-    follow_up = host_paths.get_boot_follow_up(file.path)
-    if follow_up == "initramfs" and re.search(rb"(?m)^[ \t]*blacklist[ \t]", file.data):
-        context.report("PVE788", (*here, "path"), value=file.path)
 
 
 def _check_nesting(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:
@@ -134,8 +143,9 @@ def _check_nesting(context: CheckContext, files: list[File], places: dict[File, 
 
 def _check_apt_hooks(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:
     """Check that APT's configuration names no described file that is written only after the packages are installed."""
-    later = [file for file in files if not host_paths.is_apt_path(file.path) and not file.directory]
-    for hook in (file for file in files if file.path.startswith("/etc/apt/apt.conf")):
+    created = [file for file in files if not (file.directory or file.lines or file.absent)]
+    later = [file for file in created if not host_paths.is_apt_path(file.path)]
+    for hook in (file for file in created if file.path.startswith("/etc/apt/apt.conf")):
         words = set(re.findall(r"/[^\s\"';|&)]+", hook.data.decode(errors="replace")))
         for file in (file for file in later if file.path in words):
             context.report("PVE786", places[file], value=file.path, hook=hook.path)

@@ -21,9 +21,14 @@ class EncodedContent(NamedTuple):
     text: str
 
 
+def is_binary(data: bytes) -> bool:
+    """Return whether a content has control characters other than those of text files."""
+    return _BINARY.search(data) is not None
+
+
 def encode_content(data: bytes) -> EncodedContent:
     """Return the most readable encoding that reproduces the content exactly."""
-    if _BINARY.search(data):
+    if is_binary(data):
         return EncodedContent("binary", _add_margin(base64.encodebytes(data).decode()))
     text = data.decode(errors="surrogateescape")
     ending = "\\\n" if text and not text.endswith("\n") else ""

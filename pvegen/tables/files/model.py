@@ -3,25 +3,45 @@
 from __future__ import annotations
 
 import re
+from typing import Any
 
 from pvegen.describe.model import characters, kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
-from pvegen.describe.model.kinds import Kind, make_regex_value_type
+from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf, make_regex_value_type
 from pvegen.describe.model.node_scope import declare_nodes_key
 from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile, reject_private_key
 
 # systemd writes some characters of a unit's name as \xHH (systemd-escape(1)).
 _ESCAPE = r"\\x[0-9a-f]{2}"
 _NAME = rf"(?!\.\.?(?:/|$))(?:[A-Za-z0-9_@+=,:.-]|{_ESCAPE}){{1,100}}"
+# The control characters, apart from the tab.
+_CONTROL = r"[\x00-\x08\x0a-\x1f\x7f]"
 
 
 def _find_invalid_path_characters(text: str) -> list[characters.Fault]:
     return characters.find_invalid_characters(re.sub(_ESCAPE, "xxxx", text))
 
 
+def _find_unprintable_characters(text: str) -> list[characters.Fault]:
+    """Return the errors of a text that may be empty, start with a hyphen, or have spaces at its ends."""
+    if text.isprintable():
+        return []
+    return characters.find_invalid_free_text_characters(re.sub("[ -]", "x", text))
+
+
 def _parse_content(text: str) -> str:
     reject_private_key(text.encode())
     return text
+
+
+def _parse_line(text: str) -> str:
+    if not text.strip() or re.search(_CONTROL, text):
+        raise InvalidValue("PVE789")
+    return _parse_content(text)
+
+
+def _parse_value(value: str | int) -> str | int:
+    return _parse_content(value) if isinstance(value, str) else value
 
 
 PATH = make_regex_value_type("absolute path", f"(?:/{_NAME})+", "PVE770", 240)._replace(
@@ -31,12 +51,38 @@ CONTENT = Kind("any text", "string", _parse_content, {"type": "string"}, faults=
 MODE = make_regex_value_type("octal mode", "[0-7]{3,4}", "PVE771", make=lambda found: found[0].zfill(4))
 OWNER = make_regex_value_type("name or number", "[A-Za-z_][A-Za-z0-9_.-]{0,31}|0|[1-9][0-9]{0,8}", "PVE772")
 UNIT = make_regex_value_type("systemd unit", "[A-Za-z0-9][A-Za-z0-9_@.-]*(?<![@.])", "PVE773", 100)
+LINE = Kind("line of text", "string", _parse_line, {"type": "string"}, faults=lambda _: [])
+LINK_TARGET = make_regex_value_type("path", rf"(?!-)(?:[A-Za-z0-9_@+=,:./-]|{_ESCAPE})+", "PVE796", 240)._replace(
+    faults=_find_invalid_path_characters
+)
+ARGUMENT = Kind("text", "string", _parse_content, {"type": "string"}, faults=_find_unprintable_characters)
+VALUE_NAME = make_regex_value_type("value name", "[a-z][a-z0-9_]*", "PVE797", 40)
+VALUE = Kind(
+    "text or integer",
+    "integer or string",
+    _parse_value,
+    {"type": ["string", "integer"]},
+    faults=_find_unprintable_characters,
+)
+
+
+def declare_values_key(doc: str) -> Any:
+    """Declare the table of values for templates, for the cluster or for one node."""
+    return declare_toml_key(
+        MapOf(VALUE_NAME, VALUE),
+        doc,
+        "each `[[file]]` with `template = true`",
+        '{ relay = "mail.example.org" }',
+        default=None,
+        derived="none",
+    )
 
 
 class File(Table):
-    """A file or directory on the nodes. It needs exactly one of `source`, `content`, `secret` and `directory`.
+    """A file, directory or link on the nodes.
 
-    If the entry is deleted, the next `apply` restores the original file.
+    It needs exactly one of `source`, `content`, `secret`, `directory`, `lines`, `link` and `absent`. If the entry is
+    deleted, the next `apply` restores the original file, or the original lines.
     """
 
     ID_KEY = "path"
@@ -80,6 +126,39 @@ class File(Table):
         "true",
         default=False,
     )
+    lines: FrozenMap | None = declare_toml_key(
+        MapOf(LINE, LINE),
+        "Single lines of an existing file. Each value replaces the line that starts with its key, or is appended. "
+        "Several matches are refused. The other lines stay as they are.",
+        "the file",
+        '{ "relayhost =" = "relayhost = [mail.example.org]:587" }',
+        default=None,
+        derived="none",
+    )
+    link: str | None = declare_toml_key(
+        LINK_TARGET,
+        "Makes the path a symbolic link to this absolute or relative target, which need not exist.",
+        "`ln -s`",
+        '"/usr/share/munin/plugins/cpu"',
+        default=None,
+        derived="none",
+    )
+    absent: bool = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether the path must not exist. A file or a link is removed; a directory is refused.",
+        "`rm`",
+        "true",
+        default=False,
+    )
+    template: bool | None = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether the build fills in `{{ node.name }}`, `{{ node.address }}` and the names from `[values]`, in "
+        "`source`, `content` or the values of `lines`.",
+        "the file",
+        "true",
+        default=None,
+        derived="nothing is filled in, and `{{` causes a warning",
+    )
     mode: str | None = declare_toml_key(
         MODE,
         "The permissions.",
@@ -108,6 +187,24 @@ class File(Table):
         derived="a new file belongs to the group root",
         unmanaged=True,
     )
+    validate: tuple[str, ...] = declare_toml_key(
+        ListOf(ARGUMENT, at_least=1),
+        "A program and its arguments, which must accept the new content before the file is changed. `%s` stands for "
+        "a temporary copy. It runs as root, without a shell, and never in `check` or `plan`.",
+        "a command of `apply` and `secret`",
+        '["logrotate", "--debug", "%s"]',
+        default=(),
+        derived="none",
+    )
+    run: tuple[str, ...] = declare_toml_key(
+        ListOf(ARGUMENT, at_least=1),
+        "A program and its arguments, which run after the file has changed, and before `reload` or `restart`. It "
+        "runs as root, without a shell. An undo does not run it, and leaves what it has produced.",
+        "a command of `apply` and `secret`",
+        '["postmap", "/etc/postfix/sasl_passwd"]',
+        default=(),
+        derived="none",
+    )
     reload: str | None = declare_toml_key(
         UNIT,
         "The unit to reload or restart after the file has changed, if it is running. After a change of a unit file, "
@@ -130,5 +227,7 @@ class File(Table):
 
     @property
     def data(self) -> bytes:
-        """The described content. It is empty for a secret and for a directory."""
+        """The described text, before a template is filled in: the content, or the new lines. It can be empty."""
+        if self.lines:
+            return "".join(f"{line}\n" for line in self.lines.values()).encode()
         return self.source.data if self.source else (self.content or "").encode()

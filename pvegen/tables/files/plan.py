@@ -12,25 +12,31 @@ from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_v
 from pvegen.tables.declaration import Step
 from pvegen.tables.files.content import encode_content
 from pvegen.tables.files.model import File
+from pvegen.tables.files.template import collect_values, fill_lines, fill_template
 from pvegen.tables.services.plan import list_node_services
 from pvegen.targets import Target
+
+# The directory for the copy of a new file that `validate` tests. The copy has the name of the file.
+_VALIDATION_DIRECTORY = "/run/pvegen/validate"
 
 
 def plan_apt_files(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step for the node's files in /etc/apt, if it has any."""
-    return _plan_step("apt-files", [file for file in _list_files(view, node) if is_apt_path(file.path)], target, [])
+    files = [file for file in _list_files(view, node) if _precedes_packages(file)]
+    return _plan_step("apt-files", files, target, collect_values(view, node), [])
 
 
 def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step for the node's other files, if it has any."""
-    files = [file for file in _list_files(view, node) if not is_apt_path(file.path)]
+    files = [file for file in _list_files(view, node) if not _precedes_packages(file)]
     owners = {name for file in files for name in (file.owner, file.group)}
     # The built-in snippet does not read this template value, but a site's copy of it may.
     accounts = [account.name for account in select_node_entries(view.description.account, node.name, "name")]
     has_banner_conflict = any(file.path == "/etc/issue" for file in files) and not any(
         service.name == "pvebanner" and service.state != "running" for service in list_node_services(view, node)
     )
-    return _plan_step("files", files, target, [name for name in accounts if name in owners], has_banner_conflict)
+    owning_accounts = [name for name in accounts if name in owners]
+    return _plan_step("files", files, target, collect_values(view, node), owning_accounts, has_banner_conflict)
 
 
 def list_file_secrets(view: View, node: NodeView) -> list[str]:
@@ -39,43 +45,95 @@ def list_file_secrets(view: View, node: NodeView) -> list[str]:
 
 
 def _list_files(view: View, node: NodeView) -> list[File]:
-    """Return a node's entries, sorted so that a directory precedes its contents."""
-    return sorted(select_node_entries(view.description.file, node.name, "path"), key=lambda file: file.path)
+    """Return a node's entries. A directory precedes its contents, and a validated file follows those it may need."""
+    files = select_node_entries(view.description.file, node.name, "path")
+    return sorted(files, key=lambda file: (bool(file.validate), file.path))
+
+
+def _precedes_packages(file: File) -> bool:
+    """Return whether an entry is applied before packages are installed. Lines wait for the package of their file."""
+    return is_apt_path(file.path) and not file.lines
 
 
 def _plan_step(
-    name: str, files: list[File], target: Target, accounts: list[str], has_banner_conflict: bool = False
+    name: str,
+    files: list[File],
+    target: Target,
+    template_values: dict[str, str],
+    accounts: list[str],
+    has_banner_conflict: bool = False,
 ) -> list[Step]:
     if not files:
         return []
     snippet = name.replace("-", "_")
     planned: list[dict[str, Any]] = []
     for file in files:
-        planned.append(_plan_file(file, target, {one["function"] for one in planned}))
-    validated = {
-        program: [one for one in planned if one["function"] and get_validating_program(one["path"]) == program]
-        for program in ("sshd", "sudo")
+        identifier = _name_functions(file, {one["identifier"] for one in planned})
+        planned.append(_plan_file(file, target, identifier) | _plan_content(file, template_values, identifier))
+    values = {
+        "function": snippet,
+        "files": planned,
+        "validated": {program: _list_validated_files(planned, program) for program in ("sshd", "sudo")},
+        "removed_sshd_files": [
+            file.path for file in files if file.absent and get_validating_program(file.path) == "sshd"
+        ],
+        "kept": [key for file in files for key in _list_record_keys(file)],
+        "accounts": " ".join(accounts),
+        "has_banner_conflict": has_banner_conflict,
     }
-    values = {"function": snippet, "files": planned, "validated": validated, "accounts": " ".join(accounts)}
-    return [Step(name, snippet, values | {"has_banner_conflict": has_banner_conflict})]
+    return [Step(name, snippet, values)]
 
 
-def _plan_file(file: File, target: Target, functions: set[str]) -> dict[str, Any]:
-    """Return the template values of one entry. `functions` are the names that the earlier entries have taken."""
+def _list_validated_files(planned: list[dict[str, Any]], program: str) -> list[dict[str, Any]]:
+    return [one for one in planned if one["function"] and get_validating_program(one["path"]) == program]
+
+
+def _list_record_keys(file: File) -> list[str]:
+    """Return the keys under which a node's store records the entry; see snippets/runtime/inspect/35-undo-files.sh."""
+    keys = [f"{file.path}|lines" if file.lines else file.path]
+    return [*keys, f"{file.path}|due", f"{file.path}|run"] if file.run else keys
+
+
+def _name_functions(file: File, taken: set[str]) -> str:
+    """Return the last part of the names of an entry's shell functions. Earlier entries have `taken` some."""
+    identifier = re.sub("[^a-z0-9]+", "_", file.path[1:].lower())
+    while identifier in taken:
+        identifier += "_"
+    return identifier
+
+
+def _plan_file(file: File, target: Target, identifier: str) -> dict[str, Any]:
+    """Return the template values of one entry, apart from its content."""
     mode = file.mode or _get_default_mode(file, target)
     owner = (file.owner or "") + (f":{file.group}" if file.group else "")
-    values = {
+    copy = f"{_VALIDATION_DIRECTORY}/{file.path.rpartition('/')[2]}"
+    return {
         "path": file.path,
+        "identifier": identifier,
         "attributes": [mode, owner] if owner else [mode] if mode else [],
         "on_change": _name_follow_up(file, target),
+        "validate": [word.replace("%s", copy) for word in file.validate],
+        "validated_copy": copy,
+        "run": list(file.run),
+        "output": "hidden" if file.secret else "shown",
     }
-    if file.directory or file.secret:
-        return values | {"kind": "directory" if file.directory else "secret", "function": ""}
-    function = "print_content_" + re.sub("[^a-z0-9]+", "_", file.path[1:].lower())
-    while function in functions:
-        function += "_"
-    content = encode_content(file.data)._asdict()
-    return values | content | {"function": function, "sha256": hashlib.sha256(file.data).hexdigest()}
+
+
+def _plan_content(file: File, values: dict[str, str], identifier: str) -> dict[str, Any]:
+    """Return the kind of an entry, and the function that prints its content or its lines."""
+    if file.link:
+        return {"kind": "link", "function": "", "target": file.link}
+    if file.directory or file.secret or file.absent:
+        return {"kind": "directory" if file.directory else "secret" if file.secret else "absent", "function": ""}
+    if file.lines:
+        data = "".join(f"start {start}\nline {line}\n" for start, line in fill_lines(file, values).items()).encode()
+    else:
+        data = fill_template(file, file.data, values)
+    return encode_content(data)._asdict() | {
+        "function": f"print_{'lines' if file.lines else 'content'}_{identifier}",
+        "sha256": hashlib.sha256(data).hexdigest(),
+        "has_lines": bool(file.lines),
+    }
 
 
 def _get_default_mode(file: File, target: Target) -> str:

@@ -24,7 +24,7 @@ def list_node_services(view: View, node: NodeView) -> list[Service]:
 def plan_units(view: View, _: Target, node: NodeView) -> list[Step]:
     """Return the step that sets the state of the node's described units, if it has any."""
     files = select_node_entries(view.description.file, node.name, "path")
-    paths = {file.path for file in files}
+    paths = {file.path for file in files if not file.absent and not file.lines}
     # Units are stopped first, so that one can take over the port of another.
     services = sorted(list_node_services(view, node), key=lambda service: service.state == "running")
     entries = [

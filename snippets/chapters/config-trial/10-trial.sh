@@ -4,11 +4,12 @@
 
 # list_step_candidates PREFIX PATH FUNCTION...: prints the candidates for the files whose paths start with PREFIX, as
 # they will be after this step: each recorded file is undone, and then each PATH has what its FUNCTION prints.
+# With an empty FUNCTION, PATH is removed.
 list_step_candidates() {
     list_recorded_files "$1" | while read -r undone_file; do print_restored_candidate "$undone_file"; done
     shift
     while [ "$#" -gt 0 ]; do
-        print_candidate "$1" "$2"
+        print_candidate "$1" ${2:+"$2"}
         shift 2
     done
 }
@@ -38,7 +39,7 @@ need_accepted_candidates() {
     esac
     shift 3
     while [ "$#" -gt 0 ]; do
-        case $1 in */sshd_config.d/* | */sudoers.d/*) need_included "$1" ;; esac
+        case ${2:+$1} in */sshd_config.d/* | */sudoers.d/*) need_included "$1" ;; esac
         shift 2
     done
 }

@@ -18,7 +18,7 @@ remember_restored_apt_files() {
 # remember_restored_apt_file 'SERVICE PATH': does that for one file, unless it stays because someone has edited it.
 remember_restored_apt_file() {
     set -- "${1#* }"
-    if [ -f "$1" ] && { [ -n "$overwrite" ] || is_ours "$1"; }; then
+    if { [ -f "$1" ] || [ -f "$state_dir/first$1" ]; } && { [ -n "$overwrite" ] || is_ours "$1"; }; then
         remember_apt_file "$1" cat "$(existing "$state_dir/first$1")"
     fi
 }

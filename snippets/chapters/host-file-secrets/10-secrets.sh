@@ -31,6 +31,7 @@ want_secret_content() {
     fi
     if [ -z "$secret" ] && report_user_file "$1" "$3"; then return 0; fi
     require_twice need_host_file "$1" "$5"
+    provide change "$1"
     if [ "$phase" = want ]; then
         path_differs "$1" {{ m("file.change") }} "$(print_attribute_diff "$1" "$4" "$5")" write_host_file "$@" secret
     fi

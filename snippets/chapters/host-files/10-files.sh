@@ -16,6 +16,7 @@ want_host_file() {
     fi
     if report_user_file "$1" "$3"; then return 0; fi
     require_twice need_host_file "$1" "$5"
+    provide change "$1"
     if [ "$phase" = need ]; then
         if [ -z "$overwrite" ] && ! has_checksum "$1" "$3"; then need_unedited "$1"; fi
         remember_candidate "$1" "$2"
@@ -85,6 +86,14 @@ require_twice() {
 need_host_file() {
     if need_real_path "$1" && need_no_file_above "$1"; then need_safe "$1"; fi
     need_owner "$1" "$2"
+    need_no_line_record "$1"
+    call_validator need_file_program
+}
+
+# need_no_line_record PATH: requires that single lines of the file are undone before all of it is replaced.
+need_no_line_record() {
+    if [ ! -f "$state_dir/lines$1" ]; then return 0; fi
+    need_failed {{ fault("files.other_form", path=v("$1")) }} {{ m("files.other_form_do") }}
 }
 
 # need_host_directory PATH OWNER: requires that the directory can be created or changed, and that its owner exists.
@@ -157,4 +166,10 @@ expect_banner_to_stay() {
     if [ "$unit_load $unit_file" != 'loaded enabled' ]; then return 0; fi
     actual=''
     leave_to_people {{ fault("files.banner") }} /etc/issue {{ m("files.banner_todo") }} {{ m("files.banner_do") }} false
+}
+
+# is_packaged_file PATH: returns whether the file has the content that an installed package provides.
+is_packaged_file() {
+    if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
+    if is_managed_by_dpkg; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi && has_packaged_content "$1"
 }

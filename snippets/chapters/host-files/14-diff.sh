@@ -57,6 +57,20 @@ print_attribute_diff() {
 
 # describe_write_host_file PATH FUNCTION SHA-256 MODE OWNER [secret]: describes a new content, for a plan.
 describe_write_host_file() {
+    describe_present_file "$1"
+    printf 'after '
+    print_salted_checksum "$3"
+    printf '%s' ${4:+"mode $4$line_break"} ${5:+"owner $5$line_break"}
+    call_validator describe_validator
+    # The checksums bind apply to the plan. The diff is only for its reader.
+    if [ -n "$plan_from" ] || [ -z "$change_difference" ]; then return 0; fi
+    printf '%s\n' "--- $1" "+++ $1"
+    print_attribute_diff "$1" "$4" "$5"
+    if [ -z "${6:-}" ]; then print_content_diff "$1" "$2" "$3" plan; fi
+}
+
+# describe_present_file PATH: prints the start of a change of the file, with its present checksum if that is known.
+describe_present_file() {
     printf 'file %s\n' "$1"
     if ! is_there "$1" && may_be_created_earlier "$1"; then
         printf 'mark unknown\n'
@@ -65,14 +79,6 @@ describe_write_host_file() {
         if [ -n "$host_sum" ]; then host_sum=$(print_salted_checksum "$host_sum"); fi
         printf 'before %s\n' "${host_sum:-none}"
     fi
-    printf 'after '
-    print_salted_checksum "$3"
-    printf '%s' ${4:+"mode $4$line_break"} ${5:+"owner $5$line_break"}
-    # The checksums bind apply to the plan. The diff is only for its reader.
-    if [ -n "$plan_from" ] || [ -z "$change_difference" ]; then return 0; fi
-    printf '%s\n' "--- $1" "+++ $1"
-    print_attribute_diff "$1" "$4" "$5"
-    if [ -z "${6:-}" ]; then print_content_diff "$1" "$2" "$3" plan; fi
 }
 
 # may_be_created_earlier PATH: returns whether an earlier step may bring the file: with a package, or with the home

@@ -38,3 +38,14 @@ leave_user_path() {
     leave_to_people "$1" "$2" "$3" "$3" {{ m("files.user_todo") }} "$4" false
     return 0
 }
+
+# report_obstacle PATH --fault ID TEXT ADVICE [FOUND]: reports why the entry cannot be applied. That is a task in a
+# user's directory, and a failed requirement elsewhere.
+report_obstacle() {
+    if [ -d "${1%/*}/" ] && [ -n "$(others_write "${1%/*}/.")" ]; then
+        leave_user_path "$2" "$3" "$4" "$5" "${6:-}"
+    else
+        require_twice need_failed "$2" "$3" "$4" "$5" '' "${6:-}"
+    fi
+    return 0
+}

@@ -3,14 +3,16 @@
 # write_host_file PATH FUNCTION SHA-256 MODE OWNER [secret]: replaces or creates the file. The new one is prepared in
 # the store, because the directory may belong to a user who could put a link in its place.
 write_host_file() {
-    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
-    keep_original "$1"
     prepared_file=$state_dir/file.new
     rm -f "$prepared_file"
     if [ -e "$1" ]; then copy_whole "$1" "$prepared_file" || cannot_write "$1"; fi
     { [ ! -L "$prepared_file" ] && "$2" "$1" >"$prepared_file"; } || cannot_write "$1"
     has_checksum "$prepared_file" "$3" || cannot_write "$1"
     set_attributes "$prepared_file" "$4" "$5" || cannot_write "$1"
+    validate_prepared_file "$1"
+    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
+    keep_original "$1"
+    mark_command_due "$1"
     if [ -n "${6:-}" ]; then record_checksum "$1" "$3"; else record_host_file "$1" "$2" "$3"; fi
     new_file=$(beside "$1")
     { copy_whole "$prepared_file" "$new_file" && replace "$new_file" "$1"; } || cannot_write "$1"
@@ -43,4 +45,54 @@ set_host_directory() {
         make_directory "$1"
     fi
     set_directory_attributes "$@"
+}
+
+# validate_prepared_file PATH: stops the run unless the validator, if there is one, accepts $prepared_file for PATH.
+validate_prepared_file() {
+    if [ -z "${file_validator:-}" ]; then return 0; fi
+    rm -rf "${validated_copy%/*}"
+    { mkdir "${validated_copy%/*}" && cp -p "$prepared_file" "$validated_copy"; } || cannot_write "$validated_copy"
+    call_validator run_file_program
+    set -- "$1" "$?"
+    rm -rf "${validated_copy%/*}"
+    if [ "$2" = 0 ]; then return 0; fi
+    rm -f "$prepared_file"
+    stop {{ m("files.invalid", path=v("$1")) }} {{ m("files.invalid_do") }} "$run_output"
+}
+
+# mark_command_due PATH: records that the file's command has to run, before the file is changed.
+mark_command_due() {
+    if [ -n "${has_file_command:-}" ]; then record_entry "$1|due"; fi
+}
+
+# run_due_command PATH shown|hidden COMMAND...: runs the file's command. It stays due until it has succeeded.
+run_due_command() {
+    commanded_path=$1
+    shift
+    forget_entry "$commanded_path|run"
+    record_entry "$commanded_path|run" "$(shift && as_typed "$@")"
+    if ! run_file_program "$@"; then
+        stop {{ m("files.command_failed", path=v("$commanded_path")) }} \
+            {{ m("files.command_failed_do", command=v("$due_command")) }} "$run_output"
+    fi
+    # The command may have changed what the conditions depend on.
+    guard_conditions
+    forget_entry "$commanded_path|due"
+}
+
+# run_file_program shown|hidden COMMAND...: runs a described program for at most ten minutes. It goes through timeout,
+# so its name cannot be mistaken for a function of this script.
+run_file_program() {
+    program_output=$1
+    shift
+    if [ "$program_output" = hidden ]; then
+        run "$1" with_hidden_output timeout --foreground -k 10 600 "$@"
+    else
+        run "$1" timeout --foreground -k 10 600 "$@"
+    fi
+}
+
+# with_hidden_output COMMAND...: runs a command whose output may quote a secret.
+with_hidden_output() {
+    "$@" >/dev/null 2>&1
 }

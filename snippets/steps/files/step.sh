@@ -2,14 +2,19 @@ step_{{ function | sh }}() {
 {% for file in files if file.kind == "secret" %}
     if [ "$secret" = {{ ("file" ~ file.path) | string }} ]; then
         on_change {{ file.on_change }}
-        want_secret_file {{ [file.path] + file.attributes }}
+        {%+ if file.validate %}with_validator validate_{{ function | sh }}_{{ file.identifier | sh }} {{ file.validated_copy }} \
+            {%+ endif %}{% if file.run %}with_command {% endif %}want_secret_file {{ [file.path] + file.attributes }}
+{% if file.run %}
+        want_file_command {{ [file.path, file.output] + file.run }}
+{% endif %}
         reload_after_files
         return 0
     fi
 {% endfor %}
-{% if validated.sshd %}
+{% if validated.sshd or removed_sshd_files %}
     need_valid_sshd_files{% for file in validated.sshd %} \
-        {{ file.path }} {{ file.function | sh }}{% endfor %}
+        {{ file.path }} {{ file.function | sh }}{% endfor %}{% for path in removed_sshd_files %} \
+        {{ path }} ''{% endfor %}
 
 {% endif %}
 {% if validated.sudo %}
@@ -17,7 +22,7 @@ step_{{ function | sh }}() {
         {{ file.path }} {{ file.function | sh }}{% endfor %}
 
 {% endif %}
-    undo_other_files{% for row in files | map(attribute="path") | rows %} \
+    undo_other_files{% for row in kept | rows %} \
         {{ row }}{% endfor %}
 
 {% if function == "apt_files" %}
@@ -27,20 +32,38 @@ step_{{ function | sh }}() {
 {% if file.on_change != ("" if loop.first else loop.previtem.on_change) %}
     on_change {{ file.on_change }}
 {% endif %}
-{% if file.kind == "directory" %}
+    {%+ if file.validate %}with_validator validate_{{ function | sh }}_{{ file.identifier | sh }} {{ file.validated_copy }} \
+        {%+ endif %}{% if file.run %}with_command {% endif %}
+{% if file.kind == "directory" -%}
     want_host_directory {{ [file.path] + file.attributes }}
-{% elif file.kind == "secret" %}
+{% elif file.kind == "secret" -%}
     want_secret_file {{ [file.path] + file.attributes }}
-{% else %}
+{% elif file.kind == "link" -%}
+    want_host_link {{ file.path }} {{ file.target }}
+{% if function == "apt_files" %}
+    remember_apt_file {{ file.path }} print_linked_file {{ file.path }} {{ file.target }}
+{% endif %}
+{% elif file.kind == "absent" -%}
+    want_no_host_file {{ file.path }}
+{% if function == "apt_files" %}
+    remember_apt_file {{ file.path }} true
+{% endif %}
+{% elif file.has_lines -%}
+    want_host_lines {{ file.path }} {{ file.function | sh }}
+{% else -%}
     want_host_file {{ file.path }} {{ file.function | sh }} \
         {{ [file.sha256] + file.attributes }}
 {% if function == "apt_files" %}
     remember_apt_file {{ file.path }} {{ file.function | sh }}
 {% endif %}
 {% endif %}
-{% if file.on_change == "boot-entries" %}
+{% if file.on_change == "boot-entries" and file.kind != "absent" %}
     expect_grub_in_use {{ file.path }}
 {% endif %}
+{% endfor %}
+{% for file in files if file.run %}
+    on_change {{ file.on_change }}
+    want_file_command {{ [file.path, file.output] + file.run }}
 {% endfor %}
 {% if has_banner_conflict %}
     expect_banner_to_stay
@@ -51,5 +74,11 @@ step_{{ function | sh }}() {
 
 {{ file.function | sh }}() {
     print_{{ file.kind | sh }} {{ file.text | heredoc }}
+}
+{% endfor %}
+{% for file in files if file.validate %}
+
+validate_{{ function | sh }}_{{ file.identifier | sh }}() {
+    "$@" {{ [file.output] + file.validate }}
 }
 {% endfor %}

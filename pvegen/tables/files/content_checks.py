@@ -1,0 +1,92 @@
+"""Checks what the [[file]] entries contain: templates, single lines and commands."""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.describe.model.source_file import MAX_SIZE
+from pvegen.pve import host_paths
+from pvegen.tables.files.content import is_binary
+from pvegen.tables.files.model import File
+from pvegen.tables.files.template import PLACEHOLDER, collect_values, fill_lines, fill_template, get_placeholder_name
+
+_PROGRAM = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]*|/[A-Za-z0-9_@+,:./-]+")
+_LINE_BASED_PATH = re.compile(r"/etc/crontab|/(etc/cron\.d|etc/sudoers\.d|var/spool/cron)/.+")
+
+
+def check_contents(context: CheckContext) -> None:
+    """Check the texts of each entry, and what each node gets from them."""
+    files = context.description.file
+    places: dict[File, Path] = {file: ("file", number) for number, file in enumerate(files)}
+    for file, here in places.items():
+        _check_commands(context, here, file)
+        has_braces = b"{{" in file.data and not is_binary(file.data)
+        if has_braces and file.template is None and context.is_valid((*here, "template")):
+            context.report("PVE976", _locate_text(here, file), "key", value=file.path)
+        if file.content and not file.content.endswith("\n") and _LINE_BASED_PATH.fullmatch(file.path):
+            context.report("PVE977", (*here, "content"), "key", value=file.path)
+    for node in context.view.nodes if files else ():
+        values = collect_values(context.view, node)
+        for file in select_node_entries(files, node.name, "path"):
+            if not file.template or _check_template(context, places[file], file, node, values):
+                _check_lines(context, places[file], fill_lines(file, values))
+                _check_boot_file(context, places[file], file, values)
+
+
+def _locate_text(here: Path, file: File) -> Path:
+    return (*here, "lines" if file.lines else "source" if file.source else "content")
+
+
+def _check_commands(context: CheckContext, here: Path, file: File) -> None:
+    """Check that each command starts with a program, and that `validate` gets to see the new content."""
+    for key, command in (("validate", file.validate), ("run", file.run)):
+        if not command or not context.is_valid((*here, key)):
+            continue
+        if not _PROGRAM.fullmatch(command[0]):
+            context.report("PVE798", (*here, key, 0), value=command[0])
+        elif key == "validate" and not any("%s" in word for word in command[1:]):
+            context.report("PVE799", (*here, key))
+
+
+def _check_template(context: CheckContext, here: Path, file: File, node: NodeView, values: dict[str, str]) -> bool:
+    """Check that the template can be filled in for a node, and return whether it can."""
+    if not context.is_valid(("values",), (*node.path, "values"), (*node.path, "address")):
+        return False
+    place, size = _locate_text(here, file), len(file.data)
+    for found in PLACEHOLDER.finditer(file.data):
+        name = get_placeholder_name(found)
+        if name in values:
+            size += len(values[name].encode()) - len(found[0])
+            continue
+        line = file.data.count(b"\n", 0, found.start()) + 1
+        if not name:
+            context.report("PVE767", place, "key", value=found[0].decode(), number=line)
+        elif context.is_valid(("values", name), (*node.path, "values", name)):
+            context.report("PVE768", place, "key", value=name, number=line, node=node.name, names=sorted(values)[:20])
+        return False
+    if size > MAX_SIZE:
+        context.report("PVE769", place, "key", node=node.name)
+    return size <= MAX_SIZE
+
+
+def _check_lines(context: CheckContext, here: Path, lines: dict[str, str]) -> None:
+    """Check that no two keys of `lines` can select the same line, before or after the change."""
+    for start, line in lines.items():
+        if not line.strip():
+            context.report("PVE789", (*here, "lines", start))
+        for other, other_line in lines.items():
+            if other != start and (other.startswith(start) or other_line.startswith(start) or other_line == line):
+                context.report("PVE824", (*here, "lines", start), "key", value=start, other=other)
+                return
+
+
+def _check_boot_file(context: CheckContext, here: Path, file: File, values: dict[str, str]) -> None:
+    """Check that a source of the boot files leaves blacklisting to [kernel]."""
+    if host_paths.get_boot_follow_up(file.path) != "initramfs":
+        return
+    if re.search(rb"(?m)^[ \t]*blacklist[ \t]", fill_template(file, file.data, values)):
+        context.report("PVE788", (*here, "path"), value=file.path)

@@ -1,0 +1,36 @@
+"""Fills in the placeholders of a [[file]] with `template = true`. There are only names, and no logic."""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.tables.files.model import File
+
+# Any other "{{", or the start of a Jinja statement, matches without a name.
+PLACEHOLDER = re.compile(rb"\{\{[ \t]*(?P<name>[A-Za-z0-9_.-]{1,60})[ \t]*\}\}|(?:\{\{|\{%-?[ \t])[ -~]{0,30}")
+
+
+def collect_values(view: View, node: NodeView) -> dict[str, str]:
+    """Return what each name stands for on a node. "node.address" is missing if the description does not have it."""
+    values = {**(view.description.values or {}), **(node.node.values or {}), "node.name": node.name}
+    if node.host:
+        values["node.address"] = node.host
+    return {name: str(value) for name, value in values.items()}
+
+
+def get_placeholder_name(found: re.Match[bytes]) -> str:
+    """Return the name in a match of PLACEHOLDER, or "" if it is malformed."""
+    return (found["name"] or b"").decode()
+
+
+def fill_template(file: File, text: bytes, values: dict[str, str]) -> bytes:
+    """Return a text of the entry as a node gets it. A value is never searched for further placeholders."""
+    if not file.template:
+        return text
+    return PLACEHOLDER.sub(lambda found: values.get(get_placeholder_name(found), found[0].decode()).encode(), text)
+
+
+def fill_lines(file: File, values: dict[str, str]) -> dict[str, str]:
+    """Return the entry's `lines` as a node gets them."""
+    return {start: fill_template(file, line.encode(), values).decode() for start, line in (file.lines or {}).items()}

@@ -1,0 +1,57 @@
+# --- The commands of [[file]]: a validator tests a new content, and a command follows the change. Neither runs in check
+
+# with_validator FUNCTION COPY COMMAND...: runs a function that may change a file, whose new content is first tested at
+# the path COPY. FUNCTION calls its arguments, followed by "shown" or "hidden" for the output, and by the validator.
+with_validator() {
+    file_validator=$1 validated_copy=$2
+    shift 2
+    "$@"
+    file_validator=''
+}
+
+# call_validator FUNCTION: calls "FUNCTION shown|hidden COMMAND..." with the validator of the file, if it has one.
+call_validator() {
+    if [ -n "${file_validator:-}" ]; then "$file_validator" "$1"; fi
+}
+
+# describe_validator shown|hidden COMMAND...: prints the validator as a detail of a change, for a plan.
+describe_validator() {
+    shift
+    print_plan_command run "$@"
+}
+
+# with_command COMMAND...: runs a function that may change a file. A change makes want_file_command due.
+with_command() {
+    has_file_command=yes
+    "$@"
+    has_file_command=''
+}
+
+# want_file_command PATH shown|hidden COMMAND...: runs the command if the file has changed, also in an interrupted run.
+want_file_command() {
+    if ! will_provide change "$1"; then
+        has_entry "$1|due" || return 0
+        # The run that was to write the secret has ended early.
+        if [ "$2" = hidden ] && [ ! -f "$1" ]; then return 0; fi
+    fi
+    require_twice need_file_program "$2" "$3"
+    if [ "$phase" != want ]; then return 0; fi
+    # The unit must load what the command produces, even if it has been reloaded since the file changed.
+    touched="$touched $on_change" due_command=$(shift 2 && as_typed "$@")
+    differs {{ fault("files.command_due", path=v("$1"), command=v("$due_command")) }} \
+        "$1" {{ m("unit.to_run", command=v("$due_command")) }} '' run_due_command "$@"
+}
+
+# describe_run_due_command PATH shown|hidden COMMAND...: describes the command of a file, for a plan.
+describe_run_due_command() {
+    shift 2
+    describe_call run "$@"
+}
+
+# need_file_program shown|hidden PROGRAM [ARGUMENT...]: requires that the program exists, or that this run may bring it.
+need_file_program() {
+    if will_provide package || will_provide file "$2"; then return 0; fi
+    case $2 in /*) set -- "$2" "$2" ;; *) set -- "$2" "/usr/sbin/$2" "/usr/bin/$2" "/sbin/$2" "/bin/$2" ;; esac
+    if [ -n "$(shift && find -L "$@" -prune -type f -perm -100 2>/dev/null)" ]; then return 0; fi
+    need_failed {{ fault("files.no_program", program=v("$1")) }} {{ m("files.no_program_do") }}
+}

@@ -1,0 +1,67 @@
+# ---------------------------------------------------------------------------
+# The single lines of [[file]]. The rest of such a file belongs to a package, so the store has only these lines.
+# CHAPTER host-lines {{ digest }}
+
+# want_host_lines PATH FUNCTION: ensures that the file has the lines that FUNCTION prints as "start TEXT", "line TEXT".
+want_host_lines() {
+    if report_line_obstacle "$1" "$2"; then return 0; fi
+    if [ -z "$changed_lines" ]; then
+        want_line_record "$1" "$2"
+        return 0
+    fi
+    require_twice need_editable_file "$1"
+    provide change "$1"
+    if [ "$phase" = need ]; then
+        if [ -f "$1" ]; then remember_candidate "$1" print_line_edit content "$1" "$2"; fi
+        return 0
+    fi
+    path_differs "$1" {{ m("files.change_lines") }} "$(printf '%s\n' "$changed_lines" | hide_in_line_diff "$1" "$2")" \
+        write_host_lines "$1" "$2"
+    if [ "$call" = check ]; then provide_content "$1" "$(print_line_edit content "$1" "$2")$line_break"; fi
+}
+
+# report_line_obstacle PATH FUNCTION: returns whether the lines cannot be set, and reports that. Otherwise it sets
+# $changed_lines to the diff.
+report_line_obstacle() {
+    if grep -q -s -e "^\(apt-\)\{0,1\}files .*$(print_path_pattern "$1")" "$state_dir/paths"; then
+        require_twice need_failed {{ fault("files.other_form", path=v("$1")) }} {{ m("files.other_form_do") }}
+    elif ! is_there "$1" && ! may_be_created_earlier "$1"; then
+        report_obstacle "$1" {{ fault("files.no_file", path=v("$1")) }} {{ m("files.no_file_do") }}
+    elif is_there "$1" && { [ -L "$1" ] || [ ! -f "$1" ]; }; then
+        found_kind=$(stat -c %F "$1")
+        report_obstacle "$1" {{ fault("file.not_plain", path=v("$1"), kind=v("$found_kind")) }} {{ m("file.not_plain_do") }}
+    elif ! is_text <"$(existing "$1")"; then
+        report_obstacle "$1" {{ fault("files.not_text", path=v("$1")) }} {{ m("files.not_text_do") }}
+    elif ! changed_lines=$(print_line_edit diff "$1" "$2"); then
+        report_obstacle "$1" {{ fault("files.several_lines", path=v("$1")) }} {{ m("files.several_lines_do") }} "$changed_lines"
+    elif [ -n "$changed_lines" ] && [ -z "$overwrite" ] && [ -n "$(find "$1" -prune -links +1 2>/dev/null)" ]; then
+        report_obstacle "$1" {{ fault("file.hard_links", path=v("$1")) }} {{ m("file.hard_links_do", path=v("$1"), again=v("$again")) }}
+    else
+        return 1
+    fi
+    return 0
+}
+
+# need_editable_file PATH: requires that the file can be replaced, and that its validator exists.
+need_editable_file() {
+    if need_real_path "$1"; then need_replaceable "$1"; fi
+    call_validator need_file_program
+}
+
+# want_line_record PATH FUNCTION: works like want_entry for a file that has the described lines.
+want_line_record() {
+    if [ "$phase" != want ]; then return 0; fi
+    if has_entry "$1|lines" && print_line_edit record "$1" "$2" | cmp -s - "$state_dir/lines$1"; then
+        same "$1"
+    else
+        report_takeover "$1" record_lines record "$1" "$2"
+    fi
+}
+
+# describe_write_host_lines PATH FUNCTION: describes the edit, for a plan.
+describe_write_host_lines() {
+    printf 'file %s\n' "$1"
+    if ! is_there "$1"; then printf 'mark unknown\n'; fi
+    call_validator describe_validator
+    describe_line_edit "$1" "$2"
+}
