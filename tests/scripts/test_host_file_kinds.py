@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
+from lab import packages
 from sandbox import Sandbox
 
 from . import support
@@ -87,6 +89,7 @@ def test_a_changed_line_fails_verify_and_makes_a_plan_stale(box: Sandbox) -> Non
     assert box.read("/etc/agent/main") == ORIGINAL and not box.exists(support.STATE)
 
 
+@pytest.mark.weekly
 def test_links_and_absent_files_are_applied_as_planned_and_undone(box: Sandbox) -> None:
     box.run("cd /etc/agent && cp -p main job && ln -s nowhere stale && ln -s main current").check()
     before = box.tree("/etc/agent")
@@ -187,3 +190,46 @@ def test_no_kind_of_entry_may_break_a_condition(box: Sandbox) -> None:
     assert "condition.reverted" in list_faults(run(box, "apply").expect(1))
     assert box.read(path) == 'Acquire::Retries "1";\n'
     box.remove(path)
+
+
+@pytest.mark.weekly
+def test_what_an_upgrade_brings_back_becomes_the_original(box: Sandbox, tmp_path: Path) -> None:
+    def upgrade(version: str) -> None:
+        files = {f"/etc/agent/{name}": f"server {version}\n" for name in ("job", "conf")}
+        box.put("/root/agent.deb", packages.build(tmp_path, "agent", version, files).read_bytes())
+        box.run("dpkg -i /root/agent.deb").check()
+
+    upgrade("1")
+    install(box, format_file("/etc/agent/job", absent=True), format_file("/etc/agent/conf") + 'lines.server = "mine"\n')
+    run(box, "apply").expect(0)
+    box.put("/etc/agent/job", "written manually\n")
+    assert list_faults(run(box, "apply").expect(78)) == ["file.by_hand"]
+    upgrade("2")
+    assert list_faults(run(box, "verify").expect(1)) == ["file.differs", "file.unwanted"]
+    run(box, "apply").expect(0)
+    assert (box.read("/etc/agent/conf"), box.exists("/etc/agent/job")) == ("mine\n", False)
+    run(box, "rollback").expect(0)
+    assert box.run("cat /etc/agent/job /etc/agent/conf").stdout == "server 2\nserver 2\n"
+
+
+@pytest.mark.weekly
+def test_a_user_cannot_block_apply_in_their_own_directory(box: Sandbox) -> None:
+    box.run("cd /etc/agent && chown daemon . && mkdir a b && ln -s main c").check()
+    entries = (format_file("/etc/agent/a", absent=True), format_file("/etc/agent/b", link="main"))
+    install(box, *entries, format_file("/etc/agent/c") + 'lines.a = "a"\n', format_file("/etc/agent/d", link="main"))
+    run(box, "apply").expect(0)
+    assert box.read("/etc/agent/d") == ORIGINAL
+    assert list_faults(run(box, "verify").expect(1)) == ["file.not_plain"] * 3
+
+
+@pytest.mark.weekly
+def test_a_file_that_sshd_needs_cannot_be_absent(box: Sandbox) -> None:
+    first, second = (f"/etc/ssh/sshd_config.d/{name}.conf" for name in ("10-allow", "20-deny"))
+    box.put(first, "PubkeyAuthentication yes\n")
+    box.put(second, "PubkeyAuthentication no\n")
+    install(box, format_file(first, absent=True))
+    assert list_faults(run(box, "apply").expect(78)) == ["files.locks_out"]
+    install(box, format_file(second, absent=True))
+    run(box, "apply").expect(0)
+    assert ["systemctl", "reload-or-try-restart", "ssh"] in box.calls("systemctl") and not box.exists(second)
+    box.remove(first)

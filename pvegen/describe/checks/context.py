@@ -108,6 +108,10 @@ class CheckContext:
             return True
         return not any(path[:length] in self._invalid_paths for path in paths for length in range(len(path) + 1))
 
+    def has_invalid_entry(self, path: Path) -> bool:
+        """Return whether an entry of the table at `path` was dropped because of an error."""
+        return any(one[: len(path)] == path for one in self._invalid_paths)
+
     def is_written(self, path: Path) -> bool:
         """Return whether a key appears in the description file, even if it is set to its default value."""
         source = self._source.find_origin(path).source

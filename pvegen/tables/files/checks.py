@@ -57,9 +57,10 @@ def _check_kind(context: CheckContext, here: Path, file: File) -> None:
     given = [key for key in _KINDS if key in keys]
     if len(given) > 1:
         context.report("PVE775", (*here, given[1]), "key", first=given[0], second=given[1])
-    elif not given and context.is_valid(*((*here, key) for key in _KINDS)):
-        context.report("PVE774", here)
-    elif given:
+    elif not given:
+        if context.is_valid(*((*here, key) for key in _KINDS)) and not context.has_invalid_entry((*here, "lines")):
+            context.report("PVE774", here)
+    else:
         for key in (key for key in keys if key not in (given[0], *_KINDS[given[0]])):
             context.report("PVE775", (*here, key), "key", first=given[0], second=key)
 
