@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import difflib
 import json
+from collections.abc import Mapping
 from typing import Any
 
 from pvegen.describe.model.source_file import SourceFile
@@ -16,6 +17,8 @@ def list_changed_lines(change: KeyChange) -> list[str]:
     """Returns the hunks of a unified diff of the key's text, or of the texts in an added table."""
     if change.table is not None:
         values = [("", leaf.value) for leaf in list_leaf_keys(change.table) if _is_text(leaf.value, leaf.path[-1])]
+    elif change.path[::2] == ("file", "lines"):
+        return _diff_lines(_format_file_lines(change.was), _format_file_lines(change.now))
     elif is_summarized(change.was) or is_summarized(change.now):
         values = [(change.was, change.now)]
     else:
@@ -26,9 +29,12 @@ def list_changed_lines(change: KeyChange) -> list[str]:
 
 def _list_file_actions(file: File) -> list[str]:
     """Returns the keys of a [[file]] that a reviewer must see although they are no content, in TOML."""
-    keys = [f"lines.{_format_value(start)} = {_format_value(line)}" for start, line in (file.lines or {}).items()]
     names = [name for name in ("link", "absent", "validate", "run") if getattr(file, name)]
-    return keys + [f"{name} = {_format_value(getattr(file, name))}" for name in names]
+    return _format_file_lines(file.lines) + [f"{name} = {_format_value(getattr(file, name))}" for name in names]
+
+
+def _format_file_lines(lines: Mapping[str, str] | None) -> list[str]:
+    return [f"lines.{_format_value(start)} = {_format_value(line)}" for start, line in (lines or {}).items()]
 
 
 def _format_value(value: Any) -> str:

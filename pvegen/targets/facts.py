@@ -103,6 +103,7 @@ def format_os_property_value(value: Any) -> str:
     if isinstance(value, list):
         return f"[{', '.join(map(format_os_property_value, value))}]"
     if isinstance(value, dict):
-        items = ", ".join(f"{key} = {format_os_property_value(item)}" for key, item in value.items())
+        keys = {key: key if re.fullmatch(r"[\w./-]+", key) else format_os_property_value(key) for key in value}
+        items = ", ".join(f"{keys[key]} = {format_os_property_value(item)}" for key, item in value.items())
         return f"{{ {items} }}" if items else "{}"
     return json.dumps(value, ensure_ascii=False) if isinstance(value, str | int | float) else str(value)

@@ -113,6 +113,8 @@ def test_every_format_shows_the_text_of_a_changed_source_file(tmp_path: Path) ->
         (SUDO, "+last"),
         ('[[file]]\npath = "/etc/motd"\ncontent = "one line"\n', "+one line"),
         ('[[step]]\nname = "own"\nscript = "sudo"\n', "+last"),
+        ('[[file]]\npath = "/etc/map"\nsecret = true\nrun = ["postmap", "a b"]\n', '+run = ["postmap", "a b"]'),
+        ('[[file]]\npath = "/etc/aliases"\nlines."root:" = "root: a"\n', '+lines."root:" = "root: a"'),
         ('[[file]]\npath = "/srv/data"\nsource = "binary"\n', None),
     ],
 )
@@ -121,6 +123,15 @@ def test_a_new_table_shows_all_of_its_text(tmp_path: Path, table: str, last_line
     (tmp_path / "binary").write_bytes(b"\0\1")
     (change,) = compare_views(load(BASE, tmp_path), load(BASE + table, tmp_path)).changes
     assert next(reversed(change.lines), None) == last_line
+
+
+def test_changed_lines_and_values_have_the_risk_of_their_file(tmp_path: Path) -> None:
+    tables = '[values]\nto = "a"\n[[file]]\npath = "/etc/aliases"\ntemplate = true\nrun = ["newaliases"]\n'
+    old = BASE + tables + 'lines."root:" = "root: {{ to }}"\n'
+    new = old.replace('to = "a"', 'to = "b"') + 'lines."ops:" = "ops: c"\n'
+    lines, values = compare_views(load(old, tmp_path), load(new, tmp_path)).changes
+    assert (lines.risk, values.risk) == ("file_command", "file_command")
+    assert '+lines."ops:" = "ops: c"' in lines.lines
 
 
 @pytest.mark.slow

@@ -99,6 +99,7 @@ DIRECTLY_CALLABLE = {
     "open_journal", "close_journal", "add_to_journal", "add_trees_to_journal", "with_preview", "consult",
     "record_cluster_build", "note_running_kernel", "try_update_grub", "record_entry", "record_follow_up",
     "end_batch_helpers", "finish_restoring", "forget_entry", "forget_pending", "release_path", "roll_back_edited_path",
+    "forget_lines",
 }  # fmt: skip
 # Parameter expansions that the parser cannot read. They contain no commands.
 EXPANSION = re.compile(r"\$\{\w+(?::?[-+=?]|##?|%%?)[^{}$`]*(?:\$\w+[^{}$`]*)*\}")

@@ -9,7 +9,7 @@ write_host_file() {
     { [ ! -L "$prepared_file" ] && "$2" "$1" >"$prepared_file"; } || cannot_write "$1"
     has_checksum "$prepared_file" "$3" || cannot_write "$1"
     set_attributes "$prepared_file" "$4" "$5" || cannot_write "$1"
-    validate_prepared_file "$1"
+    validate_prepared_file "$1" "$prepared_file"
     if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
     keep_original "$1"
     mark_command_due "$1"
@@ -47,16 +47,16 @@ set_host_directory() {
     set_directory_attributes "$@"
 }
 
-# validate_prepared_file PATH: stops the run unless the validator, if there is one, accepts $prepared_file for PATH.
+# validate_prepared_file PATH NEW: stops the run unless the validator, if there is one, accepts the file NEW for PATH.
 validate_prepared_file() {
     if [ -z "${file_validator:-}" ]; then return 0; fi
     rm -rf "${validated_copy%/*}"
-    { mkdir "${validated_copy%/*}" && cp -p "$prepared_file" "$validated_copy"; } || cannot_write "$validated_copy"
+    { mkdir "${validated_copy%/*}" && cp -p "$2" "$validated_copy"; } || cannot_write "$validated_copy"
     call_validator run_file_program
     set -- "$1" "$?"
     rm -rf "${validated_copy%/*}"
     if [ "$2" = 0 ]; then return 0; fi
-    rm -f "$prepared_file"
+    tidy
     stop {{ m("files.invalid", path=v("$1")) }} {{ m("files.invalid_do") }} "$run_output"
 }
 
@@ -67,13 +67,13 @@ mark_command_due() {
 
 # run_due_command PATH shown|hidden COMMAND...: runs the file's command. It stays due until it has succeeded.
 run_due_command() {
-    commanded_path=$1
+    commanded_path=$1 typed_command=$(shift 2 && as_typed "$@")
     shift
     forget_entry "$commanded_path|run"
-    record_entry "$commanded_path|run" "$(shift && as_typed "$@")"
+    record_entry "$commanded_path|run" "$typed_command"
     if ! run_file_program "$@"; then
         stop {{ m("files.command_failed", path=v("$commanded_path")) }} \
-            {{ m("files.command_failed_do", command=v("$due_command")) }} "$run_output"
+            {{ m("files.command_failed_do", command=v("$typed_command")) }} "$run_output"
     fi
     # The command may have changed what the conditions depend on.
     guard_conditions

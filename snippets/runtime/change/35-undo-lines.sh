@@ -7,23 +7,22 @@ restore_lines() {
     install_prepared_lines "$1"
 }
 
-# prepare_lines PATH FUNCTION: writes the edited file to $prepared_file. It reads a copy, $unedited_file, because the
-# directory may belong to a user who could put a link in the file's place.
+# prepare_lines PATH FUNCTION: writes the edited file to file.new in the store. It reads a copy, unedited.new, because
+# the directory may belong to a user who could put a link in the file's place.
 prepare_lines() {
-    unedited_file=$state_dir/lines.new prepared_file=$state_dir/file.new
-    rm -rf "$unedited_file"
-    copy_whole "$1" "$unedited_file" && [ ! -L "$unedited_file" ] && [ -f "$unedited_file" ] &&
-        copy_whole "$unedited_file" "$prepared_file" &&
-        print_line_edit content "$1" "$2" "$unedited_file" >"$prepared_file"
+    set -- "$1" "$2" "$state_dir/unedited.new"
+    rm -rf "$3"
+    copy_whole "$1" "$3" && [ ! -L "$3" ] && [ -f "$3" ] && copy_whole "$3" "$state_dir/file.new" &&
+        print_line_edit content "$@" >"$state_dir/file.new"
 }
 
-# install_prepared_lines PATH: replaces the file by $prepared_file.
+# install_prepared_lines PATH: replaces the file by the one that prepare_lines has written.
 install_prepared_lines() {
     guard_path "$1"
     new_file=$(beside "$1")
-    copy_whole "$prepared_file" "$new_file" && replace "$new_file" "$1"
+    copy_whole "$state_dir/file.new" "$new_file" && replace "$new_file" "$1"
     set -- "$?"
-    rm -f "$new_file" "$prepared_file" "$unedited_file"
+    rm -f "$new_file" "$state_dir/file.new" "$state_dir/unedited.new"
     return "$1"
 }
 

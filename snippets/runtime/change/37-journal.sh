@@ -69,7 +69,9 @@ revert_journal() {
 # revert_file PATH: puts back the file and its records.
 revert_file() {
     if grep -q -x -F -e "$1" "$state_dir/journal/files"; then
-        for record_folder in first written lines; do copy_from_journal "$state_dir/$record_folder$1" || cannot_write; done
+        for record_folder in first written lines; do
+            copy_from_journal "$state_dir/$record_folder$1" || cannot_write
+        done
     fi
     if is_as_in_journal "$1"; then return 0; fi
     if copy_from_journal "$1"; then
