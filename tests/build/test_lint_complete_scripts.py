@@ -43,7 +43,8 @@ ROLES = {
     + '[exclusive]\ntables = ["user"]\n',
     "files-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
     + "".join(f'[[file]]\npath = "/etc/{name}.d/a"\ncontent = ""\n' for name in ("ssh/sshd_config", "sudoers"))
-    + '[[file]]\npath = "/etc/relay"\nsecret = true\n',
+    + '[[file]]\npath = "/etc/relay"\nsecret = true\nrun = ["postmap", "$a"]\nvalidate = ["test", "-s", "%s"]\n'
+    + '[[file]]\npath = "/etc/aliases"\nlines.root = "root: a"\n[[file]]\npath = "/etc/apt/a"\nlink = "b"\n',
     "single-alt-p8": workstation.describe_small_cluster(target="alt-p8", nodes=["pve1"]),
     "single-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]),
     "chain-alt-p8": workstation.describe_small_cluster(target="alt-p8") + CHAIN,
