@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a203e14146a1823216253bf716cda64cb86a3cf4a9932494a24c17bc8df1fd60'
+digest='bb1f5b28c1ac1adabc7ee4a319b87c810a1de07904c488f65ff5341dd87cd104'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1337,7 +1337,7 @@ accepts_writes() {
 
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 42308965e20d3f3426bcc959754bc8313cf482206085491ab8eab8ebe92c730f
+# CHAPTER sysconfig 42e59cb87fab89fc886d9c94bd5b7c075ea347e7474b7609f067e1bf5e3f0aef
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -1354,13 +1354,17 @@ want_copy() {
     fi
 }
 
-# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
+# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE. In a file with
+# sections, it changes only the first one that has NAME.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
     # shellcheck disable=SC2016 # awk text
     setting_content=$(with_planned_file "$1" awk -v name="$2" -v value="$3" '
-        $0 !~ "^[ \t]*" name "=" { print; next }
+        { setting = $0; sub(/^[ \t]+/, "", setting) }
+        setting ~ /^\[[^ \t].*\][ \t\r]*([#;].*)?$/ { section = substr(setting, 1, index(setting, "]")) }
+        index(setting, name "=") != 1 || done && section != own_section { print; next }
         !done++ {
+            own_section = section
             plain = $0
             gsub(/["\047]/, "", plain)
             print plain == name "=" value ? $0 : name "=" value
@@ -1602,7 +1606,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet d95505e683310537c3370766daa97dd9fe17b73254c380bfb303e70ec6d23396
+# RUNTIME 0.6.0 etcnet e9e7e584ebfd36424499e2e30543b914de76add2b402239edde3b8b4af82d24c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1610,7 +1614,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 1759dd4c04ed176b767b27521e7b890d2206841fc7001f4094dda86b58a68a90
+# HANDS 66e65f762afc78f772823c27674419cffe2a0af019fc6b79b7a62e54ccc68723
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1762,6 +1766,7 @@ save_plan() {
 # --- The store, $state_dir: it records the node's original state, and is flushed to disk before each change
 #   first/PATH       the original file; absent if there was none
 #   written/PATH     the content that we wrote last, unless it is a secret
+#   lines/PATH       the original and the written text of the single lines that we have set
 #   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
 #   paths-before.new a backup of "paths", while a network change is in progress
 #   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
@@ -2178,6 +2183,41 @@ make_all_initrds() {
     done
 }
 
+# --- State-changing functions for single lines of a file
+
+# restore_lines PATH SERVICE: puts the original lines back, and leaves SERVICE to be settled.
+restore_lines() {
+    prepare_lines "$1" true || return 1
+    mark_pending "$2"
+    install_prepared_lines "$1"
+}
+
+# prepare_lines PATH FUNCTION: writes the edited file to file.new in the store. It reads a copy, unedited.new, because
+# the directory may belong to a user who could put a link in the file's place.
+prepare_lines() {
+    set -- "$1" "$2" "$state_dir/unedited.new"
+    rm -rf "$3"
+    copy_whole "$1" "$3" && [ ! -L "$3" ] && [ -f "$3" ] && copy_whole "$3" "$state_dir/file.new" &&
+        print_line_edit content "$@" >"$state_dir/file.new"
+}
+
+# install_prepared_lines PATH: replaces the file by the one that prepare_lines has written.
+install_prepared_lines() {
+    guard_path "$1"
+    new_file=$(beside "$1")
+    copy_whole "$state_dir/file.new" "$new_file" && replace "$new_file" "$1"
+    set -- "$?"
+    rm -f "$new_file" "$state_dir/file.new" "$state_dir/unedited.new"
+    return "$1"
+}
+
+# forget_lines PATH: removes the record of the file's lines, if the run is making changes.
+forget_lines() {
+    if ! is_changing || [ ! -f "$state_dir/lines$1" ]; then return 0; fi
+    guard_path "$1"
+    rm -f "$state_dir/lines$1" && find "$state_dir/lines" -type d -empty -delete
+}
+
 # write_password_block PATH LINES: writes the sshd configuration with these lines as the block for password logins.
 write_password_block() {
     new_sshd_config=$(print_with_password_block "$1" "$2") || return 1
@@ -2443,7 +2483,7 @@ add_to_journal() {
     if [ -d "$1" ] && [ ! -L "$1" ]; then
         add_line journal/directories "$(stat -c '%a %u:%g' "$1") $1"
     elif ! grep -q -x -F -e "$1" "$state_dir/journal/files"; then
-        copy_to_journal "$1" "$state_dir/first$1" "$state_dir/written$1"
+        copy_to_journal "$1" "$state_dir/first$1" "$state_dir/written$1" "$state_dir/lines$1"
         add_line journal/files "$1"
     fi
 }
@@ -2472,7 +2512,9 @@ revert_journal() {
 # revert_file PATH: puts back the file and its records.
 revert_file() {
     if grep -q -x -F -e "$1" "$state_dir/journal/files"; then
-        { copy_from_journal "$state_dir/first$1" && copy_from_journal "$state_dir/written$1"; } || cannot_write
+        for record_folder in first written lines; do
+            copy_from_journal "$state_dir/$record_folder$1" || cannot_write
+        done
     fi
     if is_as_in_journal "$1"; then return 0; fi
     if copy_from_journal "$1"; then
@@ -5136,6 +5178,7 @@ warn_of_dropped_objects() {
 #   account   it will be created, with its group and its home directory
 #   key       the SSH key with this fingerprint will be able to log in
 #   file      a described file will be at this path
+#   change    the described file at this path will change
 #   content   check has reported a new content for this path
 #   unit      check has reported a new file for it in /etc/systemd/system
 # run_steps empties the record, so it has only what the selected, earlier steps have added. It stays empty in verify and
@@ -5706,7 +5749,7 @@ describe_restore_path() {
     # The checksums bind apply to the plan. The diff is only for its reader.
     if [ -n "$plan_from" ]; then return 0; fi
     restore_diff=$change_difference
-    if [ -n "$(print_described_copy "$1")" ] && cmp -s "$1" "$state_dir/written$1"; then
+    if [ ! -L "$1" ] && [ -n "$(print_described_copy "$1")" ] && cmp -s "$1" "$state_dir/written$1"; then
         restore_diff=$(print_planned_restore_diff "$1")
     fi
     if [ -n "$restore_diff" ]; then printf '%s\n' "--- $1" "+++ $1" "$restore_diff"; fi
@@ -6135,7 +6178,11 @@ print_account_field() {
     if [ "$2" = -s ]; then get_account_field passwd "$1" 7; else get_account_field passwd "$1" 5; fi
 }
 
-# --- Undoing [[file]]. The entries of these steps are directories: "PATH created" or "PATH MODE OWNER"
+# --- Undoing [[file]]. The entries of these steps are:
+#   PATH created, PATH MODE OWNER   a directory
+#   PATH|lines                      single lines of the file are set
+#   PATH|due                        the file has changed, and its command has yet to succeed
+#   PATH|run COMMAND                this command has run for the file
 
 # undo_files: undoes all files and directories.
 undo_files() {
@@ -6150,8 +6197,21 @@ undo_apt_files() {
 
 # undo_other_files PATH...: restores the files and directories that are no longer described, which is all but these.
 undo_other_files() {
-    undo_entries undo_directory "$@"
+    if [ "$phase" = need ] && [ -d "$state_dir/lines" ]; then
+        for_each_line undo_lines "$(list_gone_entries "$@" | sed -n 's/|lines $//p')"
+    fi
+    undo_entries undo_file_entry "$@"
     undo_paths "$@"
+}
+
+# undo_file_entry KEY DATA: undoes one entry of the store.
+undo_file_entry() {
+    case $1 in
+        *'|lines') undo_lines "${1%'|'*}" ;;
+        *'|due') ;;
+        *'|run') set -- "${1%'|'*}" "$2" && note "also: ""the undo does not remove or update what this command has produced from $1: $2" ;;
+        *) undo_directory "$1" "$2" ;;
+    esac
 }
 
 # undo_directory PATH created|'MODE OWNER': reports a directory that we have created or changed. undo_paths tries to
@@ -6527,6 +6587,144 @@ report_pending_reboot() {
         rollback) point ok "a reboot is pending for $reboot_reasons" ;;
         *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" 'TODO by hand: reboot the node, or use pvegen run update' ;;
     esac
+}
+
+# --- Single lines of a file. Setting and restoring them is one edit: FUNCTION prints the described lines, and "true"
+# stands for none. The store's lines/PATH has "service NAME", followed by the record that lines.awk explains
+
+# shellcheck disable=SC2016 # awk text
+awk_lines='
+# --- awk/files/lines.awk
+# Sets single lines of a file, and restores those that are no longer described. It reads three parts:
+#   wanted   "start TEXT" and "line TEXT" for each described line
+#   record   "start TEXT" for each line that we have set, "first TEXT" unless we appended it, and "written TEXT" for
+#            each text that we may have given it
+#   file     the file
+# Output is one of:
+#   content  the new file
+#   diff     "-OLD" and "+NEW" for each line that changes
+#   record   the record for the new file
+#   both     a record that is right for the present file and for the new one
+# If several lines match one start, it prints only such starts, and exits with 3.
+
+Part == "file" { Old[++Count] = $0 ""; next }
+{ Text = substr($0, length($1) + 2) }
+$1 == "start" {
+    Start = Text
+    if (!(Start in History)) Starts[++StartCount] = Start
+    History[Start] = History[Start] ""
+    if (Part == "record") IsRecorded[Start] = 1
+}
+$1 == "line" { Wanted[Start] = Text }
+$1 == "first" { First[Start] = Text }
+$1 == "written" {
+    IsWritten[Start, Text] = 1
+    History[Start] = History[Start] $0 "\n"
+}
+
+END { edit_file() }
+
+function edit_file(    i) {
+    for (i = 1; i <= Count; i++) New[i] = Old[i]
+    for (i = 1; i <= StartCount; i++) if (!(Starts[i] in Wanted)) restore_line(Starts[i])
+    for (i = 1; i <= StartCount; i++) if (Starts[i] in Wanted) set_line(Starts[i])
+    if (IsAmbiguous) exit 3
+    if (Output == "content") {
+        for (i = 1; i <= Count; i++) if (i in New) print New[i]
+    } else if (Output == "diff") {
+        for (i = 1; i <= Count; i++) print_change(i)
+    } else {
+        for (i = 1; i <= StartCount; i++) print_record(Starts[i])
+    }
+}
+
+# A line that someone else has changed is no longer ours, and stays.
+function restore_line(start,    i) {
+    for (i = 1; i <= Count; i++) {
+        if (!(i in New) || !((start, New[i]) in IsWritten)) continue
+        if (start in First) New[i] = First[start]
+        else delete New[i]
+    }
+}
+
+# If a package has replaced the file (IsPackaged), its line becomes the original one.
+function set_line(start,    i, at, matches) {
+    for (i = 1; i <= Count; i++) {
+        if (!(i in New)) continue
+        if (index(New[i], start) != 1 && New[i] != Wanted[start] && !((start, New[i]) in IsWritten)) continue
+        at = i
+        matches++
+    }
+    if (matches > 1) {
+        print start
+        IsAmbiguous = 1
+    }
+    if (!(start in IsRecorded) || IsPackaged && !(at && (start, New[at]) in IsWritten)) {
+        if (at) First[start] = New[at]
+        else delete First[start]
+    }
+    if (!at) at = ++Count
+    New[at] = Wanted[start]
+}
+
+function print_change(i) {
+    if ((i in Old) && (i in New) && Old[i] == New[i]) return
+    if (i in Old) print "-" Old[i]
+    if (i in New) print "+" New[i]
+}
+
+function print_record(start) {
+    if (Output == "record" && !(start in Wanted)) return
+    print "start " start
+    if (start in First) print "first " First[start]
+    if (Output == "both") printf "%s", History[start]
+    if (start in Wanted) print "written " Wanted[start]
+}
+'
+
+# print_line_edit content|diff|record|both PATH FUNCTION [COPY [IS-PACKAGED]]: prints the result of the edit for the
+# file, or for a copy of it.
+print_line_edit() {
+    case $1 in record | both) printf 'service %s\n' "${on_change:--}" ;; esac
+    "$3" | awk -v Output="$1" -v IsPackaged="${5:-}" "$awk_lines" \
+        Part=wanted - Part=record "$(existing "$state_dir/lines$2")" Part=file "$(existing "${4:-$2}")"
+}
+
+# hide_in_line_diff PATH FUNCTION <DIFF: filters the diff of the edit. It shows the lines that a description has given.
+hide_in_line_diff() {
+    hide_secrets plan-diff "$1" '' /proc/self/fd/5 5<<END
+$({ "$2" && cat "$(existing "$state_dir/lines$1")"; } | sed -n 's/^line //p; s/^written //p')
+END
+}
+
+# undo_lines PATH: restores the original lines of the file, as far as it still has ours.
+undo_lines() {
+    restored_lines=''
+    if [ -f "$1" ] && [ ! -L "$1" ]; then restored_lines=$(print_line_edit diff "$1" true) || stop_for_records; fi
+    if [ -z "$restored_lines" ]; then
+        if [ "$phase" = want ]; then same "$1 is no longer described, and has no lines to restore"; fi
+    elif [ "$phase" = need ]; then
+        need_replaceable "$1"
+        remember_candidate "$1" print_line_edit content "$1" true
+    else
+        set -- "$1" "$(sed -n '1s/^service //p' "$state_dir/lines$1")"
+        touched="$touched $2"
+        differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'restore the original lines: no longer described' \
+            "$(printf '%s\n' "$restored_lines" | hide_in_line_diff "$1" true)" restore_lines "$1" "$2" || return 1
+    fi
+    forget_lines "$1"
+}
+
+# describe_restore_lines PATH SERVICE: describes the return to the original lines, for a plan.
+describe_restore_lines() {
+    printf 'file %s\n' "$1"
+    describe_line_edit "$1" true
+}
+
+# describe_line_edit PATH FUNCTION: prints the details of the edit. They do not depend on the file's other lines.
+describe_line_edit() {
+    print_line_edit diff "$1" "$2" | sed -n '/^-/p' | print_value_checksums
+    printf '%s\n' "--- $1" "+++ $1" "$change_difference"
 }
 
 # --- Undoing a [[file]] that a package has installed or upgraded since our first write. The stored original then

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 42308965e20d3f3426bcc959754bc8313cf482206085491ab8eab8ebe92c730f
+# CHAPTER sysconfig 42e59cb87fab89fc886d9c94bd5b7c075ea347e7474b7609f067e1bf5e3f0aef
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -17,13 +17,17 @@ want_copy() {
     fi
 }
 
-# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE.
+# want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE. In a file with
+# sections, it changes only the first one that has NAME.
 want_setting() {
     if [ ! -e "$1" ]; then return 0; fi
     # shellcheck disable=SC2016 # awk text
     setting_content=$(with_planned_file "$1" awk -v name="$2" -v value="$3" '
-        $0 !~ "^[ \t]*" name "=" { print; next }
+        { setting = $0; sub(/^[ \t]+/, "", setting) }
+        setting ~ /^\[[^ \t].*\][ \t\r]*([#;].*)?$/ { section = substr(setting, 1, index(setting, "]")) }
+        index(setting, name "=") != 1 || done && section != own_section { print; next }
         !done++ {
+            own_section = section
             plain = $0
             gsub(/["\047]/, "", plain)
             print plain == name "=" value ? $0 : name "=" value

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4f8a109edf908dc7f743af756efc059aca921fc2dd029482e43ddb6ed4ff6a88'
+digest='3a90d156efa7274ea9537b0ae9782bc24fe8b57874811f99be254d4093b243aa'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

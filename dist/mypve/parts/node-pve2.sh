@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a203e14146a1823216253bf716cda64cb86a3cf4a9932494a24c17bc8df1fd60'
+digest='bb1f5b28c1ac1adabc7ee4a319b87c810a1de07904c488f65ff5341dd87cd104'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

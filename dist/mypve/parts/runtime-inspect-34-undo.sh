@@ -213,7 +213,7 @@ describe_restore_path() {
     # The checksums bind apply to the plan. The diff is only for its reader.
     if [ -n "$plan_from" ]; then return 0; fi
     restore_diff=$change_difference
-    if [ -n "$(print_described_copy "$1")" ] && cmp -s "$1" "$state_dir/written$1"; then
+    if [ ! -L "$1" ] && [ -n "$(print_described_copy "$1")" ] && cmp -s "$1" "$state_dir/written$1"; then
         restore_diff=$(print_planned_restore_diff "$1")
     fi
     if [ -n "$restore_diff" ]; then printf '%s\n' "--- $1" "+++ $1" "$restore_diff"; fi

@@ -1,4 +1,8 @@
-# --- Undoing [[file]]. The entries of these steps are directories: "PATH created" or "PATH MODE OWNER"
+# --- Undoing [[file]]. The entries of these steps are:
+#   PATH created, PATH MODE OWNER   a directory
+#   PATH|lines                      single lines of the file are set
+#   PATH|due                        the file has changed, and its command has yet to succeed
+#   PATH|run COMMAND                this command has run for the file
 
 # undo_files: undoes all files and directories.
 undo_files() {
@@ -13,8 +17,21 @@ undo_apt_files() {
 
 # undo_other_files PATH...: restores the files and directories that are no longer described, which is all but these.
 undo_other_files() {
-    undo_entries undo_directory "$@"
+    if [ "$phase" = need ] && [ -d "$state_dir/lines" ]; then
+        for_each_line undo_lines "$(list_gone_entries "$@" | sed -n 's/|lines $//p')"
+    fi
+    undo_entries undo_file_entry "$@"
     undo_paths "$@"
+}
+
+# undo_file_entry KEY DATA: undoes one entry of the store.
+undo_file_entry() {
+    case $1 in
+        *'|lines') undo_lines "${1%'|'*}" ;;
+        *'|due') ;;
+        *'|run') set -- "${1%'|'*}" "$2" && note "also: ""the undo does not remove or update what this command has produced from $1: $2" ;;
+        *) undo_directory "$1" "$2" ;;
+    esac
 }
 
 # undo_directory PATH created|'MODE OWNER': reports a directory that we have created or changed. undo_paths tries to

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='744ab80feca8a1d1e44c94097fbb869328ee8dff5ef4d61d8e294ea25b1b36bf'
+digest='4ffa6839864ee5ae86c02411f7b3446181224d415e41c4eed581cea53339dbb2'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='042e562ce66198f2c179f3400f373e1d7febd6e7324860b22ee8aa9a0ee629d7'
+digest='74bf1bbe9ac50878804d91b78de2b204b0ae7088eeaf6d25bc81c71565701d16'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

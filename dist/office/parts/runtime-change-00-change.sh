@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS a9f773a8da8c921c875503b40ec330ba954b720cb5b0e3819bd6ccfb9b170896
+# HANDS 3c567c05eeead5501dcd9e799596442685f1745f71bf2bc74806987c25520265
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -1,6 +1,7 @@
 # --- The store, $state_dir: it records the node's original state, and is flushed to disk before each change
 #   first/PATH       the original file; absent if there was none
 #   written/PATH     the content that we wrote last, unless it is a secret
+#   lines/PATH       the original and the written text of the single lines that we have set
 #   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
 #   paths-before.new a backup of "paths", while a network change is in progress
 #   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB

@@ -40,7 +40,7 @@ add_to_journal() {
     if [ -d "$1" ] && [ ! -L "$1" ]; then
         add_line journal/directories "$(stat -c '%a %u:%g' "$1") $1"
     elif ! grep -q -x -F -e "$1" "$state_dir/journal/files"; then
-        copy_to_journal "$1" "$state_dir/first$1" "$state_dir/written$1"
+        copy_to_journal "$1" "$state_dir/first$1" "$state_dir/written$1" "$state_dir/lines$1"
         add_line journal/files "$1"
     fi
 }
@@ -69,7 +69,9 @@ revert_journal() {
 # revert_file PATH: puts back the file and its records.
 revert_file() {
     if grep -q -x -F -e "$1" "$state_dir/journal/files"; then
-        { copy_from_journal "$state_dir/first$1" && copy_from_journal "$state_dir/written$1"; } || cannot_write
+        for record_folder in first written lines; do
+            copy_from_journal "$state_dir/$record_folder$1" || cannot_write
+        done
     fi
     if is_as_in_journal "$1"; then return 0; fi
     if copy_from_journal "$1"; then

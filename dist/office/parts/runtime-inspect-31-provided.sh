@@ -5,6 +5,7 @@
 #   account   it will be created, with its group and its home directory
 #   key       the SSH key with this fingerprint will be able to log in
 #   file      a described file will be at this path
+#   change    the described file at this path will change
 #   content   check has reported a new content for this path
 #   unit      check has reported a new file for it in /etc/systemd/system
 # run_steps empties the record, so it has only what the selected, earlier steps have added. It stays empty in verify and
