@@ -38,7 +38,11 @@ class Keys(TableKeys):
 
     DECLARATION = Declaration(
         deletions=(Deletion("file", "undone", example=_EXAMPLE), Deletion("values", "stays")),
-        checks=(Deferred(__name__, "checks.check_files"), Deferred(__name__, "content_checks.check_contents")),
+        checks=(
+            Deferred(__name__, "checks.check_files"),
+            Deferred(__name__, "content_checks.check_contents"),
+            Deferred(__name__, "user_directories.check_user_directories"),
+        ),
         planners=(
             Planner("apt", Deferred(__name__, "plan.plan_apt_files"), undo_steps=("apt-files",)),
             Planner("host", Deferred(__name__, "plan.plan_files"), undo_steps=("files",)),
