@@ -10,7 +10,7 @@ from pvegen.compose import membership, network
 from pvegen.compose import node as own
 from pvegen.compose.membership import needs_ssh_trust
 from pvegen.compose.script import NO_NETWORK, Script, joins_through_api
-from pvegen.compose.table_steps import collect_secret_names, plan_stage
+from pvegen.compose.table_steps import collect_secret_names, plan_stage, plan_stage_with_site_steps
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.tables.certificate.plan import list_certificate_nodes, list_joiners_with_certificates
 from pvegen.tables.declaration import Step
@@ -59,8 +59,8 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     # The join replaces /etc/pve, and the manager step expects that pveproxy has loaded its certificate.
     steps += plan_stage("joined", view, target, node)
     steps.append(own.plan_pve_manager_step(view, target, node))
-    steps += plan_stage("host", view, target, node)
-    steps += plan_stage("cluster", view, target, node)
+    steps += plan_stage_with_site_steps("host", view, target, node)
+    steps += plan_stage_with_site_steps("cluster", view, target, node)
     # A step that is planned again moves to the later position.
     last_steps = plan_stage("last", view, target, node)
     steps = [step for step in steps if all(step.name != later.name for later in last_steps)] + last_steps

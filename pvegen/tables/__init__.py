@@ -41,7 +41,6 @@ class AllTableKeys(
     files.Keys,
     kernel.Keys,
     services.Keys,
-    # The site's own steps can rely on all of the above.
     site_steps.Keys,
     web.Keys,
     disks.Keys,

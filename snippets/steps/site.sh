@@ -1,5 +1,8 @@
 step_{{ function | sh }}() {
     name_site_script {{ script }} {{ sha256 }}
+{% if precedes_services %}
+    early_site_step=$step
+{% endif %}
 {% for name, value in variables %}
     {{ name | sh }}={{ value | string }}
 {% endfor %}

@@ -87,6 +87,43 @@ def test_a_function_that_the_script_lacks_is_an_error(tmp_path: Path, call: str)
         render(load_view(tmp_path, f"true\nif true; then {call}; fi\n"))
 
 
+TABLES = """
+[[file]]
+path = "/etc/motd"
+content = "a"
+[[service]]
+name = "fan"
+[ceph]
+network = "10.0.0.0/24"
+monitors = ["pve1"]
+[[storage]]
+id = "spare"
+type = "dir"
+path = "/srv/spare"
+"""
+
+
+@pytest.mark.parametrize(
+    ("position", "index"),
+    [
+        ('before = "file"', 0),
+        ('after = "file"', 1),
+        ('before = "service"', 1),
+        ("", 2),
+        ('before = "ceph"', 2),
+        ('after = "ceph"', 3),
+        ('after = "storage"', 4),
+    ],
+)
+def test_a_step_is_next_to_the_table_that_it_names(tmp_path: Path, position: str, index: int) -> None:
+    expected = ["files", "units", "ceph", "storage"]
+    expected.insert(index, "site-fan-curve")
+    [script] = plan_node_scripts(load_view(tmp_path, SCRIPT, position + TABLES), TARGET)
+    assert [step.name for step in script.steps if step.name in expected] == expected
+    [alone] = plan_node_scripts(load_view(tmp_path, SCRIPT, position), TARGET)
+    assert [step.name for step in alone.steps].count("site-fan-curve") == 1
+
+
 def test_diff_reports_a_changed_script_with_its_risk(tmp_path: Path) -> None:
     old, new = load_view(tmp_path, "true\n"), load_view(tmp_path, "false\n")
     [change] = compare_clusters(old, TARGET, new, TARGET).changes

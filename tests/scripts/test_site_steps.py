@@ -33,8 +33,9 @@ def box() -> Iterator[Sandbox]:
         yield node
 
 
-def install_script(box: Sandbox, folder: Path, script: str) -> None:
-    view = load_description(str(write_description(folder, script, f"values = {{ label = '''{LABEL}''' }}"))).view
+def install_script(box: Sandbox, folder: Path, script: str, more: str = "") -> None:
+    values = f"values = {{ label = '''{LABEL}''' }}"
+    view = load_description(str(write_description(folder, script, values + more))).view
     [plan] = plan_node_scripts(view, get_builtin_targets().load("pve-9"))
     box.put(support.PLACE, support.get_renderer().render_script(plan).text)
 
@@ -66,3 +67,22 @@ def test_a_command_without_a_test_is_refused(box: Sandbox, tmp_path: Path, line:
 def test_a_command_that_does_not_satisfy_its_test_stops_apply(box: Sandbox, tmp_path: Path) -> None:
     install_script(box, tmp_path, "want_state impossible false true")
     support.apply(box, *ONLY).expect(1)
+
+
+INSTALLER = """site_is_installed() { [ -e /etc/systemd/system/fan.service ]; }
+want_state 'the fan service' site_is_installed sh -c 'cp /root/fan.service /etc/systemd/system && systemctl daemon-reload'
+"""
+
+
+def test_a_step_before_the_services_can_install_one(box: Sandbox, tmp_path: Path) -> None:
+    box.put("/root/fan.service", "[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n")
+    service, part = '\n[[service]]\nname = "fan"\n', ("--from", "site-fan-curve")
+    install_script(box, tmp_path, INSTALLER, service)
+    assert support.run(box, "check", "--from", "units").expect(78).failure_ids == ["unit.missing|unit=fan"]
+    install_script(box, tmp_path, "want_state nothing true true", '\nbefore = "service"' + service)
+    assert support.run(box, "check", *part).expect(78).failure_ids == ["unit.missing|unit=fan"]
+    install_script(box, tmp_path, INSTALLER, '\nbefore = "service"' + service)
+    support.run(box, "plan", "/root/plan", *part).expect(2)
+    support.apply(box, "--plan", "/root/plan", *part).expect(0)
+    assert box.run("systemctl is-active fan").stdout == "active\n"
+    support.run(box, "verify", *part).expect(0)

@@ -1,9 +1,9 @@
-"""[[step]]: a site's own steps."""
+"""[[step]]: a site's own steps. They have no fixed position, so `compose/table_steps.py` calls their planner."""
 
 from __future__ import annotations
 
 from pvegen.describe.model.declarations import declare_table_array
-from pvegen.tables.declaration import Declaration, Deferred, Deletion, Planner, TableKeys
+from pvegen.tables.declaration import Declaration, Deferred, Deletion, TableKeys
 from pvegen.tables.site_steps.model import SiteStep
 
 
@@ -13,5 +13,4 @@ class Keys(TableKeys):
     DECLARATION = Declaration(
         deletions=(Deletion("step", "not-undone"),),
         checks=(Deferred(__name__, "checks.check_site_steps"),),
-        planners=(Planner("host", Deferred(__name__, "plan.plan_site_steps")),),
     )

@@ -22,9 +22,11 @@ _PLAN_PREFIXES = frozenset({"irreversible", "conditionally"})
 
 
 def check_site_steps(context: CheckContext) -> None:
-    """Report the faults in the script of each [[step]]."""
+    """Report the faults in the position and the script of each [[step]]."""
     check_node_scope(context, "step", "name")
     for number, step in enumerate(context.description.step):
+        if step.before and step.after:
+            context.report("PVE789", ("step", number, "after"), "key")
         path: Path = ("step", number, "script")
         if not context.is_valid(path):
             continue

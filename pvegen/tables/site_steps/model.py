@@ -16,6 +16,7 @@ SHELL_PREFIX = "site_"
 _NAME = kinds.make_regex_value_type("step name", "[a-z][a-z0-9]*(?:-[a-z0-9]+)*", "PVE790", 30)
 _VALUE_NAME = kinds.make_regex_value_type("variable name", "[a-z][a-z0-9_]*", "PVE791", 40)
 _VALUE = Kind("text or integer", "integer or string", lambda value: value, {"type": ["string", "integer"]}, free=True)
+_TABLE = kinds.make_enum_value_type("file", "service", "ceph", "storage")
 
 
 class SiteStep(Table):
@@ -38,4 +39,25 @@ class SiteStep(Table):
         "{ limit = 60 }",
         default=None,
     )
+    before: str | None = declare_toml_key(
+        _TABLE,
+        "The table whose steps this one precedes in each node's script. The description need not have that table.",
+        "the order of the steps",
+        '"service"',
+        default=None,
+        derived="see `after`",
+    )
+    after: str | None = declare_toml_key(
+        _TABLE,
+        "The table whose steps this one follows. Steps with the same position keep the order of the description.",
+        "the order of the steps",
+        '"ceph"',
+        default=None,
+        derived='`"service"`, unless `before` is set',
+    )
     nodes: tuple[str, ...] = declare_nodes_key()
+
+    @property
+    def position(self) -> str:
+        """The step's place in a script, such as "after service"."""
+        return f"before {self.before}" if self.before else f"after {self.after or 'service'}"

@@ -9,14 +9,14 @@ from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.support import textfile
 from pvegen.tables.declaration import Step
 from pvegen.tables.site_steps.model import SHELL_PREFIX, STEP_PREFIX, SiteStep
-from pvegen.targets import Target
 
 SNIPPET = "site"
 
 
-def plan_site_steps(view: View, _: Target, node: NodeView) -> list[Step]:
-    """Return the node's [[step]] tables as script steps, in the order of the description."""
-    return [_plan_site_step(step) for step in select_node_entries(view.description.step, node.name, "name")]
+def plan_site_steps(view: View, node: NodeView, position: str) -> list[Step]:
+    """Return the node's [[step]] tables of one position as script steps, in the order of the description."""
+    steps = select_node_entries(view.description.step, node.name, "name")
+    return [_plan_site_step(step) for step in steps if step.position == position]
 
 
 def _plan_site_step(step: SiteStep) -> Step:
@@ -27,6 +27,8 @@ def _plan_site_step(step: SiteStep) -> Step:
         "script": step.script.path,
         "sha256": hashlib.sha256(code.encode()).hexdigest(),
         "code": code,
+        "position": step.position,
+        "precedes_services": step.position in ("before file", "after file", "before service"),
         "variables": [[SHELL_PREFIX + name, str(value)] for name, value in (step.values or {}).items()],
     }
     return Step(STEP_PREFIX + step.name, SNIPPET, values)

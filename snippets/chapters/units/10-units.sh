@@ -25,7 +25,7 @@ want_service() {
     case $2-$service_verbs in
         running-enable) conditionally report_service "$1" "$2" start ;;
         stopped-disable | masked-mask) conditionally report_service "$1" "$2" stop ;;
-        stopped-) if will_provide package; then conditionally report_service "$1" "$2" 'stop disable'; fi ;;
+        stopped-) if is_unit_expected ''; then conditionally report_service "$1" "$2" 'stop disable'; fi ;;
     esac
 }
 
@@ -86,9 +86,10 @@ find_service_verbs() {
     if [ "$2 $unit_load" = 'running not-found' ]; then service_verbs=''; fi
 }
 
-# is_unit_expected [FILE]: returns whether a unit that systemd does not know may come with FILE, or else with a package.
+# is_unit_expected [FILE]: returns whether a unit that systemd does not know may come with FILE, or else with a package
+# or a site's step.
 is_unit_expected() {
-    if [ -n "$1" ]; then will_provide file "$1"; else will_provide package; fi
+    if [ -n "$1" ]; then will_provide file "$1"; else will_provide package || will_provide command; fi
 }
 
 # is_one_time_service UNIT: returns whether the unit is inactive again after a successful start (systemd.service(5)).
