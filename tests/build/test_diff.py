@@ -85,6 +85,7 @@ WITH_PACKAGES = workstation.describe_small_cluster(target="alt-p11", nodes=["pve
 )
 WITH_HOST_TABLES = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]) + (
     '[sysctl]\n"vm.swappiness" = 10\n[[account]]\nname = "anna"\n[[service]]\nname = "fail2ban"\n'
+    '[[linux_group]]\nname = "developers"\n'
     '[[step]]\nname = "own"\nscript = "own.sh"\nvalues = { limit = 1 }\n'
     '[firewall]\nmanagement = ["10.0.5.0/24"]\nalias = [{ name = "one", cidr = "10.0.0.20" }]\n'
     'ipset = [{ name = "some", cidr = ["10.0.0.21"] }]\ngroup = [{ name = "web" }]\n'
@@ -93,6 +94,7 @@ WITH_HOST_TABLES = workstation.describe_small_cluster(target="pve-9", nodes=["pv
 HOST_TABLES = (
     "Description",
     "Account",
+    "LinuxGroup",
     "Service",
     "SiteStep",
     "FirewallAlias",

@@ -88,6 +88,26 @@ def test_accounts_that_cannot_be_as_described_are_refused(box: Sandbox) -> None:
     ]
 
 
+def test_a_described_group_is_created_before_its_members_and_files(box: Sandbox) -> None:
+    groups = format_table("[[linux_group]]", name="ops") + format_table("[[linux_group]]", name="media", gid=2500)
+    folder = format_table("[[file]]", path="/opt/media", directory=True, group="media")
+    describe(box, groups + folder + declare_account("gina", groups=["ops", "media"]))
+    part = ("--from", "linux-groups")
+    assert "group.missing|group=ops" in run_step(box, "verify", "linux-groups").expect(1).failure_ids
+    plan_support.make_plan(box, *part)
+    plan_support.apply_plan(box, *part).expect(0)
+    assert {"ops", "media"} <= {*box.run("id -Gn gina").stdout.split()}
+    assert box.run("stat -c %g /opt/media").stdout == "2500\n"
+    support.run(box, "verify", *part).expect(0)
+
+    describe(box, groups.replace("2500", "2501") + format_table("[[linux_group]]", name="other", gid=2500))
+    faults = [one.split("|")[0] for one in run_step(box, "apply", "linux-groups").expect(78).failure_ids]
+    assert faults == ["group.other_gid", "group.gid_taken"]
+    describe(box, declare_account("gina"))
+    support.run(box, "apply", "--from", "accounts").expect(0)
+    assert box.run("getent group media").stdout == "media:x:2500:\n"
+
+
 def test_only_a_plan_removes_undescribed_accounts_and_keys(box: Sandbox) -> None:
     box.run(f"useradd -m eve && useradd tf-1 && printf '%s\\n' '{BEN}' '{OWN}' >>{CLUSTER_KEYS}").check()
     kept = ["account/tf-*", "root-key/own"]

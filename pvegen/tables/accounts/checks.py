@@ -8,6 +8,7 @@ from pvegen.describe.checks.context import CheckContext, truncate_names
 from pvegen.describe.checks.node_scope import check_node_scope
 from pvegen.describe.checks.trust import is_valid_public_key
 from pvegen.describe.document.source import Path
+from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts
 from pvegen.tables.accounts.model import SYSTEM_ACCOUNTS
 
@@ -21,6 +22,7 @@ def check_accounts(context: CheckContext) -> None:
             context.report("PVE554", ("account", number, "name"), value=account.name)
         _check_keys(context, ("account", number, "keys"), account.keys)
     _check_uids(context)
+    _check_groups(context)
     _check_remaining_logins(context)
 
 
@@ -42,6 +44,23 @@ def _check_uids(context: CheckContext) -> None:
             here: Path = ("account", accounts.index(account))
             if account.uid is not None and context.is_valid(*((*here, key) for key in ("uid", "name", "nodes"))):
                 context.check_unique(first, account.uid, (*here, "uid"), "PVE557")
+
+
+def _check_groups(context: CheckContext) -> None:
+    """Check that the groups of each node have their own GIDs, and do not take an account's name."""
+    check_node_scope(context, "linux_group", "name")
+    groups = context.description.linux_group
+    for node in context.view.nodes if groups else ():
+        accounts = {account.name for account in list_node_accounts(context.description, node.name)}
+        first: dict[int, Path] = {}
+        for group in select_node_entries(groups, node.name, "name"):
+            here: Path = ("linux_group", groups.index(group))
+            if not context.is_valid(*((*here, key) for key in ("gid", "name", "nodes"))):
+                continue
+            if group.name in accounts:
+                context.report("PVE560", (*here, "name"), value=group.name)
+            if group.gid is not None:
+                context.check_unique(first, group.gid, (*here, "gid"), "PVE561")
 
 
 def _check_remaining_logins(context: CheckContext) -> None:

@@ -1,4 +1,4 @@
-"""The [[account]] table, and the SSH keys with which administrators log in."""
+"""The [[account]] and [[linux_group]] tables, and the SSH keys with which administrators log in."""
 
 from __future__ import annotations
 
@@ -24,6 +24,7 @@ GROUP_NAME = kinds.make_regex_value_type("Linux group name", _NAME, "PVE551", 32
 SHELL = kinds.make_regex_value_type("absolute path", "(?:/[A-Za-z0-9_.+-]+)+", "PVE552", 200)
 _COMMENT = kinds.make_regex_value_type("text without a colon", "[^:]+", "PVE553", 80)._replace(free=True)
 UID = kinds.make_integer_value_type(500, 60000)
+GID = kinds.make_integer_value_type(1, 2**31 - 1)
 # The accounts of Debian's base-passwd, and those that Proxmox VE adds. The script refuses any other system account.
 SYSTEM_ACCOUNTS = frozenset((
     "root", "daemon", "bin", "sys", "sync", "games", "man", "lp", "mail", "news", "uucp", "proxy", "www-data", "backup",
@@ -48,6 +49,23 @@ class NodeSsh(Table):
         default=None,
         derived="`ssh.disable_password_login`",
     )
+
+
+class LinuxGroup(Table):
+    """A Linux group. It stays when it leaves the description, because files may belong to it."""
+
+    name: str = declare_toml_key(
+        GROUP_NAME, "The name of the group. Accounts join it with their `groups`.", "`groupadd`", '"developers"'
+    )
+    gid: int | None = declare_toml_key(
+        GID,
+        "The group ID. An existing group with another one is refused.",
+        "`groupadd -g`",
+        "2500",
+        default=None,
+        derived="a free one of the system's range, which can differ between nodes",
+    )
+    nodes: tuple[str, ...] = declare_nodes_key()
 
 
 class Account(Table):
@@ -79,8 +97,8 @@ class Account(Table):
     )
     groups: tuple[str, ...] = declare_toml_key(
         ListOf(GROUP_NAME),
-        "Existing Linux groups to join. The account leaves a group that you delete, and stays in those that were never "
-        "described.",
+        "The Linux groups to join. Each must exist, or come from a package or `[[linux_group]]`. The account leaves a "
+        "group that you delete, and stays in those that were never described.",
         "`usermod -a -G`",
         '["adm"]',
         default=(),

@@ -7,6 +7,7 @@ from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts, needs_password
@@ -20,6 +21,10 @@ def plan_login_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     description = view.description
     accounts = list_node_accounts(description, node.name)
     steps = []
+    if groups := select_node_entries(description.linux_group, node.name, "name"):
+        # A free GID is chosen only after the described ones are taken.
+        planned = [[group.name, str(group.gid or "")] for group in sorted(groups, key=lambda group: not group.gid)]
+        steps.append(Step("linux-groups", "linux_groups", {"groups": planned}))
     if accounts or "account" in description.exclusive.tables:
         steps.append(Step("accounts", "accounts", _plan_accounts(description, target, accounts)))
     if description.ssh.root_keys or "ssh.root_keys" in description.exclusive.tables:

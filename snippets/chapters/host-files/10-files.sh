@@ -141,10 +141,11 @@ need_owner() {
     fi
 }
 
-# is_known_owner passwd|group NAME: returns whether NAME is empty, a number, in that database, or a future account.
+# is_known_owner passwd|group NAME: returns whether NAME is empty, a number, in that database, or a future account
+# or group.
 is_known_owner() {
     case $2 in *[!0-9]*) ;; *) return 0 ;; esac
-    ask_once getent "$1" "$2" >/dev/null || will_provide account "$2"
+    ask_once getent "$1" "$2" >/dev/null || will_provide account "$2" || { [ "$1" = group ] && will_provide group "$2"; }
 }
 
 # need_unedited PATH: requires that nobody has edited the file since we wrote it.

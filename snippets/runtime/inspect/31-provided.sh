@@ -4,6 +4,7 @@
 #   command   a site's step will run it. Any unit may come with it
 #   removal   APT will remove this package
 #   account   it will be created, with its group and its home directory
+#   group     this Linux group will be created
 #   key       the SSH key with this fingerprint will be able to log in
 #   file      a described file will be at this path
 #   change    the described file at this path will change
