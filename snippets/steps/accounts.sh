@@ -15,7 +15,8 @@ step_accounts() {
 {% endfor %}
 {% for key in account.ssh_keys %}
     want_account_key {{ account.name }} {{ key.fingerprint }} \
-        {{ key.line | string }}
+        {{ key.line | string }}{% if key.options %} \
+        {{ key.options | string }}{% endif +%}
 {% endfor %}
 {% if account.ssh_keys %}
     expect_account_keys {{ account.name }}{% for key in account.ssh_keys %} \

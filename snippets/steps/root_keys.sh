@@ -2,7 +2,8 @@ step_root_keys() {
     made_by {{ maker }}
 {% for key in ssh_keys %}
     want_cluster_key {{ key.fingerprint }} \
-        {{ key.line | string }}
+        {{ key.line | string }}{% if key.options %} \
+        {{ key.options | string }}{% endif +%}
 {% endfor %}
     undo_root_keys{% for key in ssh_keys %} \
         {{ key.fingerprint }}{% endfor %}

@@ -88,6 +88,7 @@ def test_accounts_that_cannot_be_as_described_are_refused(box: Sandbox) -> None:
     ]
 
 
+@pytest.mark.weekly
 def test_a_described_group_is_created_before_its_members_and_files(box: Sandbox) -> None:
     groups = format_table("[[linux_group]]", name="ops") + format_table("[[linux_group]]", name="media", gid=2500)
     folder = format_table("[[file]]", path="/opt/media", directory=True, group="media")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from helpers.account_support import declare_account, format_table, make_key
+from helpers.account_support import ALL_KEY_OPTIONS, declare_account, format_table, make_key
 from sandbox import Sandbox
 
 from . import plan_support, support
@@ -100,6 +100,74 @@ def test_a_person_who_was_taken_over_is_revoked_in_every_key_file(box: Sandbox, 
         plan_support.apply_plan(box, *step).expect(0)
     assert not can_log_in(box, "root") and not can_log_in(box, "anna")
     assert key not in box.read(SECOND_FILE) and box.read(f"{STORE}/entries") == ""
+
+
+def describe_key(box: Sandbox, line: str) -> None:
+    describe(box, format_table("[ssh]", root_keys=[line]) + declare_account("anna", keys=[line]))
+
+
+def test_the_options_of_a_key_are_set_changed_and_lifted_and_it_is_still_revoked(box: Sandbox, key: str) -> None:
+    part = ("--from", "accounts")
+    describe_key(box, f"{ALL_KEY_OPTIONS} {key}")
+    support.apply(box, *part).expect(0)
+    assert can_log_in(box, "root") and can_log_in(box, "anna")
+
+    describe_key(box, f'from="192.0.2.1" {key}')
+    plan_support.make_plan(box, *part)
+    plan_support.apply_plan(box, *part).expect(0)
+    assert not can_log_in(box, "root") and not can_log_in(box, "anna")
+
+    describe_key(box, key)
+    support.apply(box, *part).expect(0)
+    assert can_log_in(box, "root") and can_log_in(box, "anna")
+
+    describe(box)
+    support.apply(box, "--only", "root-keys").expect(0)
+    support.apply(box, *ACCOUNTS).expect(0)
+    assert not can_log_in(box, "root") and not can_log_in(box, "anna") and box.read(f"{STORE}/entries") == ""
+
+
+@pytest.mark.weekly
+def test_no_other_line_bypasses_the_options_and_a_rollback_restores_the_earlier_ones(box: Sandbox, key: str) -> None:
+    earlier = f'command="true SECRET" {key}\n{key}'
+    add_account(box, "anna", earlier)
+    box.run(f"echo '{earlier}' >>{CLUSTER_KEYS} && echo '{key}' >{SECOND_FILE}").check()
+    part = ("--from", "accounts")
+    describe_key(box, f'from="192.0.2.1" {key}')
+    run = support.run(box, "verify", *part).expect(1)
+    assert list_faults(run) == ["key.options", "key.other_options", "key.options"] and "SECRET" not in run.stdout
+    assert_access_is_named(support.apply(box, *part).expect(2), "root-key/SHA256:")
+    assert can_log_in(box, "root") and not can_log_in(box, "anna")
+    box.remove(SECOND_FILE)
+    support.run(box, "verify", *part).expect(0)
+    assert not can_log_in(box, "root")
+    for step in (ROOT_KEYS, ACCOUNTS):
+        assert "SECRET" not in support.run(box, "rollback", *step).expect(0).stdout
+    assert box.read("/home/anna/.ssh/authorized_keys") == f"{earlier}\n" and earlier in box.read(CLUSTER_KEYS)
+
+
+@pytest.mark.weekly
+def test_a_key_with_options_is_revoked_from_an_account_that_stays(box: Sandbox, key: str) -> None:
+    describe_key(box, f"{ALL_KEY_OPTIONS} {key}")
+    support.apply(box, "--from", "accounts").expect(0)
+    assert can_log_in(box, "root") and can_log_in(box, "anna")
+    describe(box, format_table("[ssh]", root_keys=[make_key("ben")]) + declare_account("anna"))
+    support.apply(box, "--from", "accounts").expect(0)
+    assert not can_log_in(box, "root") and not can_log_in(box, "anna")
+    assert ":options" not in box.read(f"{STORE}/entries")
+
+
+@pytest.mark.weekly
+def test_the_keys_of_the_node_and_of_this_login_get_no_options(box: Sandbox, key: str) -> None:
+    box.run(f"echo '{key}' >>{CLUSTER_KEYS}").check()
+    before = box.read(CLUSTER_KEYS)
+    describe(box, format_table("[ssh]", root_keys=[f'from="192.0.2.1" {key}']))
+    options = "-o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null"
+    done = box.run(f"ssh -F /dev/null -i /root/anna {options} 10.0.0.251 sh {support.PLACE} apply --only root-keys")
+    assert done.status == 2 and "this login may depend" in done.stdout, done
+    describe(box, format_table("[ssh]", root_keys=[key, "no-pty " + box.read("/root/.ssh/id_rsa.pub").strip()]))
+    assert "may belong to a node" in support.apply(box, *ROOT_KEYS).stdout
+    assert box.read(CLUSTER_KEYS) == before
 
 
 def test_a_shared_key_file_is_named_and_never_edited(box: Sandbox, key: str) -> None:

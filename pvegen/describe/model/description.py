@@ -126,8 +126,8 @@ class Ssh(Table):
     )
     root_keys: tuple[str, ...] = declare_toml_key(
         ListOf(LOGIN_KEY),
-        "The SSH public keys that can log in as root on every node, without options. A key that you delete is revoked. "
-        "Keys that were never described stay, unless `[exclusive]` lists `ssh.root_keys`.",
+        "The SSH public keys that can log in as root on every node. Each may start with options such as `from=`. A key "
+        "that you delete is revoked. Keys that were never described stay, unless `[exclusive]` lists `ssh.root_keys`.",
         "`/etc/pve/priv/authorized_keys`, to which each node's `/root/.ssh/authorized_keys` links",
         LOGIN_KEY_EXAMPLE,
         default=(),

@@ -10,7 +10,8 @@ from pvegen.describe.checks.trust import is_valid_public_key
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts
-from pvegen.tables.accounts.model import SYSTEM_ACCOUNTS
+from pvegen.tables.accounts.key_options import find_invalid_option, parse_key_options
+from pvegen.tables.accounts.model import SYSTEM_ACCOUNTS, split_key_options
 
 
 def check_accounts(context: CheckContext) -> None:
@@ -29,7 +30,10 @@ def check_accounts(context: CheckContext) -> None:
 def _check_keys(context: CheckContext, path: Path, keys: Sequence[str]) -> None:
     first: dict[str, Path] = {}
     for number, key in enumerate(keys if context.is_valid(path) else ()):
-        kind, body = key.split(" ")[:2]
+        options, public_key = split_key_options(key)
+        if option := find_invalid_option(options):
+            context.report("PVE559", (*path, number), name=option)
+        kind, body = public_key.split(" ")[:2]
         if is_valid_public_key(kind, body):
             context.check_unique(first, body, (*path, number), "PVE556")
         else:
@@ -67,13 +71,13 @@ def _check_remaining_logins(context: CheckContext) -> None:
     """Report nodes that accept no passwords and have no described key."""
     description = context.description
     keys: list[Path] = [("account", number, "keys") for number in range(len(description.account))]
-    if description.ssh.root_keys or not context.is_valid(("ssh", "root_keys"), ("account",), *keys):
+    if not context.is_valid(("ssh", "root_keys"), ("account",), *keys) or _has_shell_key(description.ssh.root_keys):
         return
     closed = [
         node
         for node in context.view.nodes
         if are_passwords_disabled(description, node.node)
-        and not any(account.keys for account in list_node_accounts(description, node.name))
+        and not any(_has_shell_key(account.keys) for account in list_node_accounts(description, node.name))
     ]
     if not closed:
         return
@@ -82,3 +86,8 @@ def _check_remaining_logins(context: CheckContext) -> None:
     context.report(
         "PVE558" if is_certain else "PVE985", (*table, "disable_password_login"), nodes=truncate_names(closed)
     )
+
+
+def _has_shell_key(keys: Sequence[str]) -> bool:
+    """Return whether one of the keys is not limited to a fixed command."""
+    return any("command" not in dict(parse_key_options(split_key_options(key)[0])) for key in keys)

@@ -4,18 +4,33 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import re
 
 from pvegen.describe.model import kinds
+from pvegen.describe.model.characters import Fault, find_invalid_characters
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.node_scope import declare_nodes_key
 
+# In a value, only a quote can be escaped (opt_dequote in OpenSSH).
+KEY_OPTION = r'[A-Za-z0-9-]+(?:="(?:\\"|\\(?!")|[^"\\])*")?'
+_KEY_OPTIONS = f"{KEY_OPTION}(?:,{KEY_OPTION})*"
+
+
+def _find_invalid_key_characters(line: str) -> list[Fault]:
+    """Return the errors for disallowed characters. The options before the key may have those of a shell command."""
+    options, separator, key = line.rpartition(" AAAA")
+    return find_invalid_characters(re.sub(r"[\"'$`\\]", "_", options) + separator + key)
+
+
 LOGIN_KEY = kinds.make_regex_value_type(
     "SSH public key",
+    f"(?:{_KEY_OPTIONS} )?"
     r"(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-nistp(?:256|384|521)|sk-(?:ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com)"
     r" AAAA[A-Za-z0-9+/]{36,}={0,2}(?: .{1,200})?",
     "PVE550",
-)
+    8000,
+)._replace(faults=_find_invalid_key_characters)
 LOGIN_KEY_EXAMPLE = '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGFubmEtZXhhbXBsZS1rZXktbm90LWEtcmVhbC1vbmUu anna@laptop"]'
 # The names that the shadow tools of both Debian and ALT accept (is_valid_name in chkname.c).
 _NAME = "[a-z_][a-z0-9_.-]*"
@@ -32,9 +47,15 @@ SYSTEM_ACCOUNTS = frozenset((
 ))  # fmt: skip
 
 
+def split_key_options(line: str) -> tuple[str, str]:
+    """Return the options of a line of authorized_keys, which may be empty, and the public key with its comment."""
+    found = re.match(f"({_KEY_OPTIONS}) (?!AAAA)", line)
+    return (found[1], line[found.end() :]) if found else ("", line)
+
+
 def compute_fingerprint(key: str) -> str:
     """Return the fingerprint of a public key, as `ssh-keygen -l` prints it."""
-    digest = hashlib.sha256(base64.b64decode(key.split()[1] + "==")).digest()
+    digest = hashlib.sha256(base64.b64decode(split_key_options(key)[1].split()[1] + "==")).digest()
     return "SHA256:" + base64.b64encode(digest).decode().rstrip("=")
 
 
@@ -80,8 +101,8 @@ class Account(Table):
     )
     keys: tuple[str, ...] = declare_toml_key(
         ListOf(LOGIN_KEY),
-        "The SSH public keys that can log in, without options. A key that you delete is revoked. Keys that were never "
-        "described stay while the account is described.",
+        "The SSH public keys that can log in. Each may start with options such as `from=`. A key that you delete is "
+        "revoked. Keys that were never described stay while the account is described.",
         "`~/.ssh/authorized_keys`, written with the account's own permissions",
         LOGIN_KEY_EXAMPLE,
         default=(),
@@ -138,5 +159,5 @@ class Account(Table):
 
 def split_login_key(line: str) -> tuple[str, str]:
     """Return the key itself, and its comment or else its last characters."""
-    _, key, *comment = line.split(maxsplit=2)
+    _, key, *comment = split_key_options(line)[1].split(maxsplit=2)
     return key, comment[0] if comment else f"...{key[-12:]}"

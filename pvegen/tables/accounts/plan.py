@@ -11,7 +11,7 @@ from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts, needs_password
-from pvegen.tables.accounts.model import Account, compute_fingerprint
+from pvegen.tables.accounts.model import Account, compute_fingerprint, split_key_options
 from pvegen.tables.declaration import Step
 from pvegen.targets import Target
 
@@ -86,7 +86,9 @@ def _plan_root_keys(view: View) -> dict[str, Any]:
 
 
 def _plan_keys(keys: Iterable[str]) -> list[dict[str, str]]:
-    return [{"fingerprint": compute_fingerprint(key), "line": key} for key in keys]
+    return [
+        {"fingerprint": compute_fingerprint(key), "line": key, "options": split_key_options(key)[0]} for key in keys
+    ]
 
 
 def _plan_exclusive(description: Description, table: str) -> dict[str, Any]:

@@ -26,7 +26,7 @@ def check_site_steps(context: CheckContext) -> None:
     check_node_scope(context, "step", "name")
     for number, step in enumerate(context.description.step):
         if step.before and step.after:
-            context.report("PVE789", ("step", number, "after"), "key")
+            context.report("PVE563", ("step", number, "after"), "key")
         path: Path = ("step", number, "script")
         if not context.is_valid(path):
             continue

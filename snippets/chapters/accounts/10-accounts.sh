@@ -114,13 +114,15 @@ want_account_group() {
     fi
 }
 
-# want_account_key NAME FINGERPRINT LINE: ensures that the key can log in to the account.
+# want_account_key NAME FINGERPRINT LINE [OPTIONS]: ensures that the key can log in to the account. OPTIONS are those
+# that LINE starts with.
 want_account_key() {
     provide key "$2"
     if [ "$phase" = need ]; then return 0; fi
     if is_regular_account "$1"; then
         if has_key "$1" "$2"; then
             want_entry "$(name_key "$1" "$2")" "$1/key/$2" found
+            want_key_options "$1" "$2" "$3" "${4:-}" "$1/key/$2"
             return 0
         fi
         if ! can_edit_key_file "$1" "$(get_key_file "$1")"; then
@@ -128,7 +130,8 @@ want_account_key() {
             return 0
         fi
     fi
-    grant_key "$@" "$1/key/$2"
+    grant_key "$1" "$2" "$3" "$1/key/$2"
+    if is_changing; then want_key_options "$1" "$2" "$3" "${4:-}" "$1/key/$2"; fi
 }
 
 # expect_account_keys NAME [FINGERPRINT...]: tests that sshd accepts these keys, and trusts the account's

@@ -3,7 +3,7 @@
 # CHAPTER authorized-keys {{ digest }}
 
 # has_key OWNER FINGERPRINT: returns whether the main file has the key, or for an account any of its files. Root's other
-# files count for one node only. Options that restrict the key are left unchanged.
+# files count for one node only.
 has_key() {
     list_keys_of "$1" | grep -q -e "^$2 " ||
         { [ "$1" != root ] && print_all_key_files_of "$1" | read_authorized_keys | grep -q -e "^$2 "; }

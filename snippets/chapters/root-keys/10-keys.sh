@@ -2,8 +2,8 @@
 # Root's SSH keys. All nodes share one file, which the first node's script changes.
 # CHAPTER root-keys {{ digest }}
 
-# want_cluster_key FINGERPRINT LINE: ensures that the key can log in as root. Every node records it, because every node
-# must revoke it from its own files.
+# want_cluster_key FINGERPRINT LINE [OPTIONS]: ensures that the key can log in as root. OPTIONS are those that LINE
+# starts with. Every node records the key, because every node must revoke it from its own files.
 want_cluster_key() {
     provide key "$1"
     if [ "$phase" = need ]; then return 0; fi
@@ -11,9 +11,11 @@ want_cluster_key() {
     if in_its_cluster "$thing"; then
         if has_key root "$1"; then
             want_entry "$thing" "$1" found
+            want_key_options root "$1" "$2" "${3:-}" "$1"
             return 0
         elif is_made_here; then
             grant_key root "$1" "$2" "$1"
+            want_key_options root "$1" "$2" "${3:-}" "$1"
             return 0
         fi
     fi
