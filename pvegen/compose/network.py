@@ -40,7 +40,20 @@ def plan_network_steps(view: View, target: Target, node: NodeView) -> list[Step]
     # The copy is written as a whole, so it would lose a main bridge that is not described.
     if target.network["mirror_interfaces_before"] and node.manages_main_bridge:
         steps.append(replace_step_macs_with_nic_placeholders(node, plan_etcnet_to_interfaces_copy(view, target, node)))
+    if view.description.network.nameservers and not node.manages_main_bridge:
+        steps.append(plan_resolver(view))
     return steps
+
+
+def plan_resolver(view: View) -> Step:
+    """Return the script step that sets the DNS servers of a node without `nic`, whose main bridge cannot carry them."""
+    description = view.description
+    values = {
+        "nameservers": [str(server) for server in description.network.nameservers],
+        "search": " ".join(description.network.search),
+        "domain": description.cluster.domain,
+    }
+    return Step("resolver", "resolver", values)
 
 
 def plan_existing_address_check(node: NodeView) -> Step:
@@ -93,7 +106,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         "existing_addresses": [str(address.ip) for address in main.all_addresses] if main.kind == EXISTING else [],
         "configured": _list_configured_interfaces(node) if main.kind == EXISTING else [],
         "peers": " ".join(n.host for n in view.nodes if n.index != node.index and n.host),
-        "nameservers": list(view.description.network.nameservers),
+        "nameservers": [] if main.kind == EXISTING else list(view.description.network.nameservers),
     }
     if manager == "etcnet":
         domain = view.description.cluster.domain

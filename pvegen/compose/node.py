@@ -45,6 +45,7 @@ def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
         "masked": " ".join(target.time["mask"]),
         "config_of": list(target.time["config"].items()),
         "servers": list(view.description.time.servers),
+        "other_servers": {None: "", True: "disable", False: "enable"}[view.description.time.disable_other_servers],
         "released": (released - EPOCH).days * 86400,
         "released_day": released.isoformat(),
     }
@@ -62,6 +63,8 @@ def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
         "kept": node.node.address == "keep",
         "hosts": view.description.cluster.names == "hosts",
         "text": "".join(lines.values()),
+        # The tab distinguishes these lines from those of nodes, for new_hosts and for the import.
+        "extra": "".join(line.replace(" ", "\t", 1) + "\n" for line in view.description.network.extra_hosts),
         "further": " ".join(f"{n.name}={address}" for n in known for address in n.sibling_addresses),
         "own_line": lines.get(node.name, ""),
         "other_lines": "".join(line for name, line in lines.items() if name != node.name),

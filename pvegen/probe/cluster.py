@@ -84,6 +84,10 @@ def _import_cluster(
     data["cluster"] = _import_cluster_table(ordered, configuration, hosts, targets, notes)
     if servers := ordered[0].lines["time-server"]:
         data["time"] = {"servers": servers}
+        if all(facts.lines["other-time-servers"] for facts in ordered):
+            data["time"]["disable_other_servers"] = True
+    if extra_hosts := ordered[0].lines["extra-host"]:
+        data["network"]["extra_hosts"] = extra_hosts
     if all(facts.one.get("trust") == "keys" for facts in ordered):
         data["ssh"] = {"trust": "keys"}
     links, notes[("link",)] = _import_corosync_links(ordered, configuration, hosts)

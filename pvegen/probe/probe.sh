@@ -179,12 +179,14 @@ print_hosts_file() {
 print_managed_blocks() {
     # The description of a standalone node has a cluster name too.
     fact described-as "$(sed -n 's/^# BEGIN pvegen \([A-Za-z0-9-]*\).*/\1/p' /etc/hosts | head -n 1)"
+    awk '/^# BEGIN pvegen .*: names$/, /^# END pvegen / { if (sub(/\t/, " ")) print "extra-host", $0 }' /etc/hosts
     for file in /etc/chrony.conf /etc/chrony/chrony.conf /etc/ntpd.conf /etc/ntp.conf /etc/ntpsec/ntp.conf \
         /etc/openntpd/ntpd.conf /etc/systemd/timesyncd.conf; do
         [ ! -r "$file" ] || awk '
             /^# END pvegen / { inside = 0 }
             inside && ($1 == "server" || $1 == "servers") { print "time-server", $2 }
             inside && sub(/^NTP=/, "") { for (i = 1; i <= NF; i++) print "time-server", $i }
+            /^#pvegen-disabled / && !disabled++ { print "other-time-servers disabled" }
             /^# BEGIN pvegen .*: time servers$/ { inside = 1 }' "$file"
     done
     grep -q -s '^# BEGIN pvegen .*: keys$' /root/.ssh/known_hosts || return 0

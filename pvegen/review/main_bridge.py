@@ -6,7 +6,7 @@ from pvegen.compose import Script
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
 from pvegen.review.edit import ChangedStep, Edit
 
-_NETWORK_STEPS = ("", "host", "address", "bridge", "mirror")
+_NETWORK_STEPS = ("", "host", "address", "bridge", "mirror", "resolver")
 
 
 def correct_network_steps(edit: Edit, steps: list[ChangedStep]) -> list[ChangedStep]:
@@ -15,7 +15,7 @@ def correct_network_steps(edit: Edit, steps: list[ChangedStep]) -> list[ChangedS
     The settings of the main bridge are added and removed together with `nic`, so their effect cannot be measured one at
     a time.
     """
-    if edit.kind != "changed" or edit.path[-1] not in ("nic", *MAIN_BRIDGE_KEYS):
+    if edit.kind != "changed" or edit.path[-1] not in ("nic", "nameservers", "search", *MAIN_BRIDGE_KEYS):
         return steps
     old, new = edit.old.scripts, edit.new.scripts
     nodes = {one.node for one in steps if one.node in old and one.node in new}

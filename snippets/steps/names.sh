@@ -2,10 +2,17 @@ step_names() {
 {% if further %}
     further_addresses={{ further | string }}
 {% endif %}
+{% if extra %}
+    set_extra_hosts {{ extra | heredoc }}
+{% endif %}
 {% if hosts %}
     want_hosts {{ text | heredoc }}
 {% else %}
+{% if extra %}
+    want_only_extra_hosts
+{% else %}
     want_no_block /etc/hosts names
+{% endif %}
 {% if text %}
     need_no_foreign_hosts {{ text | heredoc }}
 {% endif %}
@@ -18,6 +25,9 @@ step_names() {
 {% if other_lines %}
     expect_other_names {{ other_lines | heredoc }}
 {% endif %}
+{% endif %}
+{% if extra %}
+    expect_extra_hosts
 {% endif %}
 {% for node in unknown %}
     expect {{ check("names.both_ways", name=node.name) }} 5 \

@@ -90,7 +90,6 @@ def test_the_search_finds_network_code_in_a_script_with_nic() -> None:
         ('address_on = "nic"', "address_on"),
         ('ports = ["eth1"]', "ports"),
         ('[network]\nbridge_name = "vmbr0"', "bridge_name"),
-        ('[network]\nnameservers = ["10.0.0.1"]', "nameservers"),
         ('[install]\ncountry = "de"', "[install]"),
         ('[[node.route]]\nto = "10.8.0.0/16"\nvia = "10.0.0.2"', "The route to 10.8.0.0/16"),
         ('[[node.bridge]]\nname = "vmbr1"\naddress = "10.1.0.1/24"\nmasquerade = true', "masquerade"),
@@ -100,6 +99,14 @@ def test_the_search_finds_network_code_in_a_script_with_nic() -> None:
 def test_settings_of_the_main_bridge_need_nic(lines: str, setting: str) -> None:
     found = [one for one in load_node(lines).diagnostics if one.code in ("PVE339", "PVE323")]
     assert [(one.code, one.facts["key"]) for one in found] == [("PVE339", setting)]
+
+
+@pytest.mark.parametrize("target", ["pve-9", "alt-p10"])
+def test_dns_servers_without_nic_have_their_own_step(target: str) -> None:
+    tables = '[[node.bridge]]\nname = "vmbr1"\n[network]\nnameservers = ["10.0.0.53"]\n'
+    view = load_description_text("cluster.toml", NODE.format(target=target) + tables).view
+    [script] = plan_node_scripts(view, load_builtin_target(target))
+    assert [step.name for step in script.steps if "10.0.0.53" in str(step.values)] == ["resolver"]
 
 
 def test_a_kept_address_needs_nic() -> None:

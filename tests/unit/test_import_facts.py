@@ -481,3 +481,10 @@ def test_a_zone_on_a_fabric_is_named_in_a_comment() -> None:
     data: dict[str, object] = {}
     notes = import_section_config_objects(lines, data)
     assert data == {} and "SDN zone overlay, which uses the fabric spine" in notes[()][0]
+
+
+def test_further_hosts_and_disabled_time_servers_are_imported() -> None:
+    facts = extend_facts("extra-host 10.0.0.9 nas", "time-server 10.0.0.5", "other-time-servers disabled")
+    imported = tomllib.loads(import_as_toml(facts))
+    assert imported["network"]["extra_hosts"] == ["10.0.0.9 nas"]
+    assert imported["time"] == {"servers": ["10.0.0.5"], "disable_other_servers": True}

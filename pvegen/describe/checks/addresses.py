@@ -214,8 +214,14 @@ def _check_name_servers(context: CheckContext) -> None:
 
 
 def _check_time_servers(context: CheckContext) -> None:
-    """Check that time servers given as IP addresses are usable host addresses."""
+    """Check that there are time servers where they are needed, and that their IP addresses are usable."""
     servers = context.description.time.servers
+    if (
+        context.description.time.disable_other_servers is not None
+        and not servers
+        and context.is_valid(("time", "servers"))
+    ):
+        context.report("PVE361", ("time", "disable_other_servers"), "key")
     reserved = _collect_reserved_addresses(context) if servers else {}
     for number, server in enumerate(servers):
         path: Path = ("time", "servers", number)

@@ -26,6 +26,7 @@ def check_names_and_timezone(context: CheckContext) -> None:
     _check_machine_identifiers(context)
     _check_domain(context)
     _check_search_domains(context)
+    _check_extra_hosts(context)
     _check_timezone(context)
 
 
@@ -127,3 +128,20 @@ def is_installer_timezone(zone: str) -> bool:
 def _read_timezone_file() -> frozenset[str]:
     with open(_ZONES, encoding="ascii") as lines:
         return frozenset(line.rstrip("\n") for line in lines if not line.startswith("#"))
+
+
+def _check_extra_hosts(context: CheckContext) -> None:
+    """Check that the further lines of /etc/hosts leave the nodes' entries alone, and give each name one address."""
+    lines = context.description.network.extra_hosts
+    if not lines or not context.is_valid(("network", "extra_hosts")):
+        return
+    taken = {word.lower() for node in context.view.nodes for word in (node.name, node.fqdn, node.host or "")}
+    taken |= {"localhost", "localhost.localdomain"}
+    first: dict[tuple[str, bool], Path] = {}
+    for number, line in enumerate(lines):
+        path: Path = ("network", "extra_hosts", number)
+        address, *names = line.lower().split()
+        if word := next((word for word in (address, *names) if word in taken), None):
+            context.report("PVE359", path, value=word)
+        for name in dict.fromkeys(names):
+            context.check_unique(first, (name, ":" in address), path, "PVE360", name=name)

@@ -17,7 +17,6 @@ _OWN = {key: key for key in ("address", "address6", "addresses", "gateway", "gat
 # The keys of [[node]] and [network] that configure the main bridge, and therefore need `nic`.
 MAIN_BRIDGE_KEYS = (
     "gateway", "gateway6", "ports", "address_on", "address_vlan", "bridge_name", "mtu", "vlan_aware", "vlans",
-    "nameservers", "search",
 )  # fmt: skip
 
 

@@ -53,7 +53,7 @@ class Cluster(Table):
     names: str = declare_toml_key(
         kinds.make_enum_value_type("hosts", "dns"),
         'How nodes resolve each other\'s names: "hosts" writes a block with all nodes to `/etc/hosts`, and "dns" '
-        "changes nothing and only checks the names. All names must resolve before a node enters the cluster. On an "
+        "only checks their names. All names must resolve before a node enters the cluster. On an "
         "existing member, another node's unresolvable name is only a note, unless `corosync.conf` uses it.",
         "`/etc/hosts`",
         '"dns"',
@@ -89,10 +89,20 @@ class Time(Table):
 
     servers: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.SERVER),
-        "NTP servers.",
+        "NTP servers. They are added to those that the node has.",
         "a block of `server` lines in `/etc/chrony.conf` or `/etc/ntpd.conf`",
         '["10.0.0.1"]',
         default=(),
+        unmanaged=True,
+    )
+    disable_other_servers: bool | None = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether chrony uses only `servers`, without the distribution's pool and the servers from DHCP or `sources.d`. "
+        "`verify` names any other server that it still has. With false, they are enabled again. Other time services "
+        "are refused.",
+        "`chrony.conf`: the other `pool`, `server`, `peer` and `sourcedir` lines become comments",
+        "true",
+        default=None,
         unmanaged=True,
     )
 

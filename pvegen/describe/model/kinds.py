@@ -344,6 +344,22 @@ SERVER = Kind(
 )
 
 
+def _parse_hosts_line(value: str) -> str:
+    """Parse an IP address followed by host names. Returns them with single spaces, and a normalized address."""
+    address, *names = value.split() or [""]
+    if not names or not all(len(name) <= 253 and re.fullmatch(_NO_NUMBER_LAST, name) for name in names):
+        raise InvalidValue("PVE358", value=value)
+    return " ".join([str(_parse_ip_value(address, "PVE215")), *names])
+
+
+HOSTS_LINE = Kind(
+    "IP address and host names",
+    "string",
+    _parse_hosts_line,
+    _build_string_schema(*(f"{address}(?: +{_LABEL}(?:\\.{_LABEL})*)+" for address in (f"(?:{_V4})", f"(?:{_V6})"))),
+)
+
+
 def _parse_address_or_keyword(value: str) -> Any:
     return "keep" if value == "keep" else _make_address_parser(4, prefix=True)(value)
 

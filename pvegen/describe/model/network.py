@@ -356,7 +356,7 @@ class Network(Table):
     nameservers: tuple[Any, ...] = declare_toml_key(
         ListOf(kinds.IP),
         "The DNS servers, in the order in which they are queried.",
-        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`",
+        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`; without `nic`: `/etc/resolv.conf`",
         '["10.0.0.1"]',
         default=(),
         unmanaged=True,
@@ -364,10 +364,18 @@ class Network(Table):
     search: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.DOMAIN),
         "The DNS search domains.",
-        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-search`",
+        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-search`; without `nic`: `/etc/resolv.conf`",
         '["example.org"]',
         default=(),
         derived="the cluster's domain, if `nameservers` is set",
+    )
+    extra_hosts: tuple[str, ...] = declare_toml_key(
+        ListOf(kinds.HOSTS_LINE),
+        "Further lines of `/etc/hosts`, for machines other than the nodes. They are written before packages are "
+        'installed, also with `names = "dns"`. A line that you delete is removed.',
+        "the block in `/etc/hosts`",
+        '["192.0.2.9 backup.example.org backup"]',
+        default=(),
     )
     bond: tuple[Bond, ...] = declare_table_array(
         Bond, "Bonds that every node has. A node's own bond with the same name takes precedence."
