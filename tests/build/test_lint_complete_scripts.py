@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.account_support import ALL_KEY_OPTIONS, format_table, make_key
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, EXAMPLE_CA, PLUGIN
 from scripts.disks_support import format_pool_table
 
@@ -45,6 +46,9 @@ ROLES = {
     + "".join(f'[[file]]\npath = "/etc/{name}.d/a"\ncontent = ""\n' for name in ("ssh/sshd_config", "sudoers"))
     + '[[file]]\npath = "/etc/relay"\nsecret = true\nrun = ["postmap", "$a"]\nvalidate = ["test", "-s", "%s"]\n'
     + '[[file]]\npath = "/etc/aliases"\nlines.root = "root: a"\n[[file]]\npath = "/etc/apt/a"\nlink = "b"\n',
+    "host-pve-9": workstation.WITHOUT_NIC
+    + format_table("[[linux_group]]", name="ops")
+    + format_table("[[account]]", name="anna", keys=[f"{ALL_KEY_OPTIONS} {make_key('anna')}"]),
     "single-alt-p8": workstation.describe_small_cluster(target="alt-p8", nodes=["pve1"]),
     "single-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]),
     "chain-alt-p8": workstation.describe_small_cluster(target="alt-p8") + CHAIN,

@@ -43,6 +43,13 @@ domain = "example.org"
 gateway = "10.0.0.254"
 nic = "eth0"
 """
+WITHOUT_NIC = """\
+format = 1
+cluster = { name = "small", target = "pve-9", domain = "example.org" }
+network = { nameservers = ["10.0.0.53"], extra_hosts = ["10.0.0.9 nas"] }
+time = { servers = ["10.0.0.5"], disable_other_servers = true }
+node = [{ name = "pve1", address = "10.0.0.1/24" }]
+"""
 
 
 def describe_small_cluster(

@@ -134,6 +134,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         by_keys,
         kernel,
         exclusive,
+        workstation.load_view_from_text(workstation.WITHOUT_NIC, tmp_path),
         workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/existing_network.toml"),
         *map(workstation.load_view, (*workstation.EXAMPLES, workstation.HOMELAB)),
         *map(workstation.load_view, sorted(workstation.ROOT.glob("examples/tables/*.toml"))),

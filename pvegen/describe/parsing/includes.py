@@ -32,6 +32,7 @@ JOINED_LISTS = frozenset(
         "kernel.blacklist",
         "kernel.modules",
         "kernel.parameters",
+        "network.extra_hosts",
         "packages.components",
         "packages.install",
         "packages.remove",

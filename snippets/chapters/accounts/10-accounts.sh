@@ -104,7 +104,7 @@ want_account_group() {
     if [ "$phase" = need ]; then
         if ask_once getent group "$2" >/dev/null || will_provide package; then return 0; fi
         if will_provide group "$2" || will_provide account "$2"; then return 0; fi
-        need_failed {{ fault("account.no_group", name=v("$1"), group=v("$2")) }} {{ m("account.no_group_do") }}
+        need_failed {{ fault("account.no_group", name=v("$1"), group=v("$2")) }} {{ m("account.no_group_do", group=v("$2")) }}
     elif is_in_group "$1" "$2"; then
         has_entry "$1/group/$2" || want_entry "account/$1 $2" "$1/group/$2" found
     else

@@ -145,7 +145,8 @@ need_owner() {
 # or group.
 is_known_owner() {
     case $2 in *[!0-9]*) ;; *) return 0 ;; esac
-    ask_once getent "$1" "$2" >/dev/null || will_provide account "$2" || { [ "$1" = group ] && will_provide group "$2"; }
+    ask_once getent "$1" "$2" >/dev/null || will_provide account "$2" ||
+        { [ "$1" = group ] && will_provide group "$2"; }
 }
 
 # need_unedited PATH: requires that nobody has edited the file since we wrote it.

@@ -124,7 +124,8 @@ list_connected_networks() {
 # elsewhere. The lines of $extra_hosts follow them.
 new_hosts() {
     if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
-    extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
+    extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" \
+        -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
         # version.
