@@ -166,8 +166,9 @@ def check_changed_keys_are_reported(
                 assert f"{key[0].name}: " in report
             made = {script.node: script.text for script in workstation.render_scripts(view)}
             differing = {node for node in made if made[node] != right.get(node)}
-            # A node that loses a step of the site has nothing to do.
-            assert set(comparison.run) == (set() if leaf.path[::2] == ("step", "nodes") else differing), leaf.path
+            # A node that loses a step of the site, or a Linux group, has nothing to do.
+            is_left = leaf.path[::2] in (("step", "nodes"), ("linux_group", "nodes"))
+            assert set(comparison.run) == (set() if is_left else differing), leaf.path
             effects = {node for one in comparison.changes for effect in one.effects for node in effect.nodes}
             assert differing - set(comparison.added) <= effects, (leaf.path, report)
             assert all(effect.risk != "none" for one in comparison.changes for effect in one.effects)
