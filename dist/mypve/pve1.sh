@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3a90d156efa7274ea9537b0ae9782bc24fe8b57874811f99be254d4093b243aa'
+digest='993e3c628c73b868327ed6bf2ae5030b0e76d9e9afc5cfbfda8fb0b6322ae6d2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1284,7 +1284,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet e9e7e584ebfd36424499e2e30543b914de76add2b402239edde3b8b4af82d24c
+# RUNTIME 0.6.0 etcnet 131a634a77223f87b5f783b519ccb88a57650e8504ad673e8137ac46cddcb156
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1292,7 +1292,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 66e65f762afc78f772823c27674419cffe2a0af019fc6b79b7a62e54ccc68723
+# HANDS 840c34f0ac1e1655305542326e70cd222e602637b8d6d85d14b47a6ee52a6a9c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1912,6 +1912,15 @@ remove_keys_of() {
     if [ -z "$key_deletions" ]; then return 0; fi
     new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
     write_key_file_of "$1" "$new_keys" "$3"
+}
+
+# replace_key_lines OWNER FINGERPRINT LINES ENTRY: records the key's lines in the main file, and replaces them.
+replace_key_lines() {
+    old_keys=$(print_key_file_of "$1") || return 1
+    record_entry "$4" "$(encode_key_lines "$1" "$2")"
+    key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys | awk -v key="$2" '$1 == key { print $2 "d" }')
+    new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
+    write_key_file_of "$1" "${new_keys:+$new_keys$line_break}$3" "$(get_key_file "$1")"
 }
 
 # write_key_file_of OWNER TEXT PATH: replaces the file atomically. Proxmox VE does the same with the cluster's, and
@@ -4852,8 +4861,10 @@ warn_of_dropped_objects() {
 # --- What this run will provide. A step that only tests or plans changes nothing, but later steps must be judged as if
 # it had run. So it adds its results to $provided, one line "KIND NAME|" for each. The kinds are:
 #   package   APT will install it. Any program, unit, account, group, module or file may come with it
+#   command   a site's step will run it. Any unit may come with it
 #   removal   APT will remove this package
 #   account   it will be created, with its group and its home directory
+#   group     this Linux group will be created
 #   key       the SSH key with this fingerprint will be able to log in
 #   file      a described file will be at this path
 #   change    the described file at this path will change
@@ -5094,7 +5105,7 @@ need_replaceable() {
     if is_in_mount_table "$1"; then
         need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
     elif ! ask_once is_closed_to_users "$place" "$tested_part"; then
-        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
+        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If it is a user's directory, such as a home, describe another path. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
     elif ! ask_once is_unprotected "$place" || ! is_unprotected "$1"; then
         need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
     elif [ -z "${full:-}" ] && ! ask_once is_writable_directory "$place"; then # otherwise need_space has reported it
@@ -5647,16 +5658,48 @@ describe_key_file() {
     print_change_difference
 }
 
+# print_key_lines OWNER FINGERPRINT [PATH]: prints the lines that have the key. Their options may hold secrets.
+print_key_lines() {
+    print_key_file_of "$1" "${3:-}" |
+        sed -n -e "$(list_keys_of "$1" "${3:-}" | awk -v key="$2" '$1 == key { print $2 "p" }')"
+}
+
+# encode_key_lines OWNER FINGERPRINT: prints those of the main file as the data of an entry.
+encode_key_lines() {
+    print_key_lines "$1" "$2" | base64 -w 0
+}
+
+# want_key_lines OWNER FINGERPRINT LINES ENTRY: replaces the key's lines in the main file, to change its options. ENTRY
+# keeps the first ones. Fails if they have to stay.
+want_key_lines() {
+    if is_login_key "$1" "$2"; then
+        leave_revocation "$(name_key "$1" "$2")" --fault "login.key_options|name=$1|fingerprint=$2" "the options of the SSH key $2 of $1 are left unchanged, because this login may depend on the key" 'repeat this on the console, or log in directly with another key, outside tmux and screen'
+    elif ! can_edit_key_file "$1" "$(get_key_file "$1")"; then
+        leave_key_file "$(name_key "$1" "$2")" "$1" "$(get_key_file "$1")"
+    else
+        note_unrevoked "$(name_key "$1" "$2")"
+        options_diff=$(print_key_removals "$1" "$2" "$(get_key_file "$1")")
+        if [ "$call" != rollback ]; then options_diff=$options_diff$line_break+$3; fi
+        differs --fault "key.options|name=$1|fingerprint=$2" "the SSH key $2 of $1 has other options than described" "$(name_key "$1" "$2")" 'set its options' \
+            "$options_diff" replace_key_lines "$@"
+    fi
+}
+
+# describe_replace_key_lines OWNER FINGERPRINT LINES ENTRY: describes the change of a key's options, for a plan.
+describe_replace_key_lines() {
+    describe_key_file "$1"
+}
+
 # --- Undoing accounts. No account or home directory is ever deleted. The entries and their data are:
 #   NAME                  "created"; "found" if it existed; "expired" if it existed and was expired
-#   NAME/key/FINGERPRINT  "added" or "found", as for root's keys
+#   NAME/key/FINGERPRINT  "added" or "found", as for root's keys, which also explain the suffix ":options"
 #   NAME/group/GROUP      likewise
 #   NAME/-s, NAME/-c      the earlier shell and comment, by their options of usermod
 
 # undo_accounts [KEPT-ENTRY...]: undoes the other entries.
 undo_accounts() {
     kept_accounts=$*
-    undo_entries undo_account_entry "$@"
+    undo_entries undo_account_entry "$@" "$(printf '%s:options ' "$@")"
 }
 
 # undo_account_entry ENTRY DATA: undoes one entry. The account's own entry is the oldest, and therefore comes last.
@@ -5696,6 +5739,7 @@ require_unshared_key() {
 undo_account_part() {
     case $2:$call:$3 in
         /-?:*) set_account_field "$1" "${2#/}" "$3" ;;
+        /key/*:options:*) undo_key_options "$1" "$1$2" "$3" ;;
         /*:rollback:found) ;;
         /key/*) revoke_key_of "$1" "${2#/key/}" ;;
         /group/*) revoke_group "$1" "${2#/group/}" ;;
@@ -6554,16 +6598,32 @@ describe_write_password_block() {
 
 # --- Revoking SSH keys. The OWNER of a key is an account, or root, whose keys belong to the cluster. An entry's data is
 # "added", or "found" if the key was there before. Both are revoked when they leave the description, but a rollback
-# revokes only an added key.
+# revokes only an added key. A key that was described with options also has an entry with the suffix ":options", whose
+# data is the key's earlier lines in base64.
 
 # undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
 undo_root_keys() {
-    undo_entries undo_root_key "$@"
+    undo_entries undo_root_key "$@" "$(printf '%s:options ' "$@")"
+}
+
+# undo_key_options OWNER ENTRY DATA: in a rollback, restores the options of a key that stays. Otherwise the key is about
+# to be revoked, and keeps its restrictions until then.
+undo_key_options() {
+    if [ "$call $(read_entry "${2%:options}")" != 'rollback found' ] || [ -z "$3" ]; then return 0; fi
+    restored_key=${2#"$1/key/"}
+    set -- "$1" "${restored_key%:options}" "$3" "$2"
+    case $(encode_key_lines "$1" "$2") in '' | "$3") return 0 ;; esac
+    want_key_lines "$1" "$2" "$(printf '%s' "$3" | base64 -d)" "$4"
 }
 
 # undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it. Each node revokes it
 # in its own files. A node that joins changes the cluster's file only if it has added the key, or with --only.
 undo_root_key() {
+    case $1 in *:options)
+        undo_key_options root "$@"
+        return
+        ;;
+    esac
     if [ "$call $2" = 'rollback found' ]; then return 0; fi
     if [ -n "$(list_files_with_key root "$1")" ]; then
         case $(judge_root_key "$1" "$(list_node_keys)") in
@@ -8771,10 +8831,11 @@ list_connected_networks() {
 }
 
 # new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
-# elsewhere.
+# elsewhere. The lines of $extra_hosts follow them.
 new_hosts() {
     if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
-    awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
+    extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" \
+        -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
         # version.
@@ -8797,8 +8858,9 @@ new_hosts() {
         part == "want" { next }
         { sub(/\r$/, "") }
         $0 == "# BEGIN " tag, $0 == "# END " tag {
-            # A node that is no longer described keeps its entry while it is a cluster member.
-            if (NF == 3 && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
+            # A node that is no longer described keeps its entry while it is a cluster member. Only the lines of
+            # $extra_hosts have a tab.
+            if (NF == 3 && !/\t/ && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
             for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
             is_half = $0 != "# END " tag
             next
@@ -8821,7 +8883,8 @@ new_hosts() {
             if (is_half) exit 1
             for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
             for (i = 1; i <= count; i++) block = block ours[order[i]]
-            if (block still != "") block = "# BEGIN " tag "\n" block still "# END " tag "\n"
+            block = block still ENVIRON["extra"]
+            if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
             printf "%s", text[0] block text[1]
         }' part=want - part=have "$(existing /etc/hosts)"
 }

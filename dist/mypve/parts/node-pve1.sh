@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3a90d156efa7274ea9537b0ae9782bc24fe8b57874811f99be254d4093b243aa'
+digest='993e3c628c73b868327ed6bf2ae5030b0e76d9e9afc5cfbfda8fb0b6322ae6d2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

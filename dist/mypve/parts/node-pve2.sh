@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bb1f5b28c1ac1adabc7ee4a319b87c810a1de07904c488f65ff5341dd87cd104'
+digest='5b1307de834df654fa54fde0e98bb3db57ed6172472a673a81c9b60c8d97db41'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

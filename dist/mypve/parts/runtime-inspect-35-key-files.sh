@@ -100,3 +100,35 @@ describe_key_file() {
     print_change_difference
 }
 
+# print_key_lines OWNER FINGERPRINT [PATH]: prints the lines that have the key. Their options may hold secrets.
+print_key_lines() {
+    print_key_file_of "$1" "${3:-}" |
+        sed -n -e "$(list_keys_of "$1" "${3:-}" | awk -v key="$2" '$1 == key { print $2 "p" }')"
+}
+
+# encode_key_lines OWNER FINGERPRINT: prints those of the main file as the data of an entry.
+encode_key_lines() {
+    print_key_lines "$1" "$2" | base64 -w 0
+}
+
+# want_key_lines OWNER FINGERPRINT LINES ENTRY: replaces the key's lines in the main file, to change its options. ENTRY
+# keeps the first ones. Fails if they have to stay.
+want_key_lines() {
+    if is_login_key "$1" "$2"; then
+        leave_revocation "$(name_key "$1" "$2")" --fault "login.key_options|name=$1|fingerprint=$2" "the options of the SSH key $2 of $1 are left unchanged, because this login may depend on the key" 'repeat this on the console, or log in directly with another key, outside tmux and screen'
+    elif ! can_edit_key_file "$1" "$(get_key_file "$1")"; then
+        leave_key_file "$(name_key "$1" "$2")" "$1" "$(get_key_file "$1")"
+    else
+        note_unrevoked "$(name_key "$1" "$2")"
+        options_diff=$(print_key_removals "$1" "$2" "$(get_key_file "$1")")
+        if [ "$call" != rollback ]; then options_diff=$options_diff$line_break+$3; fi
+        differs --fault "key.options|name=$1|fingerprint=$2" "the SSH key $2 of $1 has other options than described" "$(name_key "$1" "$2")" 'set its options' \
+            "$options_diff" replace_key_lines "$@"
+    fi
+}
+
+# describe_replace_key_lines OWNER FINGERPRINT LINES ENTRY: describes the change of a key's options, for a plan.
+describe_replace_key_lines() {
+    describe_key_file "$1"
+}
+

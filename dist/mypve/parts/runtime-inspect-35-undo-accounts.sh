@@ -1,13 +1,13 @@
 # --- Undoing accounts. No account or home directory is ever deleted. The entries and their data are:
 #   NAME                  "created"; "found" if it existed; "expired" if it existed and was expired
-#   NAME/key/FINGERPRINT  "added" or "found", as for root's keys
+#   NAME/key/FINGERPRINT  "added" or "found", as for root's keys, which also explain the suffix ":options"
 #   NAME/group/GROUP      likewise
 #   NAME/-s, NAME/-c      the earlier shell and comment, by their options of usermod
 
 # undo_accounts [KEPT-ENTRY...]: undoes the other entries.
 undo_accounts() {
     kept_accounts=$*
-    undo_entries undo_account_entry "$@"
+    undo_entries undo_account_entry "$@" "$(printf '%s:options ' "$@")"
 }
 
 # undo_account_entry ENTRY DATA: undoes one entry. The account's own entry is the oldest, and therefore comes last.
@@ -47,6 +47,7 @@ require_unshared_key() {
 undo_account_part() {
     case $2:$call:$3 in
         /-?:*) set_account_field "$1" "${2#/}" "$3" ;;
+        /key/*:options:*) undo_key_options "$1" "$1$2" "$3" ;;
         /*:rollback:found) ;;
         /key/*) revoke_key_of "$1" "${2#/key/}" ;;
         /group/*) revoke_group "$1" "${2#/group/}" ;;

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4ffa6839864ee5ae86c02411f7b3446181224d415e41c4eed581cea53339dbb2'
+digest='e2cbd89d407d42cbecc77afea8063904eaaa504ae603557ffb95e366107654a1'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='74bf1bbe9ac50878804d91b78de2b204b0ae7088eeaf6d25bc81c71565701d16'
+digest='b4ed50f0e37baf1b09fa612c0b110716363883f1ee7d4413ae3fda2402becd05'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6a4e968f8494ec278c4021b99391a45e9610e01428f5452e6cad9d336211e876'
+digest='a59d50b6360698680b19bb48563c5011fdd03cb07d0c09746ef83dcc4890a9c2'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 3c567c05eeead5501dcd9e799596442685f1745f71bf2bc74806987c25520265
+# HANDS 3b1a86717ac8b1df467960b9fda6900cde5e8c4818dfde85e9bbbae76c6f51cd
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

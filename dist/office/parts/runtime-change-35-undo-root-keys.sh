@@ -10,6 +10,15 @@ remove_keys_of() {
     write_key_file_of "$1" "$new_keys" "$3"
 }
 
+# replace_key_lines OWNER FINGERPRINT LINES ENTRY: records the key's lines in the main file, and replaces them.
+replace_key_lines() {
+    old_keys=$(print_key_file_of "$1") || return 1
+    record_entry "$4" "$(encode_key_lines "$1" "$2")"
+    key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys | awk -v key="$2" '$1 == key { print $2 "d" }')
+    new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
+    write_key_file_of "$1" "${new_keys:+$new_keys$line_break}$3" "$(get_key_file "$1")"
+}
+
 # write_key_file_of OWNER TEXT PATH: replaces the file atomically. Proxmox VE does the same with the cluster's, and
 # takes no lock (ssh_merge_keys in PVE/Cluster/Setup.pm).
 write_key_file_of() {

@@ -172,7 +172,7 @@ need_replaceable() {
     if is_in_mount_table "$1"; then
         need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
     elif ! ask_once is_closed_to_users "$place" "$tested_part"; then
-        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
+        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If it is a user's directory, such as a home, describe another path. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
     elif ! ask_once is_unprotected "$place" || ! is_unprotected "$1"; then
         need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
     elif [ -z "${full:-}" ] && ! ask_once is_writable_directory "$place"; then # otherwise need_space has reported it

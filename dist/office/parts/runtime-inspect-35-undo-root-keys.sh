@@ -1,15 +1,31 @@
 # --- Revoking SSH keys. The OWNER of a key is an account, or root, whose keys belong to the cluster. An entry's data is
 # "added", or "found" if the key was there before. Both are revoked when they leave the description, but a rollback
-# revokes only an added key.
+# revokes only an added key. A key that was described with options also has an entry with the suffix ":options", whose
+# data is the key's earlier lines in base64.
 
 # undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
 undo_root_keys() {
-    undo_entries undo_root_key "$@"
+    undo_entries undo_root_key "$@" "$(printf '%s:options ' "$@")"
+}
+
+# undo_key_options OWNER ENTRY DATA: in a rollback, restores the options of a key that stays. Otherwise the key is about
+# to be revoked, and keeps its restrictions until then.
+undo_key_options() {
+    if [ "$call $(read_entry "${2%:options}")" != 'rollback found' ] || [ -z "$3" ]; then return 0; fi
+    restored_key=${2#"$1/key/"}
+    set -- "$1" "${restored_key%:options}" "$3" "$2"
+    case $(encode_key_lines "$1" "$2") in '' | "$3") return 0 ;; esac
+    want_key_lines "$1" "$2" "$(printf '%s' "$3" | base64 -d)" "$4"
 }
 
 # undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it. Each node revokes it
 # in its own files. A node that joins changes the cluster's file only if it has added the key, or with --only.
 undo_root_key() {
+    case $1 in *:options)
+        undo_key_options root "$@"
+        return
+        ;;
+    esac
     if [ "$call $2" = 'rollback found' ]; then return 0; fi
     if [ -n "$(list_files_with_key root "$1")" ]; then
         case $(judge_root_key "$1" "$(list_node_keys)") in

@@ -122,10 +122,11 @@ list_connected_networks() {
 }
 
 # new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
-# elsewhere.
+# elsewhere. The lines of $extra_hosts follow them.
 new_hosts() {
     if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
-    awk -v tag="pvegen $cluster: names" -v members=" $member_nodes " -v single="$single_name" \
+    extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" \
+        -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
         # version.
@@ -148,8 +149,9 @@ new_hosts() {
         part == "want" { next }
         { sub(/\r$/, "") }
         $0 == "# BEGIN " tag, $0 == "# END " tag {
-            # A node that is no longer described keeps its entry while it is a cluster member.
-            if (NF == 3 && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
+            # A node that is no longer described keeps its entry while it is a cluster member. Only the lines of
+            # $extra_hosts have a tab.
+            if (NF == 3 && !/\t/ && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
             for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
             is_half = $0 != "# END " tag
             next
@@ -172,7 +174,8 @@ new_hosts() {
             if (is_half) exit 1
             for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
             for (i = 1; i <= count; i++) block = block ours[order[i]]
-            if (block still != "") block = "# BEGIN " tag "\n" block still "# END " tag "\n"
+            block = block still ENVIRON["extra"]
+            if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
             printf "%s", text[0] block text[1]
         }' part=want - part=have "$(existing /etc/hosts)"
 }
