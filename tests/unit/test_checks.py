@@ -235,7 +235,7 @@ def test_every_key_has_a_valid_example_and_documentation(table: str, name: str, 
 
     value = tomllib.loads(f"x = {key.example}")["x"]
     converter = _Converter(Source("x", ""), {}, None, lambda _: b"")
-    converter._convert_value_of_key(key, (name,), value)
+    converter.convert_value_of_key(key, (name,), value)
     assert converter.diagnostics == []
     assert key.doc.endswith(".")
     assert key.lands
