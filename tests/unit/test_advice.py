@@ -47,7 +47,7 @@ FOLLOWED = {
     "several_headers_in_the_plural", "header_with_a_bonds_name", "value_for_a_table_of_a_similar_name", "format_missing",
     "syntax_two_equals_signs", "syntax_node_with_single_brackets_twice", "type_boolean_in_other_words",
     "watch_with_an_address", "key_as_a_table", "commands_and_comments_of_a_shell", "table_beside_a_value",
-    "nodes_with_interfaces", "choice_by_a_name_of_others", "other_words_and_signs", "nodes_listed_in_the_cluster",
+    "nodes_with_interfaces", "other_words_and_signs", "nodes_listed_in_the_cluster",
     "value_node_name_with_an_underscore", "value_node_name_with_domain", "unknown_key", "proxmox_option_names", "proxmox_property_strings",
     "syntax_header_not_closed",
 }  # fmt: skip
