@@ -53,6 +53,8 @@ def _get_declared_tier(item: pytest.Item) -> str:
         quick_folders = {item.config.rootpath / path for path in item.config.getini("testpaths")}
         is_quick = quick_folders & set(item.path.parents) and not item.get_closest_marker("not_quick")
         return "quick" if is_quick else "core"
+    if item.get_closest_marker("weekly"):  # also if its module is marked `core`
+        return "weekly"
     for tier in ("core", "ci"):
         if any(_selects_variant(marker, item) for marker in item.iter_markers(tier)):
             return tier

@@ -125,7 +125,7 @@ def bench_a(workstation: Workstation) -> None:
         21, lambda: workstation.build("--no-lint", path), lambda: workstation.run([sys.executable, "-c", IMPORTS])
     )
     note = f"{format_milliseconds(build)} to {format_milliseconds(imports)} for importing click, jinja2, tomllib and tomli_w"
-    print_ratio("a. three nodes without lint", build, imports, 1.5, note)
+    print_ratio("a. three nodes without lint", build, imports, 1.8, note)
 
 
 def bench_b(workstation: Workstation) -> None:

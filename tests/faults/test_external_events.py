@@ -86,6 +86,7 @@ def set_clock_back(tried: Trial, moment: int) -> None:
 DISTURB = {CLOSED: close_terminal, TWO: run_twice, CLOCK: set_clock_back}
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(("row", "column", "part"), list_cell_params(*DISTURB))
 def test_next_apply_recovers_after_a_closed_terminal_second_run_or_clock_jump(
     row: str, column: str, part: int, request: pytest.FixtureRequest

@@ -84,6 +84,7 @@ def test_signal_before_any_command_ends_the_run_cleanly(
     report_points(request, row, column, len(mine), part)
 
 
+@pytest.mark.weekly
 def test_sighup_after_the_network_change_does_not_stop_the_run() -> None:
     """sshd may close a session minutes after the network change has cut it off, while pvecm is running."""
     with start_trial("first", "alt-p8") as tried:

@@ -43,6 +43,7 @@ def box() -> Iterator[Sandbox]:
         yield box
 
 
+@pytest.mark.weekly
 def test_the_last_entries_are_undone_and_can_be_described_again(box: Sandbox) -> None:
     assert box.run("runuser -u anna -- sudo -n id -u").check().stdout == "0\n"
     assert "passwordauthentication no" in box.run("/usr/sbin/sshd -T").stdout and ANNA in box.read(CLUSTER_KEYS)

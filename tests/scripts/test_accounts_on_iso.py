@@ -16,6 +16,7 @@ TABLES = format_table("[ssh]", root_keys=[ANNA]) + declare_account("anna", keys=
 ROOT_KEYS, CLUSTER_KEYS = "/root/.ssh/authorized_keys", "/etc/pve/priv/authorized_keys"
 
 
+@pytest.mark.weekly
 def test_an_administrator_needs_sudo_installed_and_the_link_to_the_cluster_keys_stays() -> None:
     with Sandbox("pve-9:iso-lvm", "pve1") as box:
         box.put(support.PLACE, support.build(nodes.plain_description("pve-9", 1, tables=TABLES))["pve1"])

@@ -224,6 +224,7 @@ def test_admit_is_refused_before_the_cluster_exists() -> None:
         assert read_root_login_settings(nodes["pve1"])[0] != "yes"
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("S8")
 @pytest.mark.parametrize(("target", "policy", "before", "after"), [
     ("alt-p11", "keep", "PermitRootLogin yes", "yes"),

@@ -39,6 +39,7 @@ iface vmbr0 inet static
 """
 
 
+@pytest.mark.weekly
 def test_a_network_change_on_p11_keeps_the_guests_and_uses_the_ifup_of_ifupdown2() -> None:
     text = description("alt-p11", ['[[node.interface]]\nname = "eth1"\naddress = "10.2.0.251/24"'])
     held = [unit for unit in load_system("alt-p11").units if unit != "networking"]
@@ -58,6 +59,7 @@ def test_a_network_change_on_p11_keeps_the_guests_and_uses_the_ifup_of_ifupdown2
         assert "10.1.0.251" in box.run("ip address show eth1").stdout
 
 
+@pytest.mark.weekly
 def test_a_timer_renews_the_acme_certificate_on_alt_linux(tmp_path: Path) -> None:
     text = support.ONE.format(target="alt-p11") + BY_HTTP + ACCOUNT
     assert "want_acme_renewal" not in support.build(text.replace("alt-p11", "pve-9"))["pve1"]

@@ -76,6 +76,7 @@ def test_a_described_parameter_cannot_block_a_driver_in_use(layout: str) -> None
         assert list_faults(refused) == ["condition.foreseen"]
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_a_plan_shows_the_command_line_before_and_after(layout: str) -> None:
     with start_node(layout) as box:
@@ -90,6 +91,7 @@ def test_a_plan_shows_the_command_line_before_and_after(layout: str) -> None:
         run_step(box, IOMMU, "kernel", "verify").expect(0)
 
 
+@pytest.mark.weekly
 def test_a_harmful_file_of_the_node_is_reported_and_never_reaches_the_entries() -> None:
     with start_node("grub-on-esps") as box:
         box.put("/etc/default/grub.d/zzz-manual.cfg", 'GRUB_CMDLINE_LINUX=""\n')
@@ -103,6 +105,7 @@ def test_a_harmful_file_of_the_node_is_reported_and_never_reaches_the_entries() 
         run_step(box, tables + repair, "files", "apply").expect(0)
 
 
+@pytest.mark.weekly
 def test_a_file_and_its_undo_report_a_pending_reboot() -> None:
     with start_node("grub") as box:
         quick = format_file(SITE_FILE, "GRUB_TIMEOUT=1")
@@ -115,6 +118,7 @@ def test_a_file_and_its_undo_report_a_pending_reboot() -> None:
         assert tasks.PENDING_REBOOT in run_step(box, "", "files", "apply").expect(0).stdout
 
 
+@pytest.mark.weekly
 def test_the_initramfs_is_built_although_run_is_small_and_a_grub_file_has_no_effect_with_systemd_boot() -> None:
     with start_node("systemd-boot") as box:
         tables = format_file("/etc/modprobe.d/site.conf", "options kvm a=1")
@@ -125,6 +129,7 @@ def test_the_initramfs_is_built_although_run_is_small_and_a_grub_file_has_no_eff
         assert found == ["boot.grub_in_use", tasks.PENDING_REBOOT]
 
 
+@pytest.mark.weekly
 def test_verify_names_whatever_overrides_a_setting() -> None:
     tables = IOMMU + 'blacklist = ["nouveau"]\noptions = { kvm = "a=1" }\n'
     with start_node("grub") as box:
@@ -159,6 +164,7 @@ def test_boot_files_that_a_site_step_has_broken_are_built_again(tmp_path: Path) 
         assert read_boot_files(box) == before
 
 
+@pytest.mark.weekly
 def test_boot_files_that_a_site_step_has_changed_need_a_reboot(tmp_path: Path) -> None:
     with start_node("grub") as box:
         assert tasks.PENDING_REBOOT not in run_site_step(box, tmp_path, "update-grub", "apply").expect(0).stdout

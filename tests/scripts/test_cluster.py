@@ -202,6 +202,7 @@ def test_a_node_that_is_down_fails_verify_on_the_others_but_not_apply(formed_clu
         wait_for_members(formed_cluster, "pve1", dict.fromkeys(formed_cluster.node, True))
 
 
+@pytest.mark.weekly
 def test_every_node_passes_verify_after_a_reboot(formed_cluster: Nodes) -> None:
     for name, box in formed_cluster.node.items():
         box.reboot()

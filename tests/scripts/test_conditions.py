@@ -96,6 +96,7 @@ def test_a_key_file_outside_the_usual_directories_is_put_back(box: Sandbox) -> N
     assert can_log_in(box)
 
 
+@pytest.mark.weekly
 def test_the_migration_tunnel_is_kept_and_a_broken_one_can_be_repaired(box: Sandbox) -> None:
     path = f"{DROP_INS}/10-site.conf"
     install(box, OTHER_NODE, format_file(path, content="AllowTcpForwarding no\n"))
@@ -111,6 +112,7 @@ def test_the_migration_tunnel_is_kept_and_a_broken_one_can_be_repaired(box: Sand
     assert "condition.broken" not in support.run(box, "verify", "--only", "files").stdout
 
 
+@pytest.mark.weekly
 def test_the_files_of_a_step_in_plain_shell_are_put_back_also_after_a_kill(box: Sandbox, tmp_path: Path) -> None:
     before = box.tree("/etc/ssh")
     harm = f"echo 'DenyUsers root' >{DROP_INS}/deny.conf\nrm /etc/ssh/ssh_config\necho '# x' >>/etc/ssh/sshd_config"

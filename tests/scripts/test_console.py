@@ -13,6 +13,7 @@ from .nodes import Nodes, description
 pytestmark = pytest.mark.sandbox
 
 
+@pytest.mark.weekly
 def test_skipped_items_are_reported_with_the_reason() -> None:
     with Nodes(description("pve-9"), ["pve1"]) as nodes:
         box = nodes["pve1"]

@@ -25,6 +25,7 @@ def test_a_failed_pvecm_create_stops_the_run_and_its_error_is_quoted() -> None:
         nodes.apply("pve1").expect(0)
 
 
+@pytest.mark.weekly
 def test_a_signal_stops_the_run_only_after_pvecm_create_has_finished() -> None:
     """The signal goes to the process group, like ^C on a terminal. pvecm finishes, and no later step starts."""
     with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:
@@ -53,6 +54,7 @@ exec /usr/bin/sqlite3.real "$@"
 """
 
 
+@pytest.mark.weekly
 def test_members_keep_backups_for_cluster_recovery() -> None:
     """A backup holds /etc/pve, copied while pmxcfs runs, and the corosync key.
 

@@ -96,6 +96,7 @@ def test_a_truncated_script_is_refused(make: Make, shell: str) -> None:
 CALLS = {"a file": "{shell} pve1.sh check", "a pipe": "cat pve1.sh | {shell} -s check", "input": "{shell} <pve1.sh"}
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("shell", KINDS)
 def test_an_intact_script_runs_from_a_file_a_pipe_and_standard_input(make: Make, shell: str) -> None:
     """Files in the working directory that are named like the shell have no effect."""

@@ -40,6 +40,7 @@ def test_an_ipv6_address_beside_a_kept_lease_is_refused() -> None:
         assert "# id: net.leased" in run_only_bridge(nodes).expect(78).stdout
 
 
+@pytest.mark.weekly
 def test_an_ipv6_route_is_carried_over_once_its_source_address_is_usable() -> None:
     with Nodes(WITH_IPV6, key=False) as nodes:
         add_route_with_source(nodes["pve1"])
@@ -67,6 +68,7 @@ def test_a_gateway_with_a_comment_and_the_default_sysctls_of_the_nic_survive_a_r
         assert read_default_routes(box) == [("10.0.0.1", "vmbr0")]
 
 
+@pytest.mark.weekly
 def test_rollback_restores_a_manually_added_gateway_whose_line_has_a_comment() -> None:
     with Nodes(describe_single_node("alt-p10"), key=False) as nodes:
         box = nodes["pve1"]

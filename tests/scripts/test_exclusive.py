@@ -116,6 +116,7 @@ def test_undescribed_objects_are_reported_and_only_a_plan_removes_them(make: Mak
     assert re.search(r"removing storage/old:\n(    #   -.*\n)*    #   -path=/srv/old\n", log), log
 
 
+@pytest.mark.weekly
 def test_an_older_script_removes_what_a_newer_one_added_only_with_take_back(make: Make) -> None:
     node = make(BASE)
     node.put("/root/new.sh", support.build(BASE + '[[user]]\nname = "petr@pam"\n')["pve1"])
@@ -130,6 +131,7 @@ def test_an_older_script_removes_what_a_newer_one_added_only_with_take_back(make
     assert "petr" not in node.read("/etc/pve/user.cfg")
 
 
+@pytest.mark.weekly
 def test_only_the_first_node_removes_and_its_plan_also_activates_the_sdn_change() -> None:
     tables = '[exclusive]\ntables = ["sdn.zone", "sdn.vnet"]\n'
     with Nodes(description("pve-9", 2)) as nodes:

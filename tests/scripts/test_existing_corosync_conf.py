@@ -47,6 +47,7 @@ quorum {
 FOREIGN_CLUSTER_FAILURE = f"services: {CONF} belongs to a cluster that this node is not in"
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("C2")
 def test_a_foreign_corosync_conf_is_refused_before_pve_cluster_starts(make: Make) -> None:
     box = make(support.P11, held=["pve-cluster", "pveproxy"])
@@ -78,6 +79,7 @@ def test_the_packaged_example_with_a_node_list_is_removed_and_restored(make: Mak
     assert box.read(CONF) == EXAMPLE
 
 
+@pytest.mark.weekly
 def test_the_suggested_commands_remove_an_imported_example(make: Make) -> None:
     """pve-cluster started during its installation, while the example existed."""
     box = make(support.P11, held=["pve-cluster", "pveproxy"])

@@ -32,6 +32,7 @@ def read_network(box: Sandbox) -> str:
     return box.run(f"ip -4 -brief address; ip -4 route; {files}").stdout
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["pve-9", "alt-p9"])
 def test_two_nodes_form_a_cluster_on_their_existing_addresses(target: str) -> None:
     own = [f'addresses = ["10.1.0.{number}/24"]' for number in (1, 2)]
@@ -107,6 +108,7 @@ def test_an_additional_interface_cannot_take_the_main_address_away(target: str, 
         assert read_network(box) == network
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["pve-9", "alt-p9"])
 def test_rollback_names_the_script_that_can_restore_the_network(target: str) -> None:
     with start_node(target, held=[]) as box:

@@ -163,6 +163,7 @@ def test_a_link_or_pipe_at_the_temporary_path_is_not_written_through(make: Make,
     assert "pve1" in box.read("/etc/hosts") and list_leftover_files(box) == []
 
 
+@pytest.mark.weekly
 def test_stale_temporary_files_are_removed_even_if_nothing_needs_changing(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     box.put("/root/victim", "mine\n")
@@ -248,6 +249,7 @@ def test_a_run_that_was_killed_does_not_hold_the_lock(make: Make) -> None:
     support.run(box, "apply", tap=False).expect(0)
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B2")
 @pytest.mark.parametrize(("target", "shell"), [("alt-p8", "dash"), ("alt-p11", "busybox")])
 def test_a_daemon_that_outlives_a_run_keeps_neither_the_lock_nor_the_log(make: Make, target: str, shell: str) -> None:

@@ -39,6 +39,7 @@ def test_ha_services_are_required_on_the_nodes_that_may_run_a_resource(target: s
     assert " ".join(found) == expected
 
 
+@pytest.mark.weekly
 @pytest.mark.sandbox
 def test_verify_fails_while_a_service_is_turned_off(make: Make) -> None:
     box = make(plain_description("pve-9", 2))

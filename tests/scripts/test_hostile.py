@@ -80,6 +80,7 @@ NAMES = [
 ]
 
 
+@pytest.mark.weekly
 def test_files_with_odd_names_are_left_unchanged(make: Make) -> None:
     """Files and directories next to the managed ones may have any name."""
     top = "/etc/net/ifaces"
@@ -276,6 +277,7 @@ class SecretMonitor:
                 self.seen.add(f"{path} is a private key of mode {entry.mode:o}")
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B22")
 def test_a_join_by_password_leaks_no_secret() -> None:
     """Neither the password nor the new private key is ever exposed in a process, a file, a log or the output."""

@@ -98,6 +98,7 @@ iface vmbr0 inet static
 """
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(("target", "lacks"), [("pve-9", "pve2")])
 def test_importing_a_manually_formed_cluster_leaves_nothing_to_do(target: str, lacks: str) -> None:
     """Its files are equivalent to the generated ones, but spelled differently. /etc/hosts may list only the node

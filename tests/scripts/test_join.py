@@ -406,6 +406,7 @@ def find_advice(run: Run, part: str) -> str:
 MACHINE_ID_SETUP = "#!/bin/sh\n[ -e /etc/machine-id ] || echo 0123456789abcdef0123456789abcdef >/etc/machine-id\n"
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("K12")
 def test_the_suggested_commands_give_a_clone_its_own_identity() -> None:
     with restore_pair("alt-p11") as nodes:
@@ -436,6 +437,7 @@ def test_a_cloned_host_key_is_detected_while_machine_ids_are_uninitialized(unjoi
     assert len(refused.failures) == 1 and "or SSH host key as pve1" in refused.failures[0]
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B6")
 def test_following_the_messages_completes_a_half_finished_join() -> None:
     """The member lists the node and waits for it, but the node has received nothing. The advice is followed
@@ -480,6 +482,7 @@ def test_a_join_succeeds_if_the_working_directory_is_etc_pve() -> None:
         assert_joined(nodes)
 
 
+@pytest.mark.weekly
 def test_a_host_key_that_is_not_the_described_one_ends_the_join() -> None:
     """With trust = "keys" there is no prompt, and no host key is accepted unchecked."""
     trust = '[ssh]\ntrust = "keys"'
@@ -573,6 +576,7 @@ def test_a_node_removed_while_offline_rejoins_after_the_suggested_reset() -> Non
         reset_and_join(nodes, "pve2", help_)
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B6")
 def test_the_suggested_commands_remove_the_leftovers_of_an_interrupted_join() -> None:
     """The member lists the node, which has only the authkey and corosync.conf. pmxcfs with its old database ignores
@@ -597,6 +601,7 @@ def test_the_suggested_commands_remove_the_leftovers_of_an_interrupted_join() ->
         assert_joined(nodes)
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("K7")
 def test_two_concurrent_joins_do_not_break_the_member() -> None:
     """Each node either joins at once, or is asked to wait and joins in its next run."""
@@ -626,6 +631,7 @@ def apply_concurrently(nodes: Nodes, *names: str) -> dict[str, Run]:
     return ended
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("K7")
 def test_the_join_lock_of_another_node_blocks_and_a_stale_own_lock_does_not() -> None:
     with restore_pair("alt-p11") as nodes:

@@ -86,6 +86,7 @@ ODD_PASSWORD = "-n %41&+=\\n\\\\'\"$(x)`x`#~*? \t\u043f\u00e9\ufffd\\ "
 """A password with all the characters that are special to shells, percent-encoding and JSON."""
 
 
+@pytest.mark.weekly
 def test_a_password_with_special_characters_works_in_every_shell() -> None:
     with Nodes(plain_description("alt-p11", 2, cluster=BY_API), root_password=ODD_PASSWORD) as nodes:
         nodes.apply("pve1").expect(0)
@@ -109,6 +110,7 @@ cat /tmp/own.pem >pveproxy-ssl.pem
 """
 
 
+@pytest.mark.weekly
 def test_a_join_uses_the_fingerprint_of_a_custom_certificate() -> None:
     """The script prints the fingerprint that the web interface presents. If the file differs from it, the script
     reports that.
@@ -289,6 +291,7 @@ def test_a_pve_cluster_version_without_the_join_api_is_refused(unjoined_pair: No
         box.put(database, packages)
 
 
+@pytest.mark.weekly
 def test_the_join_stops_if_the_member_is_standalone_or_in_another_cluster() -> None:
     """A standalone node has a web interface too."""
     with Nodes(plain_description("alt-p11", 2, cluster=BY_API)) as nodes:

@@ -43,6 +43,7 @@ def unjoined_pair(pair: Nodes) -> Iterator[Nodes]:
     assert read_members(pair["pve1"]) == {"pve1": True}
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B23")
 def test_a_certificate_from_a_trusted_ca_still_requires_its_fingerprint() -> None:
     """A trusted signature does not prove that the certificate belongs to the member."""
@@ -76,6 +77,7 @@ until ss -H -l -t -n | grep -q :8006; do sleep 0.05; done
 """
 
 
+@pytest.mark.weekly
 def test_an_open_but_silent_port_is_reported_as_not_responding(unjoined_pair: Nodes) -> None:
     known = read_fingerprint(unjoined_pair)
     unjoined_pair["pve1"].run(SILENT).check()

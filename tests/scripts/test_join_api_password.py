@@ -116,6 +116,7 @@ def test_the_password_is_in_no_argument_environment_variable_or_file(nodes: Node
     assert "\nstatus 0\n" in receipt and not contains_secret(receipt)
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B22")
 def test_a_typed_password_is_not_leaked(nodes: Nodes) -> None:
     words = wrap_in_strace("sh", "/root/pve2.sh", "apply", "--fingerprint", read_fingerprint(nodes))
@@ -127,6 +128,7 @@ def test_a_typed_password_is_not_leaked(nodes: Nodes) -> None:
     assert not contains_secret(done.stdout)
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B22")
 def test_core_dumps_are_disabled_while_the_shell_holds_the_password(unjoined_pair: Nodes) -> None:
     """perl is started with the password in the memory of the shell."""

@@ -34,6 +34,7 @@ def apply_ignoring_errors(nodes: Nodes, name: str) -> None:
         nodes.apply(name, tap=False)
 
 
+@pytest.mark.weekly
 def test_no_second_join_starts_while_pvecm_of_a_killed_script_still_runs() -> None:
     """pvecm continues on its own. Another run is refused until pvecm ends, and succeeds afterwards."""
     with restore_pair("alt-p11") as nodes:
@@ -54,6 +55,7 @@ SAMPLE = [
 ]
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B6")
 @pytest.mark.parametrize(("target", "cut_at"), CUTS if EVERY else SAMPLE)
 def test_following_the_messages_completes_a_join_after_a_power_cut(target: str, cut_at: str) -> None:
@@ -87,6 +89,7 @@ def follow_advice(nodes: Nodes, name: str) -> None:
     pytest.fail("the join is still incomplete:\n" + "\n".join(messages))
 
 
+@pytest.mark.weekly
 def test_apply_completes_the_cluster_creation_after_a_power_cut() -> None:
     for cut_at in CREATE_STAGES if EVERY else ["configuration written"]:
         with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:

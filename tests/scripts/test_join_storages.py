@@ -28,6 +28,7 @@ def test_check_warns_without_suggesting_a_table(make: Make) -> None:
     assert list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout) == []
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("join", ["ssh", "api"])
 @pytest.mark.parametrize("own", [ZFS, LVM], ids=["zfs", "lvm"])
 def test_apply_names_the_storages_that_differ_before_it_joins(join: str, own: str) -> None:

@@ -124,6 +124,7 @@ def test_settings_are_planned_applied_and_undone_when_deleted(box: Sandbox) -> N
     assert "kernel" not in box.run(f"sh {support.PLACE} steps").check().stdout
 
 
+@pytest.mark.weekly
 def test_only_an_unedited_file_of_an_earlier_description_is_shown(box: Sandbox) -> None:
     describe(box, '[kernel]\nparameters = ["iommu=pt"]\n')
     run_steps(box, "kernel", "apply").expect(0)
@@ -136,6 +137,7 @@ def test_only_an_unedited_file_of_an_earlier_description_is_shown(box: Sandbox) 
         assert "-(hidden)" in output and "Sekret" not in output, output
 
 
+@pytest.mark.weekly
 def test_described_files_reach_the_initramfs_and_the_boot_entries(box: Sandbox) -> None:
     tables = '[[file]]\npath = "/etc/modprobe.d/a.conf"\ncontent = "softdep a pre: b"\n'
     describe(box, tables + '[[file]]\npath = "/etc/default/grub.d/site.cfg"\ncontent = "GRUB_CMDLINE_LINUX=softdep"\n')
@@ -148,6 +150,7 @@ def test_described_files_reach_the_initramfs_and_the_boot_entries(box: Sandbox) 
     assert box.run(f"{count}; ls {support.STATE}/pending").stdout == "0\n"
 
 
+@pytest.mark.weekly
 def test_the_next_apply_finishes_the_boot_entries(box: Sandbox) -> None:
     describe(box, '[kernel]\nparameters = ["iommu=pt"]\n')
     run_steps(box, "kernel", "apply").expect(0)
@@ -161,6 +164,7 @@ def test_the_next_apply_finishes_the_boot_entries(box: Sandbox) -> None:
     assert "iommu=pt" not in box.read("/boot/grub/grub.cfg")
 
 
+@pytest.mark.weekly
 def test_a_deleted_parameter_leaves_the_cmdline_file_and_manual_ones_stay(zfs_box: Sandbox) -> None:
     box = zfs_box
     describe(box, '[kernel]\nparameters = ["iommu=pt", "nomodeset"]\n')
@@ -182,6 +186,7 @@ def test_settings_that_cannot_take_effect_are_refused(box: Sandbox) -> None:
     assert found == ["kernel.loader", "kernel.blacklisted", "sysctl.no_key"]
 
 
+@pytest.mark.weekly
 def test_alt_linux_has_its_own_files(alt_box: Sandbox) -> None:
     box = alt_box
     box.put("/etc/net/sysctl.conf", "vm.swappiness = 30\n")

@@ -29,6 +29,7 @@ def has_mac_of_port(box: Sandbox) -> bool:
     return box.read("/sys/class/net/vmbr0/address") == box.read("/sys/class/net/eth0/address")
 
 
+@pytest.mark.weekly
 def test_apply_creates_the_directory_and_rollback_removes_it_only_then() -> None:
     with Nodes(WIKI, ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
@@ -46,6 +47,7 @@ def test_apply_creates_the_directory_and_rollback_removes_it_only_then() -> None
         assert box.exists(DIRECTORY) and snapshot_etc(box).keys() == before.keys()
 
 
+@pytest.mark.weekly
 def test_rollback_restores_the_mtu_and_a_manually_added_route() -> None:
     with Nodes(JUMBO, ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
@@ -58,6 +60,7 @@ def test_rollback_restores_the_mtu_and_a_manually_added_route() -> None:
         assert "via 10.0.0.2 dev eth0" in box.run("ip route show 10.8.0.0/16").stdout
 
 
+@pytest.mark.weekly
 def test_rollback_restores_the_mtu_of_a_bridge_that_a_later_port_has_lowered() -> None:
     with Nodes(WIKI, ["pve1"], key=False) as nodes:
         box = nodes["pve1"]

@@ -294,6 +294,7 @@ def test_each_node_adds_itself_to_the_shared_storage() -> None:
                 nodes.call(name, *words, "--only", "disks").expect(status)
 
 
+@pytest.mark.weekly
 def test_the_plan_of_a_joining_node_includes_its_storage() -> None:
     with Nodes(plain_description("pve-9", ["", format_pool_table("lvmthin", "thin", "a")])) as nodes:
         install_mock_disks(nodes["pve2"], "a")

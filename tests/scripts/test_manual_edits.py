@@ -53,6 +53,7 @@ def test_only_the_described_settings_in_etcnet_files_are_managed(make: Make) -> 
     assert f"{path} was edited manually" in str(support.apply(box, "--only", "bridge").expect(78).failures)
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(
     ("target", "path"), [("alt-p8", "/etc/net/ifaces/vmbr0/ipv4address"), ("alt-p11", "/etc/network/interfaces")]
 )
@@ -138,6 +139,7 @@ def test_a_replaced_file_and_its_backup_keep_mode_owner_and_attributes(make: Mak
     assert box.read("/root/hard") == old, "written through a hard link, not replaced"
 
 
+@pytest.mark.weekly
 def test_later_runs_do_not_overwrite_the_backups_of_the_original_files(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     paths = [
@@ -216,6 +218,7 @@ def test_the_host_name_is_checked_whichever_steps_are_selected(make: Make) -> No
         assert support.run(box, "check", *words).status == 78
 
 
+@pytest.mark.weekly
 def test_the_quiet_option_prints_only_deviations_from_the_description(make: Make) -> None:
     """The exit status is the same, and the output is still TAP."""
     box = make()

@@ -87,6 +87,7 @@ def test_an_address_that_changes_in_the_description_changes_on_the_node() -> Non
         assert read_addresses(box)["vmbr0"] == ["10.0.0.77/24"]
 
 
+@pytest.mark.weekly
 def test_ipv6_on_another_interface_is_accepted_when_the_main_bridge_has_none() -> None:
     """An address that an earlier apply wrote for another interface does not count as unmanaged configuration."""
     own = """
@@ -213,6 +214,7 @@ def test_check_shows_the_etcnet_files_for_a_bond_and_a_vlan() -> None:
             assert "".join(line[1:] + "\n" for line in point.yaml["diff"].splitlines() if line[:1] == "+") == text, path
 
 
+@pytest.mark.weekly
 def test_check_shows_the_ifupdown2_stanzas_for_a_bond_a_vlan_and_a_vlan_aware_bridge() -> None:
     text = describe_single_node("alt-p11", BOND, network='vlan_aware = true\nvlans = "2-100 200"')
     with open_node("alt-p11", text) as nodes:

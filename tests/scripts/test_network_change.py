@@ -265,6 +265,7 @@ def test_the_old_network_is_kept_or_restored_when_systemd_fails(has_begun: bool)
         assert_no_leftovers(box)
 
 
+@pytest.mark.weekly
 def test_confirm_succeeds_when_the_run_has_already_cleaned_up() -> None:
     """The run has removed every record of how the change ended, and the confirmed network lacks its default route."""
     with boot_node_for_change("etcnet") as nodes:
@@ -282,6 +283,7 @@ def test_confirm_succeeds_when_the_run_has_already_cleaned_up() -> None:
         assert confirmation.status == 0 and "The new network is kept" in confirmation.stdout, confirmation
 
 
+@pytest.mark.weekly
 def test_a_manually_confirmed_network_is_kept_although_its_test_fails() -> None:
     with boot_node_for_change("etcnet", silent=True) as nodes:
         box = nodes["pve1"]
@@ -302,6 +304,7 @@ def test_a_manually_confirmed_network_is_kept_although_its_test_fails() -> None:
         assert late.status == 1 and "no network change is waiting for confirmation" in late.stderr
 
 
+@pytest.mark.weekly
 def test_activate_reboot_defers_the_network_change_and_its_test_to_the_next_boot() -> None:
     with boot_node_for_change("etcnet") as nodes:
         box = nodes["pve1"]
@@ -398,6 +401,7 @@ def test_the_network_test_includes_the_administrators_ssh_client_address() -> No
         assert "10.7.7.7, from which you are logged in, does not respond to ping" in done.stdout
 
 
+@pytest.mark.weekly
 def test_a_script_read_from_a_pipe_refuses_to_change_the_network() -> None:
     with boot_node_for_change("etcnet") as nodes:
         box = nodes["pve1"]
@@ -523,6 +527,7 @@ def test_a_network_change_is_reverted_and_kept_in_another_shell(shell: str) -> N
         assert_no_leftovers(box)
 
 
+@pytest.mark.weekly
 def test_a_network_change_left_unfinished_by_a_released_script_is_cleaned_up(tmp_path: Path) -> None:
     """The script and its detached units were killed during the change. Its saved copy restores the old network."""
     with boot_node_for_change("reload", silent=True) as nodes:

@@ -40,6 +40,7 @@ def test_the_network_is_restored_even_if_the_host_name_changes() -> None:
         assert read_network_state(box) == before
 
 
+@pytest.mark.weekly
 def test_a_different_script_fully_reverts_the_network_change_of_a_killed_run() -> None:
     """The killed run changed other interfaces than the next run would."""
     with boot_node_for_change("etcnet", silent=True, nics={"eth0": ["10.0.0.251/24"], "eth1": []}) as nodes:
@@ -107,6 +108,7 @@ def test_confirm_waits_until_the_network_has_started() -> None:
         assert read_addresses(box) == {"eth0": [], "vmbr0": ["10.0.0.251/24"]}
 
 
+@pytest.mark.weekly
 def test_apply_and_rollback_are_refused_if_the_backup_index_is_damaged() -> None:
     """The backups of the original files are neither deleted nor overwritten."""
     with boot_node_for_change("etcnet") as nodes:
@@ -140,6 +142,7 @@ def test_a_dhcp_client_outlives_the_network_change(manner: str, silent: bool) ->
         box.run("sleep 1; pgrep -f '^sleep 4321'").check()
 
 
+@pytest.mark.weekly
 def test_the_network_is_not_changed_if_the_script_is_modified_while_it_runs() -> None:
     """The copy that would restore the old network must be identical to the running script."""
     with boot_node_for_change("etcnet") as nodes:
@@ -156,6 +159,7 @@ def test_the_network_is_not_changed_if_the_script_is_modified_while_it_runs() ->
         assert_no_leftovers(box)
 
 
+@pytest.mark.weekly
 def test_a_manual_edit_before_the_activating_reboot_is_kept() -> None:
     with boot_node_for_change("reload") as nodes:
         box = nodes["pve1"]
@@ -173,6 +177,7 @@ def test_a_manual_edit_before_the_activating_reboot_is_kept() -> None:
         )
 
 
+@pytest.mark.weekly
 def test_the_network_is_restored_if_the_disk_fills_up_during_the_change() -> None:
     with boot_node_for_change("etcnet", silent=True) as nodes:
         box = nodes["pve1"]
@@ -220,6 +225,7 @@ def test_apply_succeeds_after_a_rollback_was_killed_during_its_network_change() 
         assert_no_leftovers(box)
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("manner", NETWORK_METHODS)
 def test_the_network_is_restored_if_the_disk_turns_read_only_during_the_change(manner: str) -> None:
     """No decision can be recorded any more. The old network runs in the end, and no process waits forever."""
@@ -238,6 +244,7 @@ def test_the_network_is_restored_if_the_disk_turns_read_only_during_the_change(m
         ) == before
 
 
+@pytest.mark.weekly
 def test_rollback_from_a_pipe_leaves_the_network_unchanged() -> None:
     """Everything except the network is rolled back, and the message gives the reason."""
     with boot_node_for_change("reload") as nodes:
@@ -255,6 +262,7 @@ def test_rollback_from_a_pipe_leaves_the_network_unchanged() -> None:
         assert_no_leftovers(box)
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("manner", ["etcnet", "reload"])
 def test_network_files_stay_unmanaged_after_a_failed_network_change(manner: str) -> None:
     """The file was never replaced, so an edit is no conflict, and rollback has nothing to restore."""

@@ -69,6 +69,7 @@ def assert_rented_server_network(box: Sandbox) -> None:
     assert can_guest_reach(box, "vmbr0", "10.0.0.1") and can_guest_reach(box, "vmbr1", "10.0.0.1")
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", MANAGERS)
 def test_address_stays_on_the_nic_and_guests_are_masqueraded_or_routed(target: str) -> None:
     text = describe_single_node(target, RENTED_SERVER, network='address_on = "nic"')
@@ -112,6 +113,7 @@ def test_a_bridge_has_all_of_its_ports(target: str) -> None:
         assert read_addresses(box)["vmbr0"] == ["10.0.0.251/24", "10.0.0.7/24"]
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", MANAGERS[:1])
 def test_a_nic_is_found_by_its_mac_address_whatever_it_is_called(target: str) -> None:
     """The NIC has been renamed to lan0, a name that the description never contained."""

@@ -72,6 +72,7 @@ def run_bridge_step(box: Sandbox, word: str) -> support.Run:
     return support.run(box, word, "--only", "bridge")
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(("target", "network"), CASES)
 def test_network_is_as_described_when_applied_and_after_a_reboot(target: str, network: str) -> None:
     text = description(target, [NETWORKS[network]])

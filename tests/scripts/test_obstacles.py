@@ -25,6 +25,7 @@ OBSTACLES = {
 }
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("obstacle", OBSTACLES)
 def test_rollback_names_what_it_cannot_restore_and_restores_all_else(make: Make, obstacle: str) -> None:
     begins, ends, message = (text.replace("{path}", "/etc/hosts") for text in OBSTACLES[obstacle])
@@ -45,6 +46,7 @@ def test_rollback_names_what_it_cannot_restore_and_restores_all_else(make: Make,
     assert box.read("/etc/hosts") == HOSTS and not box.exists(support.STATE)
 
 
+@pytest.mark.weekly
 def test_rollback_leaves_the_network_running_if_its_files_cannot_be_restored(make: Make) -> None:
     box = make(ALONE, held=HELD)
     support.apply(box, "--only", "bridge").expect(0)
@@ -70,6 +72,7 @@ def suspend_pmxcfs(box: Sandbox, *, on: bool = True) -> None:
     box.run(f"kill -{'STOP' if on else 'CONT'} $(pgrep -f '[p]mxcfs')").check()
 
 
+@pytest.mark.weekly
 def test_a_hung_cluster_file_system_is_reported(make: Make) -> None:
     """A process that accesses it blocks forever, and may not even be killable."""
     box = make(support.ONE.format(target="pve-9"))

@@ -143,6 +143,7 @@ def test_a_plan_survives_other_edits_finished_changes_and_a_reboot(make: Make) -
     support.assert_converged(box)
 
 
+@pytest.mark.weekly
 def test_a_run_that_is_killed_after_each_change_continues_with_its_plan(make: Make) -> None:
     box = make(support.P11 + '[ssh]\nroot_login = "prohibit-password"\n')
     support.edit(box, ("\nchanged() {\n", '\nchanged() {\n    kill -KILL "$$"\n'))
@@ -180,6 +181,7 @@ def test_the_hosts_file_is_planned_for_the_new_address(make: Make) -> None:
     apply_exactly(box)
 
 
+@pytest.mark.weekly
 def test_a_file_that_changes_twice_is_planned_in_order(make: Make) -> None:
     sources = "deb http://10.0.0.9/debian trixie main\ndeb http://10.0.0.9/debian-security trixie-security main\n"
     tables = '[packages]\nsystem = "file:///media/main"\nsecurity = "file:///media/security"\n'

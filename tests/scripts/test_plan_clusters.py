@@ -71,6 +71,7 @@ def test_ceph_and_a_fourth_node_with_a_qdevice_are_applied_as_planned() -> None:
         assert nodes["pve4"].read("/tmp/qdevice") == "qdevice setup 10.0.0.9\n"
 
 
+@pytest.mark.weekly
 def test_an_api_join_and_a_job_that_depends_on_it_are_applied_as_planned() -> None:
     """The member has no fingerprint yet when the plans are made, and the replication job needs a second run on pve1."""
     job = '[[replication]]\nid = "100-0"\ntarget = "pve2"\n'

@@ -22,6 +22,7 @@ CLOCKS = [
 ]
 
 
+@pytest.mark.weekly
 def test_a_receipt_records_the_clock_offset_of_another_node() -> None:
     with Nodes(plain_description("alt-p11", 2)) as nodes:
         box = nodes["pve1"]

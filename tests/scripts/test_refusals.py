@@ -89,6 +89,7 @@ def test_a_matching_mac_address_and_machine_id_are_accepted(make: Make) -> None:
     assert run.tap.find(f"the MAC address of eth0 is {MAC}").ok and run.tap.find(f"the machine ID is {ID}").ok
 
 
+@pytest.mark.weekly
 def test_the_mac_address_is_read_from_the_nic_and_not_from_its_bridge(make: Make) -> None:
     """The bridge inherits the NIC's MAC address but can be given another one. Only the NIC's address counts."""
     box = make(MACHINE, held=HELD)
@@ -98,6 +99,7 @@ def test_the_mac_address_is_read_from_the_nic_and_not_from_its_bridge(make: Make
     assert support.check(box).tap.find("the MAC address of eth0 is").ok
 
 
+@pytest.mark.weekly
 def test_a_bonded_nic_is_identified_by_its_permanent_mac_address(make: Make) -> None:
     """All NICs in a bond show the bond's address. The kernel keeps the permanent address of each one separately."""
     bonds = 'nic = "bond0"\n[[node.bond]]\nname = "bond0"\nnics = ["eth0", "eth1"]\n'
@@ -171,6 +173,7 @@ def test_a_different_distribution_is_refused(make: Make) -> None:
     assert "built for alt-p8" in get_help(run, "altlinux-release")
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B10")
 @pytest.mark.parametrize("version", ["5.1-35", "44.1"])
 def test_a_different_pve_major_version_is_refused(make: Make, version: str) -> None:
@@ -183,6 +186,7 @@ def test_a_different_pve_major_version_is_refused(make: Make, version: str) -> N
     assert "pvegen targets" in get_help(run, "Proxmox VE")
 
 
+@pytest.mark.weekly
 def test_a_node_without_pve_is_refused(make: Make) -> None:
     box = make(held=HELD)
     box.run("rm /usr/bin/pveversion /usr/bin/pvecm").check()
@@ -206,6 +210,7 @@ def test_a_missing_package_is_refused_with_the_install_command(make: Make, syste
     assert "apt-get install openssh-server." in get_help(run, "packages are not installed")
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("N9")
 def test_a_node_without_brctl_is_refused(make: Make) -> None:
     box = make(support.TEXTS["alt-p8"], held=HELD)
@@ -247,6 +252,7 @@ def test_a_missing_nic_is_refused_with_a_list_of_the_existing_ones(make: Make) -
     assert "This node has: " in get_help(run, "interface eth0") and "enp1s0" in get_help(run, "interface eth0")
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("N7")
 def test_a_wireless_nic_is_refused(make: Make) -> None:
     box = make(held=HELD)
@@ -254,6 +260,7 @@ def test_a_wireless_nic_is_refused(make: Make) -> None:
     assert_refused(box, "interface eth0 is wireless")
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("N7")
 @pytest.mark.parametrize("system", support.TEXTS)
 def test_a_nic_in_another_bridge_is_refused(make: Make, system: str) -> None:
@@ -262,6 +269,7 @@ def test_a_nic_in_another_bridge_is_refused(make: Make, system: str) -> None:
     assert_refused(box, "interface eth0 belongs to another bridge or bond")
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("N8")
 def test_etcnet_defaults_that_disable_ethernet_interfaces_are_overridden(make: Make) -> None:
     """The NetworkManager package writes these defaults. Without the override, the network would not come up again."""
@@ -290,6 +298,7 @@ def test_an_additional_address_on_the_bridge_is_kept(make: Make) -> None:
     assert "10.0.0.251/24" in shown and "10.7.7.1/24" in shown and "10.0.0.250" not in shown
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("S7")
 def test_an_invalid_sshd_config_is_refused_by_both_ssh_steps(make: Make) -> None:
     box = make(held=HELD)
@@ -336,6 +345,7 @@ def test_a_script_runs_from_a_pipe_or_a_path_with_spaces_unless_it_is_damaged(ma
     assert piped.status == 0 and "Now verify the node: sh pve1.sh verify" in piped.stdout, piped
 
 
+@pytest.mark.weekly
 def test_all_reasons_for_a_refusal_are_reported_in_one_run(make: Make) -> None:
     box = make(held=HELD, nics={"eth1": []})
     box.set_pve_version("5.1-35")
@@ -521,6 +531,7 @@ def test_check_is_not_affected_by_shell_options(make: Make) -> None:
     assert support.diff_snapshots(before, support.take_snapshot(box)) == []
 
 
+@pytest.mark.weekly
 def test_file_modes_do_not_depend_on_the_umask(make: Make) -> None:
     snapshots = []
     for mask in ("022", "077"):
@@ -604,6 +615,7 @@ def test_an_older_bash_without_space_for_here_documents_is_refused(make: Make) -
     )
 
 
+@pytest.mark.weekly
 def test_check_output_is_the_same_on_a_full_disk(make: Make) -> None:
     box = make(support.TEXTS["alt-p8"], held=HELD)
     support.mock_free_space(box)
@@ -758,6 +770,7 @@ def test_tmout_does_not_truncate_the_output_of_a_slow_command(make: Make) -> Non
     assert "#   late\n" in done.stdout and "exit status" not in done.stdout, str(done)
 
 
+@pytest.mark.weekly
 def test_another_bridge_that_would_take_the_port_at_boot_fails_verify_but_not_check(make: Make) -> None:
     box = make(ALONE["alt-p8"], held=HELD)
     support.apply(box, "--only", "bridge").expect(0)

@@ -71,6 +71,7 @@ def test_the_guests_unit_is_started_only_where_systemd_allows_a_manual_start(fir
         assert refused.status != 0 and "may be requested by dependency only" in refused.stderr
 
 
+@pytest.mark.weekly
 def test_the_rrdcached_configuration_is_written_only_on_p8(first: FirstNode) -> None:
     old = first.target in ("alt-p8", "alt-p8-pve5")
     assert any(path.startswith(("/etc/sysconfig/rrdcached", "/etc/default/rrdcached")) for path in first.changes) == old

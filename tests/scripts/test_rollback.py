@@ -253,6 +253,7 @@ def test_a_service_is_reloaded_when_only_a_second_rollback_restores_its_file() -
         assert not box.exists(STORE)
 
 
+@pytest.mark.weekly
 def test_rollback_does_not_partly_restore_a_manually_edited_network() -> None:
     with make_fresh_sandbox("alt-p8") as box:
         box.put(support.PLACE, build_standalone_script("alt-p8"))
@@ -333,6 +334,7 @@ def test_rollback_keeps_dns_servers_set_manually_between_two_network_changes() -
         assert box.read("/etc/resolv.conf") == "nameserver 10.0.0.54\n"
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("set_since", ["", "nameserver 10.0.0.54\n"])
 def test_rollback_restores_the_dns_servers_after_a_network_change_at_boot(set_since: str) -> None:
     """systemd completes the change at boot, without a script run. DNS servers that are set manually later are kept."""
@@ -373,6 +375,7 @@ def test_rollback_restores_the_interface_stanzas_that_apply_replaced() -> None:
         assert read_addresses_and_routes(box) == net
 
 
+@pytest.mark.weekly
 def test_rollback_does_not_take_down_a_bridge_with_guests() -> None:
     with make_fresh_sandbox("alt-p8") as box:
         box.put(support.PLACE, build_standalone_script("alt-p8"))
@@ -389,6 +392,7 @@ def test_rollback_does_not_take_down_a_bridge_with_guests() -> None:
 STEPS = ("time", "bridge", "names", "rrdcached", "stub", "services", "manager")
 
 
+@pytest.mark.weekly
 def test_rolling_back_one_step_at_a_time_restores_the_original_state() -> None:
     """Each rollback affects only its own step. After the last one, no change remains."""
     with make_fresh_sandbox("alt-p8") as box:
@@ -468,6 +472,7 @@ def test_rollback_keeps_everything_that_a_cluster_member_needs(target: str) -> N
             nodes.verify(name).expect(0)
 
 
+@pytest.mark.weekly
 def test_rollback_closes_the_root_login_that_admit_opened() -> None:
     with restore_pair("alt-p11") as nodes:
         box = nodes["pve1"]
@@ -518,6 +523,7 @@ def run_and_kill(box: Sandbox, call: str, kind: str, n: int) -> int:
     return status
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B19")
 @pytest.mark.parametrize("kind", ["vfork", "clone"])
 def test_a_rollback_killed_at_any_point_is_completed_by_the_next(kind: str) -> None:
@@ -534,6 +540,7 @@ def test_a_rollback_killed_at_any_point_is_completed_by_the_next(kind: str) -> N
             assert list_leftover_files(box) == [] and not box.exists(support.STATE), n
 
 
+@pytest.mark.weekly
 def test_an_apply_killed_at_any_point_can_be_rolled_back() -> None:
     for n in range(20, 500, 1 if EVERY else 120):
         with make_fresh_sandbox("alt-p11") as box:
@@ -555,6 +562,7 @@ def test_an_apply_killed_at_any_point_can_be_rolled_back() -> None:
 # A store without its index ------------------------------------------------------------------------------------------
 
 
+@pytest.mark.weekly
 def test_rollback_refuses_a_store_without_its_index() -> None:
     """Without the index, original files cannot be distinguished from files that the script created."""
     with make_fresh_sandbox("alt-p8") as box:

@@ -33,6 +33,7 @@ def moved_node() -> Iterator[Sandbox]:
         yield box
 
 
+@pytest.mark.weekly
 def test_rollback_tests_the_original_network_with_the_original_gateway(moved_node: Sandbox) -> None:
     support.run(moved_node, "rollback").expect(0)
     assert "10.0.0.251/24" in moved_node.run("ip -o -4 address show").stdout

@@ -42,6 +42,7 @@ def test_the_suggested_commands_enable_and_then_disable_root_password_login(targ
         assert read_root_login_settings(box) == before
 
 
+@pytest.mark.weekly
 def test_run_reconnects_to_a_node_at_its_new_address(tmp_path: Path) -> None:
     """ssh knows the host key only under the old address, and the session ends when that address is removed."""
     text = description("alt-p11", 1)
@@ -66,7 +67,7 @@ management = ["10.0.0.0/24"]
 """
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_run_confirms_the_firewall_and_lists_the_password_command_until_it_is_done(
     tmp_path: Path,
 ) -> None:

@@ -25,7 +25,7 @@ COMMIT_AT_BOOT = (
 )
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending() -> None:
     with Nodes(description("pve-9", 2)) as nodes:
         nodes.form()
@@ -66,6 +66,7 @@ def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending(
         nodes.verify("pve2").expect(0)
 
 
+@pytest.mark.weekly
 def test_a_node_that_joins_after_the_activation_plans_and_reloads_its_own_network() -> None:
     with Nodes(description("pve-9", 2, tables=PLAN)) as nodes:
         nodes.apply("pve1").expect(0)

@@ -125,6 +125,7 @@ username = "pve@pbs"
 """
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["alt-p9", "alt-p10", "alt-p11", "pve-6", "pve-7", "pve-8", "pve-9"])
 def test_non_ascii_passwords_are_stored_as_utf_8(make: Make, target: str) -> None:
     """PVE writes Western European letters as one byte each, unless other letters are present. Servers expect UTF-8."""
@@ -140,6 +141,7 @@ def test_non_ascii_passwords_are_stored_as_utf_8(make: Make, target: str) -> Non
             assert base64.b64decode(stored) == kept.encode(), name
 
 
+@pytest.mark.weekly
 def test_a_token_is_not_created_if_its_value_cannot_be_saved(box: Sandbox) -> None:
     box.run(
         "mkdir /mnt/full && mount -t tmpfs -o size=4k tmpfs /mnt/full && head -c 4096 /dev/zero >/mnt/full/all"
@@ -157,6 +159,7 @@ def test_a_token_is_not_created_if_its_value_cannot_be_saved(box: Sandbox) -> No
     assert "pveum user token remove monitor@pve prometheus" in again.stdout and not box.exists("/root/another")
 
 
+@pytest.mark.weekly
 def test_missing_secrets_are_listed_as_manual_tasks_and_not_as_changes(box: Sandbox) -> None:
     seen = support.run(box, "check", "--text", tap=False)
     assert seen.status == 2 and "Pending changes" not in seen.stdout and "CHANGE" not in seen.stdout
@@ -174,6 +177,7 @@ def test_missing_secrets_are_listed_as_manual_tasks_and_not_as_changes(box: Sand
     assert "at least" in str(next(point.yaml for point in short.tap.failures()))
 
 
+@pytest.mark.weekly
 def test_invalid_secret_commands_are_rejected(box: Sandbox) -> None:
     for words in (
         ["secret"],

@@ -59,6 +59,7 @@ def install_standalone_busybox(box: Sandbox) -> str:
     return "busybox"
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(("system", "shell"), [("alt-p8", shell) for shell in ("dash", "bash-posix", "busybox-static")])
 def test_check_apply_and_verify_behave_the_same_in_every_shell(
     make: Make, system: str, shell: str, same_in_all_shells: Compare
@@ -129,6 +130,7 @@ def test_steps_help_and_usage_errors_change_nothing_and_match_in_every_shell(
     assert box.calls() == []
 
 
+@pytest.mark.weekly
 def test_the_default_command_is_check(make: Make) -> None:
     box = make(support.TEXTS["alt-p8"], held=["pve-cluster", "pveproxy"])
     assert support.run(box).expect(2).stdout == support.check(box).expect(2).stdout
@@ -170,6 +172,7 @@ def on_a_full_disk(tried: Trial, n: int) -> None:
 FAULTS = [(killed, "busybox"), (signalled, "bash-posix"), (on_a_full_disk, "busybox")]
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(("disturb", "shell"), FAULTS, ids=["killed", "signalled", "full"])
 def test_the_next_run_recovers_from_a_kill_a_signal_or_a_full_disk(
     disturb: Callable[[Trial, int], None], shell: str

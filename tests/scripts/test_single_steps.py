@@ -23,6 +23,7 @@ def list_create_and_add_calls(box: Sandbox) -> list[list[str]]:
     return [words for words in box.calls("pvecm") if words[1] in ("create", "add")]
 
 
+@pytest.mark.weekly
 def test_create_is_refused_until_the_root_login_step_has_run() -> None:
     """pvecm would set PermitRootLogin to yes, and the previous value would be lost."""
     with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
@@ -52,6 +53,7 @@ def test_create_is_refused_if_the_hostname_resolves_to_another_local_address() -
         assert list_create_and_add_calls(box) == []
 
 
+@pytest.mark.weekly
 def test_create_is_refused_if_the_hostname_resolves_to_a_wrong_address() -> None:
     with Nodes(plain_description("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
@@ -70,6 +72,7 @@ def test_create_is_refused_if_the_hostname_resolves_to_a_wrong_address() -> None
 # Later damage -------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("K1")
 def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
     with restore_pair("alt-p11") as nodes:
@@ -88,6 +91,7 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
         assert list_create_and_add_calls(fresh) == []
 
 
+@pytest.mark.weekly
 def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
     """A first node that was reinstalled with another key cannot be distinguished from a new one."""
     with Nodes(plain_description("alt-p8", 2)) as nodes:
@@ -100,6 +104,7 @@ def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
         assert "cannot tell whether" not in nodes.apply("pve1").expect(0).stdout
 
 
+@pytest.mark.weekly
 def test_a_standalone_node_with_a_renewed_certificate_does_not_count_as_a_member() -> None:
     """Like a cluster member, it serves the second certificate issued by its CA. Root can log in by key."""
     with Nodes(plain_description("alt-p11", 2)) as nodes:
@@ -169,6 +174,7 @@ def test_a_disabled_sshd_is_detected_and_enabled(member: Nodes) -> None:
 KILL = "pkill -KILL -f '^[^ ]*sh /root/pve1.sh apply'; sleep 1"
 
 
+@pytest.mark.weekly
 def test_a_killed_run_leaves_no_incomplete_key_pair() -> None:
     """ssh-keygen writes the two files one after the other. A run that is killed in between leaves neither."""
     with Nodes(plain_description("alt-p11", 2, tables='[ssh]\ntrust = "keys"'), ["pve1"], key=False) as nodes:
@@ -186,6 +192,7 @@ def test_a_killed_run_leaves_no_incomplete_key_pair() -> None:
         assert [name for name in box.run("ls -A /root/.ssh").stdout.split() if "pvegen" in name] == []
 
 
+@pytest.mark.weekly
 def test_a_unit_that_a_change_has_started_is_not_started_again(alone: Sandbox) -> None:
     alone.run("systemctl stop rrdcached").check()
     alone.forget_calls()
@@ -195,6 +202,7 @@ def test_a_unit_that_a_change_has_started_is_not_started_again(alone: Sandbox) -
     assert re.search(r"^rrdcached \w+ inactive rrdcached tell$", alone.read("/var/lib/pvegen/alone/units"), re.M)
 
 
+@pytest.mark.weekly
 def test_a_missing_time_service_is_reported_as_one_failure(alone: Sandbox) -> None:
     support.apply(alone).expect(0)
     alone.run("rm -f /usr/lib/systemd/system/ntpd.service /usr/lib/systemd/system/chronyd.service "
@@ -217,6 +225,7 @@ def test_a_bridge_with_stp_enabled_keeps_it() -> None:
         nodes.call("pve1", "verify", "--only", "bridge").expect(0)
 
 
+@pytest.mark.weekly
 def test_the_suggested_reset_fixes_a_node_that_loaded_the_example_corosync_conf(alone: Sandbox) -> None:
     alone.run("echo '10.0.0.251 pve1' >>/etc/hosts; systemctl start pve-cluster").check()
     refused = support.apply(alone).expect(78)

@@ -89,6 +89,7 @@ def add_drop_ins(files: SshConfig) -> None:
     )
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ONE_TARGET_PER_SUITE)
 def test_sshd_drop_ins_keep_their_effect(target: str) -> None:
     with open_node(target) as (nodes, files):
@@ -107,6 +108,7 @@ def test_sshd_drop_ins_keep_their_effect(target: str) -> None:
             assert nodes.call("pve1", "apply", "--only", step).expect(0).changes == 0
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["alt-p11"])
 def test_root_login_of_a_drop_in_is_kept_through_create(target: str) -> None:
     """pvecm writes "PermitRootLogin yes" into the main file, which would override the drop-in on some systems."""
@@ -122,6 +124,7 @@ def test_root_login_of_a_drop_in_is_kept_through_create(target: str) -> None:
         assert nodes.apply("pve1").expect(0).changes == 0
 
 
+@pytest.mark.weekly
 def test_root_login_is_kept_where_sshd_t_needs_connection_parameters() -> None:
     """In OpenSSH 7.9, a plain `sshd -T` fails if there is any Match block, including the one that admit adds."""
     with open_node("pve-6", "") as (nodes, files):

@@ -22,6 +22,7 @@ def count_pvecm_lines(box: Sandbox) -> int:
     return len(re.findall(r"^PermitRootLogin yes$", box.read(get_sshd_config_path(box)), re.MULTILINE))
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["pve-9"])
 def test_the_permit_root_login_line_from_pvecm_never_takes_effect(target: str) -> None:
     require_system(target)
@@ -44,6 +45,7 @@ def test_the_permit_root_login_line_from_pvecm_never_takes_effect(target: str) -
             assert nodes.apply(name).expect(0).changes == 0
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["alt-p8"])
 def test_a_later_pvecm_edit_does_not_change_the_effective_root_login(target: str) -> None:
     """When a node is removed manually and joins again, pvecm sets every line that it recognizes to yes."""
@@ -84,6 +86,7 @@ def test_rollback_restores_sshd_config_after_leaving_a_single_node_cluster(targe
         assert box.run("ls -A /var/lib/pvegen/*").stdout.split() == ["copies"]
 
 
+@pytest.mark.weekly
 def test_a_failed_join_is_rolled_back_completely() -> None:
     """`pvecm add` edited sshd_config before it failed."""
     with Nodes(plain_description("alt-p11", 2)) as nodes:

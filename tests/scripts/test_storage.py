@@ -81,6 +81,7 @@ def test_storages_are_created_once_compared_by_value_and_never_recreated(make: M
     assert list_storage_changes(box) == []
 
 
+@pytest.mark.weekly
 def test_verify_checks_all_storages_with_one_pvesm_call(make: Make) -> None:
     """PVE tries all storages even when asked for one, and waits for each one whose server is down."""
     backup = STORAGES[STORAGES.index('id = "backup"') :]

@@ -41,6 +41,7 @@ def test_a_read_only_backup_storage_fails(make: Make) -> None:
     support.verify(box).expect(0)
 
 
+@pytest.mark.weekly
 def test_a_read_only_storage_passes_if_nothing_writes_to_it(make: Make) -> None:
     box = make(ONE)
     mount_share(box, "ro")

@@ -48,6 +48,7 @@ def read_config(box: Sandbox) -> str:
     return box.run(f"cat {CONFIG} /run/loaded; stat -c %a {CONFIG}").stdout
 
 
+@pytest.mark.weekly
 def test_the_next_apply_finishes_an_undo_that_was_killed_at_any_change(box: Sandbox) -> None:
     apply_entries(box, CONFIG_ENTRY, "files")
     box.run(f"tar -C / -cf /root/applied.tar .{support.STATE} .{CONFIG} ./run/loaded").check()

@@ -80,6 +80,7 @@ def test_only_the_kernel_update_uses_the_temporary_sources(box: Sandbox, sources
     assert f'"{sources}/"' in box.read("/run/kernel-sources") and box.read("/mnt/medium/update.list") == medium
 
 
+@pytest.mark.weekly
 def test_back_completes_a_repository_change_that_was_killed_at_any_command(box: Sandbox) -> None:
     killer = "".join(
         f'{name}() {{ echo >>/run/count; [ "$(wc -l </run/count)" -ne "$limit" ] || kill -KILL $$; command {name} "$@"; }}\n'

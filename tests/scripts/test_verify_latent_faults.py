@@ -27,6 +27,7 @@ def cluster() -> Iterator[Nodes]:
         yield nodes
 
 
+@pytest.mark.weekly
 def test_verify_fails_if_pveproxy_has_not_loaded_the_custom_certificate(cluster: Nodes) -> None:
     """The other nodes accept only the custom certificate (PVE/Cluster.pm, get_node_fingerprint)."""
     with inject_drift(cluster["pve1"], NEW_CERTIFICATE, "rm /etc/pve/local/pveproxy-ssl.*; systemctl restart pveproxy"):

@@ -294,6 +294,7 @@ def test_check_announces_drift_detection_and_rollback_removes_it() -> None:
         assert [change for change in left if "watch" in change.path or "pvegen" in change.path] == []
 
 
+@pytest.mark.weekly
 def test_findings_accepted_before_failure_ids_stay_accepted() -> None:
     text = support.ONE.format(target="pve-8") + WATCH  # that release requires `nic`
     with Sandbox("pve-8") as box:

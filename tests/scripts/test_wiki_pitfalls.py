@@ -335,6 +335,7 @@ def test_the_etcnet_bridge_is_configured_from_each_initial_state(make: Make, nam
     assert_bridge_as_described(box, ours=name != "N1 a vmbr0 of the installer that runs")
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("N6")
 def test_apply_fixes_an_address_that_is_on_both_the_port_and_the_bridge(make: Make) -> None:
     """After `ifup vmbr0` while eth0 has the address, both have it, there are two default routes, and no host
@@ -350,6 +351,7 @@ def test_apply_fixes_an_address_that_is_on_both_the_port_and_the_bridge(make: Ma
     assert_bridge_as_described(box, ours=False)
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("N7")
 def test_the_bridge_works_on_a_nic_whose_type_etcnet_cannot_guess(make: Make) -> None:
     """N7: etcnet guesses TYPE from eth0 and bond0, not from enp1s0."""
@@ -362,6 +364,7 @@ def test_the_bridge_works_on_a_nic_whose_type_etcnet_cannot_guess(make: Make) ->
     assert_bridge_as_described(box, "enp1s0")
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("N3")
 def test_a_bridge_that_moves_to_a_nic_of_another_network_is_refused(make: Make) -> None:
     """N3: running the wiki's commands again with another NIC overwrites the bridge's address."""
@@ -389,6 +392,7 @@ def test_an_address_added_to_the_port_later_is_moved_to_the_bridge(make: Make) -
     assert box.read(f"{IFACES}/vmbr0/ipv4address") == "10.0.0.251/24 broadcast +\n10.0.9.5/24\n"
 
 
+@pytest.mark.weekly
 def test_a_second_default_route_is_refused_unless_it_has_a_higher_metric(make: Make) -> None:
     box = make(ALONE["alt-p8"], nics={"eth0": ["10.0.0.251/24"], "eth1": ["10.0.9.5/24"]}, held=HELD)
     write_etcnet_files(box, "eth1", ipv4route="default via 10.0.9.1 metric 5\n")
@@ -479,6 +483,7 @@ CASES: dict[str, tuple[str, str]] = {
 }
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("I1")
 @pytest.mark.parametrize("name", CASES)
 def test_existing_interface_stanzas_are_edited_in_place(make: Make, name: str) -> None:
@@ -648,6 +653,7 @@ def test_a_corosync_conf_with_real_node_addresses_is_not_removed(make: Make) -> 
     assert_refused(box, "stub", f"{STUB} belongs to a cluster that this node is not in")
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("C1")
 def test_the_corosync_conf_of_a_member_is_kept(make: Make) -> None:
     """C1: on a member, with pmxcfs up or down, the wiki's rm deletes the file that corosync needs at its next start."""
