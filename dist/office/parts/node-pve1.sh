@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e2cbd89d407d42cbecc77afea8063904eaaa504ae603557ffb95e366107654a1'
+digest='e9c37307c5b3c53473e35a6114bd7a560aaf3788a748102cfb1901a716b5f401'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b4ed50f0e37baf1b09fa612c0b110716363883f1ee7d4413ae3fda2402becd05'
+digest='56289119bbe4e19c50a7cf1e29541be8d7bd47eb873fac7dce99d76c154e0f8b'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a59d50b6360698680b19bb48563c5011fdd03cb07d0c09746ef83dcc4890a9c2'
+digest='01bb2f80b32b57f2c29f275aa3daad5470d334c14fc9fc3043f1ef62f635b0b0'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

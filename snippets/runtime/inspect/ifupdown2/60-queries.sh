@@ -92,7 +92,8 @@ files_of() {
 # list_hook_files: prints the files from which files_of quotes hooks.
 list_hook_files() {
     # shellcheck disable=SC2046 # the patterns are to be expanded
-    for hook_file in /etc/network/interfaces $(sourced_files); do
+    set -- /etc/network/interfaces $(sourced_files)
+    for hook_file; do
         if [ -f "$hook_file" ]; then printf '%s\n' "$hook_file"; fi
     done
 }
