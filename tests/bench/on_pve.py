@@ -72,11 +72,15 @@ exit "$status"
 """
 # Logs in and creates the users and permissions, with one request each.
 _API_CLIENT = """
-import http.client, json, ssl, sys, urllib.parse
+import http.client, itertools, json, ssl, sys, urllib.parse
 password, role, users = json.loads(sys.argv[1])
 connection = http.client.HTTPSConnection("localhost", 8006, context=ssl.create_default_context(cafile="/etc/pve/pve-root-ca.pem"))
 headers = {"Content-Type": "application/x-www-form-urlencoded"}
+numbers = itertools.count(1)
 def request(method, path, /, **values):
+    # pveproxy closes a connection after 100 requests (keep_alive), without announcing it.
+    if next(numbers) % 50 == 0:
+        connection.close()
     connection.request(method, "/api2/json/access/" + path, urllib.parse.urlencode(values), headers)
     response = connection.getresponse()
     if response.status != 200:
