@@ -70,17 +70,14 @@ read -r ended _ </proc/uptime
 echo "$began $ended ${0##*/} $*" >>/var/log/timed
 exit "$status"
 """
-# Logs in and creates the users and permissions, with one request each.
+# Logs in and creates the users and permissions, with one connection and one request each.
 _API_CLIENT = """
-import http.client, itertools, json, ssl, sys, urllib.parse
+import http.client, json, ssl, sys, urllib.parse
 password, role, users = json.loads(sys.argv[1])
 connection = http.client.HTTPSConnection("localhost", 8006, context=ssl.create_default_context(cafile="/etc/pve/pve-root-ca.pem"))
 headers = {"Content-Type": "application/x-www-form-urlencoded"}
-numbers = itertools.count(1)
 def request(method, path, /, **values):
-    # pveproxy closes a connection after 100 requests (keep_alive), without announcing it.
-    if next(numbers) % 50 == 0:
-        connection.close()
+    connection.close()  # pveproxy may have closed it without notice
     connection.request(method, "/api2/json/access/" + path, urllib.parse.urlencode(values), headers)
     response = connection.getresponse()
     if response.status != 200:
@@ -214,7 +211,7 @@ def bench_objects() -> None:
         }
         times: dict[str, list[float]] = {way: [] for way in commands}
         # The slow baseline runs once, in the middle, so that a rising or falling load affects both sides alike.
-        for way in ("api", "current", "baseline", "current", "api"):
+        for way in ("current", "baseline", "current", "api"):
             times[way].append(time_creation(node, commands[way]))
             print(f"   {way}: {times[way][-1]:.1f} s", flush=True)
     now, then, api = (statistics.mean(times[way]) for way in commands)
