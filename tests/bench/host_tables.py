@@ -39,5 +39,6 @@ def time_plan(node: Node, script: str) -> tuple[float, list[str]]:
     done = node.run("sh /root/timed.sh plan /root/timed.plan >/dev/null", timeout=1800)
     seconds = time.monotonic() - began
     assert done.status == 2, done
-    lines = node.run("cat /root/timed.plan").check().stdout.splitlines()
+    # Release 0.5.0 calls useradd without this option.
+    lines = node.run("cat /root/timed.plan").check().stdout.replace(" -K PASS_MAX_DAYS=-1", "").splitlines()
     return seconds, [line for line in lines if line.startswith(("change ", "before ", "after ", "run ", "mark "))]
