@@ -26,7 +26,6 @@ from lab.cluster import Lab
 from lab.descriptions import description
 from lab.node import Node
 from run import print_ratio
-from scripts.nodes import PASSWORD
 from scripts.support import build
 from scripts.workstation import SSHWorkstation
 
@@ -70,25 +69,25 @@ read -r ended _ </proc/uptime
 echo "$began $ended ${0##*/} $*" >>/var/log/timed
 exit "$status"
 """
-# Logs in and creates the users and permissions, with one connection and one request each.
+# Creates the users and permissions with one request each. It uses a token, as Terraform does.
 _API_CLIENT = """
-import http.client, json, ssl, sys, urllib.parse
-password, role, users = json.loads(sys.argv[1])
+import http.client, json, ssl, subprocess, sys, urllib.parse
+role, users = json.loads(sys.argv[1])
+created = subprocess.check_output("pveum user token add root@pam bench --privsep 0 --output-format json".split())
+headers = {"Authorization": "PVEAPIToken=root@pam!bench=" + json.loads(created)["value"]}
+headers["Content-Type"] = "application/x-www-form-urlencoded"
 connection = http.client.HTTPSConnection("localhost", 8006, context=ssl.create_default_context(cafile="/etc/pve/pve-root-ca.pem"))
-headers = {"Content-Type": "application/x-www-form-urlencoded"}
 def request(method, path, /, **values):
-    connection.close()  # pveproxy may have closed it without notice
     connection.request(method, "/api2/json/access/" + path, urllib.parse.urlencode(values), headers)
     response = connection.getresponse()
     if response.status != 200:
         sys.exit(f"{method} {path}: {response.status} {response.reason}")
-    return json.load(response)["data"]
-login = request("POST", "ticket", username="root@pam", password=password)
-headers |= {"Cookie": "PVEAuthCookie=" + login["ticket"], "CSRFPreventionToken": login["CSRFPreventionToken"]}
+    response.read()
 for name, email, comment, _ in users:
     request("POST", "users", userid=name, email=email, comment=comment)
 for name, _, _, path in users:
     request("PUT", "acl", path=path, users=name, roles=role)
+request("DELETE", "users/root@pam/token/bench")
 """
 _QUERIES = {"status", "nodes", "get", "list"}
 
@@ -207,11 +206,11 @@ def bench_objects() -> None:
         commands = {
             "current": ["sh", "/root/pve1.sh", "apply"],
             "baseline": ["sh", "/root/baseline.sh", "apply"],
-            "api": ["python3", "-c", _API_CLIENT, json.dumps([PASSWORD, many_objects.ROLE, many_objects.USERS])],
+            "api": ["python3", "-c", _API_CLIENT, json.dumps([many_objects.ROLE, many_objects.USERS])],
         }
         times: dict[str, list[float]] = {way: [] for way in commands}
         # The slow baseline runs once, in the middle, so that a rising or falling load affects both sides alike.
-        for way in ("current", "baseline", "current", "api"):
+        for way in ("api", "current", "baseline", "current", "api"):
             times[way].append(time_creation(node, commands[way]))
             print(f"   {way}: {times[way][-1]:.1f} s", flush=True)
     now, then, api = (statistics.mean(times[way]) for way in commands)
