@@ -117,9 +117,9 @@ def test_a_file_with_a_group_writable_ancestor_directory_is_refused(make: Make) 
     assert run.failures == [
         "rrdcached: /etc/sysconfig/rrdcached is under /etc, which is writable by users other than root"
     ]
-    assert "ls -ld /etc. If nobody else needs to write there: chown root /etc && chmod go-w /etc" in str(
-        run.tap.failures()[0].yaml
-    )
+    advice = run.tap.failures()[0].yaml["help"]
+    assert "See: ls -ld /etc." in advice
+    assert "If nobody else needs to write there: chown root /etc && chmod go-w /etc" in advice
 
 
 @pytest.mark.parametrize(("path", "letter"), [("/etc", "i")])

@@ -27,6 +27,7 @@ _LEVEL_OF_STEP_RISK = {
     "reboot": "kernel",
     "running_kernel": "kernel",
     "unit_state": "service",
+    "name_lookups": "service",
     "certificate": "service",
     "acme_order": "service",
     "joining": "cluster",
