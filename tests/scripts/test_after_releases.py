@@ -72,7 +72,6 @@ def test_rollback_reverts_a_released_script_without_a_new_apply(commit: str, tar
         run_rollback(box).expect(0)
 
 
-@pytest.mark.weekly
 @pytest.mark.parametrize("target", TARGETS)
 def test_rollback_reverts_all_releases_and_a_later_network_change(target: str) -> None:
     moved = support.replace_each(describe(target), ("10.0.0.251", "10.0.0.61"), ("Europe/Moscow", "Asia/Omsk"))
@@ -84,7 +83,6 @@ def test_rollback_reverts_all_releases_and_a_later_network_change(target: str) -
         run_rollback(box).expect(0)
 
 
-@pytest.mark.weekly
 @pytest.mark.parametrize("next_step", ["rollback", "apply", "reboot"])
 def test_rollback_completes_the_failed_rollback_of_a_released_script(next_step: str) -> None:
     # A boot starts the services that the first rollback has stopped.
@@ -101,7 +99,6 @@ def test_rollback_completes_the_failed_rollback_of_a_released_script(next_step: 
         run_rollback(box).expect(0)
 
 
-@pytest.mark.weekly
 def test_a_plan_of_a_release_opens_and_is_refused_by_a_newer_script(tmp_path: Path) -> None:
     with make_fresh_sandbox("pve-9") as box:
         box.put(support.PLACE, support.build(describe("pve-9"))["pve1"])

@@ -15,7 +15,6 @@ pytestmark = pytest.mark.sandbox
 
 
 # A fresh node of the second target needs a network change.
-@pytest.mark.weekly
 @pytest.mark.parametrize(("name", "target"), [("10-main.sh", "pve-9"), ("62-switch.sh", "alt-p8")])
 def test_a_script_built_with_a_released_runtime_snippet_still_works(
     make: Make, tmp_path: Path, name: str, target: str
