@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='993e3c628c73b868327ed6bf2ae5030b0e76d9e9afc5cfbfda8fb0b6322ae6d2'
+digest='843f6b01f2afc221261d64e147d65cce32393b096b8b11c7ba3332306a43d8b9'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1284,7 +1284,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 131a634a77223f87b5f783b519ccb88a57650e8504ad673e8137ac46cddcb156
+# RUNTIME 0.6.0 etcnet 7b6e300cf2be222c4f253280ee482957148f2b7c1c4cacc7a588211b9ad929b2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9013,7 +9013,8 @@ list_login_blockers() {
 # list_session_blockers <SETTINGS: prints the other settings that break root's key logins. Between nodes, Proxmox VE
 # uses port 22, root's RSA key and the RSA host key (PVE/SSHInfo.pm; PVE/Cluster/Setup.pm: ssh_create_node_known_hosts).
 list_session_blockers() {
-    own_address=$(getent hosts "$node" | awk '{ print $1; exit }')
+    # "getent hosts" would wait for an unreachable DNS server even if /etc/hosts has the name.
+    own_address=$(getent ahosts "$node" | awk '{ print $1; exit }')
     reached=$(print_login_connection | awk '{ print $3 }')
     awk -v own="$own_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
         part == "keys" && /^[^#]/ && (is_cluster || $NF != "root@" node) {

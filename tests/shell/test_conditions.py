@@ -164,6 +164,14 @@ def test_settings_that_block_the_migration_tunnel_are_named(setting: str, is_blo
     assert faults == (f"broken {setting}\n" if is_blocked else "")
 
 
+@pytest.mark.parametrize(("listened", "is_blocked"), [("10.0.0.1", False), ("10.0.0.9", True)])
+def test_sshd_must_listen_on_the_address_in_the_hosts_file(listened: str, is_blocked: bool) -> None:
+    """The database `hosts` would ask DNS for IPv6 first (hosts_keys in glibc's getent.c), and wait for a response."""
+    getent = """getent() { if [ "$1" = ahosts ]; then echo '10.0.0.1 STREAM pve1'; else echo 'asked DNS' >&2; fi; }\n"""
+    faults = run_runtime(f"{getent}node=pve1; echo 'listenaddress {listened}:22' | list_session_blockers")
+    assert faults == ("listenaddress and port lack 10.0.0.1\n" if is_blocked else "")
+
+
 def mock_account(shell: str = "/bin/sh", shadow: str = "*:20000:0::::", home: str = "/root") -> str:
     """Returns a getent that knows an account with these fields."""
     return f"""getent() {{

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='993e3c628c73b868327ed6bf2ae5030b0e76d9e9afc5cfbfda8fb0b6322ae6d2'
+digest='843f6b01f2afc221261d64e147d65cce32393b096b8b11c7ba3332306a43d8b9'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

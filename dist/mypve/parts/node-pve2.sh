@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5b1307de834df654fa54fde0e98bb3db57ed6172472a673a81c9b60c8d97db41'
+digest='b56baf883fe120b4127f030241774b6191fad02bab77d03c60d88d1e7181f812'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -57,7 +57,8 @@ list_login_blockers() {
 # list_session_blockers <SETTINGS: prints the other settings that break root's key logins. Between nodes, Proxmox VE
 # uses port 22, root's RSA key and the RSA host key (PVE/SSHInfo.pm; PVE/Cluster/Setup.pm: ssh_create_node_known_hosts).
 list_session_blockers() {
-    own_address=$(getent hosts "$node" | awk '{ print $1; exit }')
+    # "getent hosts" would wait for an unreachable DNS server even if /etc/hosts has the name.
+    own_address=$(getent ahosts "$node" | awk '{ print $1; exit }')
     reached=$(print_login_connection | awk '{ print $3 }')
     awk -v own="$own_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
         part == "keys" && /^[^#]/ && (is_cluster || $NF != "root@" node) {

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e9c37307c5b3c53473e35a6114bd7a560aaf3788a748102cfb1901a716b5f401'
+digest='e110312f16c5cf6b3e51fb9998a14b0e4b942a6adc3dcba0ced93301496ba1f0'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

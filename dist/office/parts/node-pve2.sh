@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='56289119bbe4e19c50a7cf1e29541be8d7bd47eb873fac7dce99d76c154e0f8b'
+digest='7cd0fb841d0d2069a2348032cd0b95490938f19108c0b814c9d015a9a713062f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='01bb2f80b32b57f2c29f275aa3daad5470d334c14fc9fc3043f1ef62f635b0b0'
+digest='f9ec59c3467963b8d93f5809a38bc7a4b3d41608d4bf54751546eb56a406e3ce'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
