@@ -1,0 +1,61 @@
+"""examples/two-clusters on nodes: a person who leaves the shared file leaves both clusters."""
+
+from __future__ import annotations
+
+import shutil
+import tomllib
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from sandbox import Sandbox
+
+from . import support
+from .plan_support import PlannedChange, apply_exactly, make_plan, parse_changes
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
+
+STEPS = ("accounts", "access", "exclusive")
+
+
+def install_script(box: Sandbox, description: Path) -> None:
+    """Builds the description, and copies the node's script to it."""
+    built = workstation.run_pvegen("build", "--no-lint", description.name, cwd=description.parent)
+    assert built.returncode == 0, built
+    box.put(support.PLACE, (description.parent / "dist" / description.stem / f"{box.hostname}.sh").read_text())
+
+
+def apply_people(box: Sandbox) -> list[PlannedChange]:
+    """Plans and applies the users and the accounts. Returns the planned changes."""
+    changes = []
+    for step in STEPS:
+        changes += parse_changes(make_plan(box, "--only", step))
+        apply_exactly(box, "--only", step)
+    return changes
+
+
+def list_people(box: Sandbox) -> set[str]:
+    """Returns those of the example's users and accounts that have access."""
+    users = box.read("/etc/pve/user.cfg")
+    with_key = box.run("grep -l -s ssh-ed25519 /home/*/.ssh/authorized_keys | cut -d / -f 3").stdout.split()
+    return {name for name in ("anna@pve", "boris@pve") if name in users} | set(with_key)
+
+
+@pytest.mark.parametrize("cluster", ["staging", "production"])
+def test_deleting_a_person_from_the_shared_file_changes_the_plan(cluster: str, tmp_path: Path) -> None:
+    folder = Path(shutil.copytree(support.EXAMPLES / "two-clusters", tmp_path / "clusters"))
+    description, people = folder / f"{cluster}.toml", folder / "common" / "people.toml"
+    first, *others = tomllib.loads(description.read_text())["node"]
+    absent = [node["address"].partition("/")[0] for node in others]
+    with Sandbox("pve-9:iso", first["name"], {"eth0": [first["address"]]}, gateway=None, absent=absent) as box:
+        box.run("echo 'sudo 1.9.16' >>/var/lib/standin/packages").check()
+        install_script(box, description)
+        apply_people(box)
+        assert list_people(box) == {"anna@pve", "anna", "boris@pve", "boris"}
+
+        people.write_text(people.read_text().partition('[[user]]\nname = "boris@pve"')[0])
+        install_script(box, description)
+        planned = apply_people(box)
+        assert {change.step for change in planned} == {"accounts", "exclusive"}
+        assert all("boris" in change.title for change in planned)
+        assert list_people(box) == {"anna@pve", "anna"}
