@@ -69,6 +69,23 @@ def test_harmful_files_are_refused_before_any_change() -> None:
         assert read_boot_files(box) == before
 
 
+def test_harmful_lines_links_and_removals_are_refused_before_any_change() -> None:
+    zfs_file = "/etc/default/grub.d/zfs.cfg"
+    harmful = [
+        (zfs_file, "lines.'GRUB_CMDLINE_LINUX=' = 'GRUB_CMDLINE_LINUX=iommu=pt'", "root=ZFS=/ROOT/pve-1 does not name"),
+        (zfs_file, "absent = true", "root=ZFS=/ROOT/pve-1 does not name"),
+        (zfs_file, 'link = "/dev/null"', "root=ZFS=/ROOT/pve-1 does not name"),
+        ("/etc/modprobe.d/site.conf", 'link = "/srv/modules.conf"', "install igc in /etc/modprobe.d/site.conf"),
+    ]
+    with start_node("grub-on-esps") as box:
+        box.put("/srv/modules.conf", "install igc /bin/false\n")
+        before = read_boot_files(box)
+        for path, entry, cause in harmful:
+            refused = run_step(box, f'[[file]]\npath = "{path}"\n{entry}\n', "files", "apply").expect(78)
+            assert list_faults(refused) == ["condition.foreseen"] and cause in refused.stdout, refused
+        assert read_boot_files(box) == before
+
+
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_a_described_parameter_cannot_block_a_driver_in_use(layout: str) -> None:
     with start_node(layout) as box:
