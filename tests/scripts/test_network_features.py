@@ -6,6 +6,7 @@ import pytest
 from nodes.node import read_unpacked_programs
 from sandbox import Sandbox, Switch
 
+from . import support
 from .network_support import describe_single_node, read_addresses, read_default_routes, read_links, run_only_bridge
 from .nodes import Nodes
 
@@ -88,6 +89,22 @@ def test_address_stays_on_the_nic_and_guests_are_masqueraded_or_routed(target: s
         run_only_bridge(nodes).expect(0)
         left = box.run("ip route show; iptables -t nat -S").check().stdout
         assert "10.8.0.0/16" in left and "MASQUERADE" in left
+
+
+@pytest.mark.weekly
+def test_the_description_in_the_guide_to_rented_servers_gives_guests_nat() -> None:
+    text = (support.ROOT / "docs" / "rented.md").read_text("utf-8").split("```toml\n")[1].partition("```")[0]
+    gateway, files = "203.0.113.1", read_unpacked_programs("firewall")
+    with Sandbox("pve-9", "pve1", {"eth0": ["203.0.113.5/24"]}, gateway=gateway, files=files) as box:
+        box.put(support.PLACE, support.build(text)["pve1"])
+        support.apply(box).expect(0)
+        box.reboot()
+        assert read_addresses(box) == {"eth0": ["203.0.113.5/32"], "vmbr0": ["10.10.10.1/24"]}
+        add_guest(box, "vmbr0", "10.10.10.5/24", "10.10.10.1")
+        assert can_guest_reach(box, "vmbr0", gateway)
+        # The firewall stays off until a second login confirms it; test_firewall.py covers that.
+        assert "local_network 203.0.113.5" in box.read("/etc/pve/firewall/cluster.fw")
+        support.run(box, "verify", "--only", "bridge").expect(0)
 
 
 PORTS = """
