@@ -189,3 +189,8 @@ def _link_units(units: Path) -> None:
     (units / "sysinit.target.wants/lab-disks.service").symlink_to("../lab-disks.service")
     # Debian's Ceph units start before this target and after pve-cluster, which is an ordering cycle in a lab node.
     (units / "remote-fs-pre.target").symlink_to("/dev/null")
+
+
+def are_all_in_state(states: set[str], wanted: str) -> bool:
+    """Returns whether every placement group has reached the state. Only those that hold data are also degraded."""
+    return {state.replace("+degraded", "") for state in states} == {wanted}

@@ -12,7 +12,7 @@ from scripts.support import Run
 
 from pvegen.probe.script import build_probe_script
 
-from .ceph import NODES, CephLab, describe_ceph, get_disk_path, run_pvegen, start_ceph_cluster
+from .ceph import NODES, CephLab, are_all_in_state, describe_ceph, get_disk_path, run_pvegen, start_ceph_cluster
 
 pytestmark = [pytest.mark.lab, pytest.mark.xdist_group("ceph")]
 PROJECT = Path(__file__).parents[2]
@@ -49,16 +49,12 @@ def test_a_new_cluster_passes_verify_and_needs_no_change(nodes: CephLab) -> None
 
 
 def test_stopped_osds_fail_verify_and_apply_starts_them(nodes: CephLab) -> None:
-    def are_all(wanted: str) -> bool:
-        """A placement group that is still peering would count as inactive."""
-        return {state.replace("+degraded", "") for state in nodes.read_pg_states()} == {wanted}
-
     for name, state, fault in (
         ("pve3", "active+undersized", "lost redundancy"),
         ("pve2", "undersized+peered", "inactive placement groups"),
     ):
         nodes.stop_daemon("osd", name)
-        nodes.until(lambda wanted=state: are_all(wanted), state, 180)
+        nodes.until(lambda wanted=state: are_all_in_state(nodes.read_pg_states(), wanted), state, 180)
         failures = run_step(nodes, "verify", "pve1").expect(1).failures
         assert failures[0] == "Ceph has OSDs that are down" and fault in failures[1], failures
     for name in ("pve2", "pve3"):

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from helpers.library_support import read_ceph_answer
-from lab.ceph import CEPH, CephLab, describe_ceph, start_ceph_cluster
+from lab.ceph import CEPH, CephLab, are_all_in_state, describe_ceph, start_ceph_cluster
 from lab.requirements import require_lab
 from sandbox.machine import Result
 from sandbox.waiting import wait_until
@@ -211,7 +211,7 @@ def test_one_of_three_hosts_is_never_safe_to_destroy(ceph: Cluster) -> None:
 
 def test_unreadable_data_is_only_a_warning(ceph: Cluster) -> None:
     def are_all(wanted: str) -> bool:
-        return {state.replace("+degraded", "") for state in ceph.read_pg_states()} == {wanted}
+        return are_all_in_state(ceph.read_pg_states(), wanted)
 
     ceph.stop("osd", "pve3")
     assert ceph.wait_for_check("OSD_DOWN") == "1 osds down"
