@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import json
-import shutil
 import subprocess
 import tomllib
 from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.two_clusters_support import copy_two_clusters, offboard_boris
 
 from pvegen.review.stale_build import find_edited_description
 
@@ -24,11 +24,6 @@ def commit(folder: Path) -> None:
         subprocess.run(["git", *arguments], cwd=folder, check=True)
 
 
-def offboard_boris(folder: Path) -> None:
-    people = folder / "common" / "people.toml"
-    people.write_text(people.read_text().partition('[[user]]\nname = "boris@pve"')[0])
-
-
 def build(folder: Path, *options: str) -> workstation.CommandResult:
     return workstation.run_pvegen("build", "--no-lint", *options, *(f"{name}.toml" for name in CLUSTERS), cwd=folder)
 
@@ -36,7 +31,7 @@ def build(folder: Path, *options: str) -> workstation.CommandResult:
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
     """A repository with the example and its build."""
-    copy = Path(shutil.copytree(workstation.ROOT / "examples" / "two-clusters", tmp_path / "clusters"))
+    copy = copy_two_clusters(tmp_path)
     assert build(copy, "--strict").returncode == 0
     commit(copy)
     return copy
@@ -65,7 +60,7 @@ def test_diff_recognizes_the_revert_of_an_included_file(folder: Path) -> None:
 def test_show_prints_one_description_with_all_settings(folder: Path) -> None:
     shown = tomllib.loads(workstation.run_pvegen("show", "staging.toml", cwd=folder).stdout)
     assert "include" not in shown
-    assert shown["packages"]["install"] == ["htop", "strace"]
+    assert shown["packages"]["install"] == ["htop", "sudo", "strace"]
     assert shown["file"][0]["source"] == "common/files/motd"
 
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import shutil
 import tomllib
 from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.two_clusters_support import copy_two_clusters, offboard_boris
 from sandbox import Sandbox
 
 from . import support
@@ -35,7 +35,7 @@ def apply_people(box: Sandbox) -> list[PlannedChange]:
 
 
 def list_people(box: Sandbox) -> set[str]:
-    """Returns those of the example's users and accounts that have access."""
+    """Returns those of the example's users that exist, and its accounts that have a key."""
     users = box.read("/etc/pve/user.cfg")
     with_key = box.run("grep -l -s ssh-ed25519 /home/*/.ssh/authorized_keys | cut -d / -f 3").stdout.split()
     return {name for name in ("anna@pve", "boris@pve") if name in users} | set(with_key)
@@ -43,8 +43,8 @@ def list_people(box: Sandbox) -> set[str]:
 
 @pytest.mark.parametrize("cluster", ["staging", "production"])
 def test_deleting_a_person_from_the_shared_file_changes_the_plan(cluster: str, tmp_path: Path) -> None:
-    folder = Path(shutil.copytree(support.EXAMPLES / "two-clusters", tmp_path / "clusters"))
-    description, people = folder / f"{cluster}.toml", folder / "common" / "people.toml"
+    folder = copy_two_clusters(tmp_path)
+    description = folder / f"{cluster}.toml"
     first, *others = tomllib.loads(description.read_text())["node"]
     absent = [node["address"].partition("/")[0] for node in others]
     with Sandbox("pve-9:iso", first["name"], {"eth0": [first["address"]]}, gateway=None, absent=absent) as box:
@@ -53,7 +53,7 @@ def test_deleting_a_person_from_the_shared_file_changes_the_plan(cluster: str, t
         apply_people(box)
         assert list_people(box) == {"anna@pve", "anna", "boris@pve", "boris"}
 
-        people.write_text(people.read_text().partition('[[user]]\nname = "boris@pve"')[0])
+        offboard_boris(folder)
         install_script(box, description)
         planned = apply_people(box)
         assert {change.step for change in planned} == {"accounts", "exclusive"}

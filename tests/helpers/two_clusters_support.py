@@ -1,0 +1,17 @@
+"""A copy of examples/two-clusters that a test can edit."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+from helpers import workstation
+
+
+def copy_two_clusters(parent: Path) -> Path:
+    return Path(shutil.copytree(workstation.ROOT / "examples" / "two-clusters", parent / "clusters"))
+
+
+def offboard_boris(folder: Path) -> None:
+    people = folder / "common" / "people.toml"
+    people.write_text(people.read_text().partition('[[user]]\nname = "boris@pve"')[0])
