@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import re
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
+from pathlib import PurePosixPath
 
 import pytest
-from sandbox import Sandbox
+from sandbox import Result, Sandbox
 
 from scripts.firewall_support import CLUSTER_FW, GUARD, ON_TRIAL, TRIAL
 
@@ -32,6 +33,7 @@ def read_enable_option(box: Sandbox) -> str:
 
 DROP_SSH = '[[firewall.rule]]\ntype = "in"\naction = "DROP"\nmacro = "SSH"\n'
 STEP = ("--only", "firewall")
+CONFIRM = "sh /root/pve1.sh confirm"
 
 
 def make_node(make: Make, text: str = FIREWALL, *, is_enabled: bool = False) -> Sandbox:
@@ -45,22 +47,29 @@ def list_fault_ids(run: support.Run) -> list[str]:
     return re.findall(r"# id: (\S+)", run.stdout)
 
 
+def start_early_login(pool: ThreadPoolExecutor, box: Sandbox, shell: str, command: str) -> Future[Result]:
+    """Start `shell` in a new session, like a login. It runs `command` as soon as a firewall change is on trial."""
+    started = f"/tmp/started.{PurePosixPath(shell).name}"
+    # The final "exit" keeps the shell from replacing itself with the command.
+    commands = f"touch {started}; {ON_TRIAL}; {command}; exit"
+    login = pool.submit(box.run, ["setsid", "-w", shell, "-c", commands], timeout=120)
+    box.run(f"until [ -e {started} ]; do sleep 0.1; done").check()
+    return login
+
+
 def test_the_firewall_is_confirmed_by_a_new_login_and_its_rules_are_maintained(make: Make) -> None:
     box = make_node(make)
     # Without a terminal there is no prompt, and everything else is applied.
     assert "run sh /root/pve1.sh apply --only firewall" in support.apply(box).expect(0).stdout
     assert read_enable_option(box) == "" and "-dport 9100" in box.read(CLUSTER_FW)
     with ThreadPoolExecutor() as pool:
-        run = pool.submit(support.apply, box, *STEP)
-        box.run(ON_TRIAL, timeout=90).check()
-        # Pretend that the rules were loaded after this login.
-        began = f"echo $(($(date +%s) + {{}})) >{TRIAL}/ready"
-        old = box.run("; ".join([began.format(9), "sh /root/pve1.sh confirm", began.format(0)]))
-        assert "This login began before" in old.stderr
+        old_login = start_early_login(pool, box, "/bin/sh", CONFIRM)
         # A new tmux window is not a new login: its parent process is older.
         box.run("cp /bin/dash /tmp/tmux").check()
-        window = f"until [ $(ps -o etimes= -p $$) -ge 2 ]; do sleep 0.1; done; {began.format(0)}; setsid -w sh /root/pve1.sh confirm"
-        assert "This login began before" in box.run(["/tmp/tmux", "-c", f"{window}; exit"]).stderr
+        new_window = start_early_login(pool, box, "/tmp/tmux", f"setsid -w {CONFIRM}")
+        run = pool.submit(support.apply, box, *STEP)
+        assert "This login began before" in old_login.result().stderr
+        assert "This login began before" in new_window.result().stderr
         kept = support.run(box, "confirm", tap=False)
         assert (kept.status, kept.stdout) == (0, "The firewall stays enabled.\n")
         run.result().expect(0)
