@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import tomllib
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from .plan_support import PlannedChange, apply_exactly, make_plan, parse_changes
 pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
 STEPS = ("accounts", "access", "exclusive")
+PEOPLE = ("anna", "boris")
 
 
 def install_script(box: Sandbox, description: Path) -> None:
@@ -34,11 +36,26 @@ def apply_people(box: Sandbox) -> list[PlannedChange]:
     return changes
 
 
+def use_real_keys(box: Sandbox, people: Path) -> None:
+    """Creates a key pair for each person, and writes the public keys into the shared file."""
+    text = people.read_text()
+    for name in PEOPLE:
+        box.run(f"ssh-keygen -q -t ed25519 -N '' -C {name} -f /root/{name}").check()
+        text, count = re.subn(rf"ssh-ed25519 \S+ {name}@laptop", box.read(f"/root/{name}.pub").strip(), text)
+        assert count == 1
+    people.write_text(text)
+
+
+def can_log_in(box: Sandbox, name: str) -> bool:
+    options = "-F /dev/null -o BatchMode=yes -o StrictHostKeyChecking=no -o ConnectionAttempts=20"
+    return box.run(f"ssh {options} -i /root/{name} {name}@127.0.0.1 true").status == 0
+
+
 def list_people(box: Sandbox) -> set[str]:
-    """Returns those of the example's users that exist, and its accounts that have a key."""
+    """Returns those of the example's users that exist, and its accounts whose key sshd accepts."""
     users = box.read("/etc/pve/user.cfg")
-    with_key = box.run("grep -l -s ssh-ed25519 /home/*/.ssh/authorized_keys | cut -d / -f 3").stdout.split()
-    return {name for name in ("anna@pve", "boris@pve") if name in users} | set(with_key)
+    accounts = {name for name in PEOPLE if can_log_in(box, name)}
+    return {f"{name}@pve" for name in PEOPLE if f"{name}@pve" in users} | accounts
 
 
 @pytest.mark.parametrize("cluster", ["staging", "production"])
@@ -49,6 +66,7 @@ def test_deleting_a_person_from_the_shared_file_changes_the_plan(cluster: str, t
     absent = [node["address"].partition("/")[0] for node in others]
     with Sandbox("pve-9:iso", first["name"], {"eth0": [first["address"]]}, gateway=None, absent=absent) as box:
         box.run("echo 'sudo 1.9.16' >>/var/lib/standin/packages").check()
+        use_real_keys(box, folder / "common" / "people.toml")
         install_script(box, description)
         apply_people(box)
         assert list_people(box) == {"anna@pve", "anna", "boris@pve", "boris"}
