@@ -25,10 +25,11 @@ pytestmark = [pytest.mark.vm, pytest.mark.xdist_group("boot")]
 SSH = "ssh -o BatchMode=yes -o StrictHostKeyChecking=no -o LogLevel=ERROR root@10.0.0.251"
 NODE = support.remove_nic(support.ONE.format(target="pve-8"))
 ESP_ENTRY = "the default boot entry on the EFI system partition"
+LINK_FILES = "/etc/systemd/network"
 HARMFUL_FILES = {
     "/etc/default/grub.d/zfs.cfg": ("GRUB_TIMEOUT=0", "root=ZFS=/ROOT/pve-1 does not name"),
     "/etc/modprobe.d/site.conf": ("install virtio_net /bin/false", "install virtio_net in /etc/modprobe.d/site.conf"),
-    "/etc/systemd/network/10-site.link": ("[Match]\nDriver=virtio_net\n[Link]\nName=lan0", "renames it to lan0"),
+    f"{LINK_FILES}/10-site.link": ("[Match]\nDriver=virtio_net\n[Link]\nName=lan0", "renames it to lan0"),
 }
 """{path: (content, a part of the refusal)}"""
 HARMFUL_STEP = """if [ "$call $phase" = "apply want" ]; then
@@ -97,6 +98,25 @@ def test_harmful_files_are_refused(node: BootNode) -> None:
     assert "condition.foreseen" in refused.failure_ids, refused
     assert [cause for _, cause in HARMFUL_FILES.values() if cause not in refused.stdout] == [], refused
     assert node.run(read_files).stdout == before
+
+
+def test_lines_links_and_removals_that_rename_the_nic_are_refused(node: BootNode) -> None:
+    """udev applies the first link file that matches, so the pin hides the second file."""
+    pin, hidden = f"{LINK_FILES}/10-pin.link", f"{LINK_FILES}/20-hidden.link"
+    node.put(pin, f"[Match]\nDriver=virtio_net\n[Link]\nName={NIC}\n")
+    node.put(hidden, "[Match]\nDriver=virtio_net\n[Link]\nName=lan0\n")
+    harmful = {
+        "lines.'Name=' = 'Name=lan1'": f"{pin} renames it to lan1",
+        f'link = "{hidden}"': "renames it to lan0",
+        "absent = true": f"{hidden} renames it to lan0",
+    }
+    try:
+        for entry, cause in harmful.items():
+            refused = run_script(node, f'[[file]]\npath = "{pin}"\n{entry}\n', "apply --only files").expect(78)
+            assert "condition.foreseen" in refused.failure_ids and cause in refused.stdout, refused
+            assert f"Name={NIC}\n" in node.run(f"cat {pin}").stdout
+    finally:
+        node.run(f"rm -f {pin} {hidden}").check()
 
 
 def test_a_file_that_locks_out_root_is_refused(node: BootNode) -> None:
