@@ -10,6 +10,7 @@ from helpers.account_support import make_key
 from sandbox import Sandbox
 
 from . import support
+from .login_support import is_key_accepted
 from .test_host_files import OTHER_NODE, format_file, install, list_faults
 from .test_site_steps import ONLY, install_script
 
@@ -43,7 +44,7 @@ def install_site_step(box: Sandbox, folder: Path, code: str) -> None:
 
 
 def can_log_in(box: Sandbox, user: str = "root") -> bool:
-    return box.run(f"{SSH} -o ConnectionAttempts=20 {user}@10.0.0.251 true").status == 0
+    return is_key_accepted(box, "/root/admin", user, "10.0.0.251")
 
 
 def run_over_ssh(box: Sandbox, words: str, user: str = "root", method: str = "publickey") -> tuple[int, str]:

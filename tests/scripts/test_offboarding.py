@@ -9,6 +9,7 @@ from helpers.account_support import ALL_KEY_OPTIONS, declare_account, format_tab
 from sandbox import Sandbox
 
 from . import plan_support, support
+from .login_support import is_key_accepted
 
 pytestmark = pytest.mark.sandbox
 
@@ -57,8 +58,7 @@ def describe(box: Sandbox, tables: str = "", path: str = support.PLACE, head: st
 
 
 def can_log_in(box: Sandbox, user: str) -> bool:
-    options = "-o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null"
-    return box.run(f"ssh -F /dev/null -i /root/anna {options} {user}@10.0.0.251 true").status == 0
+    return is_key_accepted(box, "/root/anna", user, "10.0.0.251")
 
 
 def configure_sshd(box: Sandbox, first: str = "", last: str = "") -> None:

@@ -12,6 +12,7 @@ from helpers.two_clusters_support import copy_two_clusters, offboard_boris
 from sandbox import Sandbox
 
 from . import support
+from .login_support import is_key_accepted
 from .plan_support import PlannedChange, apply_exactly, make_plan, parse_changes
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
@@ -46,15 +47,10 @@ def use_real_keys(box: Sandbox, people: Path) -> None:
     people.write_text(text)
 
 
-def can_log_in(box: Sandbox, name: str) -> bool:
-    options = "-F /dev/null -o BatchMode=yes -o StrictHostKeyChecking=no -o ConnectionAttempts=20"
-    return box.run(f"ssh {options} -i /root/{name} {name}@127.0.0.1 true").status == 0
-
-
 def list_people(box: Sandbox) -> set[str]:
     """Returns those of the example's users that exist, and its accounts whose key sshd accepts."""
     users = box.read("/etc/pve/user.cfg")
-    accounts = {name for name in PEOPLE if can_log_in(box, name)}
+    accounts = {name for name in PEOPLE if is_key_accepted(box, f"/root/{name}", name, "127.0.0.1")}
     return {f"{name}@pve" for name in PEOPLE if f"{name}@pve" in users} | accounts
 
 
