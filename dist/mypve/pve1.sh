@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='843f6b01f2afc221261d64e147d65cce32393b096b8b11c7ba3332306a43d8b9'
+digest='3fdc679115ec9b8077e719e0493e640001bf4ef2d31592ecc878aacb04be8543'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1284,7 +1284,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.6.0 etcnet 7b6e300cf2be222c4f253280ee482957148f2b7c1c4cacc7a588211b9ad929b2
+# RUNTIME 0.7.0 etcnet 5760e2f59b90c58e6d3260c7113f24853e1c427d7d702cf3341d790b7b30a4a8
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3654,7 +3654,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.6.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.7.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
@@ -4510,7 +4510,7 @@ describe_content() {
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
-    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.6.0'
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.7.0'
     printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi

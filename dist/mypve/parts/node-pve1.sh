@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='843f6b01f2afc221261d64e147d65cce32393b096b8b11c7ba3332306a43d8b9'
+digest='3fdc679115ec9b8077e719e0493e640001bf4ef2d31592ecc878aacb04be8543'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

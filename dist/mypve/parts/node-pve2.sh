@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b56baf883fe120b4127f030241774b6191fad02bab77d03c60d88d1e7181f812'
+digest='9bbcdb10768c074496d43cb6075a434ec48de2f5e0db6c3be1cca7ca47135269'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f9ec59c3467963b8d93f5809a38bc7a4b3d41608d4bf54751546eb56a406e3ce'
+digest='82de57355eb786ae2406aaad1c0e5f21f6a6894290507ea8bbddcd54e476905e'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
