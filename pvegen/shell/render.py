@@ -46,6 +46,8 @@ SYNTAX: dict[str, Any] = {
 _LIMITS = {name: known.default for name, known in Limits.KEYS.items()}
 # The end of script.sh. The shared code replaces the placeholder.
 _REST = f"@runtime@\n{END}"
+# The help lists its commands indented. It is followed by the self-check.
+_FIRST_HELP_LINE, _SELF_CHECK_END = "\n#   ", "\nset -u\n\n"
 _DIGEST = re.compile(r"\b[0-9a-f]{64}$", re.MULTILINE)
 # The definition of a step function.
 _STEP = re.compile(r"^step_(\w+)\s*\(\)", re.MULTILINE)
@@ -75,7 +77,7 @@ _OPTIONS = {
 class RenderedScript(NamedTuple):
     """A rendered node script.
 
-    - `head`: the node-specific code at the top.
+    - `head`: everything above the shared code: the title, the help, the self-check and the node's own part.
     - `own`: the same code without its quoted data.
     - `chapters`: the optional shell modules that follow it.
     - `runtime`: the shell library that all scripts share.
@@ -100,6 +102,12 @@ class RenderedScript(NamedTuple):
     def text(self) -> str:
         """The complete text of the script."""
         return "".join((self.head, self.shared, END))
+
+    def split_head(self) -> tuple[str, str, str]:
+        """Splits `head` into the title with the checksum, the help with the self-check, and the node's own part."""
+        start = self.head.index(_FIRST_HELP_LINE) + 1
+        end = self.head.index(_SELF_CHECK_END) + len(_SELF_CHECK_END)
+        return self.head[:start], self.head[start:end], self.head[end:]
 
     def find_snippet_for_line(self, line: int) -> str:
         """Returns the name of the snippet that produced a line of the script."""

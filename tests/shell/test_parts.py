@@ -35,6 +35,15 @@ def test_scripts_are_their_parts_and_no_part_is_repeated(example: Path) -> None:
     assert max(Counter(content for name, content in files.items() if name.endswith(".sh")).values()) == 1
 
 
+def test_the_help_and_the_self_check_are_a_shared_part() -> None:
+    scripts = workstation.render_scripts(workstation.load_view(workstation.ROOT / "examples/office.toml"))
+    files = {name: content.decode() for name, content in split_scripts_into_part_files(scripts).items()}
+    title, start, own_part = (files[f"parts/{name}"] for name in files["parts/pve1.list"].split()[:3])
+    assert title.startswith("#!/bin/sh\ndigest='") and "Sets up node pve1" in title
+    assert "--overwrite" in start and "sha256sum" in start and "pve1" not in start
+    assert "\nstep_host() {" in own_part and "--overwrite" not in own_part and "sha256sum" not in own_part
+
+
 def test_different_runtimes_share_their_common_files(tmp_path: Path) -> None:
     scripts = [
         workstation.render_scripts(

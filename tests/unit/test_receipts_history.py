@@ -216,11 +216,12 @@ def test_programs_configured_in_the_repository_are_not_run(repository: Repositor
     assert not ran.exists(), ran.read_text()
 
 
-def test_builds_are_found_if_only_the_parts_are_committed(repository: Repository) -> None:
+@pytest.mark.parametrize("part", ["title-pve1.sh", "node-pve1.sh"])
+def test_builds_are_found_if_only_the_parts_are_committed(repository: Repository, part: str) -> None:
     (repository.folder / "parts").mkdir(parents=True)
     (repository.folder / ".gitignore").write_text("/pve1.sh\n")
     commits = []
     for digest in (A, B):
-        (repository.folder / "parts/node-pve1.sh").write_text(f"#!/bin/sh\ndigest='{digest}'\n")
+        (repository.folder / "parts" / part).write_text(f"#!/bin/sh\ndigest='{digest}'\n")
         commits.append(repository.commit_build(digest))
     assert repository.find_build(A, B) == ("older", commits[0])

@@ -87,9 +87,10 @@ def _list_commits_adding_build(folder: Path, node: str, digest: str) -> list[_Co
 def _build_script_pathspecs(node: str) -> list[str]:
     """Return the Git pathspecs of the files that can contain the checksum of a node's script.
 
-    These are the script itself and, for repositories that commit scripts in split form, its node-specific part.
+    These are the script itself and, for repositories that commit scripts in split form, its title. Up to
+    pvegen 0.6.0, the title was in the node's own part.
     """
-    return [f":(top,glob)**/{node}.sh", f":(top,glob)**/parts/node-{node}.sh"]
+    return [f":(top,glob)**/{node}.sh", *(f":(top,glob)**/parts/{part}-{node}.sh" for part in ("title", "node"))]
 
 
 def _commit_has_build(folder: Path, node: str, digest: str, commit: str) -> bool:
