@@ -33,7 +33,8 @@ def get_valid_description_or_exit(loaded: LoadResult) -> View:
 
 def refuse_windows_device_names(loaded: Sequence[LoadResult]) -> None:
     """Raises UserError on Windows if a file of the build would be a device, even if that warning is accepted."""
-    if os.name == "nt" and any(found.code == "PVE929" for one in loaded for found in (*one.diagnostics, *one.accepted)):
+    error_names = {found.error_name for one in loaded for found in (*one.diagnostics, *one.accepted)}
+    if os.name == "nt" and "windows_device_name" in error_names:
         raise catalogue.make_user_error("build", "device")
 
 

@@ -23,8 +23,14 @@ DEFAULT = "cluster.toml"
 MOST_NODES = 500
 """The node limit. Real clusters have a few dozen nodes, and the build time grows with the square of the count."""
 
-# The codes for a key that is not valid in its table, which can mean that a header is missing.
-_OUT_OF_PLACE = ("PVE101", "PVE102", "PVE103", "PVE135", "PVE136")
+# The errors for a key that is not valid in its table, which can mean that a header is missing.
+_OUT_OF_PLACE = (
+    "misspelled_key",
+    "key_in_wrong_table",
+    "unknown_key",
+    "unknown_key_beside_similar_key",
+    "synonym_of_key_in_other_table",
+)
 
 
 @dataclass(eq=False)
@@ -108,9 +114,11 @@ def _check_description(read: Read, targets: Targets | None, read_source: SourceR
     source, data, diagnostics = read
     if isinstance(nodes := data.get("node"), list) and len(nodes) > MOST_NODES:
         facts = {"count": len(nodes), "most": MOST_NODES}
-        return LoadResult(None, [*diagnostics, Diagnostic("PVE015", source, ("node", MOST_NODES), facts=facts)], source)
+        return LoadResult(
+            None, [*diagnostics, Diagnostic("too_many_nodes", source, ("node", MOST_NODES), facts=facts)], source
+        )
     view, found = validate_description(source, data, targets, read_source)
-    if any(diagnostic.code in _OUT_OF_PLACE for diagnostic in found) and (
+    if any(diagnostic.error_name in _OUT_OF_PLACE for diagnostic in found) and (
         recovered := _recover_missing_headers(source, diagnostics)
     ):
         view, found = validate_description(recovered.source, recovered.data or {}, targets, read_source)
@@ -128,7 +136,9 @@ def _recover_missing_headers(source: Source, diagnostics: list[Diagnostic]) -> R
     if isinstance(source, MergedSource):
         return None
     recovered = (
-        None if any(diagnostic.code == "PVE041" for diagnostic in diagnostics) else recover_missing_headers(source)
+        None
+        if any(diagnostic.error_name == "missing_header" for diagnostic in diagnostics)
+        else recover_missing_headers(source)
     )
     return recovered if recovered and recovered.data else None
 
@@ -154,7 +164,11 @@ def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets 
     names = [os.fspath(path) for path in paths]
     if not names and not os.path.exists(DEFAULT):
         source = Source(DEFAULT, None)
-        return [LoadResult(None, [Diagnostic("PVE011", source, part="file", facts={"file": DEFAULT})], source)]
+        return [
+            LoadResult(
+                None, [Diagnostic("no_default_description", source, part="file", facts={"file": DEFAULT})], source
+            )
+        ]
     loaded = [load_description(name, targets) for name in names or [DEFAULT]]
     first: dict[str, LoadResult] = {}
     for one in loaded:
@@ -165,6 +179,6 @@ def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets 
         if other is not one:
             facts = {"value": cluster, "file": other.source.name}
             main_file = one.source.list_files()[0]
-            one.diagnostics.append(Diagnostic("PVE012", main_file, ("cluster", "name"), facts=facts))
+            one.diagnostics.append(Diagnostic("cluster_described_twice", main_file, ("cluster", "name"), facts=facts))
             one.view = None
     return loaded

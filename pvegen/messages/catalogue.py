@@ -1,8 +1,9 @@
 """Loads and formats the messages of the `pvegen` command from `messages/<language>/*.toml`.
 
-The English texts of the codes that belong to one table are in its `errors.toml`. Each error or warning has a code
-whose meaning never changes. Codes from PVE900 on are warnings. A code has four texts, which may contain {placeholders}:
+An error or warning is an entry of `errors-*.toml`, or of the `errors.toml` of its table. The Python code uses the
+entry's name. The texts may contain {placeholders}:
 
+- `code`: the number that users see, whose meaning never changes. Codes from PVE900 on are warnings.
 - `title`: a few words, for lists.
 - `what`: the problem.
 - `do`: the fix, with the corrected line if it is known.
@@ -22,12 +23,8 @@ from typing import Any, NamedTuple
 
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm, LineReference, VerbatimText
 from pvegen.messages.errors import UserError
-from pvegen.support.cache import parse_toml_cached
+from pvegen.messages.files import ERROR_FILES, MESSAGES_FOLDER, read_english_errors, read_message_files
 
-_MESSAGES = os.path.dirname(__file__)
-_ENGLISH = os.path.join(_MESSAGES, "en")
-_TABLES = os.path.join(os.path.dirname(_MESSAGES), "tables")
-_ERRORS = "errors-*"
 _MAX_VALUE_LENGTH = 120
 FORMER = ("PVE007", "PVE008", "PVE155", "PVE668", "PVE843")
 """Retired codes. They are no longer reported, but `pvegen explain` still explains them."""
@@ -56,19 +53,17 @@ class Catalogue:
     @property
     def codes(self) -> list[str]:
         """All diagnostic codes, in ascending order."""
-        return sorted(_read_message_tables(self._folders[-1], _ERRORS))
+        return sorted(_map_codes_to_names())
 
     def get_diagnostic_texts(self, code: str) -> Entry:
         """Returns the texts of a diagnostic code. Raises KeyError for an unknown code."""
-        if found := self._merge_message_table(_ERRORS, code):
-            return Entry(code, **found)
-        raise KeyError(code)
+        return Entry(**self._merge_message_table(ERROR_FILES, _map_codes_to_names()[code]))
 
     def _merge_message_table(self, files: str, name: str) -> dict[str, Any]:
         """Returns a message table merged from all folders, so that untranslated messages fall back to English."""
         found: dict[str, Any] = {}
         for folder in reversed(self._folders):
-            found |= _read_message_tables(folder, files).get(name, {})
+            found |= read_message_files(folder, files).get(name, {})
         return found
 
     def format_count(self, name: str, number: int) -> str:
@@ -95,6 +90,11 @@ class Catalogue:
         if isinstance(value, list | tuple):
             return ", ".join(self._format_placeholder_value(item, diagnostic) for item in value)
         return escape_unprintable(_truncate_value(value))
+
+
+@cache
+def _map_codes_to_names() -> dict[str, str]:
+    return {entry["code"]: name for name, entry in read_english_errors().items()}
 
 
 def _truncate_value(value: object) -> str:
@@ -149,7 +149,7 @@ def make_user_error(topic: str, text: str, /, **facts: object) -> UserError:
 
 def list_languages() -> list[str]:
     """Returns the codes of all languages that have a message catalogue."""
-    return sorted(fnmatch.filter(os.listdir(_MESSAGES), "[a-z][a-z]"))
+    return sorted(fnmatch.filter(os.listdir(MESSAGES_FOLDER), "[a-z][a-z]"))
 
 
 @cache
@@ -157,29 +157,9 @@ def load_catalogue(language: str | None = None) -> Catalogue:
     """Returns the message catalogue of a language. The default comes from LC_ALL, LC_MESSAGES or LANG."""
     language = language or _detect_language()
     wanted = [language] if language != "en" and language in list_languages() else []
-    return Catalogue([os.path.join(_MESSAGES, name) for name in [*wanted, "en"]])
+    return Catalogue([os.path.join(MESSAGES_FOLDER, name) for name in [*wanted, "en"]])
 
 
 def _detect_language() -> str:
     stated = os.environ.get("LC_ALL") or os.environ.get("LC_MESSAGES") or os.environ.get("LANG") or "en"
     return stated[:2].lower()
-
-
-@cache
-def _read_message_tables(folder: str, files: str) -> dict[str, Any]:
-    """Parses all message files in a folder whose names match a glob pattern."""
-    paths = [os.path.join(folder, name) for name in fnmatch.filter(sorted(os.listdir(folder)), f"{files}.toml")]
-    if (folder, files) == (_ENGLISH, _ERRORS):
-        paths += _list_error_files_of_tables()
-    source = b""
-    for path in paths:
-        with open(path, "rb") as stream:
-            source += stream.read() + b"\n"
-    return parse_toml_cached(f"{os.path.basename(folder)}-{files.rstrip('-*')}", source)
-
-
-def _list_error_files_of_tables() -> list[str]:
-    """Returns tables/NAME/errors.toml for each table that is a package, and tables/NAME.errors.toml for a module."""
-    paths = [os.path.join(_TABLES, name) for name in sorted(os.listdir(_TABLES))]
-    paths = [path if path.endswith(".errors.toml") else os.path.join(path, "errors.toml") for path in paths]
-    return [path for path in paths if os.path.isfile(path)]

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from pvegen.describe.document.source import Path, Place, Source
+from pvegen.messages.files import read_english_errors
 
 
 def is_warning(code: str) -> bool:
@@ -16,21 +17,27 @@ def is_warning(code: str) -> bool:
 
 @dataclass(eq=False)
 class Diagnostic:
-    """An error or warning in a cluster description: its code, its position and the values for its message.
+    """An error or warning in a cluster description: its name, its position and the values for its message.
 
+    - `error_name`: its entry in the message catalogue.
     - `path`: the TOML key that it concerns.
     - `part`: what to underline: "key", "value", or "file" for the whole file.
     - `inside`: a character range within a string value.
     - `place`: the position, if the text is not valid TOML and therefore has no keys.
     """
 
-    code: str
+    error_name: str
     source: Source
     path: Path = ()
     part: str = "value"
     inside: tuple[int, int] | None = None
     facts: dict[str, Any] = field(default_factory=dict)
     place: Place | None = None
+
+    @property
+    def code(self) -> str:
+        """The code by which users know this error, such as PVE104."""
+        return str(read_english_errors()[self.error_name]["code"])
 
     @property
     def is_warning(self) -> bool:

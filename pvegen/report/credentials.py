@@ -38,7 +38,7 @@ def hide_credentials(diagnostic: Diagnostic, place: Place) -> tuple[Diagnostic, 
     lines = diagnostic.source.lines
     is_webhook_value = "webhook" in diagnostic.path and not set(diagnostic.path).isdisjoint(_list_webhook_keys())
     line, credentials = _mask_line(lines[place.line - 1] if place.line <= len(lines) else "", is_webhook_value)
-    if diagnostic.code == "PVE766" and diagnostic.path[-1] == "content":  # a private key
+    if diagnostic.error_name == "private_key_in_file" and diagnostic.path[-1] == "content":
         line = line[: place.column] + "*" * len(line[place.column :])
     facts = {name: _mask_message_value(value, credentials) for name, value in diagnostic.facts.items()}
     # These differ from the source text if the value has escape sequences, or was split into words.

@@ -72,7 +72,7 @@ def check_web_access(context: CheckContext) -> None:
         path: Path = ("web", "deny", number)
         inside = [node for node in context.view.nodes if node.host_address is not None and node.host_address in network]
         if inside and stated.decides == "deny" and context.is_valid(path, ("web", "policy")):
-            context.report("PVE830", path, value=network, node=inside[0].name)
+            context.report("web_access_rule_blocks_node", path, value=network, node=inside[0].name)
 
 
 def plan_web_access(view: View, _: Target, node: NodeView) -> list[Step]:

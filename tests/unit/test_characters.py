@@ -26,22 +26,22 @@ def test_only_plain_characters_are_accepted() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "codes"),
+    ("text", "error_names"),
     [
         ("pve1", []),
-        ("", ["PVE132"]),
-        ("-a", ["PVE126"]),
-        (" a", ["PVE127"]),
-        ("a\nb\n", ["PVE121"]),
-        ("a\nb\x1b", ["PVE121", "PVE120"]),
-        ("a\u2028b", ["PVE121"]),
-        ("рve1\u200b", ["PVE128", "PVE129"]),
-        ("Пn`id`$x", ["PVE130", "PVE123", "PVE124"]),
-        ("-'a\\ ", ["PVE125", "PVE122", "PVE126", "PVE127"]),
+        ("", ["empty_string"]),
+        ("-a", ["leading_hyphen"]),
+        (" a", ["leading_or_trailing_space"]),
+        ("a\nb\n", ["line_break_in_string"]),
+        ("a\nb\x1b", ["line_break_in_string", "control_character_in_string"]),
+        ("a\u2028b", ["line_break_in_string"]),
+        ("рve1\u200b", ["invisible_character", "lookalike_letter"]),
+        ("Пn`id`$x", ["non_latin_letter", "dollar_sign_in_string", "backtick_in_string"]),
+        ("-'a\\ ", ["backslash_in_string", "quote_in_string", "leading_hyphen", "leading_or_trailing_space"]),
     ],
 )
-def test_each_kind_of_invalid_character_is_reported_once(text: str, codes: list[str]) -> None:
-    assert [fault.code for fault in characters.find_invalid_characters(text)] == codes
+def test_each_kind_of_invalid_character_is_reported_once(text: str, error_names: list[str]) -> None:
+    assert [fault.error_name for fault in characters.find_invalid_characters(text)] == error_names
 
 
 @pytest.mark.parametrize("space", ["\u00a0", "\u2007", "\u202f"])

@@ -21,7 +21,7 @@ from pvegen.output.manifest import hash_description
 from pvegen.review import variants
 from pvegen.review.key_changes import find_description_changes
 
-NAME = kinds.make_regex_value_type("name", "[a-z.]+", "PVE203")
+NAME = kinds.make_regex_value_type("name", "[a-z.]+", "invalid_domain")
 KEY = declare_toml_key(
     kinds.MapOf(NAME, kinds.make_integer_value_type(0, 99)), "Numbers.", "nowhere", '{ "a.b" = 1 }', default=None
 )

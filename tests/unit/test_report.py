@@ -22,7 +22,7 @@ def render_sample_report(
     text: str, place: Place, form: str = "text", *, name: str = "x.toml", colour: bool = False
 ) -> str:
     source = Source(name, text)
-    diagnostic = Diagnostic("PVE101", source, place=place, facts={"key": "k", "right": "n"})
+    diagnostic = Diagnostic("misspelled_key", source, place=place, facts={"key": "k", "right": "n"})
     return report.render_report([(source, [diagnostic])], form, colour=colour)
 
 
@@ -117,7 +117,7 @@ def test_sarif_has_the_fields_that_github_requires() -> None:
     def run(text: str, *places: Place) -> dict[str, Any]:
         source = Source("x.toml", text)
         facts = {"key": "k", "right": "n"}
-        diagnostics = [Diagnostic("PVE101", source, place=place, facts=facts) for place in places]
+        diagnostics = [Diagnostic("misspelled_key", source, place=place, facts=facts) for place in places]
         found: dict[str, Any] = json.loads(report.render_report([(source, diagnostics)], "sarif"))["runs"][0]
         return found
 
@@ -129,7 +129,7 @@ def test_sarif_has_the_fields_that_github_requires() -> None:
     missing = Source("x.toml", None)
     gone = json.loads(
         report.render_report(
-            [(missing, [Diagnostic("PVE001", missing, part="file", facts={"file": "x.toml"})])], "sarif"
+            [(missing, [Diagnostic("description_not_found", missing, part="file", facts={"file": "x.toml"})])], "sarif"
         )
     )
     region = gone["runs"][0]["results"][0]["locations"][0]["physicalLocation"]["region"]
@@ -166,8 +166,8 @@ def test_ci_formats_use_paths_relative_to_the_repository_root(
 def test_findings_are_sorted_and_deduplicated() -> None:
     source = Source("x.toml", "a = 1\nb = 2\n")
     facts = {"key": "k", "right": "n"}
-    second = [Diagnostic("PVE101", source, place=Place(2, 1, 2, 2), facts=facts) for _ in range(2)]
-    first = Diagnostic("PVE101", source, place=Place(1, 1, 1, 2), facts=facts)
+    second = [Diagnostic("misspelled_key", source, place=Place(2, 1, 2, 2), facts=facts) for _ in range(2)]
+    first = Diagnostic("misspelled_key", source, place=Place(1, 1, 1, 2), facts=facts)
     text = report.render_report([(source, [*second, first])])
     assert [line.split(":")[1] for line in text.splitlines() if line.startswith("x.toml:")] == ["1", "2"]
     assert "2 errors in x.toml" in text
@@ -194,7 +194,9 @@ def test_github_format_logs_the_full_report_above_ten_errors() -> None:
     text = "::error::x\n" * 11
     source = Source("x.toml", text)
     facts = {"key": "k", "right": "n"}
-    diagnostics = [Diagnostic("PVE101", source, place=Place(line, 1, line, 2), facts=facts) for line in range(1, 12)]
+    diagnostics = [
+        Diagnostic("misspelled_key", source, place=Place(line, 1, line, 2), facts=facts) for line in range(1, 12)
+    ]
     assert "::notice" not in report.render_report([(source, diagnostics[:10])], "github")
     lines = report.render_report([(source, diagnostics)], "github").splitlines()
     assert lines[0] == (

@@ -102,15 +102,24 @@ def _check_host_address(context: CheckContext, path: Path, address: Interfaces, 
     reason = explain_unusable_address(address.ip)
     network: Any = address.network
     if reason is not None:
-        context.report("PVE303" if reason == "loopback" else "PVE304", path, value=address, reason=reason)
+        context.report(
+            "address_is_loopback" if reason == "loopback" else "address_not_assignable",
+            path,
+            value=address,
+            reason=reason,
+        )
     elif network.prefixlen < _MIN_PREFIX_LENGTH[address.version]:
-        context.report("PVE317", path, value=address, prefix=network.prefixlen)
+        context.report("network_too_large", path, value=address, prefix=network.prefixlen)
     elif network.prefixlen == network.max_prefixlen and not alone:
-        context.report("PVE318", path, value=address)
+        context.report("single_address_network_without_gateway", path, value=address)
     elif network.max_prefixlen - network.prefixlen > 1 and address.ip == network.network_address:
-        context.report("PVE301", path, value=address, network=network, example=network.network_address + 1)
+        context.report(
+            "address_is_network_address", path, value=address, network=network, example=network.network_address + 1
+        )
     elif address.version == 4 and network.prefixlen < 31 and address.ip == network.broadcast_address:
-        context.report("PVE302", path, value=address, network=network, example=network.broadcast_address - 1)
+        context.report(
+            "address_is_broadcast", path, value=address, network=network, example=network.broadcast_address - 1
+        )
     else:
         return True
     context.mark_invalid(path)
@@ -119,7 +128,7 @@ def _check_host_address(context: CheckContext, path: Path, address: Interfaces, 
 
 def _check_address_is_unique(context: CheckContext, first: dict[Address, Path], path: Path, address: Address) -> None:
     if address in first:
-        context.report("PVE310", path, value=address, first=LineReference(first[address]))
+        context.report("duplicate_address", path, value=address, first=LineReference(first[address]))
     else:
         first[address] = path
 
@@ -137,16 +146,21 @@ def _check_hosts_file_address(context: CheckContext, node: NodeView, first: dict
     if stated_address is None:
         needed = context.description.cluster.names == "hosts" or context.description.link
         if keeps and needed and context.is_valid(("cluster", "names")):
-            context.report("PVE411", (*node.path, "address"), value=node.name)
+            context.report("missing_hosts_address", (*node.path, "address"), value=node.name)
         return
     if reason := explain_unusable_address(stated_address):
-        context.report("PVE303" if reason == "loopback" else "PVE304", path, value=stated_address, reason=reason)
+        context.report(
+            "address_is_loopback" if reason == "loopback" else "address_not_assignable",
+            path,
+            value=stated_address,
+            reason=reason,
+        )
     elif keeps:
         # The node may also list this address on one of its own interfaces.
         if first.get(stated_address, ())[:2] != node.path:
             _check_address_is_unique(context, first, path, stated_address)
     elif stated_address not in {address.ip for i in node.interfaces for address in i.first_addresses}:
-        context.report("PVE413", path, value=stated_address, address=node.node.address)
+        context.report("hosts_address_not_on_node", path, value=stated_address, address=node.node.address)
 
 
 def _check_overlapping_networks(context: CheckContext, node: NodeView) -> None:
@@ -169,7 +183,12 @@ def _check_overlapping_networks(context: CheckContext, node: NodeView) -> None:
             enclosing.pop()
         if enclosing:
             earlier, later = sorted((enclosing[-1][2], number))
-            context.report("PVE910", found[later][0], value=found[later][1], first=LineReference(found[earlier][0]))
+            context.report(
+                "two_interfaces_in_one_network",
+                found[later][0],
+                value=found[later][1],
+                first=LineReference(found[earlier][0]),
+            )
         enclosing.append((version, int(found[number][1].broadcast_address), number))
 
 
@@ -189,10 +208,14 @@ def _check_nodes_share_network(context: CheckContext, key: str) -> None:
         if address.network == network or address.network.prefixlen == network.prefixlen == network.max_prefixlen:
             continue
         if address.network.overlaps(network):
-            context.report("PVE316", path, value=address, network=network, first=LineReference(first))
+            context.report(
+                "inconsistent_prefix_lengths", path, value=address, network=network, first=LineReference(first)
+            )
             context.mark_invalid(path)
         else:
-            context.report("PVE906", path, value=address, network=network, first=LineReference(first))
+            context.report(
+                "nodes_in_different_networks", path, value=address, network=network, first=LineReference(first)
+            )
 
 
 def _check_name_servers(context: CheckContext) -> None:
@@ -205,12 +228,12 @@ def _check_name_servers(context: CheckContext) -> None:
     for number, server in enumerate(servers):
         reason = explain_unusable_address(server) or reserved.get(server)
         if reason is not None and reason != "loopback":
-            context.report("PVE304", (*path, number), value=server, reason=reason)
+            context.report("address_not_assignable", (*path, number), value=server, reason=reason)
     if len(servers) > 3:
-        context.report("PVE919", (*path, 3), count=len(servers))
+        context.report("too_many_nameservers", (*path, 3), count=len(servers))
     search: Path = ("network", "search")
     if context.description.network.search and not servers and context.is_valid(search):
-        context.report("PVE340", search)
+        context.report("search_without_nameservers", search)
 
 
 def _check_time_servers(context: CheckContext) -> None:
@@ -221,7 +244,7 @@ def _check_time_servers(context: CheckContext) -> None:
         and not servers
         and context.is_valid(("time", "servers"))
     ):
-        context.report("PVE361", ("time", "disable_other_servers"), "key")
+        context.report("disable_other_servers_without_servers", ("time", "disable_other_servers"), "key")
     reserved = _collect_reserved_addresses(context) if servers else {}
     for number, server in enumerate(servers):
         path: Path = ("time", "servers", number)
@@ -231,7 +254,12 @@ def _check_time_servers(context: CheckContext) -> None:
         reason = explain_unusable_address(address) or reserved.get(address)
         # Cloud providers put their time servers at 169.254.*.
         if reason is not None and not (reason == "link_local" and address.version == 4):
-            context.report("PVE303" if reason == "loopback" else "PVE304", path, value=server, reason=reason)
+            context.report(
+                "address_is_loopback" if reason == "loopback" else "address_not_assignable",
+                path,
+                value=server,
+                reason=reason,
+            )
 
 
 def _collect_reserved_addresses(context: CheckContext) -> dict[Address, GlossaryTerm]:

@@ -51,18 +51,18 @@ class CheckContext:
         """The description as written, without derived values."""
         return self.view.description
 
-    def report(self, code: str, path: Path, part: str = "value", **facts: Any) -> None:
+    def report(self, error_name: str, path: Path, part: str = "value", **facts: Any) -> None:
         """Record an error or warning for the description key at `path`.
 
-        Each `code` is recorded only once per path, because all nodes share the keys of [network]. `facts` fill the
+        Each error is recorded only once per path, because all nodes share the keys of [network]. `facts` fill the
         placeholders of the message; the `target` placeholder is filled automatically.
         """
-        if (code, path) not in self._reported:
-            self._reported.add((code, path))
+        if (error_name, path) not in self._reported:
+            self._reported.add((error_name, path))
             facts |= {name: _spell_keys(facts[name]) for name in ("key", "keys", "takes") if name in facts}
             if self.target is not None:
                 facts.setdefault("target", self.target.name)
-            self.diagnostics.append(Diagnostic(code, self._source, path, part, None, facts))
+            self.diagnostics.append(Diagnostic(error_name, self._source, path, part, None, facts))
 
     def report_undescribed_object(self, path: Path, table: str, name: str) -> None:
         """Report a reference to an object that the description does not define.
@@ -70,7 +70,7 @@ class CheckContext:
         This is a warning, because the object may have been created manually, unless a plan would remove the object.
         """
         if not self.report_if_removed(path, table, name):
-            self.report("PVE951", path, value=name, table=table)
+            self.report("reference_to_undescribed_object", path, value=name, table=table)
 
     def report_if_removed(self, path: Path, table: str, name: str) -> bool:
         """Report a reference to an undescribed object that `[exclusive]` would remove, and return whether it would.
@@ -82,17 +82,17 @@ class CheckContext:
         candidates = list_objects_for_reference(table, name)
         if not candidates or not all(is_removed_if_undescribed(one, self.description) for one in candidates):
             return False
-        self.report("PVE682", path, value=name, table=table, name=candidates[0].name)
+        self.report("reference_to_removed_object", path, value=name, table=table, name=candidates[0].name)
         return True
 
-    def check_unique(self, first: dict[Any, Path], value: Any, path: Path, code: str, /, **facts: Any) -> bool:
+    def check_unique(self, first: dict[Any, Path], value: Any, path: Path, error_name: str, /, **facts: Any) -> bool:
         """Return whether `value` occurs for the first time, and report a duplicate if it does not.
 
         `first` maps each value seen so far to its key path in the description.
         """
         there = first.setdefault(value, path)
         if there != path:
-            self.report(code, path, **{"value": value, "first": LineReference(there), **facts})
+            self.report(error_name, path, **{"value": value, "first": LineReference(there), **facts})
         return there == path
 
     def target_lacks_feature(self, since: str, gone: str = "") -> bool:

@@ -29,7 +29,9 @@ def check_nodes_without_nic(context: CheckContext) -> None:
     for name, found in affected.items():
         first_node, path = found[0]
         nodes = truncate_names([node for node, _ in found])
-        context.report("PVE339", first_node.path, nodes=nodes, key=name, first=LineReference(path, "key"))
+        context.report(
+            "main_bridge_key_without_nic", first_node.path, nodes=nodes, key=name, first=LineReference(path, "key")
+        )
 
 
 def _iter_main_bridge_settings(context: CheckContext, node: NodeView) -> Iterator[tuple[str, Path]]:

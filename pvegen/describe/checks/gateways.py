@@ -49,20 +49,25 @@ def _check_node_gateway(
         return None
     if node.main.keep and key == "gateway":
         if getattr(node.node, key) is not None:
-            context.report("PVE412", path, value=gateway)
+            context.report("gateway_with_kept_address", path, value=gateway)
         return None
     reason = explain_unusable_address(gateway)
     if reason == "link_local" and gateway.version == 6:
         reason = None
     address = getattr(node.main, address_key)
     if reason is not None:
-        context.report("PVE303" if reason == "loopback" else "PVE304", path, value=gateway, reason=reason)
+        context.report(
+            "address_is_loopback" if reason == "loopback" else "address_not_assignable",
+            path,
+            value=gateway,
+            reason=reason,
+        )
     elif address is None:
-        context.report("PVE319", path, value=gateway, node=node.name)
+        context.report("gateway6_without_address6", path, value=gateway, node=node.name)
     elif gateway == address.ip and (path[0] == "node" or len(context.view.nodes) == 1):
-        context.report("PVE312", path, value=gateway, node=node.name)
+        context.report("gateway_is_own_address", path, value=gateway, node=node.name)
     elif gateway in owners:
-        context.report("PVE313", path, value=gateway, first=LineReference(owners[gateway]))
+        context.report("gateway_is_other_node", path, value=gateway, first=LineReference(owners[gateway]))
     elif gateway.is_link_local or gateway in address.network:
         _check_gateway_is_host_address(context, path, gateway, address.network)
         return False
@@ -76,7 +81,7 @@ def _check_gateway_is_host_address(context: CheckContext, path: Path, gateway: A
     if network.max_prefixlen - network.prefixlen < 2:
         return
     if network.version == 4 and gateway in (network.network_address, network.broadcast_address):
-        context.report("PVE314", path, value=gateway, network=network)
+        context.report("gateway_is_network_or_broadcast", path, value=gateway, network=network)
 
 
 def _report_gateway_outside_network(
@@ -93,9 +98,9 @@ def _report_gateway_outside_network(
         facts = {"value": getattr(node.main, key), "address": address, "network": address.network}
         own: Path = (*node.path, address_key)
         if affects_all_nodes or path[0] == "node":
-            context.report("PVE311", path, first=LineReference(own), **facts)
+            context.report("gateway_outside_network", path, first=LineReference(own), **facts)
         else:
-            context.report("PVE315", own, first=LineReference(path), **facts)
+            context.report("node_outside_gateway_network", own, first=LineReference(path), **facts)
 
 
 def _warn_about_missing_gateway(context: CheckContext) -> None:
@@ -108,4 +113,4 @@ def _warn_about_missing_gateway(context: CheckContext) -> None:
         and context.is_valid(("network", "gateway"), (*node.path, "gateway"), (*node.path, "address"))
     ]
     if without_gateway:
-        context.report("PVE917", without_gateway[0].path, nodes=truncate_names(without_gateway))
+        context.report("no_default_gateway", without_gateway[0].path, nodes=truncate_names(without_gateway))

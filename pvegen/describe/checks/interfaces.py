@@ -49,7 +49,9 @@ def _check_mac_addresses_unique(context: CheckContext) -> None:
                     continue
                 path = context.locate_lower_interface(node, interface, name)
                 if context.is_valid(path):
-                    context.report("PVE328", path, value=name, nodes=[owners[name].name, node.name])
+                    context.report(
+                        "mac_address_on_several_nodes", path, value=name, nodes=[owners[name].name, node.name]
+                    )
 
 
 def guess_interface_kind(name: str) -> GlossaryTerm | None:
@@ -73,7 +75,7 @@ def _check_interface_names(context: CheckContext, node: NodeView) -> None:
         if not _is_interface_validly_defined(context, node, interface):
             continue
         path = context.locate_interface_key(node, interface, "name")
-        if context.check_unique(first, interface.name, path, "PVE322"):
+        if context.check_unique(first, interface.name, path, "duplicate_interface_name"):
             _check_reserved_name(context, path, interface)
 
 
@@ -83,14 +85,14 @@ def _check_reserved_name(context: CheckContext, path: Path, interface: Interface
     if interface.kind == "vlan" and _WIRED.fullmatch(interface.name):
         apparent_kind = GlossaryTerm("nic")
     if interface.name in _RESERVED or _GUESTS.fullmatch(interface.name):
-        context.report("PVE335", path, value=interface.name)
+        context.report("reserved_interface_name", path, value=interface.name)
     elif interface.keep:
         # A kept interface is not changed, so it can be of any kind, such as an Open vSwitch bridge.
         return
     elif interface.kind in ("nic", "vlan") and apparent_kind is not None and apparent_kind != interface.kind:
         header = "[[node.interface]]" if interface.kind == "nic" else "[[node.vlan]]"
         context.report(
-            "PVE336",
+            "interface_name_of_other_kind",
             path,
             value=interface.name,
             kind=apparent_kind,
@@ -112,7 +114,7 @@ def _check_lower_interfaces(context: CheckContext, node: NodeView) -> None:
                 _check_nic(context, node, upper, lower, path, are_names_valid)
             if lower.kind not in _ALLOWED_LOWER_KINDS[upper.kind]:
                 context.report(
-                    "PVE326",
+                    "unsupported_interface_stacking",
                     path,
                     value=upper.name,
                     kind=GlossaryTerm(upper.kind),
@@ -134,13 +136,15 @@ def _check_nic(
     apparent_kind = guess_interface_kind(lower.name)
     hidden = [(*node.path, table) for table in ("bond", "vlan", "bridge")] + [("network", "bond")]
     if lower.name in _RESERVED or _GUESTS.fullmatch(lower.name):
-        context.report("PVE335", path, value=lower.name)
+        context.report("reserved_interface_name", path, value=lower.name)
     elif lower.name == context.description.network.bridge_name and not node.manages_main_bridge:
         return  # reported as a missing `nic`
     elif mentioned and apparent_kind is not None and are_names_valid and context.is_valid(*hidden):
-        context.report("PVE323", path, value=lower.name, kind=apparent_kind, header=f"[[node.{apparent_kind}]]")
+        context.report(
+            "interface_not_described", path, value=lower.name, kind=apparent_kind, header=f"[[node.{apparent_kind}]]"
+        )
     elif upper.kind in ("bridge", "bond") and _WIRELESS.fullmatch(lower.name):
-        context.report("PVE337", path, value=lower.name)
+        context.report("wireless_port", path, value=lower.name)
 
 
 def _has_invalid_interface_name(context: CheckContext, node: NodeView) -> bool:
@@ -155,7 +159,9 @@ def _check_port_has_no_address(context: CheckContext, node: NodeView, upper: Int
         if getattr(lower, key) is not None:
             path = context.locate_interface_key(node, lower, key)
             if context.is_valid(path):
-                context.report("PVE321", path, value=lower.name, upper=upper.name, kind=GlossaryTerm(upper.kind))
+                context.report(
+                    "address_on_port", path, value=lower.name, upper=upper.name, kind=GlossaryTerm(upper.kind)
+                )
 
 
 def _check_ports_not_shared(context: CheckContext, node: NodeView) -> None:
@@ -173,7 +179,7 @@ def _check_ports_not_shared(context: CheckContext, node: NodeView) -> None:
             if taken is None or (upper.kind == "vlan" and kind != "bond"):
                 first.setdefault(name, (path, upper.kind))
             elif taken != path:
-                context.report("PVE320", path, value=name, first=LineReference(taken))
+                context.report("interface_used_twice", path, value=name, first=LineReference(taken))
 
 
 def _check_interface_cycles(context: CheckContext, node: NodeView) -> None:
@@ -196,7 +202,7 @@ def _report_interface_cycle(context: CheckContext, node: NodeView, names: list[s
         at = names.index(first.name)
         below = names[(at + 1) % len(names)]
         context.report(
-            "PVE327",
+            "interface_cycle",
             context.locate_lower_interface(node, first, below),
             circle=" -> ".join([*names[at:], *names[:at], first.name]),
         )
@@ -208,18 +214,18 @@ def _check_bonds(context: CheckContext, node: NodeView) -> None:
         if bond.kind != "bond":
             continue
         if len(bond.lowers) == 1 and context.is_valid((*bond.path, "nics")):
-            context.report("PVE907", (*bond.path, "nics"), value=bond.name)
+            context.report("bond_with_one_nic", (*bond.path, "nics"), value=bond.name)
         if (
             bond.bond_hash
             and bond.bond_mode not in HASHING_MODES
             and context.is_valid((*bond.path, "mode"), (*bond.path, "hash_policy"))
         ):
-            context.report("PVE908", (*bond.path, "hash_policy"), value=bond.bond_hash, mode=bond.bond_mode)
+            context.report("unused_hash_policy", (*bond.path, "hash_policy"), value=bond.bond_hash, mode=bond.bond_mode)
         _check_bond_primary(context, bond)
         if bond.name in carried or bond.own:
             continue
         if context.is_valid((*bond.path, "name"), ("network", "nic"), (*node.path, "nic")):
-            context.report("PVE920", (*bond.path, "name"), value=bond.name, node=node.name)
+            context.report("unused_bond", (*bond.path, "name"), value=bond.name, node=node.name)
 
 
 def _check_bond_primary(context: CheckContext, bond: Interface) -> None:
@@ -228,6 +234,6 @@ def _check_bond_primary(context: CheckContext, bond: Interface) -> None:
     if not bond.bond_primary or not context.is_valid(path, (*bond.path, "nics"), (*bond.path, "mode")):
         return
     if bond.bond_primary not in bond.lowers:
-        context.report("PVE355", path, value=bond.bond_primary, bond=bond.name, nics=list(bond.lowers))
+        context.report("primary_nic_not_in_bond", path, value=bond.bond_primary, bond=bond.name, nics=list(bond.lowers))
     elif bond.bond_mode != "active-backup":
-        context.report("PVE356", path, value=bond.bond_primary, mode=bond.bond_mode)
+        context.report("primary_nic_in_balancing_mode", path, value=bond.bond_primary, mode=bond.bond_mode)

@@ -31,7 +31,7 @@ def _check_link_numbers(context: CheckContext) -> None:
     for index, link in enumerate(context.description.link):
         path: Path = ("link", index, "number")
         if link.number is not None and context.is_valid(path):
-            context.check_unique(first, link.number, path, "PVE409")
+            context.check_unique(first, link.number, path, "duplicate_link_number")
 
 
 def _check_link_networks(context: CheckContext) -> None:
@@ -44,7 +44,12 @@ def _check_link_networks(context: CheckContext) -> None:
         for other in seen:
             taken = links[other].network
             if taken.version == link.network.version and taken.overlaps(link.network):
-                context.report("PVE410", path, value=link.network, first=LineReference(("link", other, "network")))
+                context.report(
+                    "overlapping_link_networks",
+                    path,
+                    value=link.network,
+                    first=LineReference(("link", other, "network")),
+                )
                 context.mark_invalid(path)
                 break
         seen.append(index)
@@ -62,12 +67,18 @@ def _check_link_addresses(context: CheckContext, path: Path, index: int) -> None
             if a.version == network.version and a.ip in network
         ]
         if len(ends) > 1:
-            context.report("PVE418", ends[1][0], value=ends[1][1], network=network, first=LineReference(ends[0][0]))
+            context.report(
+                "two_addresses_on_one_link",
+                ends[1][0],
+                value=ends[1][1],
+                network=network,
+                first=LineReference(ends[0][0]),
+            )
         elif not ends and not _has_invalid_address(context, node.index):
             without.append(node.name)
         found += ends[:1]
     if without:
-        context.report("PVE408", path, value=network, nodes=without[:10])
+        context.report("node_without_link_address", path, value=network, nodes=without[:10])
     # Main addresses have their own check, and may be separated by routers.
     _check_link_prefix_length(
         context, path, network, [end for end in found if end[0][2:] not in (("address",), ("address6",))]
@@ -81,10 +92,23 @@ def _check_link_prefix_length(context: CheckContext, path: Path, network: Any, e
     """
     odd = [(place, address) for place, address in ends if address.network != network]
     if odd and len({address.network for _, address in ends}) == 1:
-        context.report("PVE921", path, value=network, right=odd[0][1].network, first=LineReference(odd[0][0]))
+        context.report(
+            "link_network_differs_from_addresses",
+            path,
+            value=network,
+            right=odd[0][1].network,
+            first=LineReference(odd[0][0]),
+        )
         return
     for place, address in odd:
-        context.report("PVE430", place, value=address, network=network, own=address.network, first=LineReference(path))
+        context.report(
+            "link_address_in_other_network",
+            place,
+            value=address,
+            network=network,
+            own=address.network,
+            first=LineReference(path),
+        )
 
 
 def _has_invalid_address(context: CheckContext, index: int) -> bool:
@@ -101,5 +125,7 @@ def _check_link_differs_from_link0(context: CheckContext, path: Path, index: int
     network = context.description.link[index].network
     for node in context.view.nodes:
         if node.host_address is not None and node.host_address in find_addresses_in_network(node, network)[:1]:
-            context.report("PVE414", path, value=network, number=number, first=LineReference((*node.path, "address")))
+            context.report(
+                "link_in_main_network", path, value=network, number=number, first=LineReference((*node.path, "address"))
+            )
             return

@@ -24,7 +24,7 @@ def check_membership(context: CheckContext) -> None:
     elif len(nodes) == 2:
         _check_two_node_quorum(context, nodes)
     elif len(nodes) > _DOCUMENTED_NODE_LIMIT:
-        context.report("PVE902", nodes[_DOCUMENTED_NODE_LIMIT].path, count=len(nodes))
+        context.report("more_than_32_nodes", nodes[_DOCUMENTED_NODE_LIMIT].path, count=len(nodes))
 
 
 def _check_two_node_quorum(context: CheckContext, nodes: list[NodeView]) -> None:
@@ -32,10 +32,10 @@ def _check_two_node_quorum(context: CheckContext, nodes: list[NodeView]) -> None
     votes = _list_vote_counts(nodes)
     if votes[0] == votes[1] or not context.is_valid(*((*node.path, "votes") for node in nodes)):
         if context.description.qdevice.address is None and context.is_valid(("qdevice",)):
-            context.report("PVE901", nodes[1].path, first=nodes[0].name, second=nodes[1].name)
+            context.report("two_node_cluster", nodes[1].path, first=nodes[0].name, second=nodes[1].name)
         return
     more, fewer = (nodes[0], nodes[1]) if votes[0] > votes[1] else (nodes[1], nodes[0])
-    context.report("PVE924", (*more.path, "votes"), first=more.name, second=fewer.name)
+    context.report("two_nodes_with_unequal_votes", (*more.path, "votes"), first=more.name, second=fewer.name)
 
 
 def _list_vote_counts(nodes: list[NodeView]) -> list[int]:
@@ -53,9 +53,9 @@ def _check_members_to_join_through(context: CheckContext) -> None:
         if member is None or not context.is_valid(path):
             continue
         if node.creates:
-            context.report("PVE406", path, "key", value=node.name)
+            context.report("first_node_joins", path, "key", value=node.name)
         elif member.lower() == node.name.lower():
-            context.report("PVE403", path, value=node.name)
+            context.report("node_joins_itself", path, value=node.name)
         elif member not in by_name and all(other is node for other in unnamed):
             _report_unknown_member(context, path, member, [one.name for one in nodes if one is not node])
     _check_join_cycles(context, by_name)
@@ -66,9 +66,9 @@ def _report_unknown_member(context: CheckContext, path: Path, member: str, names
 
     near = find_closest_match(member, names)
     if near is None:
-        context.report("PVE404", path, value=member, known=names[:10])
+        context.report("join_through_unknown_node", path, value=member, known=names[:10])
     else:
-        context.report("PVE407", path, value=member, nearest=near)
+        context.report("join_through_misspelled_node", path, value=member, nearest=near)
 
 
 def _check_join_cycles(context: CheckContext, by_name: dict[str, NodeView]) -> None:
@@ -78,7 +78,7 @@ def _check_join_cycles(context: CheckContext, by_name: dict[str, NodeView]) -> N
     ):
         paths = [(*by_name[name].path, "joins") for name in names]
         if len(names) > 1 and context.is_valid(*paths):
-            context.report("PVE405", paths[0], circle=" -> ".join([*names, names[0]]))
+            context.report("join_cycle", paths[0], circle=" -> ".join([*names, names[0]]))
 
 
 def _check_node_ids(context: CheckContext) -> None:
@@ -87,7 +87,7 @@ def _check_node_ids(context: CheckContext) -> None:
     paths: list[Path] = [(*node.path, "nodeid") for node in context.view.nodes]
     for node, path in zip(context.view.nodes, paths, strict=True):
         if node.node.nodeid is not None and context.is_valid(path):
-            context.check_unique(first, node.node.nodeid, path, "PVE402")
+            context.check_unique(first, node.node.nodeid, path, "duplicate_node_id")
     if len(first) < sum(node.node.nodeid is not None for node in context.view.nodes) or not context.is_valid(*paths):
         return
     _check_ids_not_already_assigned(context)
@@ -103,7 +103,7 @@ def _check_ids_not_already_assigned(context: CheckContext) -> None:
                 free += 1
             number = free
         if number in taken:
-            context.report("PVE428", (*node.path, "nodeid"), value=number, node=taken[number].name)
+            context.report("node_id_already_assigned", (*node.path, "nodeid"), value=number, node=taken[number].name)
             return
         taken[number] = node
 
@@ -115,20 +115,20 @@ def _check_quorum_votes(context: CheckContext) -> None:
         return
     votes = _list_vote_counts(nodes)
     if votes[0] == 0:
-        context.report("PVE416", paths[0], node=nodes[0].name)
+        context.report("first_node_without_vote", paths[0], node=nodes[0].name)
         return
     total = sum(votes)
     for node, own, path in zip(nodes, votes, paths, strict=True):
         if len(nodes) > 2 and own * 2 >= total:
-            context.report("PVE916", path, node=node.name, value=own, total=total)
+            context.report("node_with_half_of_votes", path, node=node.name, value=own, total=total)
 
 
 def _check_standalone_node(context: CheckContext, node: NodeView) -> None:
     """Warn about cluster settings in a description with a single node."""
     for key in ("nodeid", "votes", "ssh_user_key", "ssh_host_keys", "fingerprint"):
         if getattr(node.node, key) not in (None, ()) and context.is_valid((*node.path, key)):
-            context.report("PVE915", (*node.path, key), "key", key=key)
+            context.report("cluster_key_on_single_node", (*node.path, key), "key", key=key)
     if context.description.link:
-        context.report("PVE915", ("link",), "key", key="link")
+        context.report("cluster_key_on_single_node", ("link",), "key", key="link")
     if context.description.qdevice.address is not None and context.is_valid(("qdevice",)):
-        context.report("PVE915", ("qdevice", "address"), "key", key="qdevice.address")
+        context.report("cluster_key_on_single_node", ("qdevice", "address"), "key", key="qdevice.address")

@@ -39,10 +39,15 @@ def _check_mtu_fits_lower_interfaces(
         facts: dict[str, Any] = {"value": upper.mtu, "name": upper.name, "lower": limiting.name, "mtu": mtu}
         if limiting.mtu_stated:
             context.report(
-                "PVE330", context.locate_interface_key(node, upper, "mtu"), first=LineReference(path), **facts
+                "mtu_above_lower_interface",
+                context.locate_interface_key(node, upper, "mtu"),
+                first=LineReference(path),
+                **facts,
             )
         else:
-            context.report("PVE331", context.locate_interface_key(node, upper, "mtu"), **facts)
+            context.report(
+                "mtu_above_default_of_lower_interface", context.locate_interface_key(node, upper, "mtu"), **facts
+            )
 
 
 def _compute_mtu_limits(node: NodeView) -> Limits:
@@ -106,7 +111,7 @@ def _check_mtus_agree(context: CheckContext, network: Any, found: list[tuple[Nod
     for node, interface, mtu in found:
         if mtu != usual:
             context.report(
-                "PVE922",
+                "inconsistent_mtu_in_network",
                 context.locate_interface_key(node, interface, "mtu"),
                 value=mtu,
                 name=interface.name,

@@ -33,23 +33,23 @@ def check_names_and_timezone(context: CheckContext) -> None:
 def _check_node_names(context: CheckContext) -> None:
     cluster: Path = ("cluster", "name")
     if context.description.cluster.name.lower() in _WINDOWS_DEVICES and context.is_valid(cluster):
-        context.report("PVE929", cluster, value=context.description.cluster.name)
+        context.report("windows_device_name", cluster, value=context.description.cluster.name)
     first: dict[str, Path] = {}
     for node in context.view.nodes:
         path: Path = (*node.path, "name")
         if not context.is_valid(path):
             continue
         folded = node.name.lower()
-        if not context.check_unique(first, folded, path, "PVE401", value=node.name):
+        if not context.check_unique(first, folded, path, "duplicate_node_name", value=node.name):
             continue
         if folded in _RESERVED_NAMES:
-            context.report("PVE421", path, value=node.name)
+            context.report("reserved_node_name", path, value=node.name)
         elif is_numeric_dns_label(folded):
-            context.report("PVE420", path, value=node.name)
+            context.report("numeric_node_name", path, value=node.name)
         elif folded in _WINDOWS_DEVICES:
-            context.report("PVE929", path, value=node.name)
+            context.report("windows_device_name", path, value=node.name)
         elif folded != node.name:
-            context.report("PVE905", path, value=node.name, right=folded)
+            context.report("upper_case_node_name", path, value=node.name, right=folded)
 
 
 def _check_machine_identifiers(context: CheckContext) -> None:
@@ -60,7 +60,7 @@ def _check_machine_identifiers(context: CheckContext) -> None:
             path: Path = (*node.path, key)
             stated = getattr(node.node, key)
             if stated is not None and context.is_valid(path):
-                context.check_unique(first, stated, path, "PVE431")
+                context.check_unique(first, stated, path, "same_machine_for_two_nodes")
 
 
 def _check_domain(context: CheckContext) -> None:
@@ -72,20 +72,20 @@ def _check_domain(context: CheckContext) -> None:
     # Nothing needs to resolve the name of a standalone node.
     needs_dns = cluster.names == "dns" and len(context.view.nodes) > 1
     if is_numeric_dns_label(labels[-1]):
-        context.report("PVE423", path, value=cluster.domain)
+        context.report("domain_looks_like_address", path, value=cluster.domain)
     elif "localdomain" in labels and needs_dns and context.is_valid(("cluster", "names")):
-        context.report("PVE419", path, value=cluster.domain)
+        context.report("localdomain_with_dns", path, value=cluster.domain)
     elif labels[-1] in ("localdomain", "localhost"):
-        context.report("PVE903", path, value=cluster.domain)
+        context.report("placeholder_domain", path, value=cluster.domain)
     elif labels[-1] == "local":
-        context.report("PVE904", path, value=cluster.domain)
+        context.report("mdns_domain", path, value=cluster.domain)
 
 
 def _check_search_domains(context: CheckContext) -> None:
     for number, domain in enumerate(context.description.network.search):
         path: Path = ("network", "search", number)
         if context.is_valid(path) and is_numeric_dns_label(domain.split(".")[-1]):
-            context.report("PVE423", path, value=domain)
+            context.report("domain_looks_like_address", path, value=domain)
 
 
 def _check_timezone(context: CheckContext) -> None:
@@ -94,9 +94,9 @@ def _check_timezone(context: CheckContext) -> None:
     if zone is None or not context.is_valid(path) or zone in list_timezones():
         return
     if suggestion := _suggest_timezone(zone):
-        context.report("PVE206", path, value=zone, nearest=suggestion)
+        context.report("misspelled_time_zone", path, value=zone, nearest=suggestion)
     else:
-        context.report("PVE207", path, value=zone)
+        context.report("unknown_time_zone", path, value=zone)
 
 
 def _suggest_timezone(zone: str) -> str | None:
@@ -142,6 +142,6 @@ def _check_extra_hosts(context: CheckContext) -> None:
         path: Path = ("network", "extra_hosts", number)
         address, *names = line.lower().split()
         if word := next((word for word in (address, *names) if word in taken), None):
-            context.report("PVE359", path, value=word)
+            context.report("hosts_line_names_node", path, value=word)
         for name in dict.fromkeys(names):
-            context.check_unique(first, (name, ":" in address), path, "PVE360", name=name)
+            context.check_unique(first, (name, ":" in address), path, "host_name_in_two_hosts_lines", name=name)

@@ -20,6 +20,8 @@ def check_node_scope(context: CheckContext, table: str, key: str) -> None:
             continue
         value = getattr(entry, key)
         if not entry.nodes:
-            context.check_unique(first, (value, ""), (*here, key), "PVE702", value=value, table=table)
+            context.check_unique(first, (value, ""), (*here, key), "duplicate_entry", value=value, table=table)
         for name in entry.nodes:
-            context.check_unique(first, (value, name), (*here, key), "PVE703", value=value, table=table, node=name)
+            context.check_unique(
+                first, (value, name), (*here, key), "duplicate_entry_for_node", value=value, table=table, node=name
+            )

@@ -34,16 +34,16 @@ def _check_main_address_interface(context: CheckContext, node: NodeView) -> None
         and context.is_valid((*node.path, "address"))
         and (own is not main or main.kind not in ("bridge", "nic"))
     ):
-        context.report("PVE341", (*node.path, "address"), name=own.name)
+        context.report("kept_address_on_vlan_or_bond", (*node.path, "address"), name=own.name)
     if own.is_table:
         table = _get_interface_table(context, own)
         for key in ("address", "address6", "addresses"):
             if getattr(table, key, None):
-                context.report("PVE342", (*own.path, key), value=own.name, node=node.name)
+                context.report("two_main_addresses", (*own.path, key), value=own.name, node=node.name)
     if main.kind != "bridge":
         for key in ("ports", "vlan_aware", "vlans", "bridge_name"):
             if getattr(node.node, key) not in (None, ()):
-                context.report("PVE343", (*node.path, key), "key", key=key, nic=main.name)
+                context.report("main_bridge_key_without_main_bridge", (*node.path, key), "key", key=key, nic=main.name)
 
 
 def _get_interface_table(context: CheckContext, interface: Interface) -> object:
@@ -63,12 +63,17 @@ def _check_routed_bridge(context: CheckContext, node: NodeView, bridge: Interfac
     ):
         return
     if bridge.masquerade and bridge.routed:
-        context.report("PVE344", context.locate_interface_key(node, bridge, "routed"), "key", value=bridge.name)
+        context.report(
+            "bridge_masqueraded_and_routed",
+            context.locate_interface_key(node, bridge, "routed"),
+            "key",
+            value=bridge.name,
+        )
     if bridge.address is None and (bridge.masquerade or bridge.address6 is None):
-        context.report("PVE345", path, "key", value=bridge.name, key=key)
+        context.report("routed_bridge_without_address", path, "key", value=bridge.name, key=key)
     if bridge.lowers:
         context.report(
-            "PVE346",
+            "routed_bridge_with_port",
             context.locate_lower_interface(node, bridge, bridge.lowers[0]),
             value=bridge.name,
             key=key,
@@ -77,5 +82,8 @@ def _check_routed_bridge(context: CheckContext, node: NodeView, bridge: Interfac
     gateway6 = context.locate_inherited_key(node, "gateway6")
     if bridge.address6 is not None and node.main.gateway6 is None and context.is_valid(gateway6):
         context.report(
-            "PVE347", context.locate_interface_key(node, bridge, "address6"), value=bridge.name, node=node.name
+            "ipv6_routing_without_gateway",
+            context.locate_interface_key(node, bridge, "address6"),
+            value=bridge.name,
+            node=node.name,
         )

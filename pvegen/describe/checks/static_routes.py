@@ -19,7 +19,9 @@ def check_static_routes(context: CheckContext) -> None:
         for path, route in list_static_routes(context.description, node.index, node.interfaces):
             if not context.is_valid((*path, "to"), (*path, "via"), (*path, "metric")):
                 continue
-            is_unique = context.check_unique(first, (route.to, route.metric), (*path, "to"), "PVE348", value=route.to)
+            is_unique = context.check_unique(
+                first, (route.to, route.metric), (*path, "to"), "duplicate_route", value=route.to
+            )
             if is_unique and _check_route_destination(context, node, path, route):
                 _check_route_next_hop(context, node, path, route)
 
@@ -28,11 +30,16 @@ def _check_route_destination(context: CheckContext, node: NodeView, path: Path, 
     """Report a default route or a route to a connected network, and return whether the destination is valid."""
     here: Path = (*path, "to")
     if route.to.prefixlen == 0:
-        context.report("PVE349", here, value=route.to, key="gateway" if route.to.version == 4 else "gateway6")
+        context.report(
+            "static_route_is_default_route",
+            here,
+            value=route.to,
+            key="gateway" if route.to.version == 4 else "gateway6",
+        )
         return False
     there = next((i for i in node.interfaces if any(route.to == address.network for address in i.all_addresses)), None)
     if there is not None:
-        context.report("PVE350", here, value=route.to, name=there.name, node=node.name)
+        context.report("route_to_connected_network", here, value=route.to, name=there.name, node=node.name)
     return there is None
 
 
@@ -42,7 +49,7 @@ def _check_route_next_hop(context: CheckContext, node: NodeView, path: Path, rou
     if isinstance(route.via, str):
         if node.interface(route.via) is None:
             context.report(
-                "PVE351",
+                "route_over_unknown_interface",
                 here,
                 value=route.via,
                 node=node.name,
@@ -51,13 +58,18 @@ def _check_route_next_hop(context: CheckContext, node: NodeView, path: Path, rou
         return
     reason = explain_unusable_address(route.via)
     if route.via.version != route.to.version:
-        context.report("PVE352", here, value=route.via, to=route.to)
+        context.report("route_mixes_ip_versions", here, value=route.via, to=route.to)
     elif reason is not None and not (reason == "link_local" and route.via.version == 6):
-        context.report("PVE303" if reason == "loopback" else "PVE304", here, value=route.via, reason=reason)
+        context.report(
+            "address_is_loopback" if reason == "loopback" else "address_not_assignable",
+            here,
+            value=route.via,
+            reason=reason,
+        )
     elif any(address.ip == route.via for i in node.interfaces for address in i.all_addresses):
-        context.report("PVE353", here, value=route.via, node=node.name)
+        context.report("route_through_own_address", here, value=route.via, node=node.name)
     elif not _is_router_reachable(node, route):
-        context.report("PVE354", here, value=route.via, node=node.name)
+        context.report("unreachable_router", here, value=route.via, node=node.name)
 
 
 def _is_router_reachable(node: NodeView, route: Route) -> bool:

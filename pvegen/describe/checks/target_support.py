@@ -35,9 +35,9 @@ def _report_unknown_target(context: CheckContext, path: Path) -> None:
     name = context.description.cluster.target
     near = guess_target_name(name, context.targets)
     if near is None:
-        context.report("PVE501", path, value=name, known=known)
+        context.report("unknown_target", path, value=name, known=known)
     else:
-        context.report("PVE502", path, value=name, nearest=near, known=known)
+        context.report("misspelled_target", path, value=name, nearest=near, known=known)
 
 
 def _check_corosync_link_support(context: CheckContext) -> None:
@@ -54,10 +54,10 @@ def _check_corosync_link_support(context: CheckContext) -> None:
         if number >= allowed and context.is_valid((*here, "number")):
             stated = link.number is not None
             place: Path = (*here, "number") if stated else here
-            code = "PVE503" if allowed == 1 else "PVE504"
-            context.report(code, place, number=number, links=allowed, last=allowed - 1, **facts)
+            error_name = "target_has_one_link" if allowed == 1 else "link_number_too_high_for_target"
+            context.report(error_name, place, number=number, links=allowed, last=allowed - 1, **facts)
         elif link.priority is not None and not data["pvecm"]["priority"]:
-            context.report("PVE505", (*here, "priority"), value=link.priority, **facts)
+            context.report("target_lacks_link_priority", (*here, "priority"), value=link.priority, **facts)
 
 
 def _check_corosync_token_coefficient(context: CheckContext) -> None:
@@ -67,7 +67,7 @@ def _check_corosync_token_coefficient(context: CheckContext) -> None:
     if value is None or not context.is_valid(path):
         return
     if not context.target.corosync["token_coefficient_from"]:
-        context.report("PVE509", path, value=value)
+        context.report("target_lacks_token_coefficient", path, value=value)
 
 
 def _check_bridge_support(context: CheckContext) -> None:
@@ -78,14 +78,14 @@ def _check_bridge_support(context: CheckContext) -> None:
             for interface in node.interfaces:
                 path = context.locate_interface_key(node, interface, "name")
                 if interface.kind == "bridge" and context.is_valid(path) and not OLD_BRIDGE.fullmatch(interface.name):
-                    context.report("PVE223", path, value=interface.name)
+                    context.report("invalid_bridge_name", path, value=interface.name)
     if context.target.data["network"]["vlan_aware"]:
         return
     for node in context.view.nodes:
         for interface in node.interfaces:
             path = context.locate_interface_key(node, interface, "vlan_aware")
             if interface.vlan_aware and context.is_valid(path):
-                context.report("PVE506", path, value=interface.name)
+                context.report("target_lacks_vlan_aware_bridges", path, value=interface.name)
 
 
 def _check_bond_support(context: CheckContext) -> None:
@@ -95,7 +95,7 @@ def _check_bond_support(context: CheckContext) -> None:
     for node in context.view.nodes:
         for interface in node.interfaces:
             if interface.kind == "bond":
-                context.report("PVE507", interface.path, value=interface.name)
+                context.report("target_lacks_bonds", interface.path, value=interface.name)
 
 
 # PHYSICAL_NIC_RE of PVE/Network.pm before pve-common 8.3.4.
@@ -115,4 +115,4 @@ def _check_nic_name_support(context: CheckContext) -> None:
                 if lower is None or lower.kind != "nic" or ":" in name or not context.is_valid(path):
                     continue
                 if not _KNOWN_NIC.fullmatch(name):
-                    context.report("PVE928", path, value=name, upper=upper.name)
+                    context.report("nic_name_unknown_to_web_interface", path, value=name, upper=upper.name)

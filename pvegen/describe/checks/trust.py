@@ -26,7 +26,7 @@ def check_ssh_trust_settings(context: CheckContext) -> None:
     if context.description.ssh.trust == "keys":
         _check_missing_ssh_keys(context)
     elif first:
-        context.report("PVE914", next(iter(first.values())))
+        context.report("unused_node_ssh_keys", next(iter(first.values())))
 
 
 def _check_join_method(context: CheckContext) -> None:
@@ -36,12 +36,12 @@ def _check_join_method(context: CheckContext) -> None:
         return
     if context.description.cluster.join == "api":
         if context.target is not None and not context.target.pvecm["api"]:
-            context.report("PVE510", path)
+            context.report("target_lacks_api_join", path)
         return
     for node in context.view.nodes:
         here: Path = (*node.path, "fingerprint")
         if node.node.fingerprint is not None and context.is_valid(here):
-            context.report("PVE925", here, "key")
+            context.report("unused_fingerprint", here, "key")
             return
 
 
@@ -58,11 +58,15 @@ def _iter_valid_ssh_keys(context: CheckContext, node: NodeView) -> Iterator[tupl
 def _check_ssh_key(context: CheckContext, path: Path, key: str, first: dict[str, Path]) -> None:
     kind, body = key.split(" ")[:2]
     if not is_valid_public_key(kind, body):
-        context.report("PVE242", path, kind=kind)
+        context.report("truncated_node_ssh_key", path, kind=kind)
     elif body in first:
         user = sum("ssh_user_key" in place for place in (path, first[body]))
         same_node = path[:2] == first[body][:2]
-        context.report("PVE429" if same_node or user == 1 else "PVE417", path, first=LineReference(first[body]))
+        context.report(
+            "ssh_key_is_user_and_host_key" if same_node or user == 1 else "ssh_key_on_two_nodes",
+            path,
+            first=LineReference(first[body]),
+        )
     else:
         first[body] = path
 
@@ -88,8 +92,8 @@ def _check_missing_ssh_keys(context: CheckContext) -> None:
     nodes = [n for n in context.view.nodes if context.is_valid((*n.path, "ssh_user_key"), (*n.path, "ssh_host_keys"))]
     without = [n.name for n in nodes if n.node.ssh_user_key is None or not n.node.ssh_host_keys]
     if without:
-        context.report("PVE912", ("ssh", "trust"), nodes=without[:10], example=without[0])
+        context.report("missing_node_ssh_keys", ("ssh", "trust"), nodes=without[:10], example=without[0])
     for node in nodes:
         keys = node.node.ssh_host_keys
         if keys and not any(key.startswith("ssh-rsa ") for key in keys):
-            context.report("PVE913", (*node.path, "ssh_host_keys"), node=node.name)
+            context.report("no_rsa_host_key", (*node.path, "ssh_host_keys"), node=node.name)

@@ -14,7 +14,7 @@ from pvegen.describe.model.kinds import ALL_VLANS
 # The kernel's IFNAMSIZ, minus the terminating NUL.
 _LONGEST_NAME = 15
 _LAST_ID = 4094
-# VLANs that conflict with guest traffic. Maps (code, bridge, its VLANs, parent, VLAN) to the affected nodes.
+# VLANs that conflict with guest traffic. Maps (error name, bridge, its VLANs, parent, VLAN) to the affected nodes.
 Conflicts = dict[tuple[str, str, str, str, str], list[tuple[NodeView, Interface, Interface]]]
 _DOTTED = re.compile(r"(.+)\.(\d+)")
 _NUMBERED = re.compile(r"vlan0*(\d+)")
@@ -33,8 +33,8 @@ def check_vlans(context: CheckContext) -> None:
             elif interface.kind == "vlan":
                 _check_vlan_interface(context, node, interface, first)
                 _check_vlan_on_bridge_port(context, node, interface, bridge_on.get(interface.lowers[0]), conflicts)
-    for (code, *_), found in conflicts.items():
-        _report_vlan_conflict_once(context, code, found)
+    for (error_name, *_), found in conflicts.items():
+        _report_vlan_conflict_once(context, error_name, found)
 
 
 def parse_vlan_ranges(text: str) -> list[tuple[int, int]]:
@@ -52,16 +52,16 @@ def _check_vlan_ranges(context: CheckContext, node: NodeView, bridge: Interface)
         return
     for low, high in parse_vlan_ranges(bridge.vlans):
         if not (1 <= low <= _LAST_ID and 1 <= high <= _LAST_ID):
-            context.report("PVE230", path, value=low if not 1 <= low <= _LAST_ID else high)
+            context.report("invalid_vlan_id_in_list", path, value=low if not 1 <= low <= _LAST_ID else high)
             return
         if low > high:
             right = bridge.vlans.replace(f"{low}-{high}", f"{high}-{low}")
-            context.report("PVE229", path, value=f"{low}-{high}", right=right)
+            context.report("reversed_vlan_range", path, value=f"{low}-{high}", right=right)
             return
     _check_duplicate_vlans(context, path, bridge.vlans)
     aware = context.locate_interface_key(node, bridge, "vlan_aware")
     if bridge.vlans != ALL_VLANS and not bridge.vlan_aware and context.is_valid(aware):
-        context.report("PVE909", path, value=bridge.vlans)
+        context.report("vlans_on_bridge_not_vlan_aware", path, value=bridge.vlans)
 
 
 def _check_duplicate_vlans(context: CheckContext, path: Path, vlans: str) -> None:
@@ -69,7 +69,7 @@ def _check_duplicate_vlans(context: CheckContext, path: Path, vlans: str) -> Non
     found = sorted(zip(parse_vlan_ranges(vlans), vlans.split(), strict=True))
     for ((_, last), first), ((start, _), second) in pairwise(found):
         if start <= last:
-            context.report("PVE923", path, value=start, first=first, second=second)
+            context.report("duplicate_vlan_in_list", path, value=start, first=first, second=second)
             return
 
 
@@ -81,15 +81,19 @@ def _check_vlan_interface(
         return
     parent = vlan.lowers[0]
     pair = (parent, vlan.vlan_id)
-    context.check_unique(first, pair, (*path, "id"), "PVE325", value=vlan.vlan_id, parent=parent)
+    context.check_unique(first, pair, (*path, "id"), "duplicate_vlan", value=vlan.vlan_id, parent=parent)
     dotted = _DOTTED.fullmatch(vlan.name)
     numbered = _NUMBERED.fullmatch(vlan.name)
     if len(vlan.name) > _LONGEST_NAME:
         context.report(
-            "PVE324", (*path, "parent"), value=vlan.name, length=len(vlan.name), example=f"vlan{vlan.vlan_id}"
+            "vlan_interface_name_too_long",
+            (*path, "parent"),
+            value=vlan.name,
+            length=len(vlan.name),
+            example=f"vlan{vlan.vlan_id}",
         )
     elif (dotted and (dotted[1], int(dotted[2])) != pair) or (numbered and int(numbered[1]) != vlan.vlan_id):
-        context.report("PVE338", (*path, "name"), value=vlan.name, parent=parent, id=vlan.vlan_id)
+        context.report("vlan_name_contradicts_id", (*path, "name"), value=vlan.name, parent=parent, id=vlan.vlan_id)
     _check_bridge_allows_vlan(context, node, vlan, parent)
 
 
@@ -102,7 +106,9 @@ def _check_bridge_allows_vlan(context: CheckContext, node: NodeView, vlan: Inter
     if not context.is_valid(path, context.locate_interface_key(node, bridge, "vlan_aware")):
         return
     if not _is_vlan_allowed(bridge, vlan):
-        context.report("PVE329", (*vlan.path, "id"), value=vlan.vlan_id, bridge=parent, vlans=bridge.vlans)
+        context.report(
+            "vlan_not_allowed_on_bridge", (*vlan.path, "id"), value=vlan.vlan_id, bridge=parent, vlans=bridge.vlans
+        )
 
 
 def _check_vlan_on_bridge_port(
@@ -117,19 +123,19 @@ def _check_vlan_on_bridge_port(
         return
     taken = _is_vlan_allowed(bridge, vlan) if bridge.vlan_aware else vlan.address or vlan.address6
     if taken:
-        code = "PVE926" if bridge.vlan_aware else "PVE927"
-        conflicts.setdefault((code, bridge.name, bridge.vlans, vlan.lowers[0], vlan.name), []).append(
+        error_name = "vlan_unavailable_to_guests" if bridge.vlan_aware else "vlan_address_on_bridge_port"
+        conflicts.setdefault((error_name, bridge.name, bridge.vlans, vlan.lowers[0], vlan.name), []).append(
             (node, bridge, vlan)
         )
 
 
 def _report_vlan_conflict_once(
-    context: CheckContext, code: str, found: list[tuple[NodeView, Interface, Interface]]
+    context: CheckContext, error_name: str, found: list[tuple[NodeView, Interface, Interface]]
 ) -> None:
     """Report one error for a VLAN conflict that several nodes may have, pointing to the first of those nodes."""
     _, bridge, vlan = found[0]
     context.report(
-        code,
+        error_name,
         (*vlan.path, "parent"),
         value=vlan.name,
         id=vlan.vlan_id,

@@ -26,10 +26,10 @@ _NO_ADDRESS = frozenset({"dhcp", "auto", "automatic", "dynamic", "slaac", "stati
 class ForeignSetting(NamedTuple):
     """A setting that the user wrote in another program's style, such as a separate `netmask`.
 
-    It holds the error code, the key that was written, the key that was meant, and the values for the error message.
+    It holds the error's name, the key that was written, the key that was meant, and the values for the error message.
     """
 
-    code: str
+    error_name: str
     key: str
     meant: str
     facts: dict[str, Any]
@@ -60,14 +60,20 @@ def correct_foreign_settings(
             del data[name]
             data["bond"] = [*data.get("bond", []), {"name": name, "nics": nics}]
             lines = f'[[{table}.bond]]\nname = "{name}"\nnics = [{", ".join(map(format_toml_value, nics))}]'
-            yield ForeignSetting("PVE105", name, "", {"found": GlossaryTerm("array"), "lines": VerbatimText(lines)})
+            yield ForeignSetting(
+                "value_instead_of_table", name, "", {"found": GlossaryTerm("array"), "lines": VerbatimText(lines)}
+            )
     if "address_vlan" in keys and (number := _parse_integer(data.get("vlan"))):
         del data["vlan"]
         lines = f"[[{table}.vlan]]\nparent = {format_toml_value(str(data.get('nic') or 'eth0'))}\nid = {number}"
-        yield ForeignSetting("PVE144", "vlan", "address_vlan", {"number": number, "lines": VerbatimText(lines)})
+        yield ForeignSetting(
+            "vlan_number_without_purpose", "vlan", "address_vlan", {"number": number, "lines": VerbatimText(lines)}
+        )
     for name in [name for name, value in data.items() if isinstance(value, str) and f"{name}_name" in keys]:
         data.setdefault(f"{name}_name", value := data.pop(name))
-        yield ForeignSetting("PVE101", name, "", {"right": VerbatimText(f"{name}_name = {format_toml_value(value)}")})
+        yield ForeignSetting(
+            "misspelled_key", name, "", {"right": VerbatimText(f"{name}_name = {format_toml_value(value)}")}
+        )
 
 
 def convert_name_address_pairs_to_nodes(data: dict[str, Any]) -> ForeignSetting | None:
@@ -87,7 +93,7 @@ def convert_name_address_pairs_to_nodes(data: dict[str, Any]) -> ForeignSetting 
             node: address if "/" in address else f"{address}/24" for node, address in table.items() if node not in known
         }
         if not addresses:
-            return ForeignSetting("PVE148", name, "", {"header": "[[node]]", "names": []})
+            return ForeignSetting("redundant_list_of_tables", name, "", {"header": "[[node]]", "names": []})
         nodes = [{"name": node, "address": address} for node, address in addresses.items()]
         lines = [
             f"[[node]]\nname = {format_toml_value(one['name'])}\naddress = {format_toml_value(one['address'])}"
@@ -95,7 +101,10 @@ def convert_name_address_pairs_to_nodes(data: dict[str, Any]) -> ForeignSetting 
         ]
         data["node"] = [*(there if name != "node" else []), *nodes]
         return ForeignSetting(
-            "PVE150", name, "node", {"lines": VerbatimText("\n".join(lines[:_MOST_NICS])), "names": list(addresses)}
+            "several_nodes_in_one_table",
+            name,
+            "node",
+            {"lines": VerbatimText("\n".join(lines[:_MOST_NICS])), "names": list(addresses)},
         )
     return None
 
@@ -129,7 +138,7 @@ def _merge_netmask_into_address(name: str, data: dict[str, Any]) -> ForeignSetti
             data["address"] = right
     elif isinstance(address, str):
         right = address
-    return ForeignSetting("PVE137", name, "", {"right": right})
+    return ForeignSetting("separate_netmask", name, "", {"right": right})
 
 
 def _parse_integer(value: Any) -> int | None:
@@ -154,10 +163,13 @@ def _convert_nics_to_bond(
 
     shown = ", ".join(escape_unprintable(f'"{nic[:_LONGEST_NAME]}"') for nic in nics[:_MOST_NICS])
     if len(nics) == 1:
-        return ForeignSetting("PVE145", name, meant, {"right": VerbatimText(f"{meant} = {shown}")})
+        return ForeignSetting("list_instead_of_value", name, meant, {"right": VerbatimText(f"{meant} = {shown}")})
     bond = next(bond for number in count() if (bond := f"bond{number}") not in bonds)
     lines = f'[[{table.partition(".")[0]}.bond]]\nname = "{bond}"\nnics = [{shown}]'
-    code = "PVE146" if meant in data else "PVE138"
+    error_name = "nic_list_beside_nic" if meant in data else "several_nics_in_bridge"
     return ForeignSetting(
-        code, name, meant, {"right": VerbatimText(f'{meant} = "{bond}"'), "lines": VerbatimText(lines), "bond": bond}
+        error_name,
+        name,
+        meant,
+        {"right": VerbatimText(f'{meant} = "{bond}"'), "lines": VerbatimText(lines), "bond": bond},
     )

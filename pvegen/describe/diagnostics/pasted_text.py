@@ -66,7 +66,7 @@ def diagnose_pasted_line_prefixes(source: Source) -> Diagnostic | None:
     found = _MARK.match(lines[0])
     assert found is not None
     place = Place(row + 1, 1, row + 1, found.end() + 1)
-    return Diagnostic("PVE048", source, place=place, facts={"mark": found[0].strip()})
+    return Diagnostic("pasted_line_prefixes", source, place=place, facts={"mark": found[0].strip()})
 
 
 def strip_line_prefixes(lines: list[str]) -> dict[int, str]:
@@ -88,7 +88,7 @@ def diagnose_pasted_interface(source: Source, place: Place) -> Diagnostic | None
     first, last = rows[0], rows[-1]
     place = Place(first + 1, 1, first + 1, len(source.lines[first].rstrip()) + 1)
     facts = {"lines": VerbatimText("\n".join(lines)), "first": first + 1, "last": last + 1}
-    return Diagnostic("PVE047", source, place=place, facts=facts)
+    return Diagnostic("pasted_network_configuration", source, place=place, facts=facts)
 
 
 def _has_interface_config_variables(lines: list[str]) -> bool:
@@ -106,7 +106,7 @@ def diagnose_pasted_commands(source: Source, place: Place) -> Diagnostic | None:
         return None
     place = Place(row + 1, len(line) - len(line.lstrip()) + 1, row + 1, len(line.rstrip()) + 1)
     last = find_end_of_pasted_commands(source.lines, row)
-    return Diagnostic("PVE051", source, place=place, facts={"last": last + 1})
+    return Diagnostic("pasted_shell_command", source, place=place, facts={"last": last + 1})
 
 
 def find_end_of_pasted_commands(lines: list[str], row: int) -> int:
@@ -132,7 +132,7 @@ def diagnose_foreign_comment(source: Source, place: Place) -> Diagnostic | None:
     if found is None:
         return None
     place = Place(place.line, len(line) - len(line.lstrip()) + 1, place.line, len(line.rstrip()) + 1)
-    return Diagnostic("PVE052", source, place=place, facts={"right": f"# {found[1]}".rstrip()})
+    return Diagnostic("foreign_comment_syntax", source, place=place, facts={"right": f"# {found[1]}".rstrip()})
 
 
 def translate_pasted_interface_config(lines: list[str], row: int) -> tuple[list[int], list[str]]:

@@ -57,17 +57,17 @@ def diagnose_proxmox_option(kind: type[Table], path: Path, name: str, value: Any
     """
     table = format_table_name(path)
     if advice := _ADVICE.get((table, fold_name(name))):
-        return Fault("PVE152", {"advice": GlossaryTerm(advice)})
+        return Fault("unsupported_key", {"advice": GlossaryTerm(advice)})
     option = _find_option(table, name)
     if option is None:
         return None
     if option.is_secret:
-        return Fault("PVE134", {})
+        return Fault("password_in_description", {})
     if option.reason:
-        return Fault("PVE152", {"advice": VerbatimText(option.reason)})
+        return Fault("unsupported_key", {"advice": VerbatimText(option.reason)})
     values = _translate_property_string(table, name, option.keys, value) or {option.keys[0]: None}
     lines = [suggest_key_value_line(kind.KEYS[key], (*path, key), one, data) for key, one in values.items()]
-    return Fault("PVE156", {"right": VerbatimText("\n".join(lines)), "keys": list(values)})
+    return Fault("proxmox_option_split_into_keys", {"right": VerbatimText("\n".join(lines)), "keys": list(values)})
 
 
 def _find_option(table: str, name: str) -> ApiOption | None:

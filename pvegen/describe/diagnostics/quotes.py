@@ -37,7 +37,7 @@ def diagnose_unclosed_string(source: Source, place: Place) -> Diagnostic:
         closed = line[: start - 1] + closed
         if len(line) <= 1000 and inside.strip(_QUOTES + " ") and is_toml_statement(closed):
             right = (closed + blank + comment).strip()
-    return Diagnostic("PVE022", source, place=place, facts={"right": right})
+    return Diagnostic("unclosed_string", source, place=place, facts={"right": right})
 
 
 def diagnose_typographic_quotes(source: Source, place: Place) -> Diagnostic | None:
@@ -46,7 +46,7 @@ def diagnose_typographic_quotes(source: Source, place: Place) -> Diagnostic | No
     if line[place.column - 1 : place.column] not in tuple(_TYPOGRAPHIC) or len(line) > 1000:
         return None
     facts = {"character": line[place.column - 1], "right": line.split("#")[0].translate(_TO_PLAIN).strip()}
-    return Diagnostic("PVE035", source, place=place, facts=facts)
+    return Diagnostic("typographic_quotes", source, place=place, facts=facts)
 
 
 def diagnose_invalid_escape(source: Source, place: Place) -> Diagnostic:
@@ -63,4 +63,4 @@ def diagnose_invalid_escape(source: Source, place: Place) -> Diagnostic:
     if any(kind.faults is not None and not kind.faults("a\\b") for kind in kinds):
         right = re.sub(r"\\+", lambda found: "\\\\", line).strip()
     place = Place(place.line, at + 1, place.line, at + 2)
-    return Diagnostic("PVE025", source, place=place, facts={"right": right})
+    return Diagnostic("invalid_escape_sequence", source, place=place, facts={"right": right})

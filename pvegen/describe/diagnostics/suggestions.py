@@ -23,21 +23,25 @@ _MOST_TABLES = 4
 
 
 def diagnose_missing_key(key: Key, path: Path, data: dict[str, Any], targets: Targets) -> tuple[str, dict[str, Any]]:
-    """Return the error code and message values for a missing key or table. `data` is the entire description."""
+    """Return the error's name and message values for a missing key or table. `data` is the entire description."""
     if isinstance(key.kind, type):
         lines = render_required_keys(key.kind)
         if key.many:
-            return "PVE115", {"example": _join_example_lines(lines)}
+            return "no_nodes_described", {"example": _join_example_lines(lines)}
         stated = [line for line in lines if not line.startswith("target")]
-        return "PVE114", {"example": _join_example_lines([*stated, *suggestions.format_target_choices(targets)])}
+        return "missing_required_table", {
+            "example": _join_example_lines([*stated, *suggestions.format_target_choices(targets)])
+        }
     if key.kind is kinds.TARGET:
-        return "PVE143", {"choice": _join_example_lines(suggestions.format_target_choices(targets))}
+        return "missing_required_choice", {"choice": _join_example_lines(suggestions.format_target_choices(targets))}
     name = spell_key(str(path[-1]))
     if isinstance(key.kind, Kind) and "enum" in key.kind.schema:
-        return "PVE143", {"choice": _join_example_lines([f'{name} = "{word}"' for word in key.kind.schema["enum"]])}
+        return "missing_required_choice", {
+            "choice": _join_example_lines([f'{name} = "{word}"' for word in key.kind.schema["enum"]])
+        }
     if path == ("format",):
-        return "PVE149", {"example": VerbatimText(f"format = {key.example}")}
-    return "PVE110", {
+        return "missing_format", {"example": VerbatimText(f"format = {key.example}")}
+    return "missing_required_key", {
         "key": name,
         "table": format_table_name(path[:-1]),
         "example": VerbatimText(f"{name} = {suggest_example_value(key, path, data)}"),
@@ -95,20 +99,23 @@ _NOT_EXCLUSIVE = {
 def diagnose_invalid_choice(
     path: Path, value: str, words: Sequence[str], data: dict[str, Any]
 ) -> tuple[str, dict[str, Any]]:
-    """Return the error code and message values for a value that is not among a key's choices.
+    """Return the error's name and message values for a value that is not among a key's choices.
 
     `data` is the entire description.
     """
     if advice := _find_advice_for_unsupported_choice(path, value.lower(), data):
-        return "PVE159", {"advice": GlossaryTerm(advice)}
+        return "unsupported_choice", {"advice": GlossaryTerm(advice)}
     if right := suggest_choice(value, words):
-        return "PVE151", {"right": right}
+        return "synonym_of_choice", {"right": right}
     if path[:2] == ("exclusive", "tables"):
         if inner := [word for word in words if word.startswith(f"{value}.")]:
-            return "PVE112", {"words": inner}
+            return "invalid_choice", {"words": inner}
         if table := find_variant(value, (header.strip("[]") for header, _, _ in list_tables() if header)):
-            return "PVE158", {"reason": GlossaryTerm(_NOT_EXCLUSIVE.get(table, "exclusive_settings")), "words": words}
-    return "PVE112", {"words": words}
+            return "table_cannot_be_exclusive", {
+                "reason": GlossaryTerm(_NOT_EXCLUSIVE.get(table, "exclusive_settings")),
+                "words": words,
+            }
+    return "invalid_choice", {"words": words}
 
 
 def _find_advice_for_unsupported_choice(path: Path, value: str, data: dict[str, Any]) -> str:

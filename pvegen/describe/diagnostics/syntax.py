@@ -1,6 +1,6 @@
 """Turns tomllib's exceptions into diagnostics that say how to fix the line.
 
-The end of tomllib's message gives the position, and its first words select the error code. For frequent errors, such as
+The end of tomllib's message gives the position, and its first words select the error. For frequent errors, such as
 an unquoted string or a duplicate key, the line itself is examined too.
 """
 
@@ -22,31 +22,31 @@ from pvegen.describe.model.kinds import Kind, ListOf
 from pvegen.describe.model.lookup import SEVERAL, collect_key_types, find_tables_with_key
 from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
-# The first words of tomllib's messages (CPython, Lib/tomllib/_parser.py) -> code.
-_CODES = (
-    ("Cannot overwrite a value", "PVE021"),
-    ("Cannot declare", "PVE021"),
-    ("Cannot mutate immutable namespace", "PVE021"),
-    ("Cannot redefine namespace", "PVE021"),
-    ("Duplicate inline table key", "PVE021"),
-    ("Illegal character '\\n'", "PVE022"),
-    ("Found invalid character '\\n'", "PVE022"),
-    ("Unterminated string", "PVE022"),
-    ('Expected "\'"', "PVE022"),
-    ("Expected \"'''\"", "PVE022"),
-    ("Illegal character", "PVE024"),
-    ("Found invalid character", "PVE024"),
-    ("Unescaped '\\'", "PVE025"),
-    ("Invalid hex value", "PVE025"),
-    ("Escaped character", "PVE025"),
-    ("Expected '=' after a key", "PVE026"),
-    ("Unclosed array", "PVE027"),
-    ("Unclosed inline table", "PVE027"),
-    ("Expected ']' at the end", "PVE028"),
-    ("Expected ']]' at the end", "PVE028"),
-    ("Invalid date or datetime", "PVE023"),
-    ("Invalid value", "PVE023"),
-    ("Expected newline", "PVE031"),
+# The first words of tomllib's messages (CPython, Lib/tomllib/_parser.py) -> error name.
+_ERROR_NAMES = (
+    ("Cannot overwrite a value", "duplicate_key"),
+    ("Cannot declare", "duplicate_key"),
+    ("Cannot mutate immutable namespace", "duplicate_key"),
+    ("Cannot redefine namespace", "duplicate_key"),
+    ("Duplicate inline table key", "duplicate_key"),
+    ("Illegal character '\\n'", "unclosed_string"),
+    ("Found invalid character '\\n'", "unclosed_string"),
+    ("Unterminated string", "unclosed_string"),
+    ('Expected "\'"', "unclosed_string"),
+    ("Expected \"'''\"", "unclosed_string"),
+    ("Illegal character", "illegal_toml_character"),
+    ("Found invalid character", "illegal_toml_character"),
+    ("Unescaped '\\'", "invalid_escape_sequence"),
+    ("Invalid hex value", "invalid_escape_sequence"),
+    ("Escaped character", "invalid_escape_sequence"),
+    ("Expected '=' after a key", "missing_equals_sign"),
+    ("Unclosed array", "unclosed_bracket"),
+    ("Unclosed inline table", "unclosed_bracket"),
+    ("Expected ']' at the end", "malformed_header"),
+    ("Expected ']]' at the end", "malformed_header"),
+    ("Invalid date or datetime", "invalid_toml_value"),
+    ("Invalid value", "invalid_toml_value"),
+    ("Expected newline", "text_after_value"),
 )
 _PLACE = re.compile(r" \(at (?:line (\d+), column (\d+)|end of document)\)\Z")
 # Matches `key = text` with no quotes or no opening quote, up to an optional comment.
@@ -77,11 +77,11 @@ _STRINGS_AND_COMMENTS = re.compile(r""""(?:[^"\\]|\\.)*"|'[^']*'|\#.*""")
 def diagnose_syntax_error(source: Source, error: Exception) -> Diagnostic:
     """Return the diagnostic for the ValueError or RecursionError that tomllib raised for this text."""
     if isinstance(error, RecursionError) or "nested" in str(error):
-        return Diagnostic("PVE029", source, part="file")
+        return Diagnostic("nesting_too_deep", source, part="file")
     words = str(error)
     found = _PLACE.search(words)
     if found is None:
-        return Diagnostic("PVE030", source, part="file")
+        return Diagnostic("number_too_long", source, part="file")
     words = words[: found.start()]
     place = _locate_parser_error(source, found)
     copied = (
@@ -95,38 +95,42 @@ def diagnose_syntax_error(source: Source, error: Exception) -> Diagnostic:
         or pasted_text.diagnose_foreign_comment(source, place)
     ):
         return copied
-    code = next((code for start, code in _CODES if words.startswith(start)), "PVE020")
-    if code in ("PVE020", "PVE026", "PVE023") and (header := guess_intended_header(source.lines[place.line - 1])):
+    error_name = next((error_name for start, error_name in _ERROR_NAMES if words.startswith(start)), "invalid_toml")
+    if error_name in ("invalid_toml", "missing_equals_sign", "invalid_toml_value") and (
+        header := guess_intended_header(source.lines[place.line - 1])
+    ):
         line = source.lines[place.line - 1]
         place = Place(place.line, len(line) - len(line.lstrip()) + 1, place.line, len(line.rstrip()) + 1)
-        return Diagnostic("PVE042", source, place=place, facts={"header": header})
-    if code in ("PVE023", "PVE031", "PVE027") and (opening := _find_unclosed_list(source, place)):
-        return Diagnostic("PVE027", source, place=opening, facts={"until": place.line - 1})
-    if code == "PVE023" and _TWO_EQUALS.match(source.lines[place.line - 1]):
+        return Diagnostic("header_without_brackets", source, place=place, facts={"header": header})
+    if error_name in ("invalid_toml_value", "text_after_value", "unclosed_bracket") and (
+        opening := _find_unclosed_list(source, place)
+    ):
+        return Diagnostic("unclosed_bracket", source, place=opening, facts={"until": place.line - 1})
+    if error_name == "invalid_toml_value" and _TWO_EQUALS.match(source.lines[place.line - 1]):
         return _diagnose_missing_equals_sign(source, place)
-    if code == "PVE020" and (brace := _diagnose_inline_table(source, place)):
+    if error_name == "invalid_toml" and (brace := _diagnose_inline_table(source, place)):
         return brace
-    if code == "PVE028":
+    if error_name == "malformed_header":
         return _diagnose_unclosed_header(source, place)
-    if code in ("PVE023", "PVE031"):
+    if error_name in ("invalid_toml_value", "text_after_value"):
         found_there = (
             _diagnose_trailing_text(source, place)
             or diagnose_typographic_quotes(source, place)
             or _diagnose_several_keys_on_one_line(source, place)
             or _diagnose_unquoted_string(source, place)
         )
-        return found_there or Diagnostic(code, source, place=place)
-    if code == "PVE021":
+        return found_there or Diagnostic(error_name, source, place=place)
+    if error_name == "duplicate_key":
         return _diagnose_mixed_header_brackets(source, place) or _diagnose_repeated_key(source, place)
-    if code == "PVE022":
+    if error_name == "unclosed_string":
         return diagnose_unclosed_string(source, place)
-    if code == "PVE025":
+    if error_name == "invalid_escape_sequence":
         return diagnose_invalid_escape(source, place)
-    if code == "PVE026":
+    if error_name == "missing_equals_sign":
         return _diagnose_missing_equals_sign(source, place)
-    if code == "PVE027":
+    if error_name == "unclosed_bracket":
         place = _find_opening_bracket(source, place)
-    return Diagnostic(code, source, place=place, facts={"said": words})
+    return Diagnostic(error_name, source, place=place, facts={"said": words})
 
 
 def _locate_parser_error(source: Source, found: re.Match[str]) -> Place:
@@ -154,18 +158,18 @@ def _diagnose_unquoted_string(source: Source, place: Place) -> Diagnostic | None
         return None
     key, value = bare[1], bare[2]
     if value.lower() in _NULL_WORDS and not _is_allowed_value_for_key(key, value.lower()):
-        return Diagnostic("PVE132", source, place=place, facts={"key": key})
+        return Diagnostic("empty_string", source, place=place, facts={"key": key})
     start, end = bare.span(2)
     end += line[end : end + 1] in ('"', "'")
     place = Place(place.line, start + 1, place.line, end + 1)
     types = collect_key_types(key)
     boolean = _BOOLEANS.get(value.lower())
     if boolean and (value.lower() in ("true", "false") or "boolean" in types):
-        return Diagnostic("PVE033", source, place=place, facts={"key": key, "value": value, "right": boolean})
+        return Diagnostic("invalid_boolean", source, place=place, facts={"key": key, "value": value, "right": boolean})
     if types == {"integer"}:
-        return Diagnostic("PVE034", source, place=place, facts={"key": key, "value": value})
+        return Diagnostic("invalid_integer", source, place=place, facts={"key": key, "value": value})
     right = f'["{value}"]' if types == {"array"} else f'"{value}"'
-    return Diagnostic("PVE032", source, place=place, facts={"key": key, "value": value, "right": right})
+    return Diagnostic("unquoted_string", source, place=place, facts={"key": key, "value": value, "right": right})
 
 
 def _is_allowed_value_for_key(key: str, word: str) -> bool:
@@ -180,10 +184,12 @@ def _diagnose_copy_paste_artifacts(source: Source, place: Place) -> Diagnostic |
     """Return an error for a non-ASCII space, a git conflict marker or a Markdown code fence."""
     line = source.lines[place.line - 1]
     if BLANK.match(line, place.column - 1):
-        return Diagnostic("PVE038", source, place=place, facts={"count": len(BLANK.findall(source.text or ""))})
+        return Diagnostic(
+            "non_ascii_space", source, place=place, facts={"count": len(BLANK.findall(source.text or ""))}
+        )
     if CONFLICT.match(line):
-        return Diagnostic("PVE049", source, place=place)
-    return Diagnostic("PVE039", source, place=place) if FRAME.match(line) else None
+        return Diagnostic("git_conflict_markers", source, place=place)
+    return Diagnostic("markdown_code_fence", source, place=place) if FRAME.match(line) else None
 
 
 def _diagnose_trailing_text(source: Source, place: Place) -> Diagnostic | None:
@@ -194,7 +200,7 @@ def _diagnose_trailing_text(source: Source, place: Place) -> Diagnostic | None:
         right = f"{right}  # {found[2]}"
     if found is None or len(line) > 1000:
         return None
-    return Diagnostic("PVE037", source, place=place, facts={"mark": found[1], "right": right})
+    return Diagnostic("punctuation_after_value", source, place=place, facts={"mark": found[1], "right": right})
 
 
 def _diagnose_several_keys_on_one_line(source: Source, place: Place) -> Diagnostic | None:
@@ -204,7 +210,11 @@ def _diagnose_several_keys_on_one_line(source: Source, place: Place) -> Diagnost
         return None
     parts = [found["header"], *re.findall(_PAIR, found["pairs"])]
     right = "\n".join(part for part in parts if part)
-    return Diagnostic("PVE040", source, place=place, facts={"right": VerbatimText(right)}) if "\n" in right else None
+    return (
+        Diagnostic("several_keys_on_one_line", source, place=place, facts={"right": VerbatimText(right)})
+        if "\n" in right
+        else None
+    )
 
 
 def _diagnose_missing_equals_sign(source: Source, place: Place) -> Diagnostic:
@@ -218,7 +228,7 @@ def _diagnose_missing_equals_sign(source: Source, place: Place) -> Diagnostic:
         value = value if is_toml_statement(f"{key} = {value}") else value.rstrip(",; ")
         guesses = [f"{key} = {value}", f'{key} = "{value}"' if "string" in collect_key_types(key) else ""]
         right = next((guess for guess in guesses if is_toml_statement(guess)), right)
-    return Diagnostic("PVE026", source, place=place, facts={"right": right})
+    return Diagnostic("missing_equals_sign", source, place=place, facts={"right": right})
 
 
 def _diagnose_unclosed_header(source: Source, place: Place) -> Diagnostic:
@@ -227,7 +237,7 @@ def _diagnose_unclosed_header(source: Source, place: Place) -> Diagnostic:
     name = re.sub(r"[^\w.-]", "", line.partition("#")[0])
     brackets = 2 if name.partition(".")[0] in SEVERAL and "." not in name else min(2, line.count("["))
     right = guess_intended_header(name) or "[" * brackets + name + "]" * brackets
-    return Diagnostic("PVE028", source, place=place, facts={"header": right})
+    return Diagnostic("malformed_header", source, place=place, facts={"header": right})
 
 
 def _diagnose_inline_table(source: Source, place: Place) -> Diagnostic | None:
@@ -239,7 +249,12 @@ def _diagnose_inline_table(source: Source, place: Place) -> Diagnostic | None:
             key = next((found[1] for found in keys if found), "")
             column = source.lines[row].index("{") + 1
             there = Place(row + 1, column, row + 1, column + 1)
-            return Diagnostic("PVE050", source, place=there, facts={"header": guess_intended_header(key) or "[[node]]"})
+            return Diagnostic(
+                "multiline_inline_table",
+                source,
+                place=there,
+                facts={"header": guess_intended_header(key) or "[[node]]"},
+            )
         if row < place.line - 1 and bare.strip() and not bare.rstrip().endswith((",", "{", "[")):
             return None
     return None
@@ -274,7 +289,9 @@ def _diagnose_mixed_header_brackets(source: Source, place: Place) -> Diagnostic 
     if found is None:
         return None
     place = Place(row + 1, found[0].index("[") + 1, row + 1, found[0].index("]") + 2)
-    return Diagnostic("PVE109", source, place=place, facts={"key": found[1], "header": f"[[{found[1]}]]"})
+    return Diagnostic(
+        "header_needs_double_brackets", source, place=place, facts={"key": found[1], "header": f"[[{found[1]}]]"}
+    )
 
 
 def _diagnose_repeated_key(source: Source, place: Place) -> Diagnostic:
@@ -283,7 +300,7 @@ def _diagnose_repeated_key(source: Source, place: Place) -> Diagnostic:
 
     again = positions.find_repeated_key(source.text or "")
     if again is None:
-        return Diagnostic("PVE020", source, place=place, facts={"said": ""})
+        return Diagnostic("invalid_toml", source, place=place, facts={"said": ""})
     path, (row, _, _, _), (first, _, _, _) = again
     line = source.lines[row]
     start = len(line) - len(line.lstrip())
@@ -292,9 +309,14 @@ def _diagnose_repeated_key(source: Source, place: Place) -> Diagnostic:
         stated = source.lines[first]
         start = len(stated) - len(stated.lstrip()) + 1
         place = Place(first + 1, start, first + 1, len(stated.partition("=")[0].rstrip()) + 1)
-        return Diagnostic("PVE148", source, place=place, facts={"key": key, "header": line.partition("#")[0].strip()})
+        return Diagnostic(
+            "redundant_list_of_tables",
+            source,
+            place=place,
+            facts={"key": key, "header": line.partition("#")[0].strip()},
+        )
     if _HEADER.fullmatch(line):
         place = Place(row + 1, start + 1, row + 1, len(line.rstrip()) + 1)
-        return Diagnostic("PVE045", source, place=place, facts={"key": key, "first": first + 1})
+        return Diagnostic("duplicate_header", source, place=place, facts={"key": key, "first": first + 1})
     place = Place(row + 1, start + 1, row + 1, len(line[start:].split("=")[0].split("#")[0].rstrip()) + start + 1)
-    return Diagnostic("PVE021", source, place=place, facts={"key": key, "first": first + 1})
+    return Diagnostic("duplicate_key", source, place=place, facts={"key": key, "first": first + 1})

@@ -65,7 +65,7 @@ def _diagnose_opposite_switch(kind: type[Table], name: str, data: dict[str, Any]
     key = next((key for key in _SWITCHES if key in kind.KEYS), None)
     if turns_on is None or value is None or key is None or key in data or _SWITCHES[key] == turns_on:
         return None
-    return Fault("PVE101", {"right": VerbatimText(f"{key} = {format_toml_value(not value)}")})
+    return Fault("misspelled_key", {"right": VerbatimText(f"{key} = {format_toml_value(not value)}")})
 
 
 class UnknownKeyExplainer:
@@ -83,9 +83,9 @@ class UnknownKeyExplainer:
     ) -> tuple[list[Fault], str | None]:
         """Return the errors for the unknown key `name` in the table `data`, and the key that was meant, if known."""
         if not name or spell_key(name.lower()) in map(spell_key, (*SECRET_KEYS, *getattr(kind, "SECRETS", ()))):
-            return [Fault("PVE134" if name else "PVE133", {})], None
+            return [Fault("password_in_description" if name else "empty_key_name", {})], None
         if any(isinstance(word, str) and word.lower().startswith(_OPEN_VSWITCH) for word in (name, data[name])):
-            return [Fault("PVE357", {"name": name})], None
+            return [Fault("open_vswitch_unsupported", {"name": name})], None
         if wrong := characters.find_invalid_characters(name):
             likely = characters.replace_lookalike_letters(name)
             return wrong, likely if likely in kind.KEYS else None
@@ -104,7 +104,7 @@ class UnknownKeyExplainer:
             return [fault], None
         fault, meant = self._diagnose_similar_key(kind, path, name, data)
         known = [spell_key(key) for key in kind.KEYS]
-        return [fault or Fault("PVE103", {"known": known, "table": format_table_name(path) or "cluster"})], meant
+        return [fault or Fault("unknown_key", {"known": known, "table": format_table_name(path) or "cluster"})], meant
 
     def _diagnose_list_instead_of_tables(self, kind: type[Table], path: Path, name: str, value: Any) -> Fault | None:
         """Return an error if a key lists objects that need their own tables, such as nodes or storages."""
@@ -114,9 +114,9 @@ class UnknownKeyExplainer:
         is_general = format_table_name(path) in ("cluster", "network", "node")
         if is_general and known and isinstance(known.kind, type) and not known.many and name not in self._data:
             if value is False:
-                return Fault("PVE152", {"advice": GlossaryTerm("no_table")})
+                return Fault("unsupported_key", {"advice": GlossaryTerm("no_table")})
             lines = suggestions.suggest_tables_for_value(known, (name,), value, self._data)
-            return Fault("PVE105", {"found": GlossaryTerm(get_toml_type_name(value)), "lines": lines})
+            return Fault("value_instead_of_table", {"found": GlossaryTerm(get_toml_type_name(value)), "lines": lines})
         if path and kind is not Cluster:
             return None
         table = next((one for one in (name, name.removesuffix("s")) if one in SEVERAL), None)
@@ -124,9 +124,9 @@ class UnknownKeyExplainer:
             return None
         there = self._data.get(table)
         if isinstance(there, list) and there:
-            return Fault("PVE148", {"header": f"[[{table}]]"})
+            return Fault("redundant_list_of_tables", {"header": f"[[{table}]]"})
         lines = suggestions.suggest_tables_for_value(Description.KEYS[table], (table,), value, self._data)
-        return Fault("PVE147", {"header": f"[[{table}]]", "lines": lines})
+        return Fault("list_instead_of_tables", {"header": f"[[{table}]]", "lines": lines})
 
     def _suggest_replacement_line(self, key: Key, path: Path, name: str, value: Any) -> VerbatimText:
         """Return the key/value line or table header that should replace an unknown key."""
@@ -162,11 +162,14 @@ class UnknownKeyExplainer:
             if found := self._diagnose_misplaced_table(kind, path, name, value):
                 return found
         elif homes:
-            return Fault("PVE102", {"homes": [header for header, _ in homes]}), None
+            return Fault("key_in_wrong_table", {"homes": [header for header, _ in homes]}), None
         if synonym and (homes := self._list_homes(table, synonym, value)):
             header, key = homes[0]
             right = self._suggest_replacement_line(key, _header_to_path(header), synonym, value)
-            return Fault("PVE136", {"nearest": synonym, "homes": [home for home, _ in homes], "right": right}), None
+            return Fault(
+                "synonym_of_key_in_other_table",
+                {"nearest": synonym, "homes": [home for home, _ in homes], "right": right},
+            ), None
         return None, None
 
     def _find_misspelt_key(self, kind: type[Table], name: str, value: Any, *, is_known: bool) -> str | None:
@@ -200,10 +203,10 @@ class UnknownKeyExplainer:
         header, key = found[0]
         table = self._data.get(header.strip("[]"))
         if isinstance(table, dict) and name in table:
-            return Fault("PVE148", {"header": header})
+            return Fault("redundant_list_of_tables", {"header": header})
         stated = next(iter(value.values())) if len(value) == 1 else None
         return Fault(
-            "PVE154",
+            "table_instead_of_key",
             {"home": header, "right": self._suggest_replacement_line(key, _header_to_path(header), name, stated)},
         )
 
@@ -214,11 +217,15 @@ class UnknownKeyExplainer:
         """
         nearest = str(path[-1])
         if not is_free and not key.many:
-            return Fault("PVE135", {"nearest": spell_key(nearest)}), nearest
+            return Fault("unknown_key_beside_similar_key", {"nearest": spell_key(nearest)}), nearest
         if isinstance(key.kind, type) and get_toml_type_name(value) not in ("table", "tables"):
             lines = suggestions.suggest_tables_for_value(key, path, value, self._data)
-            return Fault("PVE105", {"found": GlossaryTerm(get_toml_type_name(value)), "lines": lines}), None
-        return Fault("PVE101", {"right": self._suggest_replacement_line(key, path[:-1], nearest, value)}), nearest
+            return Fault(
+                "value_instead_of_table", {"found": GlossaryTerm(get_toml_type_name(value)), "lines": lines}
+            ), None
+        return Fault(
+            "misspelled_key", {"right": self._suggest_replacement_line(key, path[:-1], nearest, value)}
+        ), nearest
 
     def _diagnose_misplaced_table(
         self, kind: type[Table], path: Path, name: str, value: Any
@@ -229,10 +236,14 @@ class UnknownKeyExplainer:
             fault = self._diagnose_key_written_as_table(name, value) if isinstance(value, dict) and not path else None
             return (fault, None) if fault else None
         if path == (name,) and isinstance(value, dict) and (line := _suggest_dotted_key_line(value)):
-            return Fault("PVE101", {"right": line}), next((key for key in value if key in kind.KEYS), None)
+            return Fault("misspelled_key", {"right": line}), next((key for key in value if key in kind.KEYS), None)
         if name in Description.KEYS:
-            return Fault("PVE139", {"header": f"[[{name}]]" if Description.KEYS[name].many else f"[{name}]"}), None
+            return Fault(
+                "top_level_table_nested", {"header": f"[[{name}]]" if Description.KEYS[name].many else f"[{name}]"}
+            ), None
         if kind is Description:
-            return Fault("PVE140", {"headers": [f"[[{header.strip('[]')}.{name}]]" for header in parents]}), None
+            return Fault(
+                "nested_table_without_parent", {"headers": [f"[[{header.strip('[]')}.{name}]]" for header in parents]}
+            ), None
         homes = self._list_homes(format_table_name(path), name, value)
-        return (Fault("PVE102", {"homes": [header for header, _ in homes]}), None) if homes else None
+        return (Fault("key_in_wrong_table", {"homes": [header for header, _ in homes]}), None) if homes else None

@@ -45,14 +45,14 @@ def diagnose_unsupported_key(
     """Return the error for a commonly expected but unsupported key, or None. `data` is the entire description."""
     table, lower_name = format_table_name(path).lstrip(AGAIN), name.lower()
     if table == "watch" and lower_name in _MAIL:
-        return Fault("PVE153", {"lines": _build_root_email_sample(value, data)})
+        return Fault("mail_address_in_watch", {"lines": _build_root_email_sample(value, data)})
     has_no_switch = len(path) == 1 and table not in SEVERAL and "enable" not in kind.KEYS
     if lower_name in _ENABLE_KEYS and isinstance(value, bool) and has_no_switch:
-        return Fault("PVE152", {"advice": GlossaryTerm("in_force" if value else "not_in_force")})
+        return Fault("unsupported_key", {"advice": GlossaryTerm("in_force" if value else "not_in_force")})
     advice = next((text for names, text in _ADVICE.get(table, ()) if lower_name in names.split()), None)
     if advice is None or (advice == "no_hosts" and not data.get("node")):
         return None
-    return Fault("PVE152", {"advice": GlossaryTerm(advice)})
+    return Fault("unsupported_key", {"advice": GlossaryTerm(advice)})
 
 
 def _build_root_email_sample(value: Any, data: dict[str, Any]) -> VerbatimText:

@@ -15,7 +15,17 @@ from typing import Any, NamedTuple
 _PLAIN = re.compile(r"(?![ -])[ !#%&(-\[\]^_a-~]*(?<! )")
 
 # The errors that also apply to free text.
-_FREE_TEXT_CODES = frozenset({"PVE120", "PVE121", "PVE126", "PVE127", "PVE128", "PVE131", "PVE132"})
+_FREE_TEXT_ERRORS = frozenset(
+    {
+        "control_character_in_string",
+        "line_break_in_string",
+        "leading_hyphen",
+        "leading_or_trailing_space",
+        "invisible_character",
+        "private_key_in_string",
+        "empty_string",
+    }
+)
 
 # Letters that look like Latin ones. Cyrillic, then Greek.
 _LOOK_ALIKE = dict(
@@ -31,17 +41,17 @@ _INVISIBLE = (
     "\u205f-\u206f\u3000\u3164\ufe00-\ufe0f\ufeff\uffa0\ufff9-\ufffb\U000e0000-\U000e0fff]"
 )
 _LINE_BREAK = "[\n\r\v\f\x85\u2028\u2029]"
-# Excludes line breaks, which have their own error code.
+# Excludes line breaks, which have their own error.
 _CONTROL = "[\x00-\x09\x0e-\x1f\x7f-\x84\x86-\x9f]"
 
 
 class Fault(NamedTuple):
     """A problem found in a string value.
 
-    It holds the error code, the values for the error message, and the affected characters (None for the whole string).
+    It holds the error's name, the values for its message, and the affected characters (None for the whole string).
     """
 
-    code: str
+    error_name: str
     facts: dict[str, Any]
     inside: tuple[int, int] | None = None
 
@@ -54,13 +64,17 @@ def find_invalid_characters(text: str) -> list[Fault]:
     if text and _PLAIN.fullmatch(text) and "PRIVATE KEY" not in text:
         return []
     if not text:
-        return [Fault("PVE132", {}, (0, 0))]
+        return [Fault("empty_string", {}, (0, 0))]
     if "PRIVATE KEY" in text:
-        return [Fault("PVE131", {}, (0, len(text)))]
+        return [Fault("private_key_in_string", {}, (0, len(text)))]
     found: list[Fault] = []
-    for code, pattern in (("PVE121", _LINE_BREAK), ("PVE120", _CONTROL), ("PVE128", _INVISIBLE)):
+    for error_name, pattern in (
+        ("line_break_in_string", _LINE_BREAK),
+        ("control_character_in_string", _CONTROL),
+        ("invisible_character", _INVISIBLE),
+    ):
         if match := re.search(pattern, text):
-            found.append(Fault(code, _describe_character(match[0]) | {"place": match.start() + 1}, match.span()))
+            found.append(Fault(error_name, _describe_character(match[0]) | {"place": match.start() + 1}, match.span()))
     return [*found, *_find_non_ascii_letters(text), *_find_shell_metacharacters(text)]
 
 
@@ -73,11 +87,15 @@ def find_invalid_free_text_characters(text: str) -> list[Fault]:
     """Return the errors in a string that may use any alphabet, such as invisible characters or surrounding spaces."""
     if text and text.isprintable() and text == text.strip(" ") and not text.startswith("-"):
         return []
-    found = [fault for fault in find_invalid_characters(text) if fault.code in _FREE_TEXT_CODES]
+    found = [fault for fault in find_invalid_characters(text) if fault.error_name in _FREE_TEXT_ERRORS]
     strange = next((i for i, c in enumerate(text) if not c.isprintable()), None)
     if strange is not None and not found:
         found.append(
-            Fault("PVE128", _describe_character(text[strange]) | {"place": strange + 1}, (strange, strange + 1))
+            Fault(
+                "invisible_character",
+                _describe_character(text[strange]) | {"place": strange + 1},
+                (strange, strange + 1),
+            )
         )
     return found
 
@@ -92,17 +110,22 @@ def find_invalid_comment_characters(text: str) -> list[Fault]:
 
 def _find_shell_metacharacters(text: str) -> Iterator[Fault]:
     """Yield errors for quotes, $, backticks, backslashes, a leading hyphen, and spaces at either end of a string."""
-    for code, characters in (("PVE123", "$"), ("PVE124", "`"), ("PVE125", "\\"), ("PVE122", "\"'")):
+    for error_name, characters in (
+        ("dollar_sign_in_string", "$"),
+        ("backtick_in_string", "`"),
+        ("backslash_in_string", "\\"),
+        ("quote_in_string", "\"'"),
+    ):
         place = next((place for place, character in enumerate(text) if character in characters), None)
         if place is not None:
-            yield Fault(code, {"character": text[place], "place": place + 1}, (place, place + 1))
+            yield Fault(error_name, {"character": text[place], "place": place + 1}, (place, place + 1))
     if text.startswith("-"):
-        yield Fault("PVE126", {"value": text}, (0, 1))
+        yield Fault("leading_hyphen", {"value": text}, (0, 1))
     bare = text.strip(" ")
     if bare != text:
         start = 0 if text.startswith(" ") else len(text.rstrip(" "))
         end = len(text) - len(text.lstrip(" ")) if start == 0 else len(text)
-        yield Fault("PVE127", {"bare": bare}, (start, end))
+        yield Fault("leading_or_trailing_space", {"bare": bare}, (start, end))
 
 
 def _find_non_ascii_letters(text: str) -> Iterator[Fault]:
@@ -121,10 +144,10 @@ def _find_non_ascii_letters(text: str) -> Iterator[Fault]:
     place = (strange or foreign)[0]
     facts = _describe_character(text[place]) | {"place": place + 1}
     if strange:
-        yield Fault("PVE130", facts, (place, place + 1))
+        yield Fault("non_latin_letter", facts, (place, place + 1))
         return
     facts |= {"latin": _LOOK_ALIKE[text[place]], "right": replace_lookalike_letters(text), "count": len(foreign)}
-    yield Fault("PVE129", facts, (place, place + 1))
+    yield Fault("lookalike_letter", facts, (place, place + 1))
 
 
 def _is_control_or_invisible_character(character: str) -> bool:

@@ -245,7 +245,7 @@ class Description(AllTableKeys):
     """An entire description as written in the file, without derived values."""
 
     format: int = declare_toml_key(
-        kinds.make_integer_value_type(1, 1, code="PVE111"),
+        kinds.make_integer_value_type(1, 1, error_name="unknown_format"),
         "Version of the description's format.",
         "the available keys",
         "1",

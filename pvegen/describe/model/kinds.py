@@ -13,11 +13,11 @@ from typing import Any, NamedTuple
 
 
 class InvalidValue(Exception):
-    """Raised if a setting's value is invalid. `code` is the error code; `facts` fill in the error message."""
+    """Raised if a setting's value is invalid. `error_name` names the error; `facts` fill in the error message."""
 
-    def __init__(self, code: str, **facts: object) -> None:
-        super().__init__(code)
-        self.code = code
+    def __init__(self, error_name: str, **facts: object) -> None:
+        super().__init__(error_name)
+        self.error_name = error_name
         self.facts = facts
 
 
@@ -85,21 +85,21 @@ class FrozenMap(Mapping[str, Any]):
 def make_regex_value_type(
     name: str,
     shape: str,
-    code: str,
+    error_name: str,
     max_length: int | None = None,
     make: Callable[[re.Match[str]], Any] = lambda found: found[0],
     **facts: object,
 ) -> Kind:
     """Return a value type for strings that match the regular expression `shape`.
 
-    Other strings are reported with the error `code` and the given message values. `make` converts a matching string to
+    Other strings are reported as `error_name`, with the given message values. `make` converts a matching string to
     the parsed value.
     """
 
     def parse(value: str) -> Any:
         found = re.fullmatch(shape, value)
         if not found or (max_length is not None and len(value) > max_length):
-            raise InvalidValue(code, value=value, **facts)
+            raise InvalidValue(error_name, value=value, **facts)
         return make(found)
 
     schema: dict[str, Any] = {"type": "string", "pattern": f"^(?:{shape})$"}
@@ -113,18 +113,18 @@ def make_enum_value_type(*words: str) -> Kind:
 
     def parse(value: str) -> str:
         if value not in words:
-            raise InvalidValue("PVE112", value=value, words=words)
+            raise InvalidValue("invalid_choice", value=value, words=words)
         return value
 
     return Kind("one of " + ", ".join(f'"{w}"' for w in words), "string", parse, {"enum": list(words)})
 
 
-def make_integer_value_type(low: int, high: int, unit: str = "", code: str = "PVE113") -> Kind:
+def make_integer_value_type(low: int, high: int, unit: str = "", error_name: str = "number_out_of_range") -> Kind:
     """Return a value type that accepts integers from `low` to `high`, inclusive."""
 
     def parse(value: int) -> int:
         if not low <= value <= high:
-            raise InvalidValue(code, value=value, low=low, high=high)
+            raise InvalidValue(error_name, value=value, low=low, high=high)
         return value
 
     name = f"integer {low}-{high}" + (f", {unit}" if unit else "")
@@ -132,31 +132,31 @@ def make_integer_value_type(low: int, high: int, unit: str = "", code: str = "PV
 
 
 BOOLEAN = Kind("boolean", "boolean", lambda value: value, {"type": "boolean"})
-WARNING_CODE = make_regex_value_type("warning code", "PVE9[0-9]{2}", "PVE244")
+WARNING_CODE = make_regex_value_type("warning code", "PVE9[0-9]{2}", "invalid_warning_code")
 
 # A DNS label, at most 63 characters long (RFC 1035).
 _LABEL = "[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
 
 # The pve-node format in PVE::JSONSchema. A cluster name has at most 15 characters, and a node name at most 63.
-CLUSTER_NAME = make_regex_value_type("cluster name", _LABEL, "PVE201", 15)
-NODE_NAME = make_regex_value_type("node name", _LABEL, "PVE202", 63)
+CLUSTER_NAME = make_regex_value_type("cluster name", _LABEL, "invalid_cluster_name", 15)
+NODE_NAME = make_regex_value_type("node name", _LABEL, "invalid_node_name", 63)
 # The limit leaves room for a node name and a dot within the 253 characters of a DNS name.
-DOMAIN = make_regex_value_type("DNS domain", rf"{_LABEL}(?:\.{_LABEL})*", "PVE203", 189)
-TARGET = make_regex_value_type("target", "[a-z0-9][a-z0-9-]*", "PVE204", 40)
+DOMAIN = make_regex_value_type("DNS domain", rf"{_LABEL}(?:\.{_LABEL})*", "invalid_domain", 189)
+TARGET = make_regex_value_type("target", "[a-z0-9][a-z0-9-]*", "invalid_target_name", 40)
 
 # IFNAMSIZ allows 15 characters. Proxmox VE requires a letter followed by letters, digits and underscores, and allows a
 # dot only before a VLAN ID.
 _INTERFACE = "[A-Za-z][A-Za-z0-9_]*(?:[.][0-9]+)?"
-BOND = make_regex_value_type("bond name", "bond[0-9]{1,4}", "PVE222", 8)
+BOND = make_regex_value_type("bond name", "bond[0-9]{1,4}", "invalid_bond_name", 8)
 # BridgeName in the web interface since Proxmox VE 8.2. checks/target_support.py applies the older rule.
-BRIDGE = make_regex_value_type("bridge name", "[A-Za-z][A-Za-z0-9_]{1,9}", "PVE223", 10)
-VLAN_NAME = make_regex_value_type("VLAN interface name", _INTERFACE, "PVE221", 15)
-VLAN_ID = make_integer_value_type(1, 4094, code="PVE224")
+BRIDGE = make_regex_value_type("bridge name", "[A-Za-z][A-Za-z0-9_]{1,9}", "invalid_bridge_name", 10)
+VLAN_NAME = make_regex_value_type("VLAN interface name", _INTERFACE, "invalid_interface_name", 15)
+VLAN_ID = make_integer_value_type(1, 4094, error_name="invalid_vlan_id")
 # The VLANs that a VLAN-aware bridge allows by default in Proxmox VE.
 ALL_VLANS = "2-4094"
 _ID = "(?:0|[1-9][0-9]{0,3})"
-VLAN_RANGES = make_regex_value_type("VLAN ids", f"{_ID}(?:-{_ID})?(?: {_ID}(?:-{_ID})?)*", "PVE225", 200)
-MTU = make_integer_value_type(1280, 9216, "bytes", code="PVE226")
+VLAN_RANGES = make_regex_value_type("VLAN ids", f"{_ID}(?:-{_ID})?(?: {_ID}(?:-{_ID})?)*", "invalid_vlan_list", 200)
+MTU = make_integer_value_type(1280, 9216, "bytes", error_name="mtu_out_of_range")
 
 _PAIR = "[0-9A-Fa-f]{2}"
 _MAC = f"{_PAIR}(?:[:-]{_PAIR}){{5}}"
@@ -171,7 +171,7 @@ def _parse_mac_address(value: str) -> str:
     """Return a MAC address in the kernel's notation. Rejects multicast and all-zero addresses."""
     plain = value.lower().replace("-", ":")
     if not re.fullmatch(_MAC, value) or int(plain[:2], 16) & 1 or plain == "00:00:00:00:00:00":
-        raise InvalidValue("PVE227", value=value)
+        raise InvalidValue("invalid_mac_address", value=value)
     return plain
 
 
@@ -180,7 +180,7 @@ def _parse_nic(value: str) -> str:
     if re.match(f"{_PAIR}[:-]{_PAIR}[:-]", value):
         return _parse_mac_address(value)
     if not re.fullmatch(_INTERFACE, value) or len(value) > 15:
-        raise InvalidValue("PVE221", value=value)
+        raise InvalidValue("invalid_interface_name", value=value)
     return value
 
 
@@ -193,20 +193,22 @@ NIC = Kind(
 )
 # The content of /etc/machine-id (machine-id(5)).
 MACHINE_ID = make_regex_value_type(
-    "machine id", "(?!0+$)[0-9A-Fa-f]{32}", "PVE208", make=lambda found: found[0].lower()
+    "machine id", "(?!0+$)[0-9A-Fa-f]{32}", "invalid_machine_id", make=lambda found: found[0].lower()
 )
 
 SSH_PUBLIC_KEY = make_regex_value_type(
     "ssh public key",
     r"(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-nistp(?:256|384|521)) [A-Za-z0-9+/]{40,}={0,3}(?: [A-Za-z0-9._@+-]{1,100})?",
-    "PVE241",
+    "invalid_node_ssh_key",
 )
 
 # A certificate fingerprint as openssl prints it, converted to upper case because pvecm compares it that way.
 FINGERPRINT = make_regex_value_type(
-    "SHA-256 fingerprint", f"{_PAIR}(?::{_PAIR}){{31}}", "PVE243", make=lambda found: found[0].upper()
+    "SHA-256 fingerprint", f"{_PAIR}(?::{_PAIR}){{31}}", "invalid_fingerprint", make=lambda found: found[0].upper()
 )
-TIMEZONE = make_regex_value_type("time zone", r"[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+){0,2}", "PVE205", 64)
+TIMEZONE = make_regex_value_type(
+    "time zone", r"[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+){0,2}", "invalid_time_zone_name", 64
+)
 
 
 def _make_address_parser(version: int, prefix: bool) -> Callable[[str], Any]:
@@ -215,26 +217,30 @@ def _make_address_parser(version: int, prefix: bool) -> Callable[[str], Any]:
     def parse(value: str) -> Any:
         has_prefix = "/" in value
         if not prefix and has_prefix:
-            raise InvalidValue("PVE212", value=value, bare=value.split("/")[0])
+            raise InvalidValue("unexpected_prefix_length", value=value, bare=value.split("/")[0])
         try:
             _reject_scope_id(value)
             address: Any = ipaddress.ip_interface(value) if prefix else ipaddress.ip_address(value)
             if prefix and not has_prefix:
-                raise InvalidValue("PVE211", value=value, example=f"{address.ip}/{24 if version == 4 else 64}")
+                raise InvalidValue(
+                    "missing_prefix_length", value=value, example=f"{address.ip}/{24 if version == 4 else 64}"
+                )
             if prefix:
                 _require_prefix_length(value)
         except ValueError:
             if version == 4 and (meant := _parse_address_with_netmask(value)):
                 if not prefix:
-                    raise InvalidValue("PVE212", value=value, bare=meant.ip) from None
-                raise InvalidValue("PVE219", value=value, right=meant.with_prefixlen) from None
+                    raise InvalidValue("unexpected_prefix_length", value=value, bare=meant.ip) from None
+                raise InvalidValue(
+                    "netmask_instead_of_prefix_length", value=value, right=meant.with_prefixlen
+                ) from None
             longest = 32 if version == 4 else 128
             bare, _, length = value.partition("/")
             if re.fullmatch("[0-9]{1,9}", length) and int(length) > longest and _is_address(bare, version):
-                raise InvalidValue("PVE218", value=value, length=length, longest=longest) from None
-            raise InvalidValue("PVE210", value=value, version=version) from None
+                raise InvalidValue("prefix_too_long", value=value, length=length, longest=longest) from None
+            raise InvalidValue("invalid_address_for_ip_version", value=value, version=version) from None
         if address.version != version:
-            raise InvalidValue("PVE213", value=value, version=version, other=address.version)
+            raise InvalidValue("wrong_ip_version", value=value, version=version, other=address.version)
         return address
 
     return parse
@@ -268,21 +274,21 @@ def _require_prefix_length(value: str) -> None:
         raise ValueError
 
 
-def _parse_ip_value(value: str, code: str, make: Callable[[str], Any] = ipaddress.ip_address) -> Any:
-    """Parse an IPv4 or IPv6 value with `make`. Raises InvalidValue with the error `code` if it is invalid."""
+def _parse_ip_value(value: str, error_name: str, make: Callable[[str], Any] = ipaddress.ip_address) -> Any:
+    """Parse an IPv4 or IPv6 value with `make`. Raises InvalidValue with `error_name` if it is invalid."""
     try:
         _reject_scope_id(value)
         return make(value)
     except ValueError:
-        raise InvalidValue(code, value=value) from None
+        raise InvalidValue(error_name, value=value) from None
 
 
 def _parse_network(value: str) -> Any:
     """Parse a network in CIDR notation whose host bits are zero."""
     if not re.fullmatch(".*/[0-9]{1,3}", value) and (meant := _parse_address_with_netmask(value)):
-        raise InvalidValue("PVE219", value=value, right=meant.network)
-    _parse_ip_value(value, "PVE214", _require_prefix_length)
-    return _parse_ip_value(value, "PVE214", ipaddress.ip_network)
+        raise InvalidValue("netmask_instead_of_prefix_length", value=value, right=meant.network)
+    _parse_ip_value(value, "invalid_network", _require_prefix_length)
+    return _parse_ip_value(value, "invalid_network", ipaddress.ip_network)
 
 
 # Address patterns for the JSON Schema. They accept everything that the parsers accept, and some more.
@@ -311,7 +317,7 @@ def _parse_next_hop(value: str) -> Any:
     """Parse a router address or an interface name."""
     if re.fullmatch(_INTERFACE, value) and len(value) <= 15:
         return value
-    return _parse_ip_value(value, "PVE231")
+    return _parse_ip_value(value, "invalid_next_hop")
 
 
 def _parse_cidr_address(value: str) -> Any:
@@ -329,14 +335,16 @@ def _parse_host_name_or_address(value: str) -> str:
     named = re.fullmatch(rf"{_LABEL}(?:\.{_LABEL})*", value) and len(value) <= 253
     if named and not is_numeric_dns_label(value.split(".")[-1]):
         return value
-    return str(_parse_ip_value(value, "PVE216"))
+    return str(_parse_ip_value(value, "invalid_server_name"))
 
 
 CIDR = Kind(
     "IP address/prefix", "string", _parse_cidr_address, _build_string_schema(_V4 + _V4_PREFIX, _V6 + _V6_PREFIX)
 )
 ROUTER = Kind("IP address or interface name", "string", _parse_next_hop, _build_string_schema(_V4, _V6, _INTERFACE))
-IP = Kind("IP address", "string", lambda value: _parse_ip_value(value, "PVE215"), _build_string_schema(_V4, _V6))
+IP = Kind(
+    "IP address", "string", lambda value: _parse_ip_value(value, "invalid_ip_address"), _build_string_schema(_V4, _V6)
+)
 # A host name must not end in a number, because it would be read as an address.
 _NO_NUMBER_LAST = rf"(?:{_LABEL}\.)*(?!(?:[0-9]+|0[xX][0-9A-Fa-f]*)$){_LABEL}"
 SERVER = Kind(
@@ -348,8 +356,8 @@ def _parse_hosts_line(value: str) -> str:
     """Parse an IP address followed by host names. Returns them with single spaces, and a normalized address."""
     address, *names = value.split() or [""]
     if not names or not all(len(name) <= 253 and re.fullmatch(_NO_NUMBER_LAST, name) for name in names):
-        raise InvalidValue("PVE358", value=value)
-    return " ".join([str(_parse_ip_value(address, "PVE215")), *names])
+        raise InvalidValue("invalid_hosts_line", value=value)
+    return " ".join([str(_parse_ip_value(address, "invalid_ip_address")), *names])
 
 
 HOSTS_LINE = Kind(

@@ -26,29 +26,31 @@ from pvegen.pve.calendar_event import find_invalid_part
 _ID = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]"
 
 # pve-storage-id in PVE::JSONSchema: at least two characters.
-STORAGE_ID = make_regex_value_type("storage id", _ID, "PVE600", 100)
+STORAGE_ID = make_regex_value_type("storage id", _ID, "invalid_storage_id", 100)
 # The paths that PVE::Storage::DirPlugin accepts, without the trailing slashes that it would strip.
-STORAGE_PATH = make_regex_value_type("absolute path", r"(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.@-]+)+", "PVE601", 200)
+STORAGE_PATH = make_regex_value_type(
+    "absolute path", r"(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.@-]+)+", "invalid_storage_path", 200
+)
 # Names of pools, accounts and similar: one word without characters that are special to any program.
-WORD = make_regex_value_type("word", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,-]*", "PVE602", 200)
+WORD = make_regex_value_type("word", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,-]*", "value_not_single_word", 200)
 # PVE::Storage::Plugin, parse_lvm_name; pve_verify_configid of PVE::JSONSchema: two characters at least.
 LVM_NAME = make_regex_value_type(
-    "name of a volume group or thin pool", "[A-Za-z0-9][A-Za-z0-9_.-]*[A-Za-z0-9]", "PVE614", 127
+    "name of a volume group or thin pool", "[A-Za-z0-9][A-Za-z0-9_.-]*[A-Za-z0-9]", "invalid_lvm_name", 127
 )
-CONFIG_ID = make_regex_value_type("Proxmox VE ID", "[A-Za-z][A-Za-z0-9_-]+", "PVE615", 50)
+CONFIG_ID = make_regex_value_type("Proxmox VE ID", "[A-Za-z][A-Za-z0-9_-]+", "invalid_object_id", 50)
 # The names of hidden Windows shares end with a dollar sign.
-SHARE = make_regex_value_type("share", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,$-]*", "PVE602", 200)._replace(
+SHARE = make_regex_value_type("share", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,$-]*", "value_not_single_word", 200)._replace(
     faults=find_invalid_free_text_characters
 )
 # Jobs have no ID before 7.1, so the stricter rule of later versions is a target check (is_valid_backup_job_id).
-JOB_ID = make_regex_value_type("job ID", "[A-Za-z0-9][A-Za-z0-9_.-]+", "PVE615", 100)
-_OPTIONS = make_regex_value_type("mount options", "[A-Za-z0-9_][A-Za-z0-9_=.,:/+-]*", "PVE602", 400)
+JOB_ID = make_regex_value_type("job ID", "[A-Za-z0-9][A-Za-z0-9_.-]+", "invalid_object_id", 100)
+_OPTIONS = make_regex_value_type("mount options", "[A-Za-z0-9_][A-Za-z0-9_=.,:/+-]*", "value_not_single_word", 400)
 
 
 def _parse_mount_options(value: str) -> str:
     """Parse mount options, rejecting a CIFS password in them."""
     if re.search("(?:^|,)pass(?:word)?2?=", value):
-        raise InvalidValue("PVE134", value="")
+        raise InvalidValue("password_in_description", value="")
     return str(_OPTIONS.parse(value))
 
 
@@ -77,12 +79,12 @@ def _parse_iscsi_portal(value: str) -> str:
     if value.startswith("["):
         host, _, port = value[1:].partition("]")
         if port[:1] not in ("", ":"):
-            raise InvalidValue("PVE216", value=value)
+            raise InvalidValue("invalid_server_name", value=value)
         port = port[1:]
     elif value.count(":") == 1:
         host, _, port = value.partition(":")
     if port and not (port.isdigit() and 0 < int(port) < 65536):
-        raise InvalidValue("PVE216", value=value)
+        raise InvalidValue("invalid_server_name", value=value)
     SERVER.parse(host)
     return value
 
@@ -104,27 +106,29 @@ PORTAL = Kind("host name or IP address, with an optional :port", "string", _pars
 _NAME = "[A-Za-z0-9._-]+"
 _REALM = "[A-Za-z][A-Za-z0-9._-]+"
 # pve-realm of PVE::Auth::Plugin, and pve-groupid, pve-roleid of PVE::AccessControl.
-REALM_NAME = make_regex_value_type("realm", _REALM, "PVE620", 32)
-GROUP_NAME = make_regex_value_type("name of a group or a role", _NAME, "PVE621", 100)
+REALM_NAME = make_regex_value_type("realm", _REALM, "invalid_realm_name", 32)
+GROUP_NAME = make_regex_value_type("name of a group or a role", _NAME, "invalid_group_role_or_pool_name", 100)
 # verify_poolname: up to three levels.
-POOL_NAME = make_regex_value_type("pool name, such as web or web/shop", f"{_NAME}(?:/{_NAME}){{0,2}}", "PVE621", 100)
+POOL_NAME = make_regex_value_type(
+    "pool name, such as web or web/shop", f"{_NAME}(?:/{_NAME}){{0,2}}", "invalid_group_role_or_pool_name", 100
+)
 # A user name has at most 64 characters including the realm, and no spaces, ":" or "/". Proxmox VE writes letters
 # outside Latin-1 in one encoding and reads them in another (write_user_config).
 _LOGIN = "[A-Za-z0-9._+À-ÖØ-öø-ÿ-][A-Za-z0-9._+@À-ÖØ-öø-ÿ-]*"
 USER_NAME = make_regex_value_type(
-    "user name with realm, such as ivan@corp", f"{_LOGIN}@{_REALM}", "PVE622", 64
+    "user name with realm, such as ivan@corp", f"{_LOGIN}@{_REALM}", "invalid_user_name", 64
 )._replace(faults=find_invalid_latin1_text_characters)
 # pve-tokenid: two characters at least.
-TOKEN_NAME = make_regex_value_type("name of a token", "[A-Za-z][A-Za-z0-9._-]+", "PVE623", 64)
+TOKEN_NAME = make_regex_value_type("name of a token", "[A-Za-z][A-Za-z0-9._-]+", "invalid_token_name", 64)
 TOKEN_ID = make_regex_value_type(
     "token with its user, such as monitor@pve!prometheus",
     f"{_LOGIN}@{_REALM}![A-Za-z][A-Za-z0-9._-]+",
-    "PVE623",
+    "invalid_token_name",
     129,
 )._replace(faults=find_invalid_latin1_text_characters)
-RIGHTS_PATH = make_regex_value_type("permission path", "|".join(PATHS), "PVE624", 200)
+RIGHTS_PATH = make_regex_value_type("permission path", "|".join(PATHS), "invalid_permission_path", 200)
 PRIVILEGE = make_enum_value_type(*sorted(PRIVILEGES))
-MAIL = make_regex_value_type("mail address", r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "PVE602", 254)
+MAIL = make_regex_value_type("mail address", r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "value_not_single_word", 254)
 
 
 def _parse_mail_addresses(value: str | list[Any]) -> str:
@@ -132,7 +136,7 @@ def _parse_mail_addresses(value: str | list[Any]) -> str:
     addresses = value if isinstance(value, list) else re.split("[,; ]+", value)
     for address in addresses or [""]:
         if not isinstance(address, str) or address.startswith("-") or not is_valid_for_value_type(MAIL, address):
-            raise InvalidValue("PVE670", value=str(address), form="mail address, such as ops@example.org")
+            raise InvalidValue("wrong_value_format", value=str(address), form="mail address, such as ops@example.org")
     return ",".join(dict.fromkeys(addresses))
 
 
@@ -145,13 +149,13 @@ MAIL_ADDRESSES = Kind(
 )
 # Values for other programs can contain spaces and commas. Human-readable text can use any alphabet.
 _FREE: dict[str, Any] = {"type": "string", "minLength": 1}
-LINE = make_regex_value_type("printable ASCII text", "[ -~]+", "PVE602", 1000)
+LINE = make_regex_value_type("printable ASCII text", "[ -~]+", "value_not_single_word", 1000)
 # LDAP names and filters can use any alphabet and backslashes, as in cn=Doe\\, Jane.
-DIRECTORY = make_regex_value_type("LDAP name or filter", ".+", "PVE602", 1000)._replace(
+DIRECTORY = make_regex_value_type("LDAP name or filter", ".+", "value_not_single_word", 1000)._replace(
     faults=find_invalid_free_text_characters
 )
 # user_attr of PVE::Auth::LDAP.
-ATTRIBUTE = make_regex_value_type("name of an attribute", "[A-Za-z0-9._;-]{2,}", "PVE602", 256)
+ATTRIBUTE = make_regex_value_type("name of an attribute", "[A-Za-z0-9._;-]{2,}", "value_not_single_word", 256)
 TEXT = Kind("text, in any alphabet", "string", lambda value: value, _FREE, free=True)
 
 
@@ -175,7 +179,7 @@ def _parse_timestamp(value: str | int) -> str:
             return value
     except ValueError:
         pass
-    raise InvalidValue("PVE625", value=str(value))
+    raise InvalidValue("invalid_date", value=str(value))
 
 
 MOMENT = Kind(
@@ -190,7 +194,7 @@ MOMENT = Kind(
 
 def make_formatted_string_type(name: str, shape: str) -> Kind:
     """Return a value type for strings in a fixed format. Its error message shows `name` as the expected format."""
-    return make_regex_value_type(name, shape, "PVE670", form=name)
+    return make_regex_value_type(name, shape, "wrong_value_format", form=name)
 
 
 _NUMBER = "[1-9][0-9]{2,8}"
@@ -203,22 +207,22 @@ NODE_PRIORITY = make_formatted_string_type(
 
 # ------------------------------------------------------------ options and jobs
 
-TIME = make_regex_value_type("time of day, such as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "PVE660", 5)
+TIME = make_regex_value_type("time of day, such as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "invalid_time_of_day", 5)
 
 
 def _parse_calendar_event(value: str) -> str:
     if (part := find_invalid_part(value)) is not None:
-        raise InvalidValue("PVE880", value=value, word=part)
+        raise InvalidValue("invalid_calendar_event", value=value, word=part)
     return value
 
 
 CALENDAR_EVENT = Kind("calendar event", "string", _parse_calendar_event, {"type": "string", "minLength": 1})
 # pve_verify_mac_prefix in PVE::DataCenterConfig: the first byte must be even (unicast).
 MAC_PREFIX = make_regex_value_type(
-    "MAC address prefix", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "PVE661", 9
+    "MAC address prefix", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "invalid_mac_prefix", 9
 )
 # Credentials are not allowed, because a description must not contain secrets.
-PROXY = make_regex_value_type("HTTP proxy URL", "http://[A-Za-z0-9.:-]+/?", "PVE662", 200)
+PROXY = make_regex_value_type("HTTP proxy URL", "http://[A-Za-z0-9.:-]+/?", "invalid_proxy_url", 200)
 
 
 def declare_backup_retention_setting(what: str) -> Any:
@@ -260,10 +264,10 @@ class Port:
 def _parse_port_rule(value: str) -> Port:
     found = _PORT.fullmatch(value)
     if found is None:
-        raise InvalidValue("PVE700", value=value)
+        raise InvalidValue("invalid_firewall_port", value=value)
     first, last = int(found[1]), int(found[2] or found[1])
     if not 0 < first <= last < 65536:
-        raise InvalidValue("PVE700", value=value)
+        raise InvalidValue("invalid_firewall_port", value=value)
     return Port(first, last, found[3], NETWORK_OR_HOST.parse(found[4]) if found[4] else None)
 
 
@@ -281,9 +285,12 @@ PORT = Kind(
 
 # Kernel names such as /dev/sdb can change at every boot.
 CEPH_DISK = make_regex_value_type(
-    "persistent disk path", "/dev/disk/by-(?:id|path)/(?!\\.{1,2}$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*", "PVE840", 250
+    "persistent disk path",
+    "/dev/disk/by-(?:id|path)/(?!\\.{1,2}$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*",
+    "disk_name_not_persistent",
+    250,
 )
-CEPH_POOL = make_regex_value_type("Ceph pool name", "[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE602", 100)
+CEPH_POOL = make_regex_value_type("Ceph pool name", "[A-Za-z0-9][A-Za-z0-9_.-]*", "value_not_single_word", 100)
 
 # ------------------------------------------------------------ drift detection
 
@@ -292,7 +299,7 @@ _DAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)"
 CALENDAR = make_regex_value_type(
     'schedule, such as "daily" or "Sun 03:00"',
     f"hourly|daily|weekly|(?:{_DAY} )?(?:[01][0-9]|2[0-3]):[0-5][0-9]",
-    "PVE850",
+    "invalid_watch_schedule",
     20,
 )
 
@@ -300,7 +307,7 @@ CALENDAR = make_regex_value_type(
 
 _MIRROR = r"(?:https?://[A-Za-z0-9.-]+(?::[0-9]{1,5})?|file://)(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.:+~-]+)*/?"
 _COMPONENT = "[a-z][a-z0-9-]*"
-CEPH_RELEASE = make_regex_value_type("Ceph release, such as squid", "[a-z]{3,20}", "PVE820", 20)
+CEPH_RELEASE = make_regex_value_type("Ceph release, such as squid", "[a-z]{3,20}", "invalid_apt_repository", 20)
 
 
 @dataclass(frozen=True)
@@ -316,9 +323,9 @@ class PackageRepository:
 
 def _parse_mirror_url(value: str) -> str:
     if re.match("[a-z]+://.*@", value):
-        raise InvalidValue("PVE134", value="")
+        raise InvalidValue("password_in_description", value="")
     if not re.fullmatch(_MIRROR, value) or value.rstrip("/") == "file:":
-        raise InvalidValue("PVE820", value=value)
+        raise InvalidValue("invalid_apt_repository", value=value)
     return value.rstrip("/")
 
 
@@ -327,7 +334,7 @@ def _parse_repository(value: str) -> PackageRepository:
         return PackageRepository(value)
     at, _, component = value.partition(" ")
     if component and not re.fullmatch(_COMPONENT, component):
-        raise InvalidValue("PVE820", value=value)
+        raise InvalidValue("invalid_apt_repository", value=value)
     return PackageRepository(_parse_mirror_url(at), component)
 
 

@@ -57,7 +57,7 @@ def make_decimal_value_type(low: int, high: int) -> Kind:
 
     def parse(value: float | str) -> str:
         if not re.fullmatch(shape, str(value)) or not low <= float(value) <= high:
-            raise InvalidValue("PVE670", value=str(value), form=name)
+            raise InvalidValue("wrong_value_format", value=str(value), form=name)
         return str(value)
 
     schema = {"type": ["number", "string"], "minimum": low, "maximum": high, "pattern": f"^{shape}$"}
@@ -69,7 +69,7 @@ def _make_number_choice_type(numbers: list[int]) -> Kind:
 
     def parse(value: int) -> int:
         if value not in numbers:
-            raise InvalidValue("PVE643", value=value, numbers=", ".join(map(str, numbers)))
+            raise InvalidValue("number_not_among_choices", value=value, numbers=", ".join(map(str, numbers)))
         return value
 
     schema = {"type": "integer", "minimum": min(numbers), "maximum": max(numbers)}

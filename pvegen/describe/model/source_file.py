@@ -53,20 +53,20 @@ class SourceFile:
         try:
             return cls(SOURCE_FILE.parse(record["path"]).path, base64.b64decode(record["base64"], validate=True))
         except (KeyError, TypeError, ValueError):
-            raise InvalidValue("PVE760", value="") from None
+            raise InvalidValue("invalid_source_path", value="") from None
 
 
 def reject_private_key(data: bytes) -> None:
     """Raise InvalidValue if the content of a file includes a private key."""
     if _PRIVATE_KEY.search(data):
-        raise InvalidValue("PVE766")
+        raise InvalidValue("private_key_in_file")
 
 
 _NAME = r"(?!\.\.(?:/|$))[A-Za-z0-9_@+=,.-]{1,100}"
 SOURCE_FILE = make_regex_value_type(
     "path of a file in the description's folder",
     f"{_NAME}(?:/{_NAME})*",
-    "PVE760",
+    "invalid_source_path",
     255,
     make=lambda found: SourceFile(found[0]),
 )

@@ -32,10 +32,10 @@ from pvegen.targets import Targets, get_builtin_targets
 if TYPE_CHECKING:
     from pvegen.describe.diagnostics.unknown_keys import UnknownKeyExplainer
 
-# The codes for a missing required key.
-_MISSING = ("PVE110", "PVE143", "PVE149")
-# The codes for a string that is not a valid address.
-_NO_ADDRESS = ("PVE210", "PVE211")
+# The errors for a missing required key.
+_MISSING = ("missing_required_key", "missing_required_choice", "missing_format")
+# The errors for a string that is not a valid address.
+_NO_ADDRESS = ("invalid_address_for_ip_version", "missing_prefix_length")
 
 SourceReader = Callable[[str], bytes]
 """Returns the content of a file beside the description, given its relative path. Raises InvalidValue."""
@@ -59,7 +59,7 @@ def convert_to_description(
     converter = _Converter(source, data, targets, read_source)
     description = converter.convert_table(Description, (), data)
     diagnostics = [
-        one for one in converter.diagnostics if one.code not in _MISSING or one.path not in converter.misplaced
+        one for one in converter.diagnostics if one.error_name not in _MISSING or one.path not in converter.misplaced
     ]
     return ConversionResult(description, diagnostics, converter.invalid_paths)
 
@@ -93,24 +93,24 @@ class _Converter:
         self._excused: set[str] = set()
 
     def _reject_value(
-        self, code: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
+        self, error_name: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
     ) -> None:
         """Report an error, and mark the value at `path` as invalid."""
         self.invalid_paths.add(path)
-        self._report(code, path, part, inside, **facts)
+        self._report(error_name, path, part, inside, **facts)
 
     def _report(
-        self, code: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
+        self, error_name: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
     ) -> None:
         """Report an error without marking the value as invalid, because the intended value is known."""
         named = self.source.get_written_key(path)
-        self.diagnostics.append(Diagnostic(code, self.source, path, part, inside, {"key": named} | facts))
+        self.diagnostics.append(Diagnostic(error_name, self.source, path, part, inside, {"key": named} | facts))
 
     def convert_table(self, kind: type[Table], path: Path, data: dict[str, Any]) -> Any:
         """Convert a table to its model class, using placeholders for invalid and missing keys."""
         data = self._rename_to_declared_keys(kind, path, data)
         if not path and (setting := convert_name_address_pairs_to_nodes(data)):
-            self._report(setting.code, (setting.key,), **setting.facts)
+            self._report(setting.error_name, (setting.key,), **setting.facts)
             names = setting.facts["names"]
             for number, name in enumerate(names, len(data["node"]) - len(names)):
                 self.source.add_path_alias(("node", number), (), setting.key, name)
@@ -137,7 +137,9 @@ class _Converter:
                 # It is located now, before an alias leads to the first spelling.
                 place = self.source.locate((*path, name), "key")
                 facts = {"key": name, "other": written[declared]}
-                self.diagnostics.append(Diagnostic("PVE157", self.source, (*path, name), "key", None, facts, place))
+                self.diagnostics.append(
+                    Diagnostic("key_in_two_spellings", self.source, (*path, name), "key", None, facts, place)
+                )
             else:
                 renamed[declared], written[declared] = value, name
         for declared, name in written.items():
@@ -152,7 +154,7 @@ class _Converter:
         ):
             if "bond" in setting.facts:
                 self._new_bonds.add((path[:2], setting.facts["bond"]))
-            self._report(setting.code, (*path, setting.key), "key", **setting.facts)
+            self._report(setting.error_name, (*path, setting.key), "key", **setting.facts)
             if setting.meant:
                 self.invalid_paths.add((*path, setting.meant))
 
@@ -183,14 +185,19 @@ class _Converter:
                 continue
             faults, likely = self._unknown.explain_key(kind, path, name, data)
             for fault in faults:
-                if fault.code == "PVE101" and get_toml_type_name(data[name]) == "tables":
+                if fault.error_name == "misspelled_key" and get_toml_type_name(data[name]) == "tables":
                     for number in range(len(data[name])):
-                        self._reject_value(fault.code, (*path, name, number), **fault.facts)
+                        self._reject_value(fault.error_name, (*path, name, number), **fault.facts)
                     continue
-                self._reject_value(fault.code, (*path, name), "key", fault.inside, **fault.facts)
-                if fault.code in ("PVE102", "PVE139", "PVE140", "PVE154"):
+                self._reject_value(fault.error_name, (*path, name), "key", fault.inside, **fault.facts)
+                if fault.error_name in (
+                    "key_in_wrong_table",
+                    "top_level_table_nested",
+                    "nested_table_without_parent",
+                    "table_instead_of_key",
+                ):
                     self._suppress_missing_key_error(name)
-                if fault.code == "PVE147":
+                if fault.error_name == "list_instead_of_tables":
                     self.invalid_paths.add((fault.facts["header"].strip("[]"),))
             if likely is None:
                 continue
@@ -228,7 +235,7 @@ class _Converter:
         before = len(self.diagnostics)
         self.convert_table(key.kind, path, data)
         self.diagnostics[before:] = [
-            diagnostic for diagnostic in self.diagnostics[before:] if diagnostic.code not in _MISSING
+            diagnostic for diagnostic in self.diagnostics[before:] if diagnostic.error_name not in _MISSING
         ]
 
     def _treat_misspelled_table_as_intended(self, key: Key, meant: Path, name: str, data: dict[str, Any]) -> None:
@@ -258,8 +265,8 @@ class _Converter:
         return make_placeholder_value(key, path)
 
     def _report_missing_key(self, key: Key, path: Path) -> None:
-        code, facts = suggestions.diagnose_missing_key(key, path, self._data, self._targets)
-        self._reject_value(code, path, **facts)
+        error_name, facts = suggestions.diagnose_missing_key(key, path, self._data, self._targets)
+        self._reject_value(error_name, path, **facts)
 
     def convert_value_of_key(self, key: Key, path: Path, value: Any) -> Any:
         """Return the converted value of a key, or a placeholder if the value is invalid."""
@@ -283,7 +290,7 @@ class _Converter:
         if isinstance(value, dict):
             return self.convert_table(key.kind, path, {**key.kind.ALONE, **value})
         if get_toml_type_name(value) == "tables":
-            self._report("PVE118", path, many=len(value))
+            self._report("header_needs_single_brackets", path, many=len(value))
             self.source.add_path_alias(path, path[:-1], path[-1], 0)
             return self.convert_table(key.kind, path, value[0])
         else:
@@ -292,17 +299,17 @@ class _Converter:
 
     def _report_table_expected(self, key: Key, path: Path, value: Any) -> None:
         if value is False:
-            self._reject_value("PVE152", path, "key", advice=GlossaryTerm("no_table"))
+            self._reject_value("unsupported_key", path, "key", advice=GlossaryTerm("no_table"))
             return
         lines = suggestions.suggest_tables_for_value(key, path, value, self._data)
-        self._reject_value("PVE105", path, found=GlossaryTerm(get_toml_type_name(value)), lines=lines)
+        self._reject_value("value_instead_of_table", path, found=GlossaryTerm(get_toml_type_name(value)), lines=lines)
 
     def _convert_table_array(self, key: Key, path: Path, value: Any) -> Any:
         """Convert an array of tables, reporting each item that is not a table."""
         assert isinstance(key.kind, type)
         header = f"[[{format_table_name(path)}]]"
         if isinstance(value, dict):
-            self._report("PVE109", path, header=header)
+            self._report("header_needs_double_brackets", path, header=header)
             self.source.add_path_alias((*path, 0), path)
             return (self.convert_table(key.kind, (*path, 0), value),)
         if not isinstance(value, list) or (value and not any(isinstance(item, dict) for item in value)):
@@ -323,18 +330,20 @@ class _Converter:
         """Convert a list, reporting invalid and duplicate items."""
         if not isinstance(value, list):
             if kind.item.base == get_toml_type_name(value):
-                self._reject_value("PVE108", path, items=suggestions.split_into_list_items(kind.item, value))
+                self._reject_value(
+                    "value_instead_of_list", path, items=suggestions.split_into_list_items(kind.item, value)
+                )
             else:
                 self._report_wrong_type(GlossaryTerm("array"), path, value)
             return make_placeholder_value(key, path)
         if len(value) < kind.at_least:
-            self._reject_value("PVE116", path, least=kind.at_least, example=VerbatimText(key.example))
+            self._reject_value("list_too_short", path, least=kind.at_least, example=VerbatimText(key.example))
         items: dict[Any, int] = {}
         for number, item in enumerate(value):
             before = len(self.diagnostics)
             converted = self._convert_value(key, kind.item, (*path, number), item)
             if len(self.diagnostics) == before and items.setdefault(converted, number) != number:
-                self._reject_value("PVE119", (*path, number), value=item, first=items[converted] + 1)
+                self._reject_value("duplicate_list_item", (*path, number), value=item, first=items[converted] + 1)
         return tuple(items)
 
     def _convert_map(self, key: Key, kind: MapOf, path: Path, value: Any) -> Any:
@@ -348,10 +357,12 @@ class _Converter:
             try:
                 name = kind.key.parse(".".join(parts))
             except InvalidValue as rejected:
-                self._reject_value(rejected.code, here, "key", None, **{"value": ".".join(parts), **rejected.facts})
+                self._reject_value(
+                    rejected.error_name, here, "key", None, **{"value": ".".join(parts), **rejected.facts}
+                )
                 continue
             if name in entries:
-                self._reject_value("PVE119", here, "key", value=name, first=[*entries].index(name) + 1)
+                self._reject_value("duplicate_list_item", here, "key", value=name, first=[*entries].index(name) + 1)
             elif item == BROKEN:
                 self.invalid_paths.add(here)
             else:
@@ -376,25 +387,30 @@ class _Converter:
         )
         if isinstance(value, str) and (wrong := faults(value)):
             for fault in wrong:
-                self._reject_value(fault.code, path, inside=fault.inside, **fault.facts)
+                self._reject_value(fault.error_name, path, inside=fault.inside, **fault.facts)
             return make_placeholder_value(key, path)
         try:
             return kind.parse(value)
         except InvalidValue as rejected:
-            if rejected.code in _NO_ADDRESS and is_address_assignment_method(value):
+            if rejected.error_name in _NO_ADDRESS and is_address_assignment_method(value):
                 self._reject_value(
-                    "PVE217", path, value=value, example=VerbatimText(suggest_example_value(key, path, self._data))
+                    "static_address_required",
+                    path,
+                    value=value,
+                    example=VerbatimText(suggest_example_value(key, path, self._data)),
                 )
-            elif rejected.code == "PVE204" and (meant := suggestions.suggest_target(value, self._targets)):
-                self._reject_value("PVE502", path, value=value, **meant)
-            elif rejected.code == "PVE112":
+            elif rejected.error_name == "invalid_target_name" and (
+                meant := suggestions.suggest_target(value, self._targets)
+            ):
+                self._reject_value("misspelled_target", path, value=value, **meant)
+            elif rejected.error_name == "invalid_choice":
                 self._report_invalid_choice(path, value, kind.schema["enum"])
-            elif rejected.code == "PVE202":
+            elif rejected.error_name == "invalid_node_name":
                 right = suggestions.suggest_host_name(value, self._data)
-                self._report(rejected.code, path, value=value, right=right)
+                self._report(rejected.error_name, path, value=value, right=right)
                 return right
             else:
-                self._reject_value(rejected.code, path, **{"value": value, **rejected.facts})
+                self._reject_value(rejected.error_name, path, **{"value": value, **rejected.facts})
             return make_placeholder_value(key, path)
 
     def _load_source_file(self, path: Path, value: Any) -> SourceFile:
@@ -410,36 +426,38 @@ class _Converter:
             data = self._read_source(name)
             self._total_source_size += len(data)
             if self._total_source_size > MAX_TOTAL_SIZE:
-                raise InvalidValue("PVE765", limit=MAX_TOTAL_SIZE)
+                raise InvalidValue("sources_too_large_in_total", limit=MAX_TOTAL_SIZE)
             reject_private_key(data)
         except InvalidValue as rejected:
-            self._reject_value(rejected.code, path, **{"value": value, **rejected.facts})
+            self._reject_value(rejected.error_name, path, **{"value": value, **rejected.facts})
             return SourceFile("")
         return SourceFile(name, data)
 
     def _report_invalid_choice(self, path: Path, value: str, words: Sequence[str]) -> None:
         """Report a value that is not among a key's choices, with a suggestion if it is a known synonym."""
-        code, facts = suggestions.diagnose_invalid_choice(path, value, words, self._data)
-        self._reject_value(code, path, value=value, **facts)
+        error_name, facts = suggestions.diagnose_invalid_choice(path, value, words, self._data)
+        self._reject_value(error_name, path, value=value, **facts)
 
     def _report_wrong_type(self, wanted: GlossaryTerm, path: Path, value: Any) -> None:
         """Report a value of the wrong type, with the corrected line if it can be inferred."""
         found = get_toml_type_name(value)
         if isinstance(value, str) and wanted == "integer" and value.strip().isascii() and value.strip().isdigit():
-            self._reject_value("PVE106", path, value=value.strip())
+            self._reject_value("quoted_number_or_boolean", path, value=value.strip())
         elif isinstance(value, str) and wanted == "boolean" and (meant := parse_bool(value)) is not None:
-            self._reject_value("PVE106", path, value=format_toml_value(meant))
+            self._reject_value("quoted_number_or_boolean", path, value=format_toml_value(meant))
         elif wanted == "string" and found in ("integer", "boolean", "float", "date", "datetime", "time"):
-            self._reject_value("PVE107", path, found=GlossaryTerm(found))
+            self._reject_value("number_instead_of_string", path, found=GlossaryTerm(found))
         elif found == "array" and len(value) == 1 and get_toml_type_name(value[0]) == wanted and wanted != "array":
             self._reject_value(
-                "PVE145", path, right=f"{self.source.get_written_key(path)} = {format_toml_value(value[0])}"
+                "list_instead_of_value",
+                path,
+                right=f"{self.source.get_written_key(path)} = {format_toml_value(value[0])}",
             )
         elif found in ("table", "tables"):
-            self._reject_value("PVE117", path, wanted=wanted)
+            self._reject_value("table_instead_of_value", path, wanted=wanted)
         else:
             topic = format_declared_key(format_table_name(path).lstrip(AGAIN))
-            self._reject_value("PVE104", path, wanted=wanted, found=GlossaryTerm(found), topic=topic)
+            self._reject_value("wrong_value_type", path, wanted=wanted, found=GlossaryTerm(found), topic=topic)
 
 
 def list_map_entries(table: dict[str, Any]) -> Iterator[tuple[tuple[str, ...], Any]]:

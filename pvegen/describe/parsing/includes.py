@@ -74,7 +74,7 @@ def merge_included_files(main: Read, read_source: SourceReader) -> Read:
         size += len(file.data)
         if size > LIMIT and not diagnostics:
             facts = {"value": file.path, "limit": LIMIT}
-            diagnostics.append(Diagnostic("PVE019", source, ("include", number), facts=facts))
+            diagnostics.append(Diagnostic("includes_too_large", source, ("include", number), facts=facts))
     if diagnostics:
         raise UnreadableDescription(*syntax_errors, *diagnostics, main=source)
     settings = []
@@ -106,7 +106,9 @@ def _remove_keys_of_main_file(source: Source, data: dict[str, Any]) -> list[Diag
     for *tables, key in _ONLY_IN_MAIN_FILE:
         table = data.get(tables[0]) if tables else data
         if isinstance(table, dict) and table.pop(key, None) is not None:
-            diagnostics.append(Diagnostic("PVE018", source, (*tables, key), "key", facts={"key": key}))
+            diagnostics.append(
+                Diagnostic("main_file_key_in_include", source, (*tables, key), "key", facts={"key": key})
+            )
     return diagnostics
 
 
@@ -136,13 +138,13 @@ class _Merger:
                 return self._merge_maps(path, settings)
             if key and isinstance(kind, type) and not key.many:
                 return self.merge_tables(kind, path, settings)
-        code = "PVE016"
+        error_name = "key_set_in_two_files"
         if key and (key.many or isinstance(kind, ListOf)) and all(isinstance(one.value, list) for one in settings):
             if name in JOINED_LISTS or (key.many and name not in ORDERED_TABLES):
                 return self._join_lists(path, settings)
-            code = "PVE017"
+            error_name = "list_split_between_files"
         for setting in settings[1:]:
-            self._report_conflict(code, name, settings[0], setting, "key")
+            self._report_conflict(error_name, name, settings[0], setting, "key")
         return settings[-1].value
 
     def _merge_maps(self, path: Path, tables: Sequence[_Setting]) -> dict[str, Any]:
@@ -161,15 +163,15 @@ class _Merger:
             name = _identify_item(path, item.value)
             other = first.setdefault(name, item) if name else item
             if other.origin.source is not item.origin.source:
-                self._report_conflict("PVE016", name, other, item, "value")
+                self._report_conflict("key_set_in_two_files", name, other, item, "value")
             else:
                 self.origins[(*path, len(joined))] = item.origin
                 joined.append(item.value)
         return joined
 
-    def _report_conflict(self, code: str, name: str, first: _Setting, second: _Setting, part: str) -> None:
+    def _report_conflict(self, error_name: str, name: str, first: _Setting, second: _Setting, part: str) -> None:
         facts = {"key": name, "first": LineReference(first.origin.path, part, first.origin.source)}
-        self.diagnostics.append(Diagnostic(code, second.origin.source, second.origin.path, part, facts=facts))
+        self.diagnostics.append(Diagnostic(error_name, second.origin.source, second.origin.path, part, facts=facts))
 
 
 def _identify_item(path: Path, value: Any) -> str:

@@ -24,7 +24,7 @@ class UnreadableDescription(Exception):
     """
 
     def __init__(self, *diagnostics: Diagnostic, main: Source | None = None) -> None:
-        super().__init__(*(diagnostic.code for diagnostic in diagnostics))
+        super().__init__(*(diagnostic.error_name for diagnostic in diagnostics))
         self.source = main or diagnostics[0].source
         self.diagnostics = list(diagnostics)
 
@@ -50,21 +50,27 @@ def parse_description_bytes(name: str, data: bytes, *, may_be_empty: bool = Fals
     return _parse_toml(Source(name, text), text, may_be_empty)
 
 
-def _make_read_error(code: str, source: Source, place: Place | None = None, **facts: Any) -> UnreadableDescription:
+def _make_read_error(
+    error_name: str, source: Source, place: Place | None = None, **facts: Any
+) -> UnreadableDescription:
     """Return the exception for an unreadable file, with a position in its text if one is known."""
-    return UnreadableDescription(Diagnostic(code, source, part="value" if place else "file", place=place, facts=facts))
+    return UnreadableDescription(
+        Diagnostic(error_name, source, part="value" if place else "file", place=place, facts=facts)
+    )
 
 
 def _read_standard_input() -> bytes:
     source = Source("<stdin>", None)
     if sys.stdin is None:  # closed: <&-
-        raise _make_read_error("PVE002", source, file=source.name, reason=GlossaryTerm("closed"))
+        raise _make_read_error("description_unreadable", source, file=source.name, reason=GlossaryTerm("closed"))
     try:
         data = sys.stdin.buffer.read(LIMIT + 1)
     except OSError as error:
-        raise _make_read_error("PVE002", source, file=source.name, reason=error.strerror or str(error)) from None
+        raise _make_read_error(
+            "description_unreadable", source, file=source.name, reason=error.strerror or str(error)
+        ) from None
     if len(data) > LIMIT:
-        raise _make_read_error("PVE005", source, limit=LIMIT)
+        raise _make_read_error("description_too_large", source, limit=LIMIT)
     return data
 
 
@@ -74,18 +80,18 @@ def _read_regular_file(name: str) -> bytes:
     try:
         mode = os.stat(name).st_mode
         if stat.S_ISDIR(mode):
-            raise _make_read_error("PVE003", source, file=name)
+            raise _make_read_error("description_is_folder", source, file=name)
         if not stat.S_ISREG(mode):
-            raise _make_read_error("PVE004", source, file=name, kind=_describe_file_type(mode))
+            raise _make_read_error("description_not_regular_file", source, file=name, kind=_describe_file_type(mode))
         with open(name, "rb") as stream:
             data = stream.read(LIMIT + 1)
     except FileNotFoundError:
-        raise _make_read_error("PVE001", source, file=name) from None
+        raise _make_read_error("description_not_found", source, file=name) from None
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or str(error)
-        raise _make_read_error("PVE002", source, file=name, reason=reason) from None
+        raise _make_read_error("description_unreadable", source, file=name, reason=reason) from None
     if len(data) > LIMIT:
-        raise _make_read_error("PVE005", source, limit=LIMIT)
+        raise _make_read_error("description_too_large", source, limit=LIMIT)
     return data
 
 
@@ -101,10 +107,10 @@ def _decode_text(source: Source, data: bytes) -> str:
         text = textfile.decode_text(data)
     except UnicodeDecodeError as error:
         raise _make_encoding_error(source, data, error) from None
-    for wrong, code in (("\0", "PVE010"), ("\r", "PVE013")):
+    for wrong, error_name in (("\0", "nul_byte"), ("\r", "stray_carriage_return")):
         if wrong in text:
             split = Source(source.name, text.replace("\r", "\n"))
-            raise _make_read_error(code, split, _locate_first_character(text, wrong), file=source.name)
+            raise _make_read_error(error_name, split, _locate_first_character(text, wrong), file=source.name)
     return text
 
 
@@ -119,13 +125,13 @@ def _locate_first_character(text: str, wrong: str) -> Place:
 def _make_encoding_error(source: Source, data: bytes, error: UnicodeDecodeError) -> UnreadableDescription:
     """Return the exception for invalid UTF-8 or UTF-16. For UTF-8 it points to the first invalid byte."""
     if error.encoding != "utf-8":
-        return _make_read_error("PVE014", source, file=source.name)
+        return _make_read_error("damaged_utf16", source, file=source.name)
     # The bytes before the error are valid and give the position. error.object excludes the byte order mark.
     before = textfile.normalize_line_endings(error.object[: error.start].decode() + "\n").removesuffix("\n").split("\n")
     shown = Source(source.name, textfile.normalize_line_endings(error.object.decode(errors="backslashreplace")))
     line, column = len(before), len(before[-1]) + 1
     return _make_read_error(
-        "PVE006",
+        "not_utf8",
         shown,
         Place(line, column, line, column + 4),
         byte=f"0x{error.object[error.start]:02x}",
@@ -144,14 +150,16 @@ def _parse_toml(source: Source, text: str, may_be_empty: bool) -> Read:
     Raises UnreadableDescription if recovery fails or the description is empty.
     """
     if text.count(".") > _MAX_DOTS and any(_has_overlong_toml_key(line) for line in text.split("\n")):
-        raise _make_read_error("PVE029", source)
+        raise _make_read_error("nesting_too_deep", source)
     try:
         data = parse_toml(text)
     except (ValueError, RecursionError):
         from pvegen.describe.diagnostics import pasted_text
 
         if other := pasted_text.detect_foreign_format(text):
-            raise _make_read_error("PVE046", source, Place(1, 1, 1, len(source.lines[0]) + 1), language=other) from None
+            raise _make_read_error(
+                "other_file_format", source, Place(1, 1, 1, len(source.lines[0]) + 1), language=other
+            ) from None
         from pvegen.describe.parsing.recovery import recover_from_syntax_errors
 
         recovered = recover_from_syntax_errors(source)
@@ -159,5 +167,5 @@ def _parse_toml(source: Source, text: str, may_be_empty: bool) -> Read:
             raise UnreadableDescription(*recovered.diagnostics) from None
         return recovered.source, recovered.data, recovered.diagnostics
     if not data and not may_be_empty:
-        raise _make_read_error("PVE009", source, file=source.name)
+        raise _make_read_error("description_empty", source, file=source.name)
     return source, data, []

@@ -27,8 +27,18 @@ _HEADER = re.compile(r"\s*(\[{1,2})\s*([A-Za-z0-9_.-]+)[\s\]]*(?:#.*)?")
 _NO_EQUALS = re.compile(r"\s*([A-Za-z0-9_-]+)\s*:?\s*(\S.*)")
 # A key with non-ASCII letters, which TOML accepts only in quotes.
 _FOREIGN_KEY = re.compile(r"(\s*)(\w[\w-]*)( *)=( *)(?=\S)")
-_SINGLE_LINE_CODES = frozenset(
-    {"PVE022", "PVE023", "PVE025", "PVE026", "PVE027", "PVE031", "PVE034", "PVE035", "PVE132"}
+_SINGLE_LINE_ERRORS = frozenset(
+    {
+        "unclosed_string",
+        "invalid_toml_value",
+        "invalid_escape_sequence",
+        "missing_equals_sign",
+        "unclosed_bracket",
+        "text_after_value",
+        "invalid_integer",
+        "typographic_quotes",
+        "empty_string",
+    }
 )
 
 
@@ -57,7 +67,9 @@ def recover_missing_headers(source: Source) -> RecoveryResult | None:
     """Parse a text again with missing or misnamed table headers corrected. Return None if there are none."""
     lines = [_Line(line, row) for row, line in enumerate(source.lines)]
     if others := find_plural_headers(source.lines):
-        return _repair_toml_until_it_parses(source, lines, _fix_misnamed_headers(source, lines, others, "PVE101"))
+        return _repair_toml_until_it_parses(
+            source, lines, _fix_misnamed_headers(source, lines, others, "misspelled_key")
+        )
     if others := find_misnamed_headers(source.lines):
         return _repair_toml_until_it_parses(source, lines, _fix_misnamed_headers(source, lines, others))
     if not (missing := find_missing_headers(source.lines)):
@@ -85,16 +97,28 @@ def _repair_toml_until_it_parses(source: Source, lines: list[_Line], diagnostics
             repaired = {number: line.repaired for number, line in enumerate(lines, 1) if line.repaired}
             rows = [line.row for line in lines]
             return RecoveryResult(data, Source(source.name, source.text, text, repaired, rows), diagnostics)
-        if diagnostic.code in ("PVE020", "PVE021", "PVE045") and (others := find_plural_headers(texts)):
-            diagnostics += _fix_misnamed_headers(source, lines, others, "PVE101")
+        if diagnostic.error_name in ("invalid_toml", "duplicate_key", "duplicate_header") and (
+            others := find_plural_headers(texts)
+        ):
+            diagnostics += _fix_misnamed_headers(source, lines, others, "misspelled_key")
             continue
-        if diagnostic.code in ("PVE020", "PVE021", "PVE045") and (others := find_misnamed_headers(texts)):
+        if diagnostic.error_name in ("invalid_toml", "duplicate_key", "duplicate_header") and (
+            others := find_misnamed_headers(texts)
+        ):
             diagnostics += _fix_misnamed_headers(source, lines, others)
             continue
         place = diagnostic.place
-        if place and texts[place.line - 1].strip(" \t,;") == "}" and any(one.code == "PVE042" for one in diagnostics):
-            diagnostic = Diagnostic("PVE044", source, place=place)
-        if diagnostic.code in ("PVE021", "PVE045") and not headed and (missing := find_missing_headers(texts)):
+        if (
+            place
+            and texts[place.line - 1].strip(" \t,;") == "}"
+            and any(one.error_name == "header_without_brackets" for one in diagnostics)
+        ):
+            diagnostic = Diagnostic("closing_brace_after_table", source, place=place)
+        if (
+            diagnostic.error_name in ("duplicate_key", "duplicate_header")
+            and not headed
+            and (missing := find_missing_headers(texts))
+        ):
             headed = True
             found = _report_missing_headers(diagnostic.source, missing)
             for one in found:
@@ -103,7 +127,7 @@ def _repair_toml_until_it_parses(source: Source, lines: list[_Line], diagnostics
             _replace_lines(lines, _insert_missing_toml_headers(texts, missing), found[0].place)
             continue
         if (
-            diagnostic.code in ("PVE020", "PVE026")
+            diagnostic.error_name in ("invalid_toml", "missing_equals_sign")
             and place
             and (quoted := _quote_non_ascii_key(texts[place.line - 1]))
         ):
@@ -111,7 +135,7 @@ def _repair_toml_until_it_parses(source: Source, lines: list[_Line], diagnostics
             continue
         if place is not None and lines[place.line - 1].repaired:
             break
-        if diagnostic.code == "PVE045" and (
+        if diagnostic.error_name == "duplicate_header" and (
             same := _fix_single_bracket_headers(source, lines, texts[place.line - 1] if place else "")
         ):
             diagnostics += same
@@ -122,7 +146,9 @@ def _repair_toml_until_it_parses(source: Source, lines: list[_Line], diagnostics
         if not replacements or diagnostic.place is None:
             break
         if len(diagnostics) >= left:
-            diagnostics.append(Diagnostic("PVE036", source, place=diagnostic.place, facts={"count": len(diagnostics)}))
+            diagnostics.append(
+                Diagnostic("too_many_syntax_errors", source, place=diagnostic.place, facts={"count": len(diagnostics)})
+            )
             break
         _replace_lines(lines, replacements, diagnostic.place)
     return RecoveryResult(None, source, diagnostics)
@@ -137,20 +163,26 @@ def _fix_single_bracket_headers(source: Source, lines: list[_Line], line: str) -
     for row, one in enumerate(lines):
         if (found := _HEADER.fullmatch(one.text)) and found[2] == header[2] and found[1] == "[":
             place = Place(one.row + 1, 1, one.row + 1, len(one.text.partition("#")[0].rstrip()) + 1)
-            diagnostics.append(Diagnostic("PVE109", source, place=place, facts={"key": header[2], "header": right}))
+            diagnostics.append(
+                Diagnostic(
+                    "header_needs_double_brackets", source, place=place, facts={"key": header[2], "header": right}
+                )
+            )
             lines[row] = one._replace(text=right, repaired=place)
     return diagnostics
 
 
 def _fix_misnamed_headers(
-    source: Source, lines: list[_Line], right: dict[int, str], code: str = "PVE043"
+    source: Source, lines: list[_Line], right: dict[int, str], error_name: str = "object_name_in_header"
 ) -> list[Diagnostic]:
     """Correct misnamed TOML headers, and return one error for each. `right` maps line indexes to the corrected text."""
     diagnostics = []
     for row, text in right.items():
         place = Place(lines[row].row + 1, 1, lines[row].row + 1, len(lines[row].text.rstrip()) + 1)
         name = lines[row].text.partition("#")[0].strip(" \t[]")
-        diagnostics.append(Diagnostic(code, source, place=place, facts={"key": name, "right": VerbatimText(text)}))
+        diagnostics.append(
+            Diagnostic(error_name, source, place=place, facts={"key": name, "right": VerbatimText(text)})
+        )
     _replace_lines(lines, right, None)
     return diagnostics
 
@@ -170,7 +202,7 @@ def _report_missing_headers(source: Source, missing: dict[int, str]) -> list[Dia
         start = line.index(key) + 1
         place = Place(rows[0] + 1, start, rows[0] + 1, start + len(key))
         facts = {"header": header, "key": key, "rows": [row + 1 for row in rows]}
-        diagnostics.append(Diagnostic("PVE041", source, place=place, facts=facts))
+        diagnostics.append(Diagnostic("missing_header", source, place=place, facts=facts))
     return diagnostics
 
 
@@ -214,29 +246,29 @@ def _repair_lines(lines: list[str], diagnostic: Diagnostic) -> dict[int, str]:
     place = diagnostic.place
     assert place is not None
     row = place.line - 1
-    if diagnostic.code == "PVE038":
+    if diagnostic.error_name == "non_ascii_space":
         return {number: syntax.BLANK.sub(" ", line) for number, line in enumerate(lines) if syntax.BLANK.search(line)}
-    if diagnostic.code == "PVE039":
+    if diagnostic.error_name == "markdown_code_fence":
         return {number: "" for number, line in enumerate(lines) if syntax.FRAME.match(line)}
-    if diagnostic.code == "PVE048":
+    if diagnostic.error_name == "pasted_line_prefixes":
         return pasted_text.strip_line_prefixes(lines)
-    if diagnostic.code == "PVE049":
+    if diagnostic.error_name == "git_conflict_markers":
         return _remove_conflict_markers(lines)
-    if diagnostic.code == "PVE051":
+    if diagnostic.error_name == "pasted_shell_command":
         return dict.fromkeys(range(row, pasted_text.find_end_of_pasted_commands(lines, row) + 1), "")
-    if diagnostic.code in ("PVE052", "PVE148"):
+    if diagnostic.error_name in ("foreign_comment_syntax", "redundant_list_of_tables"):
         return {row: ""}
-    if diagnostic.code == "PVE047":
+    if diagnostic.error_name == "pasted_network_configuration":
         rows, keys = pasted_text.translate_pasted_interface_config(lines, row)
         placeholders = "\n".join(f"{key} = {BROKEN.isoformat()}" for key in keys)
         return {number: placeholders if number == row else "" for number in rows}
-    if diagnostic.code in ("PVE109", "PVE042", "PVE028"):
+    if diagnostic.error_name in ("header_needs_double_brackets", "header_without_brackets", "malformed_header"):
         return {row: str(diagnostic.facts["header"])}
-    if diagnostic.code == "PVE040":
+    if diagnostic.error_name == "several_keys_on_one_line":
         return {row: str(diagnostic.facts["right"])}
-    if diagnostic.code == "PVE027" and "until" in diagnostic.facts:
+    if diagnostic.error_name == "unclosed_bracket" and "until" in diagnostic.facts:
         return _close_open_list(lines, row, int(diagnostic.facts["until"]))
-    if diagnostic.code == "PVE045" and (header := _HEADER.fullmatch(lines[row])):
+    if diagnostic.error_name == "duplicate_header" and (header := _HEADER.fullmatch(lines[row])):
         return _disambiguate_repeated_tables(lines, row, header[2])
     line = _repair_line(lines[row], diagnostic)
     return {} if line is None else {row: line}
@@ -275,19 +307,23 @@ def _repair_line(line: str, diagnostic: Diagnostic) -> str | None:
     place = diagnostic.place
     assert place is not None
     before, after = line[: place.column - 1], line[place.end_column - 1 :]
-    if diagnostic.code in ("PVE032", "PVE033") and "\\" not in diagnostic.facts["right"]:
+    if diagnostic.error_name in ("unquoted_string", "invalid_boolean") and "\\" not in diagnostic.facts["right"]:
         return before + str(diagnostic.facts["right"]) + after
-    if diagnostic.code in ("PVE037", "PVE044"):
+    if diagnostic.error_name in ("punctuation_after_value", "closing_brace_after_table"):
         return before
-    if diagnostic.code in ("PVE022", "PVE026") and diagnostic.facts["right"] != ANY_PAIR:
+    if diagnostic.error_name in ("unclosed_string", "missing_equals_sign") and diagnostic.facts["right"] != ANY_PAIR:
         return str(diagnostic.facts["right"])
-    if diagnostic.code not in (*_SINGLE_LINE_CODES, "PVE021") or not _is_self_contained_toml_line(line):
+    if diagnostic.error_name not in (*_SINGLE_LINE_ERRORS, "duplicate_key") or not _is_self_contained_toml_line(line):
         return None
-    if diagnostic.code in ("PVE025", "PVE035") and is_toml_statement(right := str(diagnostic.facts["right"])):
+    if diagnostic.error_name in ("invalid_escape_sequence", "typographic_quotes") and is_toml_statement(
+        right := str(diagnostic.facts["right"])
+    ):
         return right
-    if pair := _PAIR.match(line) or (_NO_EQUALS.match(line) if diagnostic.code == "PVE026" else None):
-        return "" if diagnostic.code == "PVE021" else f"{pair[1]} = {BROKEN.isoformat()}"
-    return "" if diagnostic.code == "PVE026" else None
+    if pair := _PAIR.match(line) or (
+        _NO_EQUALS.match(line) if diagnostic.error_name == "missing_equals_sign" else None
+    ):
+        return "" if diagnostic.error_name == "duplicate_key" else f"{pair[1]} = {BROKEN.isoformat()}"
+    return "" if diagnostic.error_name == "missing_equals_sign" else None
 
 
 def _is_self_contained_toml_line(line: str) -> bool:

@@ -31,12 +31,12 @@ class SourceFolder(ABC):
             resolved = self._resolve_links(path)
             mode, size = self._get_mode_and_size(resolved)
             if not stat.S_ISREG(mode):
-                raise InvalidValue("PVE763")
+                raise InvalidValue("source_not_regular_file")
             if size > MAX_SIZE:
-                raise InvalidValue("PVE764", limit=MAX_SIZE)
+                raise InvalidValue("source_too_large", limit=MAX_SIZE)
             return self._read_bytes(resolved)
         except OSError as error:
-            raise InvalidValue("PVE761", reason=error.strerror or str(error)) from None
+            raise InvalidValue("source_unreadable", reason=error.strerror or str(error)) from None
 
     def _resolve_links(self, path: str) -> str:
         """Return a relative path without links. Raises InvalidValue as soon as it leaves the folder."""
@@ -48,13 +48,13 @@ class SourceFolder(ABC):
             if name in ("", "."):
                 continue
             if _METADATA.fullmatch(name) or _NOT_PORTABLE.search(name) or (name == ".." and not resolved):
-                raise InvalidValue("PVE762")
+                raise InvalidValue("source_outside_folder")
             if name == "..":
                 resolved.pop()
             elif stat.S_ISLNK(self._get_mode_and_size(here)[0]):
                 target, links = self._read_link(here), links + 1
                 if target.startswith("/") or links > _MAX_LINKS:
-                    raise InvalidValue("PVE762")
+                    raise InvalidValue("source_outside_folder")
                 remaining[:0] = target.split("/")
             else:
                 resolved.append(name)

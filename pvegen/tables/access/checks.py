@@ -46,7 +46,7 @@ def _check_nested_resource_pool(context: CheckContext, here: Path, pool: Pool) -
     if not outer or not context.is_valid(path):
         return
     if context.target_lacks_feature(known.NESTED_SINCE):
-        context.report("PVE606", path, key=pool.name, since=known.NESTED_SINCE)
+        context.report("target_lacks_option", path, key=pool.name, since=known.NESTED_SINCE)
     elif outer not in {one.name for one in context.description.pool}:
         context.report_undescribed_object(path, "pool", outer)
 
@@ -57,7 +57,7 @@ def check_unique_names(context: CheckContext, table: str, named: Iterable[tuple[
     for here, name in named:
         path = (*here, key)
         if context.is_valid(path):
-            context.check_unique(first, name, path, "PVE626", table=f"[[{table}]]")
+            context.check_unique(first, name, path, "duplicate_object_name", table=f"[[{table}]]")
 
 
 def warn_about_undescribed_names(
@@ -82,26 +82,26 @@ def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
     for name in realm.list_explicit_keys():
         if name not in takes:
             shown = [key for key in (*kind.needs, *kind.takes, "comment", "default") if key]
-            context.report("PVE627", (*here, name), "key", key=name, type=realm.type, takes=shown)
+            context.report("key_of_other_realm_type", (*here, name), "key", key=name, type=realm.type, takes=shown)
     missing = [
         name for name in kind.needs if name not in realm.list_explicit_keys() and context.is_valid((*here, name))
     ]
     if missing:
-        context.report("PVE628", here, "key", type=realm.type, keys=missing)
+        context.report("missing_realm_keys", here, "key", type=realm.type, keys=missing)
     for name in known.SYNC[1:]:
         if getattr(realm, name) is not None and realm.sync_time is None and context.is_valid((*here, "sync_time")):
-            context.report("PVE641", (*here, name), "key", key=name)
+            context.report("sync_option_without_sync_time", (*here, name), "key", key=name)
     # The built-in realms pam and pve are each the only realm of their type.
     own = {"pam", "pve"} & {realm.name, realm.type}
     if own and realm.name != realm.type and context.is_valid((*here, "name")):
-        context.report("PVE629", (*here, "name"), value=realm.name, type=realm.type)
+        context.report("built_in_realm_redefined", (*here, "name"), value=realm.name, type=realm.type)
     if context.target_lacks_feature(kind.since):
-        context.report("PVE630", (*here, "type"), value=realm.type, since=kind.since)
+        context.report("target_lacks_realm_type", (*here, "type"), value=realm.type, since=kind.since)
         return
     for name in realm.list_explicit_keys():
         if context.target_lacks_feature(since := known.get_realm_setting_min_version(realm, name)):
             part, key = ("value", realm.mode) if name == "mode" else ("key", name)
-            context.report("PVE606", (*here, name), part, key=key, since=since)
+            context.report("target_lacks_option", (*here, name), part, key=key, since=since)
 
 
 def _check_single_default_realm(context: CheckContext) -> None:
@@ -111,7 +111,7 @@ def _check_single_default_realm(context: CheckContext) -> None:
         path = ("realm", number, "default")
         if realm.default and context.is_valid(path):
             if first is not None:
-                context.report("PVE631", path, first=LineReference(first))
+                context.report("two_default_realms", path, first=LineReference(first))
             first = first or path
 
 
@@ -120,16 +120,16 @@ def _check_roles(context: CheckContext) -> None:
     for number, role in enumerate(context.description.role):
         here: Path = ("role", number)
         if context.is_valid((*here, "name")) and (role.name in known.ROLES or role.name.upper().startswith("PVE")):
-            context.report("PVE632", (*here, "name"), value=role.name)
+            context.report("reserved_role_name", (*here, "name"), value=role.name)
         for index, privilege in enumerate(role.privileges):
             path = (*here, "privileges", index)
             if not context.is_valid(path):
                 continue
             since, gone = known.PRIVILEGES[privilege]
             if context.target_lacks_feature(since):
-                context.report("PVE606", path, key=privilege, since=since)
+                context.report("target_lacks_option", path, key=privilege, since=since)
             elif context.target_lacks_feature(since, gone):
-                context.report("PVE633", path, value=privilege, gone=gone)
+                context.report("privilege_or_path_removed_from_target", path, value=privilege, gone=gone)
 
 
 def _list_known_realms(context: CheckContext) -> set[str]:
@@ -141,21 +141,27 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
     if not context.is_valid((*here, "name")):
         return
     if user.name == "root@pam" and (user.groups or user.enable is False or user.expire not in (None, NEVER)):
-        context.report("PVE634", (*here, "name"))
+        context.report("groups_or_expiry_for_root", (*here, "name"))
     realm = user.name.rpartition("@")[2]
     if realm not in _list_known_realms(context) and context.is_valid(("realm",)):
         context.report(
-            "PVE635", (*here, "name"), value=user.name, realm=realm, known=sorted(_list_known_realms(context))
+            "user_in_unknown_realm",
+            (*here, "name"),
+            value=user.name,
+            realm=realm,
+            known=sorted(_list_known_realms(context)),
         )
     if user.needs_password is not None and realm != "pve":
-        context.report("PVE684", (*here, "needs_password"), "key", value=user.name)
+        context.report("needs_password_in_other_realm", (*here, "needs_password"), "key", value=user.name)
     insensitive = {one.name for one in context.description.realm if one.case_sensitive is False}
     if (
         realm in insensitive
         and context.target
         and get_version_range(context.target)[0] < parse_version(known.CASE_SINCE)
     ):
-        context.report("PVE957", (*here, "name"), value=user.name, realm=realm, since=known.CASE_SINCE)
+        context.report(
+            "user_in_case_insensitive_realm", (*here, "name"), value=user.name, realm=realm, since=known.CASE_SINCE
+        )
     groups = {group.name for group in context.description.group}
     warn_about_undescribed_names(context, (*here, "groups"), user.groups or (), groups, "group")
     _check_keys_that_realms_set(context, here, user)
@@ -174,10 +180,14 @@ def _check_keys_that_realms_set(context: CheckContext, here: Path, user: User) -
         fills_groups = realm.type in ("ad", "ldap") or bool(realm.groups_claim)
         is_filled = fills_groups and any(group.endswith(f"-{realm.name}") for group in user.groups or ())
         if is_filled or (is_own and user.groups is not None and realm.overwrites_groups):
-            context.report("PVE975", (*here, "groups"), "key", key="groups", value=user.name, realm=realm.name)
+            context.report(
+                "key_overwritten_by_realm", (*here, "groups"), "key", key="groups", value=user.name, realm=realm.name
+            )
         is_dropped = realm.removes_properties and user.expire != NEVER
         if is_own and user.expire is not None and (is_dropped or "expire" in realm.synced_properties):
-            context.report("PVE975", (*here, "expire"), "key", key="expire", value=user.name, realm=realm.name)
+            context.report(
+                "key_overwritten_by_realm", (*here, "expire"), "key", key="expire", value=user.name, realm=realm.name
+            )
 
 
 def _check_api_tokens(context: CheckContext) -> None:
@@ -188,7 +198,7 @@ def _check_api_tokens(context: CheckContext) -> None:
     for number, token in enumerate(context.description.token):
         here: Path = ("token", number)
         if context.target_lacks_feature(known.TOKENS_SINCE):
-            context.report("PVE636", here, "key", since=known.TOKENS_SINCE)
+            context.report("target_lacks_api_tokens", here, "key", since=known.TOKENS_SINCE)
             continue
         if not context.is_valid((*here, "name"), (*here, "user"), ("acl",)):
             continue
@@ -197,7 +207,7 @@ def _check_api_tokens(context: CheckContext) -> None:
         name = f"{token.user}!{token.name}"
         own = [acl for acl in acls if name in acl.tokens]
         if token.privsep is not False and not own:
-            context.report("PVE637", here, "key", value=name)
+            context.report("token_without_permissions", here, "key", value=name)
         elif token.user in described and token.user != "root@pam":
             user = described[token.user]
             user_acls = [acl for acl in acls if user.name in acl.users or set(user.groups or ()) & set(acl.groups)]
@@ -206,7 +216,7 @@ def _check_api_tokens(context: CheckContext) -> None:
                 if token.privsep is not False
                 else user_acls
             ):
-                context.report("PVE952", here, "key", value=name, user=token.user)
+                context.report("token_user_without_permissions", here, "key", value=name, user=token.user)
 
 
 def _grants_access(acl: Acl) -> bool:
@@ -237,7 +247,7 @@ def _check_acl_propagation_conflicts(context: CheckContext) -> None:
                 below, path = first.setdefault((acl.path, key, name, role), (acl.propagate is not False, here))
                 if below != (acl.propagate is not False) and context.is_valid(here, path):
                     facts = {"value": name, "role": role, "where": acl.path, "first": LineReference(path[:-1])}
-                    context.report("PVE642", here[:-1], "key", **facts)
+                    context.report("conflicting_propagate", here[:-1], "key", **facts)
 
 
 def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
@@ -247,9 +257,9 @@ def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
         return
     since, gone = known.get_acl_path_versions(acl.path)
     if context.target_lacks_feature(since):
-        context.report("PVE606", path, key=acl.path, since=since)
+        context.report("target_lacks_option", path, key=acl.path, since=since)
     elif context.target_lacks_feature(since, gone):
-        context.report("PVE633", path, value=acl.path, gone=gone)
+        context.report("privilege_or_path_removed_from_target", path, value=acl.path, gone=gone)
 
 
 def _check_acl(context: CheckContext, here: Path, acl: Acl) -> None:
@@ -258,11 +268,11 @@ def _check_acl(context: CheckContext, here: Path, acl: Acl) -> None:
     if not any(True for _ in _iter_acl_subjects(acl)) and context.is_valid(
         *((*here, key) for key in ("groups", "users", "tokens"))
     ):
-        context.report("PVE638", here, "key", where=acl.path)
+        context.report("permission_without_holders", here, "key", where=acl.path)
     for key, number, name in _iter_acl_subjects(acl):
         # Root's tokens are allowed: with privilege separation, a token has only its own permissions.
         if name == "root@pam":
-            context.report("PVE639", (*here, key, number), value=name)
+            context.report("permission_for_root", (*here, key, number), value=name)
     description = context.description
     groups = {group.name for group in description.group}
     # A directory sync names its groups NAME-REALM.
@@ -282,6 +292,6 @@ def _check_acl(context: CheckContext, here: Path, acl: Acl) -> None:
         if not context.is_valid(path, ("role",)):
             continue
         if not since and role not in own:
-            context.report("PVE640", path, value=role, known=[*sorted(own), *known.ROLES])
+            context.report("unknown_role", path, value=role, known=[*sorted(own), *known.ROLES])
         elif since and context.target_lacks_feature(since):
-            context.report("PVE606", path, key=role, since=since)
+            context.report("target_lacks_option", path, key=role, since=since)

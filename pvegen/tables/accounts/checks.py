@@ -20,7 +20,7 @@ def check_accounts(context: CheckContext) -> None:
     check_node_scope(context, "account", "name")
     for number, account in enumerate(context.description.account):
         if context.is_valid(("account", number, "name")) and account.name in SYSTEM_ACCOUNTS:
-            context.report("PVE554", ("account", number, "name"), value=account.name)
+            context.report("account_is_system_account", ("account", number, "name"), value=account.name)
         _check_keys(context, ("account", number, "keys"), account.keys)
     _check_uids(context)
     _check_groups(context)
@@ -32,12 +32,12 @@ def _check_keys(context: CheckContext, path: Path, keys: Sequence[str]) -> None:
     for number, key in enumerate(keys if context.is_valid(path) else ()):
         options, public_key = split_key_options(key)
         if option := find_invalid_option(options):
-            context.report("PVE559", (*path, number), name=option)
+            context.report("invalid_login_key_option", (*path, number), name=option)
         kind, body = public_key.split(" ")[:2]
         if is_valid_public_key(kind, body):
-            context.check_unique(first, body, (*path, number), "PVE556")
+            context.check_unique(first, body, (*path, number), "duplicate_login_key")
         else:
-            context.report("PVE555", (*path, number), kind=kind)
+            context.report("truncated_login_key", (*path, number), kind=kind)
 
 
 def _check_uids(context: CheckContext) -> None:
@@ -47,7 +47,7 @@ def _check_uids(context: CheckContext) -> None:
         for account in list_node_accounts(context.description, node.name):
             here: Path = ("account", accounts.index(account))
             if account.uid is not None and context.is_valid(*((*here, key) for key in ("uid", "name", "nodes"))):
-                context.check_unique(first, account.uid, (*here, "uid"), "PVE557")
+                context.check_unique(first, account.uid, (*here, "uid"), "duplicate_uid")
 
 
 def _check_groups(context: CheckContext) -> None:
@@ -62,9 +62,9 @@ def _check_groups(context: CheckContext) -> None:
             if not context.is_valid(*((*here, key) for key in ("gid", "name", "nodes"))):
                 continue
             if group.name in accounts:
-                context.report("PVE560", (*here, "name"), value=group.name)
+                context.report("group_named_like_account", (*here, "name"), value=group.name)
             if group.gid is not None:
-                context.check_unique(first, group.gid, (*here, "gid"), "PVE561")
+                context.check_unique(first, group.gid, (*here, "gid"), "duplicate_gid")
 
 
 def _check_remaining_logins(context: CheckContext) -> None:
@@ -84,7 +84,9 @@ def _check_remaining_logins(context: CheckContext) -> None:
     table: Path = (*closed[0].path, "ssh") if closed[0].node.ssh.disable_password_login else ("ssh",)
     is_certain = "ssh.root_keys" in description.exclusive.tables and not description.exclusive.exceptions
     context.report(
-        "PVE558" if is_certain else "PVE985", (*table, "disable_password_login"), nodes=truncate_names(closed)
+        "no_ssh_login_remains" if is_certain else "passwords_disabled_without_key",
+        (*table, "disable_password_login"),
+        nodes=truncate_names(closed),
     )
 
 

@@ -28,16 +28,18 @@ LOGIN_KEY = kinds.make_regex_value_type(
     f"(?:{_KEY_OPTIONS} )?"
     r"(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-nistp(?:256|384|521)|sk-(?:ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com)"
     r" AAAA[A-Za-z0-9+/]{36,}={0,2}(?: .{1,200})?",
-    "PVE550",
+    "invalid_login_key",
     8000,
 )._replace(faults=_find_invalid_key_characters)
 LOGIN_KEY_EXAMPLE = '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGFubmEtZXhhbXBsZS1rZXktbm90LWEtcmVhbC1vbmUu anna@laptop"]'
 # The names that the shadow tools of both Debian and ALT accept (is_valid_name in chkname.c).
 _NAME = "[a-z_][a-z0-9_.-]*"
-ACCOUNT_NAME = kinds.make_regex_value_type("account name", _NAME, "PVE551", 32)
-GROUP_NAME = kinds.make_regex_value_type("Linux group name", _NAME, "PVE551", 32)
-SHELL = kinds.make_regex_value_type("absolute path", "(?:/[A-Za-z0-9_.+-]+)+", "PVE552", 200)
-_COMMENT = kinds.make_regex_value_type("text without a colon", "[^:]+", "PVE553", 80)._replace(free=True)
+ACCOUNT_NAME = kinds.make_regex_value_type("account name", _NAME, "invalid_account_or_group_name", 32)
+GROUP_NAME = kinds.make_regex_value_type("Linux group name", _NAME, "invalid_account_or_group_name", 32)
+SHELL = kinds.make_regex_value_type("absolute path", "(?:/[A-Za-z0-9_.+-]+)+", "invalid_login_shell", 200)
+_COMMENT = kinds.make_regex_value_type("text without a colon", "[^:]+", "invalid_account_comment", 80)._replace(
+    free=True
+)
 UID = kinds.make_integer_value_type(500, 60000)
 GID = kinds.make_integer_value_type(1, 2**31 - 1)
 # The accounts of Debian's base-passwd, and those that Proxmox VE adds. The script refuses any other system account.

@@ -16,7 +16,7 @@ def check_acme(context: CheckContext) -> None:
     _check_accounts(context)
     for number, plugin in enumerate(context.description.acme.plugin):
         if plugin.id == acme.STANDALONE:
-            context.report("PVE893", ("acme", "plugin", number, "id"))
+            context.report("reserved_acme_plugin_id", ("acme", "plugin", number, "id"))
         _check_dns_api(context, ("acme", "plugin", number, "api"), plugin.api)
     for node in context.view.nodes:
         if _check_node_support(context, node):
@@ -29,9 +29,9 @@ def _check_dns_api(context: CheckContext, path: Path, name: str) -> None:
         return
     plain = name.lower().replace("-", "_").removeprefix("dns_")
     if (right := acme.DNS_API_OF_PROVIDER.get(plain, plain)) in acme.DNS_APIS:
-        context.report("PVE898", path, value=name, right=right)
+        context.report("synonym_of_dns_api", path, value=name, right=right)
     else:
-        context.report("PVE695", path, value=name)
+        context.report("unknown_dns_api", path, value=name)
 
 
 def _check_accounts(context: CheckContext) -> None:
@@ -40,9 +40,9 @@ def _check_accounts(context: CheckContext) -> None:
     for path, account in accounts:
         missing = [key for key in ("directory", "contact") if not getattr(account, key)]
         if context.target_lacks_feature(acme.SINCE):
-            context.report("PVE606", path, "key", key="[[acme.account]]", since=acme.SINCE)
+            context.report("target_lacks_option", path, "key", key="[[acme.account]]", since=acme.SINCE)
         elif missing and context.is_valid(*((*path, key) for key in ("name", *missing))):
-            context.report("PVE988", (*path, "name"), value=account.name, keys=missing)
+            context.report("acme_account_cannot_be_registered", (*path, "name"), value=account.name, keys=missing)
 
 
 def _check_node_support(context: CheckContext, node: NodeView) -> bool:
@@ -50,14 +50,14 @@ def _check_node_support(context: CheckContext, node: NodeView) -> bool:
     path: Path = (*node.path, "acme")
     is_stated = bool(node.node.acme.list_explicit_keys())
     if is_stated and context.target_lacks_feature(acme.SINCE):
-        context.report("PVE606", path, "key", key="[node.acme]", since=acme.SINCE)
+        context.report("target_lacks_option", path, "key", key="[node.acme]", since=acme.SINCE)
     elif node.node.acmedomain and context.target_lacks_feature(acme.PLUGINS_SINCE):
         path = (*node.path, "acmedomain", 0)
-        context.report("PVE606", path, "key", key="[[node.acmedomain]]", since=acme.PLUGINS_SINCE)
+        context.report("target_lacks_option", path, "key", key="[[node.acmedomain]]", since=acme.PLUGINS_SINCE)
     elif list_acme_domains(node.node):
         return True
     elif is_stated and context.is_valid((*path, "domains"), (*node.path, "acmedomain")):
-        context.report("PVE894", path, "key", node=node.name)
+        context.report("acme_without_domain", path, "key", node=node.name)
     return False
 
 
@@ -74,14 +74,19 @@ def _check_node_domains(context: CheckContext, node: NodeView) -> None:
     seen: dict[str, Path] = {}
     for path, domain in zip(paths, list_acme_domains(node.node), strict=True):
         if context.is_valid(path):
-            context.check_unique(seen, domain, path, "PVE895")
+            context.check_unique(seen, domain, path, "duplicate_acme_domain")
     if len(node.node.acmedomain) > acme.MAX_DOMAIN_ENTRIES:
         path = (*node.path, "acmedomain", acme.MAX_DOMAIN_ENTRIES)
-        context.report("PVE896", path, "key", node=node.name, limit=acme.MAX_DOMAIN_ENTRIES)
+        context.report("too_many_acme_domains", path, "key", node=node.name, limit=acme.MAX_DOMAIN_ENTRIES)
     if node.node.fingerprint and node.node.acme.should_order and context.is_valid((*node.path, "fingerprint")):
-        context.report("PVE989", (*node.path, "fingerprint"), "key", node=node.name)
+        context.report("fingerprint_with_acme", (*node.path, "fingerprint"), "key", node=node.name)
     if node.node.custom_certificate:
-        context.report("PVE888", (*node.path, "custom_certificate"), node=node.name, first=LineReference(paths[0]))
+        context.report(
+            "custom_certificate_with_acme",
+            (*node.path, "custom_certificate"),
+            node=node.name,
+            first=LineReference(paths[0]),
+        )
 
 
 def _check_node_references(context: CheckContext, node: NodeView) -> None:
@@ -90,12 +95,14 @@ def _check_node_references(context: CheckContext, node: NodeView) -> None:
     account, path = node.node.acme.account_name, (*node.path, "acme", "account")
     if context.is_valid(path) and account not in {one.name for one in described.account}:
         place = path if context.is_written(path) else _list_domain_paths(node)[0]
-        context.report("PVE951", place, value=f"The ACME account {account}", table="acme.account")
+        context.report(
+            "reference_to_undescribed_object", place, value=f"The ACME account {account}", table="acme.account"
+        )
     for number, entry in enumerate(node.node.acmedomain):
         here: Path = (*node.path, "acmedomain", number)
         if not context.is_valid((*here, "plugin")):
             continue
         if entry.plugin == acme.STANDALONE and entry.alias:
-            context.report("PVE897", (*here, "alias"))
+            context.report("acme_alias_without_plugin", (*here, "alias"))
         elif entry.plugin not in {acme.STANDALONE, *(one.id for one in described.plugin)}:
             context.report_undescribed_object((*here, "plugin"), "acme.plugin", entry.plugin)

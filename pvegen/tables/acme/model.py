@@ -18,7 +18,9 @@ from pvegen.tables.collections.model import declare_cluster_object_tables
 
 def _make_name_type(name: str, label: str) -> Kind:
     """Returns the value type of a DNS name with at least two labels, which is converted to lower case."""
-    return kinds.make_regex_value_type(name, rf"{label}(?:\.{label})+", "PVE889", 253, lambda found: found[0].lower())
+    return kinds.make_regex_value_type(
+        name, rf"{label}(?:\.{label})+", "invalid_acme_domain", 253, lambda found: found[0].lower()
+    )
 
 
 # The formats pve-acme-domain and pve-acme-alias of PVE::NodeConfig.
@@ -26,7 +28,10 @@ DOMAIN = _make_name_type("fully qualified domain name", "[A-Za-z0-9][A-Za-z0-9_-
 ALIAS = _make_name_type("DNS name", "[A-Za-z0-9_][A-Za-z0-9_-]*")
 # PVE::ACME allows only HTTPS. The pattern excludes a user name and password.
 _HTTPS_URL = kinds.make_regex_value_type(
-    "HTTPS URL", r"https://(?:[A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(?::[0-9]{1,5})?(?:/[!-~]*)?", "PVE890", 500
+    "HTTPS URL",
+    r"https://(?:[A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(?::[0-9]{1,5})?(?:/[!-~]*)?",
+    "invalid_acme_directory",
+    500,
 )
 
 
@@ -38,11 +43,11 @@ def _parse_directory(value: str) -> str:
     with suppress(ValueError):
         if urlsplit(value).port != 0:
             return value
-    raise InvalidValue("PVE890")
+    raise InvalidValue("invalid_acme_directory")
 
 
 DIRECTORY = _HTTPS_URL._replace(parse=_parse_directory)
-TERMS = kinds.make_regex_value_type("URL", "[a-z][a-z0-9+.-]*:[!-~]+", "PVE891", 500)
+TERMS = kinds.make_regex_value_type("URL", "[a-z][a-z0-9+.-]*:[!-~]+", "invalid_terms_of_service_url", 500)
 
 _BEGIN, _END = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
 _PEM = rf"\s*{_BEGIN}([A-Za-z0-9+/=\s]{{1,20000}}){_END}\s*"
@@ -75,13 +80,13 @@ def _parse_certificate(value: str) -> str:
     except ValueError:
         tags = []
     if tags != [_SEQUENCE, _SEQUENCE, _SEQUENCE, _BIT_STRING]:
-        raise InvalidValue("PVE892")
+        raise InvalidValue("invalid_ca_certificate")
     return "\n".join([_BEGIN, *(text[at : at + 64] for at in range(0, len(text), 64)), _END, ""])
 
 
 def _find_private_key(text: str) -> list[Fault]:
     """Returns the error for a private key. The parser rejects all other unwanted characters."""
-    return [Fault("PVE131", {}, (0, len(text)))] if "PRIVATE KEY" in text else []
+    return [Fault("private_key_in_string", {}, (0, len(text)))] if "PRIVATE KEY" in text else []
 
 
 CERTIFICATE = Kind(

@@ -24,18 +24,18 @@ def check_ceph(context: CheckContext) -> None:
         return
     place = here if stated else disks[0]
     if context.target_lacks_feature(SINCE):
-        context.report("PVE841", place, "key", since=SINCE)
+        context.report("target_lacks_ceph", place, "key", since=SINCE)
         return
     if missing := [key for key in ("network", "monitors") if key not in stated and context.is_valid((*here, key))]:
-        context.report("PVE842", place, "key", keys=missing)
+        context.report("incomplete_ceph_description", place, "key", keys=missing)
     for key in ("monitors", "managers", "metadata_servers"):
         for number, name in enumerate(getattr(ceph, key)):
             check_node_is_described(context, (*here, key, number), name)
     for number, name in enumerate(ceph.metadata_servers):
         if name[:1].isdigit():  # createmds in PVE::API2::Ceph::MDS
-            context.report("PVE694", (*here, "metadata_servers", number), value=name)
+            context.report("mds_node_name_starts_with_digit", (*here, "metadata_servers", number), value=name)
     if len(ceph.monitors) == 2:
-        context.report("PVE930", (*here, "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
+        context.report("two_ceph_monitors", (*here, "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
     _check_pool_names(context)
     _check_pool_sizes(context)
     _check_placement_groups(context)
@@ -52,14 +52,14 @@ def _check_pool_names(context: CheckContext) -> None:
     names: dict[str, Path] = {}
     for number, fs in enumerate(ceph.fs):
         if context.is_valid(path := ("ceph", "fs", number, "name")):
-            context.check_unique(names, fs.name, path, "PVE873")
+            context.check_unique(names, fs.name, path, "duplicate_ceph_pool_or_cephfs")
     listed: dict[str, Path] = {name: ("ceph", "pools", number) for number, name in enumerate(ceph.pools)}
     for fs in ceph.fs:
         for name in listed.keys() & set(fs.list_pool_names()):
-            context.report("PVE874", listed[name], pool=name, fs=fs.name)
+            context.report("cephfs_pool_listed_for_guests", listed[name], pool=name, fs=fs.name)
     for number, pool in enumerate(ceph.pool):
         if context.is_valid(path := ("ceph", "pool", number, "name")):
-            context.check_unique(listed, pool.name, path, "PVE873")
+            context.check_unique(listed, pool.name, path, "duplicate_ceph_pool_or_cephfs")
 
 
 def _check_pool_sizes(context: CheckContext) -> None:
@@ -74,21 +74,21 @@ def _check_pool_sizes(context: CheckContext) -> None:
             continue
         size = table.size or usual_size
         if table.min_size and table.min_size > size:
-            context.report("PVE875", min_size_path, min_size=table.min_size, size=size)
+            context.report("min_size_above_size", min_size_path, min_size=table.min_size, size=size)
         elif table.size and not table.min_size and usual_min_size > size:
-            context.report("PVE875", size_path, min_size=usual_min_size, size=size)
+            context.report("min_size_above_size", size_path, min_size=usual_min_size, size=size)
         elif table.min_size == 1:
-            context.report("PVE933", min_size_path, pool=name)
+            context.report("ceph_pool_writes_with_one_copy", min_size_path, pool=name)
         elif table.size == 2:
-            context.report("PVE934", size_path, pool=name)
+            context.report("ceph_pool_with_two_copies", size_path, pool=name)
         elif table.min_size == size:
-            context.report("PVE935", min_size_path, pool=name, size=size)
+            context.report("ceph_pool_needs_all_copies", min_size_path, pool=name, size=size)
 
 
 def _check_placement_groups(context: CheckContext) -> None:
     for number, pool in enumerate(context.description.ceph.pool):
         if pool.pg_num and pool.pg_num < (pool.pg_num_min or 0):
-            context.report("PVE646", ("ceph", "pool", number, "pg_num"), pg_num=pool.pg_num)
+            context.report("pg_num_below_minimum", ("ceph", "pool", number, "pg_num"), pg_num=pool.pg_num)
 
 
 def _check_device_classes(context: CheckContext) -> None:
@@ -108,7 +108,7 @@ def _check_device_classes(context: CheckContext) -> None:
         names.append(CEPH_MANAGER_POOL)
     if others := [name for name in dict.fromkeys(names) if name not in {pool.name for pool in classed}]:
         path = ("ceph", "pool", ceph.pool.index(classed[0]), "device_class")
-        context.report("PVE945", path, "key", pool=classed[0].name, others=others)
+        context.report("device_class_on_some_pools", path, "key", pool=classed[0].name, others=others)
 
 
 def _check_nodes_with_disks(context: CheckContext) -> None:
@@ -127,20 +127,20 @@ def _check_nodes_with_disks(context: CheckContext) -> None:
     count = sum(bool(node.node.osd_disks) for node in nodes)
     for path, needed in copies.items():
         if count < needed and context.is_valid(path):
-            context.report("PVE931", path, copies=needed, count=count)
+            context.report("fewer_osd_nodes_than_copies", path, copies=needed, count=count)
 
 
 def _check_file_systems(context: CheckContext) -> None:
     """Check that the target supports the file systems, and that they have metadata servers."""
     ceph = context.description.ceph
     if len(ceph.fs) > 1 and context.target_lacks_feature(SEVERAL_CEPHFS_SINCE):
-        context.report("PVE877", ("ceph", "fs", 1, "name"), since=SEVERAL_CEPHFS_SINCE)
+        context.report("target_lacks_several_cephfs", ("ceph", "fs", 1, "name"), since=SEVERAL_CEPHFS_SINCE)
     if not ceph.fs or not context.is_valid(servers := ("ceph", "metadata_servers")):
         return
     if not ceph.metadata_servers:
-        context.report("PVE876", ("ceph", "fs", 0, "name"))
+        context.report("cephfs_without_mds", ("ceph", "fs", 0, "name"))
     elif len(ceph.metadata_servers) <= len(ceph.fs):
-        context.report("PVE936", servers, count=len(ceph.metadata_servers), needed=len(ceph.fs) + 1)
+        context.report("cephfs_without_standby_mds", servers, count=len(ceph.metadata_servers), needed=len(ceph.fs) + 1)
 
 
 def _check_storages(context: CheckContext) -> None:
@@ -155,6 +155,10 @@ def _check_storages(context: CheckContext) -> None:
         if storage.monhost or storage.disable:
             continue
         if storage.type == "rbd" and storage.pool and storage.pool not in pools:
-            context.report("PVE932", ("storage", number, "pool"), id=storage.id, pool=storage.pool)
+            context.report(
+                "storage_on_undescribed_ceph_pool", ("storage", number, "pool"), id=storage.id, pool=storage.pool
+            )
         elif storage.type == "cephfs" and file_systems and storage.fs_name not in (None, *file_systems):
-            context.report("PVE937", ("storage", number, "fs_name"), id=storage.id, fs=storage.fs_name)
+            context.report(
+                "storage_on_undescribed_cephfs", ("storage", number, "fs_name"), id=storage.id, fs=storage.fs_name
+            )

@@ -16,17 +16,19 @@ _FILE = "`/etc/pve/ceph.conf`: "
 
 
 # Ceph accepts these characters (MonCommands.h, "osd crush set-device-class"). "-" alone means no class in the scripts.
-DEVICE_CLASS = kinds.make_regex_value_type("device class", "[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE871", 40)
-POOL_NAME = kinds.make_regex_value_type("Ceph pool name", "[.]mgr|[A-Za-z0-9][A-Za-z0-9_.-]*", "PVE602", 100)
+DEVICE_CLASS = kinds.make_regex_value_type("device class", "[A-Za-z0-9][A-Za-z0-9_.-]*", "invalid_device_class", 40)
+POOL_NAME = kinds.make_regex_value_type(
+    "Ceph pool name", "[.]mgr|[A-Za-z0-9][A-Za-z0-9_.-]*", "value_not_single_word", 100
+)
 # The fs-name option of a storage must be able to name it (pve-configid in PVE::JSONSchema).
-FS_NAME = kinds.make_regex_value_type("CephFS name", "[A-Za-z][A-Za-z0-9_-]+", "PVE872", 80)
+FS_NAME = kinds.make_regex_value_type("CephFS name", "[A-Za-z][A-Za-z0-9_-]+", "invalid_cephfs_name", 80)
 _SIZE_FORM = 'size such as "2TiB", or bytes'
 _LARGEST_SIZE = 1 << 60
 
 
 def _parse_target_size(value: int | str) -> int:
     if not 0 <= (size := parse_size(value)) <= _LARGEST_SIZE:
-        raise InvalidValue("PVE670", value=str(value), form=_SIZE_FORM)
+        raise InvalidValue("wrong_value_format", value=str(value), form=_SIZE_FORM)
     return size
 
 
@@ -53,7 +55,7 @@ class CephPool(Table):
         '"fast"',
     )
     size: int | None = _declare_setting(
-        kinds.make_integer_value_type(2, 7, code="PVE870"),
+        kinds.make_integer_value_type(2, 7, error_name="invalid_ceph_pool_size"),
         "Number of copies, each on another node. Lowering it deletes copies, and raising it moves data.",
         "`--size`; `ceph osd pool set` for an existing pool",
         "3",
@@ -178,7 +180,7 @@ class Ceph(Table):
         derived="a new Ceph cluster uses `network`",
     )
     size: int | None = _declare_setting(
-        kinds.make_integer_value_type(2, 7, code="PVE870"),
+        kinds.make_integer_value_type(2, 7, error_name="invalid_ceph_pool_size"),
         "Number of copies in new pools. For an existing Ceph cluster, the script only reports a difference.",
         _FILE + "`osd_pool_default_size`",
         "3",

@@ -12,4 +12,6 @@ def check_custom_certificates(context: CheckContext) -> None:
     """Reports each node with a custom certificate if its Proxmox VE is too old."""
     for number, node in enumerate(context.description.node):
         if node.custom_certificate and context.target_lacks_feature(SINCE):
-            context.report("PVE606", ("node", number, "custom_certificate"), key="custom_certificate", since=SINCE)
+            context.report(
+                "target_lacks_option", ("node", number, "custom_certificate"), key="custom_certificate", since=SINCE
+            )

@@ -41,11 +41,19 @@ def _check_version_supports_object(context: CheckContext, collection: Collection
     since = collection.types.get(getattr(table, "type", ""), {}).get("since", collection.since)
     if gone and context.target_lacks_feature(collection.since, gone):
         advice = advise_on_ha_group(context, here, table)
-        context.report("PVE673", here, "key", key=f"[[{collection.name}]]", gone=gone, instead=instead, advice=advice)
+        context.report(
+            "feature_removed_from_target",
+            here,
+            "key",
+            key=f"[[{collection.name}]]",
+            gone=gone,
+            instead=instead,
+            advice=advice,
+        )
     elif context.target_lacks_feature(collection.since):
-        context.report("PVE606", here, "key", key=f"[[{collection.name}]]", since=collection.since)
+        context.report("target_lacks_option", here, "key", key=f"[[{collection.name}]]", since=collection.since)
     elif context.target_lacks_feature(since):
-        context.report("PVE606", (*here, "type"), key=table.type, since=since)
+        context.report("target_lacks_option", (*here, "type"), key=table.type, since=since)
     else:
         return True
     return False
@@ -65,12 +73,22 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
     ):
         known, path = collection.keys[name], (*here, name)
         if name not in takes:
-            context.report("PVE671", path, "key", key=name, table=collection.name, type=kind, takes=sorted(takes))
+            context.report(
+                "key_of_other_object_type", path, "key", key=name, table=collection.name, type=kind, takes=sorted(takes)
+            )
         elif known.until and context.target_lacks_feature(known.since, known.until):
             advice = advise_on_group_key(context, table)
-            context.report("PVE673", path, "key", key=name, gone=known.until, instead="[[ha.rule]]", advice=advice)
+            context.report(
+                "feature_removed_from_target",
+                path,
+                "key",
+                key=name,
+                gone=known.until,
+                instead="[[ha.rule]]",
+                advice=advice,
+            )
         elif context.target_lacks_feature(since := collection.get_key_min_version(kind, name)):
-            context.report("PVE606", path, "key", key=name, since=since)
+            context.report("target_lacks_option", path, "key", key=name, since=since)
         else:
             _check_object_references(context, collection, path, known, getattr(table, name))
     needs = collection.types.get(kind, {}).get("needs", [])
@@ -80,7 +98,9 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
     ):
         missing.append(" or ".join(map(spell_key, collection.any)))
     if missing:
-        context.report("PVE672", here, "key", table=collection.name, type=kind or collection.type, keys=missing)
+        context.report(
+            "missing_object_keys", here, "key", table=collection.name, type=kind or collection.type, keys=missing
+        )
 
 
 def _check_object_references(context: CheckContext, collection: Collection, path: Path, known: Key, value: Any) -> None:
@@ -91,11 +111,11 @@ def _check_object_references(context: CheckContext, collection: Collection, path
     nodes = [node.name for node in context.view.nodes]
     for place, item in items:
         if collection.type == "subnet" and refers and item not in names:
-            context.report("PVE674", place, value=item)
+            context.report("subnet_of_undescribed_vnet", place, value=item)
         elif refers and item not in names:
             context.report_undescribed_object(place, refers, item)
         if nodes and known.kind.split(" ")[-1] in ("node", "node:priority") and item.partition(":")[0] not in nodes:
-            context.report("PVE609", place, value=item, known=nodes[:20])
+            context.report("unknown_node", place, value=item, known=nodes[:20])
 
 
 def _iter_known_object_names(context: CheckContext, refers: str) -> Iterator[str]:

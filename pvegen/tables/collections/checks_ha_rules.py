@@ -6,14 +6,14 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.pve.collections import list_described_objects
 from pvegen.pve.ha_rules import Rule, find_conflicts, parse_node_priorities
 
-_CODES = {
-    "two_node_rules": "PVE685",
-    "one_resource": "PVE686",
-    "priorities": "PVE687",
-    "too_few_nodes": "PVE688",
-    "too_few_allowed_nodes": "PVE689",
-    "together_in_two_node_rules": "PVE690",
-    "together_and_apart": "PVE691",
+_ERROR_NAMES = {
+    "two_node_rules": "guest_in_two_node_affinity_rules",
+    "one_resource": "resource_affinity_with_one_guest",
+    "priorities": "resource_affinity_with_node_priorities",
+    "too_few_nodes": "more_separated_guests_than_nodes",
+    "too_few_allowed_nodes": "more_separated_guests_than_allowed_nodes",
+    "together_in_two_node_rules": "joined_guests_in_several_node_rules",
+    "together_and_apart": "guests_together_and_apart",
 }
 
 
@@ -32,4 +32,4 @@ def check_ha_rules(context: CheckContext) -> None:
     for conflict in find_conflicts(rules, count) if count else ():
         names = sorted((rule.name for rule in conflict.rules), key=numbers.__getitem__)
         path = ("ha", "rule", numbers[names[-1]], "resources")
-        context.report(_CODES[conflict.reason], path, rules=names, guests=sorted(conflict.resources), count=count)
+        context.report(_ERROR_NAMES[conflict.reason], path, rules=names, guests=sorted(conflict.resources), count=count)

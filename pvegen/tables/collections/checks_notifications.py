@@ -30,9 +30,9 @@ def check_notifications(context: CheckContext) -> None:
         if not job.mailto or not context.is_valid(path, ("backup", number, "notification_mode")):
             continue
         if job.notification_mode == "notification-system":
-            context.report("PVE943", path, "key", id=job.id)
+            context.report("mailto_ignored", path, "key", id=job.id)
         elif job.notification_mode != "legacy-sendmail" and enabled:
-            context.report("PVE944", path, "key", id=job.id, matchers=enabled)
+            context.report("mailto_bypasses_matchers", path, "key", id=job.id, matchers=enabled)
 
 
 def _split_values(text: str) -> list[str]:
@@ -59,7 +59,7 @@ def _check_severities(context: CheckContext, path: Path, matcher: Any) -> None:
     conditions = [_split_values(condition) for condition in getattr(matcher, "match-severity") or ()]
     for number, severities in enumerate(conditions):
         if unknown := [severity for severity in severities if severity not in _SEVERITIES]:
-            context.report("PVE692", (*path, number), value=unknown[0], known=_SEVERITIES)
+            context.report("unknown_notification_severity", (*path, number), value=unknown[0], known=_SEVERITIES)
             return
     _check_conditions_can_hold(context, path, matcher, "", conditions)
 
@@ -69,7 +69,7 @@ def _check_fields(context: CheckContext, path: Path, matcher: Any) -> None:
         return
     for number, condition in enumerate(getattr(matcher, "match-field") or ()):
         if not _FIELD.fullmatch(condition):
-            context.report("PVE693", (*path, number), value=condition)
+            context.report("invalid_notification_field_condition", (*path, number), value=condition)
     for field, conditions in _list_exact_values(matcher).items():
         _check_conditions_can_hold(context, path, matcher, f"exact:{field}=", conditions)
 
@@ -81,4 +81,9 @@ def _check_conditions_can_hold(
     must_all_hold = matcher.mode != "any" and context.is_valid((*path[:-1], "mode"))
     if must_all_hold and conditions and not set(conditions[0]).intersection(*conditions):
         joined = ",".join(dict.fromkeys(value for values in conditions for value in values))
-        context.report("PVE942", path, key=spell_key(str(path[-1])), right=format_toml_value(prefix + joined))
+        context.report(
+            "contradictory_matcher_conditions",
+            path,
+            key=spell_key(str(path[-1])),
+            right=format_toml_value(prefix + joined),
+        )

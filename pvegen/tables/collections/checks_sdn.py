@@ -19,7 +19,7 @@ def check_sdn(context: CheckContext) -> None:
     sdn = context.description.sdn
     for number, zone in enumerate(sdn.zone):
         if zone.dhcp and (nodes := _list_nodes_with_default_dnsmasq(context, zone)):
-            context.report("PVE947", ("sdn", "zone", number, "dhcp"), node=nodes[0], zone=zone.zone)
+            context.report("default_dnsmasq_beside_sdn", ("sdn", "zone", number, "dhcp"), node=nodes[0], zone=zone.zone)
     zones = {zone.zone: zone.type for zone in sdn.zone}
     vnets = {vnet.vnet: vnet for vnet in sdn.vnet}
     for number, vnet in enumerate(sdn.vnet):
@@ -29,7 +29,7 @@ def check_sdn(context: CheckContext) -> None:
     for number, subnet in enumerate(sdn.subnet):
         here = ("sdn", "subnet", number)
         if subnet.vnet in vnets and vnets[subnet.vnet].vlanaware:
-            context.report("PVE676", (*here, "vnet"), value=subnet.vnet)
+            context.report("subnet_on_vlan_aware_vnet", (*here, "vnet"), value=subnet.vnet)
         if context.is_valid(here, (*here, "subnet"), (*here, "gateway"), (*here, "dhcp-range")):
             _check_subnet_addresses(context, here, subnet)
 
@@ -49,11 +49,11 @@ def _list_nodes_with_default_dnsmasq(context: CheckContext, zone: Any) -> list[s
 def _check_vnet_tag(context: CheckContext, here: Path, vnet: Any, kind: str) -> None:
     """Check that a VNet's tag and vlanaware settings are valid for its zone type."""
     if kind in _TAGGED and vnet.tag is None:
-        context.report("PVE672", here, "key", table="sdn.vnet", type=kind, keys=["tag"])
+        context.report("missing_object_keys", here, "key", table="sdn.vnet", type=kind, keys=["tag"])
     if kind == "simple" and vnet.tag is not None:
-        context.report("PVE675", (*here, "tag"), "key", key="tag", type=kind)
+        context.report("vnet_key_not_for_zone_type", (*here, "tag"), "key", key="tag", type=kind)
     if kind == "evpn" and vnet.vlanaware:
-        context.report("PVE675", (*here, "vlanaware"), "key", key="vlanaware", type=kind)
+        context.report("vnet_key_not_for_zone_type", (*here, "vlanaware"), "key", key="vlanaware", type=kind)
 
 
 def _check_subnet_addresses(context: CheckContext, here: Path, subnet: Any) -> None:
@@ -68,4 +68,4 @@ def _check_subnet_addresses(context: CheckContext, here: Path, subnet: Any) -> N
         except ValueError:
             is_in = False
         if not is_in:
-            context.report("PVE677", path, value=text, network=subnet.subnet)
+            context.report("address_outside_subnet", path, value=text, network=subnet.subnet)

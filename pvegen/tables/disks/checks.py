@@ -31,7 +31,7 @@ def check_local_disks(context: CheckContext) -> None:
         pools = list_local_pools(context.view, node)
         if context.target_lacks_feature(disks.SINCE):
             for pool in pools:
-                context.report("PVE863", pool.path, "key", since=disks.SINCE)
+                context.report("target_lacks_local_pools", pool.path, "key", since=disks.SINCE)
             continue
         names: dict[str, Path] = {}
         for pool in pools:
@@ -47,11 +47,13 @@ def _check_name(context: CheckContext, pool: LocalPool, names: dict[str, Path]) 
     """Reports a reserved name, or one that another pool of the node has. Returns whether the name is usable."""
     path = (*pool.path, "name")
     if (reserved := disks.RESERVED_NAMES.get(pool.kind)) and reserved.fullmatch(pool.name):
-        context.report("PVE864", path, value=pool.name, program="ZFS" if pool.kind == "zfs" else "LVM")
+        context.report(
+            "reserved_local_pool_name", path, value=pool.name, program="ZFS" if pool.kind == "zfs" else "LVM"
+        )
         return False
     first = names.setdefault(f"{pool.kind} {pool.name}", path)
     if first != path:
-        context.report("PVE865", path, value=pool.name, first=LineReference(first))
+        context.report("duplicate_local_pool", path, value=pool.name, first=LineReference(first))
     return first == path
 
 
@@ -63,24 +65,24 @@ def _check_storage_id(context: CheckContext, pool: LocalPool, storages: dict[str
     numbers = [number for number, storage in enumerate(context.description.storage) if storage.id == pool.name]
     first = storages.setdefault(pool.name, pool)
     if pool.name in OWN:
-        context.report("PVE864", path, value=pool.name, program="Proxmox VE")
+        context.report("reserved_local_pool_name", path, value=pool.name, program="Proxmox VE")
     elif numbers:
         here: Path = ("storage", numbers[0])
         if context.is_valid(*((*here, key) for key in ("type", "nodes", *pool.storage.location))):
-            context.report("PVE866", path, value=pool.name, first=LineReference((*here, "id")))
+            context.report("local_pool_storage_id_taken", path, value=pool.name, first=LineReference((*here, "id")))
     elif first.kind != pool.kind:
-        context.report("PVE866", path, value=pool.name, first=LineReference((*first.path, "name")))
+        context.report("local_pool_storage_id_taken", path, value=pool.name, first=LineReference((*first.path, "name")))
 
 
 def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
     """Reports a number of disks that the RAID level cannot use, and a compression that the target lacks."""
     if zfs.compression == "zstd" and context.target_lacks_feature(disks.ZSTD_SINCE):
-        context.report("PVE606", (*path, "compression"), key="zstd", since=disks.ZSTD_SINCE)
+        context.report("target_lacks_option", (*path, "compression"), key="zstd", since=disks.ZSTD_SINCE)
     if not context.is_valid((*path, "raidlevel"), (*path, "devices")):
         return
     count, least = len(zfs.devices), disks.MINIMUM_DISKS[zfs.raidlevel]
     if count < least or (zfs.raidlevel == "single" and count > 1) or (zfs.raidlevel == "raid10" and count % 2):
-        context.report("PVE867", (*path, "devices"), raidlevel=zfs.raidlevel, count=count)
+        context.report("wrong_pool_disk_count", (*path, "devices"), raidlevel=zfs.raidlevel, count=count)
 
 
 def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPool], uses: list[_DiskUse]) -> None:
@@ -97,9 +99,9 @@ def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPoo
         if not (first := next((use for use in visible if use.identity.overlaps(identity)), None)):
             uses.append(_DiskUse(identity, node.name, path))
         elif first.node == node.name:
-            context.report("PVE868", path, value=disk, first=LineReference(first.path))
+            context.report("disk_used_twice", path, value=disk, first=LineReference(first.path))
         else:
-            context.report("PVE859", path, value=disk, node=first.node, first=LineReference(first.path))
+            context.report("pool_disk_on_two_nodes", path, value=disk, node=first.node, first=LineReference(first.path))
 
 
 def _list_valid_disks(context: CheckContext, pools: list[LocalPool]) -> dict[Path, str]:
@@ -118,7 +120,7 @@ def _check_installer_disks(context: CheckContext, node: NodeView, pools: list[Lo
     for path, disk in _list_valid_disks(context, pools).items():
         if any(_is_installer_disk(disk, selector) for selector in system_disks):
             first = LineReference(locate_install_key(context.view, node, "disks"))
-            context.report("PVE869", path, value=disk, first=first)
+            context.report("pool_on_system_disk", path, value=disk, first=first)
 
 
 def _is_installer_disk(disk: str, selector: str) -> bool:

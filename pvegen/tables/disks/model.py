@@ -11,9 +11,14 @@ from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
 from pvegen.pve import disks
 
 # A storage ID (parse_id in PVE::JSONSchema). The limit keeps the device-mapper name of a thin pool valid.
-POOL_NAME = kinds.make_regex_value_type("pool name", "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]", "PVE860", 30)
+POOL_NAME = kinds.make_regex_value_type(
+    "pool name", "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]", "invalid_local_pool_name", 30
+)
 WHOLE_DISK = kinds.make_regex_value_type(
-    "whole disk in /dev/disk/by-id", "/dev/disk/by-id/(?!.*-part[0-9]+$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*", "PVE861", 250
+    "whole disk in /dev/disk/by-id",
+    "/dev/disk/by-id/(?!.*-part[0-9]+$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*",
+    "not_whole_disk_by_id",
+    250,
 )
 SIZE = "([1-9][0-9]{0,6}) ?([MGT])(?:iB)?"
 _LARGEST_ARC = 1 << 50
@@ -30,7 +35,7 @@ def parse_size(value: int | str) -> int:
 def _parse_arc_size(value: int | str) -> int:
     size = parse_size(value)
     if not disks.MINIMUM_ARC <= size <= _LARGEST_ARC:
-        raise InvalidValue("PVE862", value=value)
+        raise InvalidValue("invalid_arc_limit", value=value)
     return size
 
 

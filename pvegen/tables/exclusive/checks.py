@@ -26,10 +26,10 @@ def check_exclusive_tables(context: CheckContext) -> None:
         is_known = is_of_host or pattern.startswith("firewall/") or list_kinds_for_pattern(pattern)
         if context.is_valid(path) and not is_known:
             forms = [kind.prefix + kind.form for kind in _guess_kinds(pattern, exclusive.tables)]
-            context.report("PVE681", path, value=pattern, forms=forms)
+            context.report("exception_matches_nothing", path, value=pattern, forms=forms)
     if "backup" in exclusive.tables and context.target_lacks_feature(NAMED_JOBS_SINCE):
         path = ("exclusive", "tables", exclusive.tables.index("backup"))
-        context.report("PVE683", path, since=NAMED_JOBS_SINCE)
+        context.report("exclusive_backup_jobs_without_names", path, since=NAMED_JOBS_SINCE)
     if exclusive.tables:
         described = {(one.kind.name, one.id) for one in list_cluster_objects(context.view)}
         for place, table, name in _list_references(context.description):

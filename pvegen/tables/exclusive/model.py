@@ -8,7 +8,7 @@ from pvegen.describe.model.kinds import ListOf
 from pvegen.pve.removal import HOST_KINDS, list_exclusive_tables
 
 _TABLE = kinds.make_enum_value_type(*list_exclusive_tables(), *HOST_KINDS, "firewall")
-_PATTERN = kinds.make_regex_value_type("object name, with `*` for any text", r"\S+", "PVE680", 400)
+_PATTERN = kinds.make_regex_value_type("object name, with `*` for any text", r"\S+", "invalid_exception_name", 400)
 
 
 class Exclusive(Table):

@@ -52,9 +52,9 @@ def add_exclusive_table(
         notes[("exclusive",)].append(import_message("exclusive_old_facts", tables=", ".join(host_tables)))
     data["exclusive"] = {"tables": tables, "except": sorted(set(exceptions))}
     for error in validate_imported_data(data, targets).errors:
-        if error.code == "PVE682":  # a permission or a job refers to an object that no longer exists
+        if error.error_name == "reference_to_removed_object":  # a permission or a job has a stale reference
             exceptions.append(str(error.facts["name"]))
-        elif error.code == "PVE558":  # with exclusive keys, nobody could log in
+        elif error.error_name == "no_ssh_login_remains":  # with exclusive keys, nobody could log in
             tables.remove("ssh.root_keys")
     data["exclusive"] = {"tables": tables} | ({"except": sorted(set(exceptions))} if exceptions else {})
     if exceptions:

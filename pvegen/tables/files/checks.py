@@ -43,7 +43,7 @@ def check_files(context: CheckContext) -> None:
             _check_login_file(context, here, file)
         _check_reload_and_restart(context, here, file)
         if file.secret and file.mode and file.mode[-1] != "0":
-            context.report("PVE780", (*here, "mode"), value=file.mode)
+            context.report("secret_accessible_to_all", (*here, "mode"), value=file.mode)
     places: dict[File, Path] = {file: ("file", number, "path") for number, file in enumerate(files)}
     for node in context.view.nodes if files else ():
         own = [file for file in select_node_entries(files, node.name, "path") if context.is_valid(places[file])]
@@ -56,25 +56,29 @@ def _check_kind(context: CheckContext, here: Path, file: File) -> None:
     keys = [key for key in file.list_explicit_keys() if key not in ("path", "nodes") and (key != "lines" or file.lines)]
     given = [key for key in _KINDS if key in keys]
     if len(given) > 1:
-        context.report("PVE775", (*here, given[1]), "key", first=given[0], second=given[1])
+        context.report("conflicting_file_keys", (*here, given[1]), "key", first=given[0], second=given[1])
     elif not given:
         if context.is_valid(*((*here, key) for key in _KINDS)) and not context.has_invalid_entry((*here, "lines")):
-            context.report("PVE774", here)
+            context.report("file_without_content", here)
     else:
         for key in (key for key in keys if key not in (given[0], *_KINDS[given[0]])):
-            context.report("PVE775", (*here, key), "key", first=given[0], second=key)
+            context.report("conflicting_file_keys", (*here, key), "key", first=given[0], second=key)
 
 
 def _check_path(context: CheckContext, path: Path, file: File) -> bool:
     """Check that nothing else manages the path, and return whether that is so."""
     if reserved := host_paths.find_reservation(file.path):
         context.report(
-            "PVE776" if reserved.use else "PVE777", path, value=file.path, use=reserved.use, owner=reserved.owner
+            "path_has_own_setting" if reserved.use else "path_managed_by_others",
+            path,
+            value=file.path,
+            use=reserved.use,
+            owner=reserved.owner,
         )
     elif host_paths.is_system_directory(file.path):
-        context.report("PVE778", path, value=file.path)
+        context.report("path_is_system_directory", path, value=file.path)
     elif unit := _find_overridden_unit(host_paths.get_configured_unit(file.path)):
-        context.report("PVE779", path, value=file.path, unit=unit)
+        context.report("file_overrides_required_unit", path, value=file.path, unit=unit)
     else:
         return True
     return False
@@ -99,11 +103,11 @@ def _check_reload_and_restart(context: CheckContext, here: Path, file: File) -> 
         return
     name = unit.removesuffix(".service")
     if file.reload and file.restart:
-        context.report("PVE775", (*here, key), "key", first="reload", second=key)
+        context.report("conflicting_file_keys", (*here, key), "key", first="reload", second=key)
     elif host_paths.get_boot_follow_up(file.path):
-        context.report("PVE787", (*here, key), value=file.path, name=key)
+        context.report("reload_for_file_read_at_boot", (*here, key), value=file.path, name=key)
     elif matches_unit(name, (*NEEDED_UNITS, *SHUTDOWN_UNITS)) and not matches_unit(name, _RELOADABLE):
-        context.report("PVE781", (*here, key), value=unit, name=key)
+        context.report("unit_must_not_be_restarted", (*here, key), value=unit, name=key)
 
 
 def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
@@ -114,19 +118,21 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
     folder, _, name = file.path.rpartition("/")
     if program == "sshd" and context.target and not file.path.startswith(context.target.ssh["config"] + "/"):
         right = re.sub("^/etc/[a-z]+", context.target.ssh["config"], file.path)
-        context.report("PVE782", (*here, "path"), value=file.path, program=program, right=right)
+        context.report("file_ignored_by_program", (*here, "path"), value=file.path, program=program, right=right)
     elif folder == "/etc/sudoers.d" and "." in name and not file.absent:
         # read_dir_files in sudo's toke.l skips these names.
         right = f"{folder}/{name.replace('.', '-')}"
-        context.report("PVE782", (*here, "path"), value=file.path, program=program, right=right)
+        context.report("file_ignored_by_program", (*here, "path"), value=file.path, program=program, right=right)
     if file.secret and (program == "sudo" or "/sshd_config" in file.path):
-        context.report("PVE783", (*here, "secret"), program=program)
+        context.report("secret_cannot_be_validated", (*here, "secret"), program=program)
     if file.lines or file.link:
-        context.report("PVE825", (*here, "lines" if file.lines else "link"), "key", program=program)
+        context.report(
+            "login_file_not_fully_described", (*here, "lines" if file.lines else "link"), "key", program=program
+        )
     if file.owner not in (None, "root", "0"):
-        context.report("PVE784", (*here, "owner"), program=program)
+        context.report("login_file_writable_by_others", (*here, "owner"), program=program)
     if file.mode and int(file.mode, 8) & 0o022:
-        context.report("PVE784", (*here, "mode"), program=program)
+        context.report("login_file_writable_by_others", (*here, "mode"), program=program)
 
 
 def _check_nesting(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:
@@ -137,7 +143,7 @@ def _check_nesting(context: CheckContext, files: list[File], places: dict[File, 
         parents = (first.get(path[: slash.start()]) for slash in re.finditer("/", path))
         if other := first.get(path) or next((one for one in parents if one and not one.directory), None):
             context.report(
-                "PVE785", places[file], value=file.path, other=other.path, first=LineReference(places[other])
+                "overlapping_files", places[file], value=file.path, other=other.path, first=LineReference(places[other])
             )
         first.setdefault(path, file)
 
@@ -149,4 +155,4 @@ def _check_apt_hooks(context: CheckContext, files: list[File], places: dict[File
     for hook in (file for file in created if file.path.startswith("/etc/apt/apt.conf")):
         words = set(re.findall(r"/[^\s\"';|&)]+", hook.data.decode(errors="replace")))
         for file in (file for file in later if file.path in words):
-            context.report("PVE786", places[file], value=file.path, hook=hook.path)
+            context.report("apt_hook_needs_later_file", places[file], value=file.path, hook=hook.path)

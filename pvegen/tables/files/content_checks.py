@@ -26,9 +26,9 @@ def check_contents(context: CheckContext) -> None:
         _check_commands(context, here, file)
         has_braces = b"{{" in file.data and not is_binary(file.data)
         if has_braces and file.template is None and context.is_valid((*here, "template")):
-            context.report("PVE976", _locate_text(here, file), "key", value=file.path)
+            context.report("placeholder_outside_template", _locate_text(here, file), "key", value=file.path)
         if file.content and not file.content.endswith("\n") and _LINE_BASED_PATH.fullmatch(file.path):
-            context.report("PVE977", (*here, "content"), "key", value=file.path)
+            context.report("missing_final_newline", (*here, "content"), "key", value=file.path)
     for node in context.view.nodes if files else ():
         values = collect_values(context.view, node)
         for file in select_node_entries(files, node.name, "path"):
@@ -47,9 +47,9 @@ def _check_commands(context: CheckContext, here: Path, file: File) -> None:
         if not command or not context.is_valid((*here, key)):
             continue
         if not _PROGRAM.fullmatch(command[0]):
-            context.report("PVE798", (*here, key, 0), value=command[0])
+            context.report("invalid_program_name", (*here, key, 0), value=command[0])
         elif key == "validate" and not any("%s" in word for word in command[1:]):
-            context.report("PVE799", (*here, key))
+            context.report("validate_without_file_argument", (*here, key))
 
 
 def _check_template(context: CheckContext, here: Path, file: File, node: NodeView, values: dict[str, str]) -> bool:
@@ -64,12 +64,20 @@ def _check_template(context: CheckContext, here: Path, file: File, node: NodeVie
             continue
         line = file.data.count(b"\n", 0, found.start()) + 1
         if not name:
-            context.report("PVE767", place, "key", value=found[0].decode(), number=line)
+            context.report("invalid_template_placeholder", place, "key", value=found[0].decode(), number=line)
         elif context.is_valid(("values", name), (*node.path, "values", name)):
-            context.report("PVE768", place, "key", value=name, number=line, node=node.name, names=sorted(values)[:20])
+            context.report(
+                "unknown_template_name",
+                place,
+                "key",
+                value=name,
+                number=line,
+                node=node.name,
+                names=sorted(values)[:20],
+            )
         return False
     if size > MAX_SIZE:
-        context.report("PVE769", place, "key", node=node.name)
+        context.report("filled_template_too_large", place, "key", node=node.name)
     return size <= MAX_SIZE
 
 
@@ -77,10 +85,10 @@ def _check_lines(context: CheckContext, here: Path, lines: dict[str, str]) -> No
     """Check that no two keys of `lines` can select the same line, before or after the change."""
     for start, line in lines.items():
         if not line.strip():
-            context.report("PVE789", (*here, "lines", start))
+            context.report("invalid_file_line", (*here, "lines", start))
         for other, other_line in lines.items():
             if other != start and (other.startswith(start) or other_line.startswith(start) or other_line == line):
-                context.report("PVE824", (*here, "lines", start), "key", value=start, other=other)
+                context.report("overlapping_lines", (*here, "lines", start), "key", value=start, other=other)
                 return
 
 
@@ -89,4 +97,4 @@ def _check_boot_file(context: CheckContext, here: Path, file: File, values: dict
     if host_paths.get_boot_follow_up(file.path) != "initramfs":
         return
     if re.search(rb"(?m)^[ \t]*blacklist[ \t]", fill_template(file, file.data, values)):
-        context.report("PVE788", (*here, "path"), value=file.path)
+        context.report("module_blacklist_in_file", (*here, "path"), value=file.path)

@@ -36,7 +36,7 @@ def _parse_content(text: str) -> str:
 
 def _parse_line(text: str) -> str:
     if not text.strip() or re.search(_CONTROL, text):
-        raise InvalidValue("PVE789")
+        raise InvalidValue("invalid_file_line")
     return _parse_content(text)
 
 
@@ -44,19 +44,19 @@ def _parse_value(value: str | int) -> str | int:
     return _parse_content(value) if isinstance(value, str) else value
 
 
-PATH = make_regex_value_type("absolute path", f"(?:/{_NAME})+", "PVE770", 240)._replace(
+PATH = make_regex_value_type("absolute path", f"(?:/{_NAME})+", "invalid_file_path", 240)._replace(
     faults=_find_invalid_path_characters
 )
 CONTENT = Kind("any text", "string", _parse_content, {"type": "string"}, faults=lambda _: [])
-MODE = make_regex_value_type("octal mode", "[0-7]{3,4}", "PVE771", make=lambda found: found[0].zfill(4))
-OWNER = make_regex_value_type("name or number", "[A-Za-z_][A-Za-z0-9_.-]{0,31}|0|[1-9][0-9]{0,8}", "PVE772")
-UNIT = make_regex_value_type("systemd unit", "[A-Za-z0-9][A-Za-z0-9_@.-]*(?<![@.])", "PVE773", 100)
+MODE = make_regex_value_type("octal mode", "[0-7]{3,4}", "invalid_file_mode", make=lambda found: found[0].zfill(4))
+OWNER = make_regex_value_type("name or number", "[A-Za-z_][A-Za-z0-9_.-]{0,31}|0|[1-9][0-9]{0,8}", "invalid_file_owner")
+UNIT = make_regex_value_type("systemd unit", "[A-Za-z0-9][A-Za-z0-9_@.-]*(?<![@.])", "invalid_unit_to_reload", 100)
 LINE = Kind("line of text", "string", _parse_line, {"type": "string"}, faults=lambda _: [])
-LINK_TARGET = make_regex_value_type("path", rf"(?!-)(?:[A-Za-z0-9_@+=,:./-]|{_ESCAPE})+", "PVE796", 240)._replace(
-    faults=_find_invalid_path_characters
-)
+LINK_TARGET = make_regex_value_type(
+    "path", rf"(?!-)(?:[A-Za-z0-9_@+=,:./-]|{_ESCAPE})+", "invalid_link_target", 240
+)._replace(faults=_find_invalid_path_characters)
 ARGUMENT = Kind("text", "string", _parse_content, {"type": "string"}, faults=_find_unprintable_characters)
-VALUE_NAME = make_regex_value_type("value name", "[a-z][a-z0-9_]*", "PVE797", 40)
+VALUE_NAME = make_regex_value_type("value name", "[a-z][a-z0-9_]*", "invalid_template_value_name", 40)
 VALUE = Kind(
     "text or integer",
     "integer or string",

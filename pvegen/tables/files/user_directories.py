@@ -29,7 +29,12 @@ def check_user_directories(context: CheckContext) -> None:
         for file in files:
             above = [str(path) for path in PurePosixPath(file.path).parent.parents if str(path) in directories]
             if above:
-                context.report("PVE562", ("file", numbers[file], "path"), value=file.path, directory=above[-1])
+                context.report(
+                    "path_too_deep_in_user_directory",
+                    ("file", numbers[file], "path"),
+                    value=file.path,
+                    directory=above[-1],
+                )
 
 
 def _is_open_to_users(directory: File) -> bool:

@@ -37,7 +37,7 @@ def check_firewall(context: CheckContext) -> None:
             here = (*path, "rule", number)
             if context.is_valid(*((*here, key) for key in rule.KEYS)):
                 _check_rule(context, here, rule)
-                context.check_unique(seen, _identify_rule(rule), here, "PVE451")
+                context.check_unique(seen, _identify_rule(rule), here, "duplicate_firewall_entry")
 
 
 def _check_management(context: CheckContext) -> None:
@@ -46,17 +46,17 @@ def _check_management(context: CheckContext) -> None:
     if not firewall.management:
         if context.is_valid(("firewall",), ("firewall", "management")):
             for path in _list_settings_that_need_management(context)[:1]:
-                context.report("PVE701", path, "key")
+                context.report("firewall_without_management", path, "key")
         return
     for number, network in enumerate(firewall.management):
         path = ("firewall", "management", number)
         if network.prefixlen == 0 and context.is_valid(path):
-            context.report("PVE953", path, value=network)
+            context.report("management_from_anywhere", path, value=network)
     if firewall.enable is False:
         return
     stated = [network for network in firewall.management if isinstance(network, ipaddress.IPv4Network)]
     if not stated and context.is_valid(("firewall", "management")):
-        context.report("PVE954", ("firewall", "management"))
+        context.report("no_ipv4_management_network", ("firewall", "management"))
 
 
 def _list_settings_that_need_management(context: CheckContext) -> list[Path]:
@@ -88,8 +88,8 @@ def _check_names(context: CheckContext) -> None:
             if not context.is_valid(path):
                 continue
             if one.name.lower() in names:
-                context.report("PVE445", path, value=one.name)
-            context.check_unique(seen, one.name.lower(), path, "PVE451")
+                context.report("reserved_firewall_name", path, value=one.name)
+            context.check_unique(seen, one.name.lower(), path, "duplicate_firewall_entry")
 
 
 def _check_ipsets(context: CheckContext) -> None:
@@ -105,8 +105,8 @@ def _check_ipsets(context: CheckContext) -> None:
                 continue
             network = aliases[name.lower()] if is_reference(name) else ipaddress.ip_network(name)
             if network.prefixlen == 0:
-                context.report("PVE447", path, value=member)
-            context.check_unique(seen, network, path, "PVE451")
+                context.report("ip_set_member_matches_everything", path, value=member)
+            context.check_unique(seen, network, path, "duplicate_firewall_entry")
             members.append((network, member, path))
         if ipset.name.lower() == known.BLACKLIST and context.view.is_cluster:
             _check_blacklist(context, members)
@@ -123,7 +123,9 @@ def _check_blacklist(context: CheckContext, members: list[tuple[Any, str, Path]]
         for address in filter(None, (node.host_address, *addresses)):
             for _, member, path in [one for one in smallest_first if address in one[0]][:1]:
                 if not member.startswith("!"):
-                    context.report("PVE455", path, value=member, node=node.name, address=address)
+                    context.report(
+                        "firewall_blacklist_contains_node", path, value=member, node=node.name, address=address
+                    )
                     return
 
 
@@ -136,7 +138,7 @@ def _check_reference(context: CheckContext, path: Path, value: str, table: str =
         return False
     names = [one.name.lower() for one in objects] + [known.MANAGEMENT] * (table == "ipset")
     if value.removeprefix("+").lower() not in names:
-        context.report("PVE446", path, value=value, table=table)
+        context.report("unknown_firewall_object", path, value=value, table=table)
         return False
     return True
 
@@ -146,7 +148,7 @@ def _check_versions(context: CheckContext, path: Path, table: Table) -> None:
         value = getattr(table, key)
         for name, since in ((key, known.SINCE.get(key)), (value, known.VALUE_SINCE.get((key, value)))):
             if since and context.is_valid((*path, key)) and context.target_lacks_feature(since):
-                context.report("PVE606", (*path, key), key=name, since=since)
+                context.report("target_lacks_option", (*path, key), key=name, since=since)
 
 
 def _identify_rule(rule: FirewallRule) -> tuple[str, ...]:
@@ -158,17 +160,17 @@ def _check_rule(context: CheckContext, path: Path, rule: FirewallRule) -> None:
     _check_versions(context, path, rule)
     is_in_group = path[1] == "group"
     if is_in_group and (rule.type == "group" or rule.iface):
-        context.report("PVE448", (*path, "iface" if rule.iface else "type"))
+        context.report("rule_not_allowed_in_security_group", (*path, "iface" if rule.iface else "type"))
     elif rule.type == "group":
         _check_reference(context, (*path, "action"), rule.action, "group")
         for key in (key for key in rule.list_explicit_keys() if key not in _GROUP_RULE_KEYS):
-            context.report("PVE449", (*path, key), "key", key=key, other='type = "group"')
+            context.report("conflicting_firewall_rule_keys", (*path, key), "key", key=key, other='type = "group"')
     else:
         verdicts = _VERDICTS[:2] if rule.type == "forward" else _VERDICTS
         if rule.action not in verdicts:
-            context.report("PVE112", (*path, "action"), value=rule.action, words=verdicts)
+            context.report("invalid_choice", (*path, "action"), value=rule.action, words=verdicts)
         if rule.type == "forward" and not any(node.firewall.nftables for node in context.description.node):
-            context.report("PVE453", (*path, "type"))
+            context.report("forward_rule_without_nftables", (*path, "type"))
         _check_protocol(context, path, rule)
         _check_addresses(context, path, rule)
 
@@ -177,14 +179,20 @@ def _check_protocol(context: CheckContext, path: Path, rule: FirewallRule) -> No
     stated = [key for key in ("proto", "dport", "sport", "icmp_type") if getattr(rule, key)]
     if rule.macro:
         for key in stated[:1]:
-            context.report("PVE449", (*path, key), "key", key=key, other="macro")
+            context.report("conflicting_firewall_rule_keys", (*path, key), "key", key=key, other="macro")
         return
     for key in (key for key in ("dport", "sport") if key in stated and rule.proto not in known.PROTOCOLS_WITH_PORTS):
-        context.report("PVE450", (*path, key), "key", key=key, protocols='"tcp" or "udp"')
+        context.report("firewall_key_needs_protocol", (*path, key), "key", key=key, protocols='"tcp" or "udp"')
     if rule.icmp_type and rule.proto not in known.ICMP_VERSIONS:
-        context.report("PVE450", (*path, "icmp_type"), "key", key="icmp_type", protocols='"icmp" or "ipv6-icmp"')
+        context.report(
+            "firewall_key_needs_protocol",
+            (*path, "icmp_type"),
+            "key",
+            key="icmp_type",
+            protocols='"icmp" or "ipv6-icmp"',
+        )
     elif rule.icmp_type not in (None, *(types := known.ICMP_TYPES if rule.proto == "icmp" else known.ICMPV6_TYPES)):
-        context.report("PVE112", (*path, "icmp_type"), value=rule.icmp_type, words=types)
+        context.report("invalid_choice", (*path, "icmp_type"), value=rule.icmp_type, words=types)
 
 
 def _check_addresses(context: CheckContext, path: Path, rule: FirewallRule) -> None:
@@ -200,7 +208,7 @@ def _check_addresses(context: CheckContext, path: Path, rule: FirewallRule) -> N
             continue
         own = aliases[value.lower()].version if is_reference(value) else get_ip_version(value)
         if version not in (None, own):
-            context.report("PVE452", (*path, key), value=value)
+            context.report("firewall_rule_mixes_ip_versions", (*path, key), value=value)
         version = own
 
 
@@ -220,7 +228,7 @@ def _check_logins_pass(context: CheckContext, number: int) -> None:
             if not context.is_valid(*((*path, "rule", index, key) for key in rule.KEYS)) or _may_accept_ssh(rule):
                 return
             if rule.action in _VERDICTS[1:] and set(rule.list_explicit_keys()) <= {"type", "action", "log", "comment"}:
-                context.report("PVE959", (*path, "rule", index, "action"))
+                context.report("firewall_rule_blocks_management", (*path, "rule", index, "action"))
                 return
 
 

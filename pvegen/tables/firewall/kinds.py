@@ -20,16 +20,20 @@ _NAME = "[A-Za-z][A-Za-z0-9_-]+"
 _MAX_ADDRESSES_LENGTH = 512
 _MAX_PORTS = 15
 
-NAME = make_regex_value_type("name", _NAME, "PVE441", 60, most=60)
-GROUP_NAME = make_regex_value_type("name", _NAME, "PVE441", 18, most=18)
+NAME = make_regex_value_type("name", _NAME, "invalid_firewall_object_name", 60, most=60)
+GROUP_NAME = make_regex_value_type("name", _NAME, "invalid_firewall_object_name", 18, most=18)
 ACTION = GROUP_NAME._replace(name='"ACCEPT", "DROP", "REJECT", or a security group')
 POLICY = make_enum_value_type("ACCEPT", "DROP", "REJECT")
 LOG_LEVEL = make_enum_value_type(*known.LOG_LEVELS)
 ICMP_TYPE = make_enum_value_type(*dict.fromkeys(known.ICMP_TYPES + known.ICMPV6_TYPES))._replace(name="ICMP type")
 # The format pve-iface in PVE::JSONSchema, within the length that iptables accepts.
-INTERFACE = make_regex_value_type("interface name", "[A-Za-z][A-Za-z0-9_]+(?:[.:][0-9]+)?", "PVE221", 15)
+INTERFACE = make_regex_value_type(
+    "interface name", "[A-Za-z][A-Za-z0-9_]+(?:[.:][0-9]+)?", "invalid_interface_name", 15
+)
 _LIMIT = "(?:enable=[01]|burst=[0-9]{1,5}|rate=[1-9][0-9]{0,4}/(?:second|minute|hour|day))"
-RATE_LIMIT = make_regex_value_type("rate limit", f"(?=.*enable=|[01])(?:[01]|{_LIMIT})(?:,{_LIMIT}){{0,2}}", "PVE442")
+RATE_LIMIT = make_regex_value_type(
+    "rate limit", f"(?=.*enable=|[01])(?:[01]|{_LIMIT})(?:,{_LIMIT}){{0,2}}", "invalid_log_rate_limit"
+)
 
 
 def is_reference(text: str) -> bool:
@@ -44,7 +48,7 @@ def format_network(network: Any) -> str:
 
 def _parse_protocol(value: str | int) -> str:
     if str(value) not in (*known.PROTOCOLS, *map(str, known.PROTOCOLS.values())):
-        raise InvalidValue("PVE454", value=value, names=", ".join(known.PROTOCOLS))
+        raise InvalidValue("unknown_ip_protocol", value=value, names=", ".join(known.PROTOCOLS))
     return str(value)
 
 
@@ -54,9 +58,9 @@ def _parse_ports(value: str | int) -> str:
     for item in (item for item in items if item not in known.SERVICES):
         found = re.fullmatch("([1-9][0-9]{0,4}|0(?=:))(?::([0-9]{1,5}))?", item)
         if not found or not int(found[1]) <= int(found[2] or found[1]) < 65536:
-            raise InvalidValue("PVE443", value=value)
+            raise InvalidValue("invalid_firewall_port_list", value=value)
     if len(items) + str(value).count(":") > _MAX_PORTS:
-        raise InvalidValue("PVE443", value=value)
+        raise InvalidValue("invalid_firewall_port_list", value=value)
     return str(value)
 
 
@@ -68,10 +72,10 @@ def _parse_addresses(value: str) -> str:
     first, _, last = value.partition("-")
     items = [first, last] if "-" in value else value.split(",")
     if len(value) > _MAX_ADDRESSES_LENGTH or not all(is_valid_for_value_type(NETWORK_OR_HOST, one) for one in items):
-        raise InvalidValue("PVE444", value=value)
+        raise InvalidValue("invalid_firewall_source_or_destination", value=value)
     networks = [NETWORK_OR_HOST.parse(one) for one in items]
     if len({one.version for one in networks}) > 1 or (last and ("/" in value or networks[0] > networks[1])):
-        raise InvalidValue("PVE444", value=value)
+        raise InvalidValue("invalid_firewall_source_or_destination", value=value)
     return value if len(items) > 1 else format_network(networks[0])
 
 

@@ -36,7 +36,7 @@ def check_installer_settings(context: CheckContext) -> None:
         tables: list[Path] = [("install",), *((*node.path, "install") for node in view.nodes)]
         stated = [view.description.install, *(node.node.install for node in view.nodes)]
         path = next(path for path, table in zip(tables, stated, strict=True) if has_install_settings(table))
-        context.report("PVE800", path, "key")
+        context.report("target_lacks_answer_files", path, "key")
         return
     serials: dict[str, int] = {}
     macs: dict[str, Path] = {}
@@ -70,7 +70,11 @@ def _report_missing_install_keys(context: CheckContext, path: Path) -> None:
     key = str(path[-1])
     example = (Network if path[0] == "network" else Install).KEYS[key].example
     context.report(
-        "PVE806", path, key=key, table=format_table_name(path[:-1]), example=VerbatimText(f"{key} = {example}")
+        "missing_installer_key",
+        path,
+        key=key,
+        table=format_table_name(path[:-1]),
+        example=VerbatimText(f"{key} = {example}"),
     )
 
 
@@ -78,12 +82,16 @@ def _check_installer_network(context: CheckContext, node: NodeView) -> None:
     """Check that the Proxmox VE installer can set up the node's network: it supports one address on one plain NIC."""
     path: Path = (*node.path, "address")
     if node.main.keep and context.is_valid(path):
-        context.report("PVE807", path, node=node.name)
+        context.report("kept_address_for_installation", path, node=node.name)
     for interface in list_lower_interfaces(node):
         tagged = interface.kind == "vlan"
         if tagged or interface.bond_mode == "802.3ad":
             context.report(
-                "PVE970", path, node=node.name, name=interface.name, nic=list_lower_interfaces(node)[-1].name
+                "installer_uses_plain_nic",
+                path,
+                node=node.name,
+                name=interface.name,
+                nic=list_lower_interfaces(node)[-1].name,
             )
             return
 
@@ -94,14 +102,14 @@ def _check_install_disks(context: CheckContext, node: NodeView, found: Installat
         return
     properties = [disk.partition("=")[0] for disk in found.disks if "=" in disk]
     if properties and len(properties) < len(found.disks):
-        context.report("PVE808", path)
+        context.report("disk_names_mixed_with_properties", path)
     elif len(set(properties)) < len(properties):
         again = next(name for number, name in enumerate(properties) if name in properties[:number])
-        context.report("PVE809", path, name=again)
+        context.report("disk_property_used_twice", path, name=again)
     _check_raid_disk_count(context, node, found, path)
     for number, disk in enumerate(found.disks):
         if disk.startswith(_SERIAL) and serials.setdefault(disk, node.index) != node.index:
-            context.report("PVE810", (*path, number), value=disk)
+            context.report("install_disk_on_several_nodes", (*path, number), value=disk)
 
 
 def _check_raid_disk_count(context: CheckContext, node: NodeView, found: Installation, disks: Path) -> None:
@@ -113,15 +121,15 @@ def _check_raid_disk_count(context: CheckContext, node: NodeView, found: Install
     facts: dict[str, Any] = {"filesystem": found.filesystem, "raid": found.raid, "count": count}
     if found.filesystem in LVM:
         if found.raid:
-            context.report("PVE811", path, **facts)
+            context.report("raid_level_not_for_file_system", path, **facts)
         elif count > 1:
-            context.report("PVE812", disks, **facts)
+            context.report("single_disk_file_system_on_several_disks", disks, **facts)
     elif found.raid is None:
         _report_missing_install_keys(context, (*disks[:-1], "raid"))
     elif found.filesystem == "btrfs" and found.raid.startswith("raidz"):
-        context.report("PVE811", path, **facts)
+        context.report("raid_level_not_for_file_system", path, **facts)
     elif count < LEAST_DISKS[found.raid] or (found.raid == "raid10" and count % 2):
-        context.report("PVE813", disks, least=LEAST_DISKS[found.raid], **facts)
+        context.report("wrong_install_disk_count", disks, least=LEAST_DISKS[found.raid], **facts)
 
 
 def _check_zfs_options(context: CheckContext, node: NodeView, found: Installation) -> None:
@@ -130,7 +138,7 @@ def _check_zfs_options(context: CheckContext, node: NodeView, found: Installatio
         return
     for key in (key for key in ZFS_OPTIONS if key in found.disk_options):
         path = locate_install_key(context.view, node, key)
-        context.report("PVE647", path, "key", key=key, filesystem=found.filesystem)
+        context.report("installer_option_needs_zfs", path, "key", key=key, filesystem=found.filesystem)
 
 
 def _check_nic_names(context: CheckContext, node: NodeView, found: Installation, macs: dict[str, Path]) -> None:
@@ -140,7 +148,7 @@ def _check_nic_names(context: CheckContext, node: NodeView, found: Installation,
         return
     assert context.target is not None
     if not context.target.release["pins_nics_from"]:
-        context.report("PVE814", path, "key")
+        context.report("target_lacks_nic_naming", path, "key")
         return
     names: dict[str, Path] = {}
     for number, one in enumerate(found.nic_names):
@@ -148,8 +156,8 @@ def _check_nic_names(context: CheckContext, node: NodeView, found: Installation,
         here: Path = (*path, number)
         for value, known in ((one.name, names), (one.mac, macs)):
             if value in known:
-                context.report("PVE815", here, value=value, first=LineReference(known[value]))
+                context.report("duplicate_nic_name_or_mac", here, value=value, first=LineReference(known[value]))
             known.setdefault(value, here)
     used = [one.name for one in node.interfaces if one.kind == "nic" and ":" not in one.name]
     if without := [name for name in used if name not in names]:
-        context.report("PVE816", path, node=node.name, names=without)
+        context.report("nic_missing_from_nic_names", path, node=node.name, names=without)

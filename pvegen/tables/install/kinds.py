@@ -51,28 +51,31 @@ class NicName:
         return f"{self.name}={self.mac}"
 
 
-def _make_case_insensitive_enum_type(name: str, words: tuple[str, ...], code: str, example: str) -> Kind:
-    """Return a value type that accepts `words` in upper or lower case, and reports other values as error `code`."""
+def _make_case_insensitive_enum_type(name: str, words: tuple[str, ...], error_name: str, example: str) -> Kind:
+    """Return a value type that accepts `words` in upper or lower case, and reports other values as `error_name`."""
 
     def parse(value: str) -> str:
         if value.lower() not in words:
-            raise InvalidValue(code, value=value, known=words)
+            raise InvalidValue(error_name, value=value, known=words)
         return value.lower()
 
     return Kind(name, "string", parse, {"type": "string", "pattern": f"^(?:{example})$"})
 
 
-COUNTRY = _make_case_insensitive_enum_type("country code, such as ru", COUNTRIES, "PVE801", "[A-Za-z]{2}")
+COUNTRY = _make_case_insensitive_enum_type("country code, such as ru", COUNTRIES, "invalid_country_code", "[A-Za-z]{2}")
 KEYBOARD = _make_case_insensitive_enum_type(
-    "one of " + ", ".join(f'"{one}"' for one in KEYBOARDS), KEYBOARDS, "PVE802", "[A-Za-z]{2}(?:-[A-Za-z]{2})?"
+    "one of " + ", ".join(f'"{one}"' for one in KEYBOARDS),
+    KEYBOARDS,
+    "unsupported_keyboard_layout",
+    "[A-Za-z]{2}(?:-[A-Za-z]{2})?",
 )
-MAIL = make_regex_value_type("mail address", rf"(?!{_PLACEHOLDER}$)(?:{_MAIL})", "PVE803")
+MAIL = make_regex_value_type("mail address", rf"(?!{_PLACEHOLDER}$)(?:{_MAIL})", "invalid_installer_mail_address")
 DISK = make_regex_value_type(
-    "disk, such as sda or ID_SERIAL=QEMU_HARDDISK_1", _DISK, "PVE804", properties=DISK_PROPERTIES
+    "disk, such as sda or ID_SERIAL=QEMU_HARDDISK_1", _DISK, "invalid_install_disk", properties=DISK_PROPERTIES
 )
 NIC_NAME = make_regex_value_type(
     "name=MAC address, such as lan0=52:54:00:12:34:56",
     _NIC_NAME,
-    "PVE805",
+    "invalid_nic_name_assignment",
     make=lambda found: NicName(found[1], str(MAC.parse(found[2]))),
 )

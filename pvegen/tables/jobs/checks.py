@@ -42,18 +42,18 @@ def _check_datacenter_options(context: CheckContext) -> None:
         if not context.target_lacks_feature(since):
             continue
         if context.target_lacks_feature(known.OPTIONS[name].since):
-            context.report("PVE606", ("datacenter", name), "key", key=name, since=since)
+            context.report("target_lacks_option", ("datacenter", name), "key", key=name, since=since)
         elif name == "language":
-            context.report("PVE955", ("datacenter", name), value=value, since=since)
+            context.report("target_may_lack_language", ("datacenter", name), value=value, since=since)
         else:
-            context.report("PVE606", ("datacenter", name), key=value, since=since)
+            context.report("target_lacks_option", ("datacenter", name), key=value, since=since)
     path: Path = ("datacenter", "mac_prefix")
     if options.mac_prefix == _DEFAULT_MAC_PREFIX and context.is_valid(path):
-        context.report("PVE663", path, value=_DEFAULT_MAC_PREFIX)
+        context.report("value_is_already_default", path, value=_DEFAULT_MAC_PREFIX)
     path = ("datacenter", "next_id_upper")
     lower = options.next_id_lower or 100
     if options.next_id_upper is not None and options.next_id_upper <= lower and context.is_valid(path):
-        context.report("PVE664", path, value=options.next_id_upper, lower=lower)
+        context.report("empty_guest_id_range", path, value=options.next_id_upper, lower=lower)
     for name in ("migration_network", "replication_network"):
         _check_transfer_network(context, ("datacenter", name), getattr(options, name))
 
@@ -64,7 +64,7 @@ def _check_transfer_network(context: CheckContext, path: Path, network: Any) -> 
         return
     for node in context.view.nodes:
         if node.host_address and len(find_addresses_in_network(node, network)) != 1 and context.is_valid(node.path):
-            context.report("PVE665", path, value=network, node=node.name)
+            context.report("node_outside_migration_network", path, value=network, node=node.name)
             return
 
 
@@ -75,7 +75,7 @@ def _check_rebalancing_options(context: CheckContext) -> None:
         return
     for name in options.list_explicit_keys():
         if name.startswith(f"{switch}_"):
-            context.report("PVE851", ("datacenter", name), "key", key=name)
+            context.report("rebalancing_tuned_but_not_enabled", ("datacenter", name), "key", key=name)
 
 
 def _check_backup_schedule(context: CheckContext, here: Path, job: Backup) -> None:
@@ -83,18 +83,18 @@ def _check_backup_schedule(context: CheckContext, here: Path, job: Backup) -> No
     if job.schedule is not None:
         for name in ("time", "days"):
             if getattr(job, name) is not None:
-                context.report("PVE881", (*here, name), "key", key=name)
+                context.report("two_backup_schedules", (*here, name), "key", key=name)
     elif job.time is None and context.is_valid((*here, "time"), (*here, "schedule")):
-        context.report("PVE882", here, "key")
+        context.report("backup_without_schedule", here, "key")
 
 
 def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
     """Check that a backup job's settings are consistent, and that the Proxmox VE version supports them."""
     chosen = [name for name in ("guests", "pool") if getattr(job, name)]
     if len(chosen) > 1:
-        context.report("PVE666", (*here, "pool"), "key", other="guests")
+        context.report("conflicting_guest_selection", (*here, "pool"), "key", other="guests")
     elif chosen and job.exclude:
-        context.report("PVE666", (*here, "exclude"), "key", other=chosen[0])
+        context.report("conflicting_guest_selection", (*here, "exclude"), "key", other=chosen[0])
     if job.node is not None:
         check_node_is_described(context, (*here, "node"), job.node)
     pools = {pool.name for pool in context.description.pool}
@@ -106,13 +106,13 @@ def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
         min_version = known.get_backup_setting_min_version(job, name)
         if context.target_lacks_feature(min_version):
             shown, part = ("zstd", "value") if name == "compress" else (name, "key")
-            context.report("PVE606", (*here, name), part, key=shown, since=min_version)
+            context.report("target_lacks_option", (*here, name), part, key=shown, since=min_version)
     if (
         not context.target_lacks_feature(known.NAMED_JOBS_SINCE)
         and context.is_valid((*here, "id"))
         and not known.is_valid_backup_job_id(job.id)
     ):
-        context.report("PVE615", (*here, "id"), value=job.id)
+        context.report("invalid_object_id", (*here, "id"), value=job.id)
     check_retention_support(context, here, job)
     for name in storages.KEEP:
         if (
@@ -120,7 +120,7 @@ def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
             and context.target_lacks_feature(_CRON_RETENTION_SINCE)
             and not context.target_lacks_feature(storages.PRUNE_SINCE)
         ):
-            context.report("PVE956", (*here, name), "key", key=name)
+            context.report("target_may_corrupt_backup_option", (*here, name), "key", key=name)
 
 
 def _may_have_backup_retention(context: CheckContext, here: Path, table: object) -> bool:
@@ -143,17 +143,19 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
         elif job.storage not in storages.OWN:
             context.report_undescribed_object(path, "storage", job.storage)
         if not has_retention:
-            context.report("PVE958", here, "key", value=job.storage)
+            context.report("backup_without_retention", here, "key", value=job.storage)
         return
     where: Path = ("storage", number)
     if context.is_valid((*where, "type"), (*where, "content")) and "backup" not in storages.get_content_types(storage):
-        context.report("PVE667", path, value=job.storage, first=LineReference((*where, "id")))
+        context.report(
+            "backup_storage_without_backup_content", path, value=job.storage, first=LineReference((*where, "id"))
+        )
     if not has_retention and not _may_have_backup_retention(context, where, storage):
-        context.report("PVE958", here, "key", value=job.storage)
+        context.report("backup_without_retention", here, "key", value=job.storage)
     job_nodes = [job.node] if job.node else [node.name for node in context.view.nodes]
     without = [name for name in job_nodes if storage.nodes and name not in storage.nodes]
     if without:
-        context.report("PVE669", path, value=job.storage, nodes=without[:10])
+        context.report("backup_storage_not_on_all_nodes", path, value=job.storage, nodes=without[:10])
 
 
 def _check_backup_storage_on_local_disks(
@@ -162,7 +164,9 @@ def _check_backup_storage_on_local_disks(
     """Check a backup job's storage on local disks: it must be a directory storage on each node that runs the job."""
     first = next(iter(pools.values()))
     if first.kind != "directory":
-        context.report("PVE667", path, value=job.storage, first=LineReference((*first.path, "name")))
+        context.report(
+            "backup_storage_without_backup_content", path, value=job.storage, first=LineReference((*first.path, "name"))
+        )
     runners = [job.node] if job.node else [node.name for node in context.view.nodes]
     if without := [name for name in runners if name not in pools]:
-        context.report("PVE669", path, value=job.storage, nodes=without[:10])
+        context.report("backup_storage_not_on_all_nodes", path, value=job.storage, nodes=without[:10])

@@ -67,11 +67,11 @@ def _check_parameters(context: CheckContext, node: NodeView, kernel: KernelSetti
         if not context.is_valid(path):
             continue
         if _BOOT_PARAMETERS.fullmatch(name):
-            context.report("PVE745", path, value=parameter)
+            context.report("kernel_parameter_controls_boot", path, value=parameter)
         elif name in _NIC_NAMING_PARAMETERS:
-            context.report("PVE746", path, value=parameter)
+            context.report("kernel_parameter_renames_nics", path, value=parameter)
         elif name in ("ipv6.disable", "ipv6.disable_ipv6") and value != "0" and _list_ipv6_interfaces(node):
-            context.report("PVE747", path, value=parameter, node=node.name)
+            context.report("kernel_setting_breaks_network", path, value=parameter, node=node.name)
         elif name in _BLACKLIST_PARAMETERS:
             for module in value.replace("-", "_").split(","):
                 _check_blacklisted_module(context, node, kernel, module, path)
@@ -83,7 +83,7 @@ def _check_modules(context: CheckContext, node: NodeView, kernel: KernelSettings
             _check_blacklisted_module(context, node, kernel, module, path)
     for option, path in kernel.options.get("zfs", {}).items():
         if get_parameter_name(option) == "zfs_arc_max" and node.node.zfs_arc_max is not None:
-            context.report("PVE750", path, node=node.name)
+            context.report("arc_limit_set_twice", path, node=node.name)
 
 
 def _check_blacklisted_module(
@@ -91,9 +91,9 @@ def _check_blacklisted_module(
 ) -> None:
     needed = {*_ESSENTIAL_MODULES, *(_INTERFACE_MODULES.get(interface.kind) for interface in node.interfaces)}
     if module in kernel.modules:
-        context.report("PVE748", path, value=module)
+        context.report("module_loaded_and_blacklisted", path, value=module)
     elif module in needed or (module == "zfs" and node.node.zfs):
-        context.report("PVE749", path, value=module, node=node.name)
+        context.report("required_module_blacklisted", path, value=module, node=node.name)
 
 
 def _check_sysctl(
@@ -104,13 +104,13 @@ def _check_sysctl(
     has_valid_modules = context.is_valid(("kernel", "modules"), (*node.path, "kernel", "modules"))
     module = next((name for prefix, name in _SYSCTL_MODULES.items() if key.startswith(prefix)), None)
     if key == "kernel.hostname" or (key == "kernel.modules_disabled" and value != "0"):
-        context.report("PVE751", path, "key", key=key)
+        context.report("sysctl_breaks_proxmox", path, "key", key=key)
     elif _cuts_network(node, key, value):
-        context.report("PVE747", path, value=f"{key} = {value}", node=node.name)
+        context.report("kernel_setting_breaks_network", path, value=f"{key} = {value}", node=node.name)
     elif has_firewall and FIREWALL_SYSCTLS.get(key, value) != value:
-        context.report("PVE752", path, "key", key=key)
+        context.report("sysctl_overridden_by_firewall", path, "key", key=key)
     elif module and module not in kernel.modules and has_valid_modules:
-        context.report("PVE753", path, "key", key=key, module=module)
+        context.report("sysctl_module_loaded_too_late", path, "key", key=key, module=module)
 
 
 def _cuts_network(node: NodeView, key: str, value: str) -> bool:

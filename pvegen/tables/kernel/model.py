@@ -19,15 +19,15 @@ SYSCTL_FILE = "/etc/sysctl.d/zz-pvegen.conf"
 _SETTING = "[A-Za-z0-9][A-Za-z0-9_.-]*(?:=[A-Za-z0-9_.,:=/@+!-]*)?"
 _SYSCTL_TEXT = "[!-~]+(?:[ \t]+[!-~]+)*"
 
-PARAMETER = make_regex_value_type("kernel parameter", _SETTING, "PVE740", 255)
+PARAMETER = make_regex_value_type("kernel parameter", _SETTING, "invalid_kernel_parameter", 255)
 # The kernel and kmod treat "-" and "_" in a module's name alike.
 MODULE = make_regex_value_type(
-    "module name", "[A-Za-z0-9][A-Za-z0-9_-]*", "PVE741", 55, lambda found: found[0].replace("-", "_")
+    "module name", "[A-Za-z0-9][A-Za-z0-9_-]*", "invalid_module_name", 55, lambda found: found[0].replace("-", "_")
 )
-MODULE_OPTIONS = make_regex_value_type("module options", f"{_SETTING}(?: {_SETTING})*", "PVE742", 1000)
+MODULE_OPTIONS = make_regex_value_type("module options", f"{_SETTING}(?: {_SETTING})*", "invalid_module_options", 1000)
 # Below the first level, "/" stands for a dot in an interface name (sysctl.d(5)).
 SYSCTL_KEY = make_regex_value_type(
-    "sysctl key", r"[a-z][a-z0-9_]*(?:\.[A-Za-z0-9_-]+(?:/[A-Za-z0-9_-]+)*)+", "PVE743", 200
+    "sysctl key", r"[a-z][a-z0-9_]*(?:\.[A-Za-z0-9_-]+(?:/[A-Za-z0-9_-]+)*)+", "invalid_sysctl_key", 200
 )
 
 
@@ -36,7 +36,7 @@ def _parse_sysctl_value(value: int | str) -> int | str:
     if isinstance(value, int):
         return value
     if not re.fullmatch(_SYSCTL_TEXT, value) or value.endswith("\\") or len(value) > 1000:
-        raise InvalidValue("PVE744", value=value)
+        raise InvalidValue("invalid_sysctl_value", value=value)
     return " ".join(value.split())
 
 

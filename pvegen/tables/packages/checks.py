@@ -24,14 +24,14 @@ def check_apt_repositories(context: CheckContext) -> None:
         if getattr(stated, name) is None or not context.is_valid(path):
             continue
         if known["form"] == "" or (known["form"] == "rpm" and name != "system"):
-            context.report("PVE821", path, "key", key=name)
+            context.report("target_lacks_repository", path, "key", key=name)
     if stated.ceph is None or known["form"] in ("", "rpm"):
         return
     release: Path = ("packages", "ceph_release")
     if stated.ceph_release is None and "/" not in stated.ceph.at:
-        context.report("PVE822", ("packages", "ceph"), known=known["ceph"])
+        context.report("missing_ceph_release", ("packages", "ceph"), known=known["ceph"])
     elif stated.ceph_release is not None and stated.ceph_release not in known["ceph"] and context.is_valid(release):
-        context.report("PVE823", release, value=stated.ceph_release, known=known["ceph"])
+        context.report("target_lacks_ceph_release", release, value=stated.ceph_release, known=known["ceph"])
 
 
 def check_packages(context: CheckContext) -> None:
@@ -51,16 +51,16 @@ def _check_package_lists(context: CheckContext, path: Path, stated: Packages | N
         if not context.is_valid(here):
             continue
         if name in vital:
-            context.report("PVE724", here, value=name)
+            context.report("required_package_removed", here, value=name)
         elif name in stated.install and context.is_valid((*path, "install")):
-            context.report("PVE723", here, value=name, first=LineReference((*path, "install")))
+            context.report("package_installed_and_removed", here, value=name, first=LineReference((*path, "install")))
     if context.target is None:
         return
     form = context.target.packages["form"]
     if stated.components and form == "" and context.is_valid((*path, "components")):
-        context.report("PVE821", (*path, "components"), "key", key="components")
+        context.report("target_lacks_repository", (*path, "components"), "key", key="components")
     if stated.backports and form in ("", "rpm") and context.is_valid((*path, "backports")):
-        context.report("PVE821", (*path, "backports"), "key", key="backports")
+        context.report("target_lacks_repository", (*path, "backports"), "key", key="backports")
 
 
 def _check_repository(context: CheckContext, path: Path, repository: Repository) -> None:
@@ -70,12 +70,12 @@ def _check_repository(context: CheckContext, path: Path, repository: Repository)
     needed, unknown = ("signer", "key") if form == "rpm" else ("key", "signer")
     flat = [suite.endswith("/") for suite in repository.suites]
     if form == "":
-        context.report("PVE821", (*path, "name"), key=repository.name)
+        context.report("target_lacks_repository", (*path, "name"), key=repository.name)
     elif getattr(repository, unknown) is not None:
-        context.report("PVE726", (*path, unknown), "key", key=unknown, other=needed)
+        context.report("target_lacks_signing_key_option", (*path, unknown), "key", key=unknown, other=needed)
     elif getattr(repository, needed) is None:
-        context.report("PVE725", (*path, "name"), value=repository.name, key=needed)
+        context.report("repository_without_signing_key", (*path, "name"), value=repository.name, key=needed)
     elif repository.key is not None and armor_public_keys(repository.key.data) is None:
-        context.report("PVE727", (*path, "key"))
+        context.report("invalid_openpgp_key", (*path, "key"))
     if any(flat) and (repository.components or not all(flat) or form == "rpm"):
-        context.report("PVE728", (*path, "suites"))
+        context.report("invalid_flat_repository", (*path, "suites"))

@@ -14,11 +14,15 @@ from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
 _FILES = "`/etc/apt/sources.list.d/pvegen-"
 _REPOSITORY_FILE = _FILES + "repository-<name>.list` or `.sources`"
 # Debian's names, and ALT's with capitals and underscores. To APT, a final "-" would mean a removal.
-_PACKAGE = make_regex_value_type("package name", "[A-Za-z0-9][A-Za-z0-9+._-]*[A-Za-z0-9+]", "PVE720", 100)
+_PACKAGE = make_regex_value_type("package name", "[A-Za-z0-9][A-Za-z0-9+._-]*[A-Za-z0-9+]", "invalid_package_name", 100)
 _WORD = "[A-Za-z0-9][A-Za-z0-9_.+-]*"
-_COMPONENT = make_regex_value_type("APT component", f"{_WORD}(?:/{_WORD})*", "PVE721", 100, what="component")
-_SUITE = make_regex_value_type("APT suite", f"{_WORD}(?:/{_WORD})*/?|[.]?/", "PVE721", 100, what="suite")
-_NAME = make_regex_value_type("repository name", "[a-z0-9][a-z0-9_-]*", "PVE722", 50)
+_COMPONENT = make_regex_value_type(
+    "APT component", f"{_WORD}(?:/{_WORD})*", "invalid_apt_suite_or_component", 100, what="component"
+)
+_SUITE = make_regex_value_type(
+    "APT suite", f"{_WORD}(?:/{_WORD})*/?|[.]?/", "invalid_apt_suite_or_component", 100, what="suite"
+)
+_NAME = make_regex_value_type("repository name", "[a-z0-9][a-z0-9_-]*", "invalid_repository_name", 50)
 
 
 class Repository(Table):

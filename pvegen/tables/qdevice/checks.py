@@ -20,16 +20,16 @@ def check_qdevice(context: CheckContext) -> None:
     if address is None or not context.is_valid(path):
         return
     if context.target_lacks_feature(_SINCE):
-        context.report("PVE540", path, "key")
+        context.report("target_lacks_qdevice", path, "key")
         return
     if reason := explain_unusable_address(address):
-        context.report("PVE304", path, value=address, reason=reason)
+        context.report("address_not_assignable", path, value=address, reason=reason)
         return
     for node in context.view.nodes:
         addresses = [found.ip for _, _, found in iter_all_addresses(context, node)]
         if address in addresses or address == node.host_address:
-            context.report("PVE440", path, value=address, node=node.name)
+            context.report("qdevice_on_cluster_node", path, value=address, node=node.name)
             return
     count = len(context.view.nodes)
     if count > 1 and count % 2 and context.is_valid(("node",)):
-        context.report("PVE940", path, "key", count=count, votes=count - 1)
+        context.report("qdevice_with_odd_node_count", path, "key", count=count, votes=count - 1)

@@ -13,21 +13,25 @@ def check_services(context: CheckContext) -> None:
     check_node_scope(context, "service", "name")
     for number, service in enumerate(context.description.service):
         path = ("service", number, "name")
-        if context.is_valid(path, ("service", number, "state")) and (code := _find_error(context, service)):
-            context.report(code, path, value=service.name, state=service.state)
+        if context.is_valid(path, ("service", number, "state")) and (error_name := _find_error(context, service)):
+            context.report(error_name, path, value=service.name, state=service.state)
 
 
 def _find_error(context: CheckContext, service: Service) -> str:
-    """Return the code of the entry's error, or "" if it has none."""
+    """Return the name of the entry's error, or "" if it has none."""
     if matches_unit(service.name, _list_managed_units(context)):
-        return "PVE706" if service.state == "running" or not matches_unit(service.name, NEEDED_UNITS) else "PVE705"
+        return (
+            "service_already_managed"
+            if service.state == "running" or not matches_unit(service.name, NEEDED_UNITS)
+            else "required_service_stopped"
+        )
     if service.state != "running":
-        return "PVE705" if matches_unit(service.name, NEEDED_UNITS) else ""
+        return "required_service_stopped" if matches_unit(service.name, NEEDED_UNITS) else ""
     if matches_unit(service.name, SHUTDOWN_UNITS):
-        return "PVE707"
+        return "service_shuts_down_node"
     nodes = [node for node in context.view.nodes if node.name in (service.nodes or (node.name,))]
     is_rival = context.target is not None and service.name in context.target.network["rivals"]
-    return "PVE708" if is_rival and any(node.managed_interfaces for node in nodes) else ""
+    return "second_network_manager" if is_rival and any(node.managed_interfaces for node in nodes) else ""
 
 
 def _list_managed_units(context: CheckContext) -> list[str]:

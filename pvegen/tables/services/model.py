@@ -12,7 +12,7 @@ _PART = r"(?:[A-Za-z0-9:_.-]|\\x[0-9a-f]{2})"
 UNIT_NAME = kinds.make_regex_value_type(
     "unit name",
     rf"(?!.*(?:@\.[a-z]+|\.(?:device|scope|slice))$)[A-Za-z0-9_]{_PART}*(?:@{_PART}+)?",
-    "PVE704",
+    "invalid_service_name",
     max_length=240,
     make=lambda found: found[0].removesuffix(".service"),
 )._replace(faults=lambda name: find_invalid_characters(name.replace("\\x", "_x")))

@@ -26,17 +26,17 @@ def check_site_steps(context: CheckContext) -> None:
     check_node_scope(context, "step", "name")
     for number, step in enumerate(context.description.step):
         if step.before and step.after:
-            context.report("PVE563", ("step", number, "after"), "key")
+            context.report("site_step_before_and_after", ("step", number, "after"), "key")
         path: Path = ("step", number, "script")
         if not context.is_valid(path):
             continue
         faults: dict[str, list[str]] = {}
-        for code, line, word in _find_faults(step.script.data):
-            faults.setdefault(code, []).append(f"{word} in line {line}")
-        for code, found in faults.items():
-            context.report(code, path, value=step.script.path, found=found[:5] + ["..."] * (len(found) > 5))
+        for error_name, line, word in _find_faults(step.script.data):
+            faults.setdefault(error_name, []).append(f"{word} in line {line}")
+        for error_name, found in faults.items():
+            context.report(error_name, path, value=step.script.path, found=found[:5] + ["..."] * (len(found) > 5))
         if not faults and _is_plain_shell(step.script.data):
-            context.report("PVE990", path, value=step.script.path)
+            context.report("site_step_in_plain_shell", path, value=step.script.path)
 
 
 def _is_plain_shell(data: bytes) -> bool:
@@ -50,23 +50,35 @@ def _is_plain_shell(data: bytes) -> bool:
 
 
 def _find_faults(data: bytes) -> Iterator[tuple[str, int, str]]:
-    """Yield the error code, the line and the offending word of each fault."""
+    """Yield the error's name, the line and the offending word of each fault."""
     try:
         text = textfile.decode_text(data)
     except UnicodeDecodeError as error:
-        yield "PVE792", data.count(b"\n", 0, error.start) + 1, f"byte 0x{error.object[error.start]:02x}"
+        yield (
+            "site_step_not_plain_text",
+            data.count(b"\n", 0, error.start) + 1,
+            f"byte 0x{error.object[error.start]:02x}",
+        )
         return
     for number, line in enumerate(text.split("\n"), 1):
         if not (visible := line.replace("\t", "")).isprintable():
-            yield "PVE792", number, f"U+{next(ord(one) for one in visible if not one.isprintable()):04X}"
+            yield (
+                "site_step_not_plain_text",
+                number,
+                f"U+{next(ord(one) for one in visible if not one.isprintable()):04X}",
+            )
             return
     try:
         outline = outline_script(text.removesuffix("\n") + "\n")
     except Unbalanced as error:
-        yield "PVE793", error.line, error.token
+        yield "site_step_unclosed_quote", error.line, error.token
         return
-    yield from (("PVE794", line, name) for line, name in _find_reserved_names(outline))
-    yield from (("PVE795", one.line, one.words[0]) for one in outline.commands if _changes_whole_shell(one))
+    yield from (("site_step_uses_reserved_name", line, name) for line, name in _find_reserved_names(outline))
+    yield from (
+        ("site_step_affects_whole_shell", one.line, one.words[0])
+        for one in outline.commands
+        if _changes_whole_shell(one)
+    )
 
 
 def _find_reserved_names(outline: Outline) -> list[tuple[int, str]]:

@@ -13,8 +13,8 @@ STEP_PREFIX = "site-"
 SHELL_PREFIX = "site_"
 """Precedes the shell variables and functions of a [[step]]. The shared code has no such names."""
 
-_NAME = kinds.make_regex_value_type("step name", "[a-z][a-z0-9]*(?:-[a-z0-9]+)*", "PVE790", 30)
-_VALUE_NAME = kinds.make_regex_value_type("variable name", "[a-z][a-z0-9_]*", "PVE791", 40)
+_NAME = kinds.make_regex_value_type("step name", "[a-z][a-z0-9]*(?:-[a-z0-9]+)*", "invalid_site_step_name", 30)
+_VALUE_NAME = kinds.make_regex_value_type("variable name", "[a-z][a-z0-9_]*", "invalid_site_step_value_name", 40)
 _VALUE = Kind("text or integer", "integer or string", lambda value: value, {"type": ["string", "integer"]}, free=True)
 _TABLE = kinds.make_enum_value_type("file", "service", "ceph", "storage")
 

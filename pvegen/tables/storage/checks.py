@@ -25,7 +25,7 @@ def check_storages(context: CheckContext) -> None:
         for place, name in enumerate(storage.nodes or ()):
             check_node_is_described(context, (*here, "nodes", place), name)
         if context.is_valid((*here, "id")):
-            context.check_unique(ids, storage.id, (*here, "id"), "PVE607")
+            context.check_unique(ids, storage.id, (*here, "id"), "duplicate_storage")
         if not context.is_valid((*here, "type")):
             continue
         _check_storage_keys(context, here, storage)
@@ -40,7 +40,7 @@ def check_node_is_described(context: CheckContext, path: Path, name: str) -> Non
     """Report a reference to a node that is not described."""
     names = [node.name for node in context.view.nodes]
     if names and context.is_valid(path) and context.view.node(name) is None:
-        context.report("PVE609", path, value=name, known=names[:20])
+        context.report("unknown_node", path, value=name, known=names[:20])
 
 
 def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> None:
@@ -49,38 +49,43 @@ def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> 
     if storage.id in known.OWN and context.is_valid((*here, "id")):
         own, path = known.OWN[storage.id]
         if storage.type != own or storage.path not in (None, path) or storage.nodes:
-            context.report("PVE611", (*here, "id"), value=storage.id, type=own, directory=path)
+            context.report("built_in_storage_redefined", (*here, "id"), value=storage.id, type=own, directory=path)
         return
     for own, (_, path) in known.OWN.items():
         if storage.path == path and context.is_valid((*here, "path")):
-            context.report("PVE611", (*here, "path"), value=own, type="dir", directory=path)
+            context.report("built_in_storage_redefined", (*here, "path"), value=own, type="dir", directory=path)
     takes = _COMMON | {*kind.needs, *kind.takes}
     for name in storage.list_explicit_keys():
         if name not in takes:
             context.report(
-                "PVE603", (*here, name), "key", key=name, type=storage.type, takes=[*kind.needs, *kind.takes]
+                "key_of_other_storage_type",
+                (*here, name),
+                "key",
+                key=name,
+                type=storage.type,
+                takes=[*kind.needs, *kind.takes],
             )
     needs = list(kind.needs)
     if storage.type == "rbd" and context.target_lacks_feature(known.OWN_CEPH_SINCE):
         needs.append("monhost")
     missing = [name for name in needs if name not in storage.list_explicit_keys() and context.is_valid((*here, name))]
     if missing:
-        context.report("PVE604", here, "key", type=storage.type, keys=missing)
+        context.report("missing_storage_keys", here, "key", type=storage.type, keys=missing)
 
 
 def _check_version_supports_storage(context: CheckContext, here: Path, storage: Storage) -> None:
     """Check that the Proxmox VE version supports the storage's type, options and values."""
     kind = known.TYPES[storage.type]
     if context.target_lacks_feature(kind.since, kind.gone):
-        context.report("PVE605", (*here, "type"), value=storage.type, since=kind.since)
+        context.report("target_lacks_storage_type", (*here, "type"), value=storage.type, since=kind.since)
         return
     for name in storage.list_explicit_keys():
         # Report a value separately if it is newer than its key. Content types have their own check.
         since, key_since = known.get_storage_setting_min_version(storage, name), kind.takes.get(name, kind.since)
         if context.target_lacks_feature(key_since):
-            context.report("PVE606", (*here, name), "key", key=name, since=key_since)
+            context.report("target_lacks_option", (*here, name), "key", key=name, since=key_since)
         elif name != "content" and context.target_lacks_feature(since):
-            context.report("PVE606", (*here, name), key=getattr(storage, name), since=since)
+            context.report("target_lacks_option", (*here, name), key=getattr(storage, name), since=since)
     check_retention_support(context, here, storage)
 
 
@@ -90,7 +95,7 @@ def check_retention_support(context: CheckContext, here: Path, table: object) ->
         return
     for name in known.KEEP[1:]:
         if getattr(table, name) is not None:
-            context.report("PVE612", (*here, name), "key", key=name, since=known.PRUNE_SINCE)
+            context.report("target_lacks_retention_option", (*here, name), "key", key=name, since=known.PRUNE_SINCE)
 
 
 def _check_content_types(context: CheckContext, here: Path, storage: Storage) -> None:
@@ -100,11 +105,11 @@ def _check_content_types(context: CheckContext, here: Path, storage: Storage) ->
         path = (*here, "content", number)
         since = known.CONTENT.get(content, "")
         if content not in kind.can:
-            context.report("PVE610", path, value=content, type=storage.type, can=kind.can)
+            context.report("content_type_not_for_storage", path, value=content, type=storage.type, can=kind.can)
         elif since and context.target_lacks_feature(since):
-            context.report("PVE606", path, key=content, since=since)
+            context.report("target_lacks_option", path, key=content, since=since)
         elif content == "none" and len(storage.content) > 1:
-            context.report("PVE613", path, value=content)
+            context.report("content_none_with_other_content", path, value=content)
 
 
 def _check_mount_point(context: CheckContext, here: Path, storage: Storage) -> None:
@@ -113,7 +118,7 @@ def _check_mount_point(context: CheckContext, here: Path, storage: Storage) -> N
     is_unguarded = storage.is_mountpoint is None and not storage.nodes and not storage.disable
     keys = [(*here, key) for key in ("path", "is_mountpoint", "nodes")]
     if is_on_disk and is_unguarded and context.view.is_cluster and context.is_valid(*keys):
-        context.report("PVE946", (*here, "path"), id=storage.id, value=storage.path)
+        context.report("storage_directory_may_be_unmounted", (*here, "path"), id=storage.id, value=storage.path)
 
 
 def _check_storage_location_unique(
@@ -125,7 +130,14 @@ def _check_storage_location_unique(
         first = places.setdefault(place, here)
         if first != here:
             other = context.description.storage[int(first[1])].id
-            context.report("PVE608", here, "key", value=storage.id, other=other, first=LineReference((*first, "id")))
+            context.report(
+                "storages_share_location",
+                here,
+                "key",
+                value=storage.id,
+                other=other,
+                first=LineReference((*first, "id")),
+            )
             return
 
 
