@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3fdc679115ec9b8077e719e0493e640001bf4ef2d31592ecc878aacb04be8543'
+digest='d2dba13a4e871c806e2f20be48f912bc22a35c4bbbf9092e81bf2880eda02bdc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1284,7 +1284,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 5760e2f59b90c58e6d3260c7113f24853e1c427d7d702cf3341d790b7b30a4a8
+# RUNTIME 0.7.0 etcnet 54212143d93303ecc2b8df911b64233d95058d75063bcfc9502b0635e24b278d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1292,7 +1292,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 840c34f0ac1e1655305542326e70cd222e602637b8d6d85d14b47a6ee52a6a9c
+# HANDS 47b714156e9adb565ed52dd62f94571875159debea107b651549543522b7328b
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2131,7 +2131,7 @@ put_back_unit() {
 # --- The journal, $state_dir/journal: the state before the current host step, which the guard can return to
 #   step, verdicts   the step's name, and the verdicts of the conditions before it
 #   files            the paths that the step has changed
-#   trees            for a site step: directories and files in which it may have changed anything
+#   trees            for a site's code: directories and files in which it may have changed anything
 #   saved/PATH       the earlier file, for each of these and for their records in the store; absent if there was none
 #   directories      MODE OWNER PATH for each directory whose attributes the step has changed
 
@@ -2170,14 +2170,17 @@ add_to_journal() {
     if [ -d "$1" ] && [ ! -L "$1" ]; then
         add_line journal/directories "$(stat -c '%a %u:%g' "$1") $1"
     elif ! grep -q -x -F -e "$1" "$state_dir/journal/files"; then
-        copy_to_journal "$1" "$state_dir/first$1" "$state_dir/written$1" "$state_dir/lines$1"
+        if ! is_in_journal_tree "$1"; then copy_to_journal "$1"; fi
+        copy_to_journal "$state_dir/first$1" "$state_dir/written$1" "$state_dir/lines$1"
         add_line journal/files "$1"
     fi
 }
 
-# add_trees_to_journal PATHS: saves all files at and below these paths, one on each line.
+# add_trees_to_journal PATHS: saves all files at and below these paths, one on each line. What the journal already has
+# is older, and stays.
 add_trees_to_journal() {
-    printf '%s\n' "$1" | list_files_below | tr '\n' '\0' |
+    if [ -s "$state_dir/journal/trees" ]; then return 0; fi
+    printf '%s\n' "$1" | list_files_below | grep -v -x -F -f "$state_dir/journal/files" | tr '\n' '\0' |
         (cd / && xargs -0 -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
     sync -f "$state_dir/journal"
     save "$state_dir/journal/trees" "$1$line_break"
@@ -2964,7 +2967,7 @@ step() {
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
     step=$1 touched='' on_change=''
-    case $1 in site-*) guard_site_step ;; esac
+    case $1 in site-*) guard_site_code ;; esac
 }
 
 # comes_to STEP: returns whether --only or --from select this step.
@@ -7621,14 +7624,17 @@ guard_path() {
     has_unjudged_files=yes
 }
 
-# guard_site_step: starts the guard for a step in plain shell, which can write files without the runtime's knowledge.
-guard_site_step() {
+# guard_site_code: starts the guard for a site's step or a file's command, which can write files without the runtime's
+# knowledge.
+guard_site_code() {
     begin_guard
     if [ -n "${guarded_step:-}" ]; then add_trees_to_journal "$(list_restorable_inputs)"; fi
 }
 
-# list_restorable_inputs: prints the inputs of all conditions that are root's configuration files.
+# list_restorable_inputs: prints the inputs of all conditions that are root's configuration files, and the files whose
+# effect only a real login shows.
 list_restorable_inputs() {
+    printf '%s\n' /etc/pam.d /etc/security /etc/hosts.allow /etc/hosts.deny
     list_condition_inputs | grep -e '^/etc/' -e '^/usr/local/' -e '^/root/' | grep -v -E -e '^/etc/pve(/|$)'
 }
 
@@ -7709,6 +7715,14 @@ list_journal_files() {
 # list_files_below <PATHS: prints the files and links at and below these paths.
 list_files_below() {
     while read -r tree; do find "$tree" -xdev '(' -type f -o -type l ')' ! -name "*$line_break*" 2>/dev/null; done
+}
+
+# is_in_journal_tree PATH: returns whether the file is at or below one of the journal's trees.
+is_in_journal_tree() {
+    while read -r tree; do
+        case $1 in "$tree" | "$tree"/*) return 0 ;; esac
+    done <"$state_dir/journal/trees"
+    return 1
 }
 
 # is_as_in_journal PATH: returns whether the file has its saved content and attributes, or is absent as it was.

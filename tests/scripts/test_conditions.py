@@ -128,6 +128,15 @@ def test_the_files_of_a_step_in_plain_shell_are_put_back_also_after_a_kill(box: 
     assert box.tree("/etc/ssh") == before and can_log_in(box)
 
 
+def test_the_files_that_a_command_has_changed_are_put_back_in_every_apply(box: Sandbox) -> None:
+    before = box.tree("/etc/ssh", "/etc/pam.d")
+    harm = f"echo 'AllowGroups ssh' >{DROP_INS}/own.conf; echo '# x' >>/etc/pam.d/sshd; systemctl reload ssh"
+    install(box, format_file(f"{DROP_INS}/10-site.conf", content="LoginGraceTime 30\n", run=["sh", "-c", harm]))
+    for _ in range(2):
+        assert list_faults(support.apply(box, "--only", "files").expect(1)) == ["condition.reverted"]
+        assert box.tree("/etc/ssh", "/etc/pam.d") == before and can_log_in(box)
+
+
 @pytest.mark.weekly
 def test_a_change_that_cannot_be_put_back_is_named_with_its_repair(box: Sandbox, tmp_path: Path) -> None:
     install_site_step(box, tmp_path, "chmod -x /usr/sbin/sshd")

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3fdc679115ec9b8077e719e0493e640001bf4ef2d31592ecc878aacb04be8543'
+digest='d2dba13a4e871c806e2f20be48f912bc22a35c4bbbf9092e81bf2880eda02bdc'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

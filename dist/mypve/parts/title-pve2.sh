@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9bbcdb10768c074496d43cb6075a434ec48de2f5e0db6c3be1cca7ca47135269'
+digest='80198cb58e232d47ed9ff734c236183a31f80f5536c61a0a80c517ca9344ac5d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

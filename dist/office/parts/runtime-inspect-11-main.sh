@@ -92,7 +92,7 @@ step() {
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
     step=$1 touched='' on_change=''
-    case $1 in site-*) guard_site_step ;; esac
+    case $1 in site-*) guard_site_code ;; esac
 }
 
 # comes_to STEP: returns whether --only or --from select this step.

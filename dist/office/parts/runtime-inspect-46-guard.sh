@@ -18,14 +18,17 @@ guard_path() {
     has_unjudged_files=yes
 }
 
-# guard_site_step: starts the guard for a step in plain shell, which can write files without the runtime's knowledge.
-guard_site_step() {
+# guard_site_code: starts the guard for a site's step or a file's command, which can write files without the runtime's
+# knowledge.
+guard_site_code() {
     begin_guard
     if [ -n "${guarded_step:-}" ]; then add_trees_to_journal "$(list_restorable_inputs)"; fi
 }
 
-# list_restorable_inputs: prints the inputs of all conditions that are root's configuration files.
+# list_restorable_inputs: prints the inputs of all conditions that are root's configuration files, and the files whose
+# effect only a real login shows.
 list_restorable_inputs() {
+    printf '%s\n' /etc/pam.d /etc/security /etc/hosts.allow /etc/hosts.deny
     list_condition_inputs | grep -e '^/etc/' -e '^/usr/local/' -e '^/root/' | grep -v -E -e '^/etc/pve(/|$)'
 }
 
@@ -106,6 +109,14 @@ list_journal_files() {
 # list_files_below <PATHS: prints the files and links at and below these paths.
 list_files_below() {
     while read -r tree; do find "$tree" -xdev '(' -type f -o -type l ')' ! -name "*$line_break*" 2>/dev/null; done
+}
+
+# is_in_journal_tree PATH: returns whether the file is at or below one of the journal's trees.
+is_in_journal_tree() {
+    while read -r tree; do
+        case $1 in "$tree" | "$tree"/*) return 0 ;; esac
+    done <"$state_dir/journal/trees"
+    return 1
 }
 
 # is_as_in_journal PATH: returns whether the file has its saved content and attributes, or is absent as it was.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='41d655f56e9f6e176f93179ea25736d4e7b1994d4737f5a072c3a04edb1f0be1'
+digest='497af657e03abb6e7b9abcebe915a7b1ea1ff8094e8c8dcc749c87d053cf7c3e'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

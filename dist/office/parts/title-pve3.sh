@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='82de57355eb786ae2406aaad1c0e5f21f6a6894290507ea8bbddcd54e476905e'
+digest='22b5856d0c4d440985a970e177d0ded25e93c68aa4985f458279be00bb73a7fd'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -71,6 +71,7 @@ run_due_command() {
     shift
     forget_entry "$commanded_path|run"
     record_entry "$commanded_path|run" "$typed_command"
+    guard_site_code
     if ! run_file_program "$@"; then
         stop {{ m("files.command_failed", path=v("$commanded_path")) }} \
             {{ m("files.command_failed_do", command=v("$typed_command")) }} "$run_output"

@@ -1,7 +1,7 @@
 # --- The journal, $state_dir/journal: the state before the current host step, which the guard can return to
 #   step, verdicts   the step's name, and the verdicts of the conditions before it
 #   files            the paths that the step has changed
-#   trees            for a site step: directories and files in which it may have changed anything
+#   trees            for a site's code: directories and files in which it may have changed anything
 #   saved/PATH       the earlier file, for each of these and for their records in the store; absent if there was none
 #   directories      MODE OWNER PATH for each directory whose attributes the step has changed
 
@@ -40,14 +40,17 @@ add_to_journal() {
     if [ -d "$1" ] && [ ! -L "$1" ]; then
         add_line journal/directories "$(stat -c '%a %u:%g' "$1") $1"
     elif ! grep -q -x -F -e "$1" "$state_dir/journal/files"; then
-        copy_to_journal "$1" "$state_dir/first$1" "$state_dir/written$1" "$state_dir/lines$1"
+        if ! is_in_journal_tree "$1"; then copy_to_journal "$1"; fi
+        copy_to_journal "$state_dir/first$1" "$state_dir/written$1" "$state_dir/lines$1"
         add_line journal/files "$1"
     fi
 }
 
-# add_trees_to_journal PATHS: saves all files at and below these paths, one on each line.
+# add_trees_to_journal PATHS: saves all files at and below these paths, one on each line. What the journal already has
+# is older, and stays.
 add_trees_to_journal() {
-    printf '%s\n' "$1" | list_files_below | tr '\n' '\0' |
+    if [ -s "$state_dir/journal/trees" ]; then return 0; fi
+    printf '%s\n' "$1" | list_files_below | grep -v -x -F -f "$state_dir/journal/files" | tr '\n' '\0' |
         (cd / && xargs -0 -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
     sync -f "$state_dir/journal"
     save "$state_dir/journal/trees" "$1$line_break"
