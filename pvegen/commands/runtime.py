@@ -15,9 +15,9 @@ from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.commands.targets import check_target_exists
 from pvegen.compose import plan_node_scripts
-from pvegen.compose.script import NO_NETWORK
 from pvegen.describe.load import load_description
 from pvegen.messages import catalogue, errors
+from pvegen.script import NO_NETWORK
 from pvegen.shell.call_graph import find_reachable_functions, split_functions
 from pvegen.shell.library import load_definitions
 from pvegen.shell.render import RenderedScript, Renderer

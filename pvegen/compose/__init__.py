@@ -8,12 +8,11 @@ from __future__ import annotations
 
 from pvegen.compose import membership, network
 from pvegen.compose import node as own
-from pvegen.compose.membership import needs_ssh_trust
-from pvegen.compose.script import NO_NETWORK, Script, joins_through_api
+from pvegen.compose.membership import joins_through_api, needs_ssh_trust
 from pvegen.compose.table_steps import collect_secret_names, plan_stage, plan_stage_with_site_steps
 from pvegen.describe.derivation.views import NodeView, View
+from pvegen.script import NO_NETWORK, Script, Step
 from pvegen.tables.certificate.plan import list_certificate_nodes, list_joiners_with_certificates
-from pvegen.tables.declaration import Step
 from pvegen.targets import Target
 
 __all__ = ["Script", "Step", "plan_node_script_by_index", "plan_node_scripts"]

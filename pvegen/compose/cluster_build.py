@@ -8,11 +8,9 @@ import json
 from pvegen.compose.table_steps import plan_stage
 from pvegen.describe.derivation.views import View
 from pvegen.tables import exclusive
-from pvegen.tables.declaration import Deferred
 from pvegen.targets import Target
 
 _ID_LENGTH = 16
-_plan_exclusive_step = Deferred(exclusive.__name__, "plan.plan_exclusive_step")
 
 
 def compute_cluster_build(view: View, target: Target) -> str:
@@ -24,8 +22,16 @@ def compute_cluster_build(view: View, target: Target) -> str:
     shared: list[object] = [
         first.name,
         [(step.name, step.values) for step in plan_stage("cluster", view, target, first)],
-        _plan_exclusive_step(view) if exclusive.Keys in view.tables else {},
+        _plan_exclusive_values(view),
         description.ssh.root_keys,
         [(account.name, account.nodes, account.keys, account.groups, account.sudo) for account in description.account],
     ]
     return hashlib.sha256(json.dumps(shared, sort_keys=True).encode()).hexdigest()[:_ID_LENGTH]
+
+
+def _plan_exclusive_values(view: View) -> object:
+    if exclusive.Keys not in view.tables:
+        return {}
+    from pvegen.tables.exclusive.plan import plan_exclusive_step
+
+    return plan_exclusive_step(view)

@@ -8,6 +8,7 @@ from pvegen.describe.derivation.cluster_objects import list_cluster_objects
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.pve.text import escape_non_ascii
+from pvegen.tables.declaration import load_declaration
 
 
 def list_described_object_lines(view: View) -> list[str]:
@@ -17,7 +18,7 @@ def list_described_object_lines(view: View) -> list[str]:
     objects whose names have this prefix. There are no commands, because only [exclusive] brings any into a script.
     """
     lines = [*_list_object_lines(view), *_list_membership_lines(view.description)]
-    for list_lines in filter(None, (table.DECLARATION.list_objects for table in view.tables)):
+    for list_lines in filter(None, (load_declaration(table).list_objects for table in view.tables)):
         lines += list_lines(view)
     return sorted(set(lines))
 

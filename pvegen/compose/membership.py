@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.compose.script import joins_through_api
 from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.targets import Target
 
 _INSTALLER_STORAGES = ("local-lvm", "local-zfs", "local-btrfs")
+
+
+def joins_through_api(view: View) -> bool:
+    return view.description.cluster.join == "api"
 
 
 def needs_ssh_trust(view: View) -> bool:

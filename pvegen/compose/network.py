@@ -9,7 +9,7 @@ from typing import Any
 from pvegen import network
 from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.targets import Target
 
 

@@ -11,7 +11,7 @@ from pvegen.compose.described_objects import list_described_object_lines
 from pvegen.compose.network import list_main_nics
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.targets import Target
 
 EPOCH = date(1970, 1, 1)

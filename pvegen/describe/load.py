@@ -150,12 +150,12 @@ def validate_description(
 
     Return the cluster's derived settings (even if there are errors), and all errors and warnings.
     """
-    from pvegen.describe import checks
+    from pvegen.describe.checks.runner import run_description_checks
     from pvegen.describe.parsing.converter import convert_to_description
 
     converted = convert_to_description(source, data, targets, read_source)
     view = derive_cluster_settings(converted.description)
-    found = checks.run_description_checks(view, source, converted.invalid_paths, targets, written=data)
+    found = run_description_checks(view, source, converted.invalid_paths, targets, written=data)
     return view, converted.diagnostics + found
 
 

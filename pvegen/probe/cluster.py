@@ -12,14 +12,14 @@ from pvegen.messages.errors import UserError
 from pvegen.probe import corosync, import_message
 from pvegen.probe.corosync import CorosyncConfig, Member
 from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
-from pvegen.probe.facts import Facts
+from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.host import import_host_tables
 from pvegen.probe.invalid_settings import drop_invalid_settings
 from pvegen.probe.node import ImportedNode, import_node
 from pvegen.probe.persistence import filter_persistent_network_state
 from pvegen.probe.records import import_recorded_tables
 from pvegen.probe.sections import ImportedTable
-from pvegen.probe.tables import Notes, import_tables
+from pvegen.probe.tables import import_tables
 from pvegen.pve.harmless import load_declaration
 from pvegen.tables.access.probe import (
     import_realm_sync_jobs,

@@ -8,7 +8,11 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from pvegen.describe.document.source import Path
 from pvegen.support import textfile
+
+Notes = dict[Path, list[str]]
+"""The comments of an imported description, by the path of their key."""
 
 FORMAT = 1
 MAX_SIZE = 1 << 20

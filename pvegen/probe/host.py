@@ -7,8 +7,8 @@ from typing import Any
 
 from pvegen.messages.errors import UserError
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
-from pvegen.probe.tables import Notes, TableProbe, list_table_probes
+from pvegen.probe.facts import Facts, Notes
+from pvegen.probe.tables import TableProbe, list_table_probes
 
 FACT = "host-table"
 """The fact that names a setting which the probe has collected, even if the node has none of it."""

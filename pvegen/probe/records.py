@@ -9,6 +9,7 @@ from pvegen.describe.derivation.views import NodeView, View
 from pvegen.probe import import_message
 from pvegen.probe.facts import Facts
 from pvegen.tables import TABLES
+from pvegen.tables.declaration import load_declaration
 from pvegen.tables.entries import list_node_entries
 
 # The message that says what a script does to a record of each kind. Packages stay, so their records have none.
@@ -27,8 +28,8 @@ _UNDO_MESSAGES = {
 def import_recorded_tables(nodes: Sequence[Facts], data: dict[str, Any]) -> None:
     """Adds the entries to `data` that only their records show, such as services and packages."""
     for table in TABLES:
-        if table.DECLARATION.import_records:
-            table.DECLARATION.import_records(nodes, data)
+        if import_records := load_declaration(table).import_records:
+            import_records(nodes, data)
 
 
 def list_undo_warnings(nodes: Sequence[Facts], view: View) -> list[str]:
@@ -59,11 +60,11 @@ def _list_undone_records(facts: Facts, view: View, node: NodeView) -> Iterator[s
 def _list_described_keys(view: View, node: NodeView) -> dict[str, set[str]]:
     """Returns the keys of the records that the node's script keeps, by their kind."""
     keys: dict[str, set[str]] = {}
-    for declaration in (table.DECLARATION for table in view.tables):
-        if declaration.list_records:
-            keys |= declaration.list_records(view, node)
+    for table in view.tables:
+        if list_records := load_declaration(table).list_records:
+            keys |= list_records(view, node)
             continue
-        undone = [deletion for deletion in declaration.deletions if deletion.fate == "undone"]
+        undone = [deletion for deletion in table.OUTLINE.deletions if deletion.fate == "undone"]
         identifiers = {name for one in undone for name, _ in list_node_entries(one, view.description, node.node)}
-        keys |= dict.fromkeys(declaration.undo_steps, identifiers)
+        keys |= {step.name: identifiers for step in table.OUTLINE.undo_steps}
     return keys

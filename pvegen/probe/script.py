@@ -28,7 +28,7 @@ def build_probe_script(host_tables: Collection[str] = ()) -> str:
     tables = [*list_table_probes(optional=False), *list_host_probes(host_tables)]
     calls = [f"print_{probe.name}" for probe in tables] + [f"fact {FACT} {name}" for name in sorted(host_tables)]
     functions = [Path(__file__).with_name(name).read_text("utf-8") for name in ("logins.sh", "records.sh")]
-    functions += [probe.read_shell_code() for probe in tables]
+    functions += [probe.shell_code for probe in tables]
     template = template.replace("{{ table_functions }}\n", "\n".join(functions))
     template = template.replace("{{ table_calls }}", "\n        ".join(calls))
     template = template.replace("{{ undo_steps }}", " ".join(list_undo_steps()))

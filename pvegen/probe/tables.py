@@ -2,41 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from importlib import import_module
+from collections.abc import Callable, Sequence
 from importlib.resources import files
 from typing import Any, NamedTuple
 
-from pvegen.describe.document import source
-from pvegen.probe.facts import Facts
+from pvegen.probe.facts import Facts, Notes
 from pvegen.tables import TABLES
-
-Notes = dict[source.Path, list[str]]
+from pvegen.tables.declaration import load_declaration
 
 
 class TableProbe(NamedTuple):
-    """A declared `Probe`, with the package that has its two files."""
+    """A declared `Probe`, with its shell code, which defines print_NAME."""
 
     name: str
-    package: str
-    module: str
-
-    def read_shell_code(self) -> str:
-        """Returns the code that defines print_NAME."""
-        return files(self.package).joinpath(f"{self.module}.sh").read_text("utf-8")
-
-    def import_table(self, nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
-        """Adds the table to `data`, and returns its comments."""
-        notes: Notes = import_module(f"{self.package}.{self.module}").import_table(nodes, data)
-        return notes
+    shell_code: str
+    import_table: Callable[[Sequence[Facts], dict[str, Any]], Notes]
 
 
 def list_table_probes(*, optional: bool) -> list[TableProbe]:
     """Returns the probes that run always, or those that run on request, sorted by name."""
     return sorted(
-        TableProbe(probe.name, table.__module__, probe.module)
+        TableProbe(probe.name, (files(table.__module__) / probe.shell_file).read_text("utf-8"), probe.import_table)
         for table in TABLES
-        for probe in table.DECLARATION.probes
+        for probe in load_declaration(table).probes
         if probe.is_optional == optional
     )
 

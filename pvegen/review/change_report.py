@@ -32,7 +32,7 @@ from pvegen.describe.document.toml import to_plain_value
 from pvegen.messages import catalogue
 from pvegen.review.baseline import Baseline, CodeChanges
 from pvegen.review.compare import Change, Comparison, Effect
-from pvegen.review.dropped import DroppedObject
+from pvegen.review.dropped_object import DroppedObject
 from pvegen.review.dropped_report import format_dropped_objects_as_markdown, format_dropped_objects_as_text
 from pvegen.review.risks import get_rank, load_risks
 from pvegen.shell.steps import get_step_metadata

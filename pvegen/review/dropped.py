@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Literal, NamedTuple
 
 from pvegen.describe.derivation.cluster_objects import (
     is_excepted,
@@ -19,38 +18,10 @@ from pvegen.pve.datacenter import NAMED_JOBS_SINCE
 from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
 from pvegen.pve.text import escape_non_ascii
 from pvegen.pve.versions import target_lacks_feature
+from pvegen.review.dropped_object import MEMBER, DroppedObject
 from pvegen.review.variants import copy_with_value
+from pvegen.tables.declaration import load_declaration
 from pvegen.targets import get_builtin_targets
-
-MANAGEMENT = "management"
-"""The kind of an entry in the firewall's management IP set."""
-OPEN_PORT = "firewall.allow"
-"""The kind of a rule that the key `allow` gave."""
-MEMBER = "member"
-"""The kind of a user's membership in a group. It belongs to the table `group`."""
-
-Fate = Literal["removed", "stays", "excepted", "undone", "installed", "not-undone"]
-
-
-class DroppedObject(NamedTuple):
-    """An object that only the old description has.
-
-    - `kind`: a name from removal.toml, MEMBER, MANAGEMENT, "firewall.TABLE", or the key of a host table.
-    - `name`: its name in plans.
-    - `fate`: "removed" by the next plan; "stays" until it is removed manually; or "excepted", which stays on purpose.
-      A host entry is "undone" by the next apply, stays "installed", or is a site's step, which is "not-undone".
-    - `command`: removes it; empty if only the node knows the command.
-    - `exclusive_tables`: the value of `tables` in [exclusive] with which a plan would remove it; empty if none would.
-    - `nodes`: the nodes that lose a host entry.
-    """
-
-    kind: str
-    id: str
-    name: str
-    fate: Fate
-    command: tuple[str, ...]
-    exclusive_tables: tuple[str, ...] = ()
-    nodes: tuple[str, ...] = ()
 
 
 def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
@@ -68,7 +39,7 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
         if one.kind.name != "acl" or one.id.rpartition(":")[0] not in holders
     ]
     memberships = _list_dropped_memberships(old.description, description, dropped)
-    finders = [table.DECLARATION.list_dropped for table in old.tables]
+    finders = [load_declaration(table).list_dropped for table in old.tables]
     return [*memberships, *dropped, *(one for find in filter(None, finders) for one in find(old, new))]
 
 

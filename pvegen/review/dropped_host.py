@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.review.dropped import DroppedObject, Fate
+from pvegen.review.dropped_object import DroppedObject, Fate
 from pvegen.tables.entries import list_node_entries, list_node_items
 
 # The fates of host entries that reports name.
@@ -29,7 +29,7 @@ def list_dropped_host_entries(old: View, new: View) -> list[DroppedObject]:
 
 def _list_entries(view: View, node: NodeView) -> Iterator[DroppedObject]:
     """Yield all entries of a node, as they would be reported if they were dropped."""
-    for deletion in (deletion for table in view.tables for deletion in table.DECLARATION.deletions):
+    for deletion in (deletion for table in view.tables for deletion in table.OUTLINE.deletions):
         if fate := _REPORTED.get(deletion.fate):
             for identifier, label in list_node_entries(deletion, view.description, node.node):
                 yield DroppedObject(deletion.key, identifier, f"{deletion.key}[{label}]", fate, ())

@@ -10,7 +10,7 @@ from functools import partial
 from pvegen.messages import catalogue
 from pvegen.pve.firewall import FIREWALL_RULE
 from pvegen.pve.removal import load_removal_kinds
-from pvegen.review.dropped import OPEN_PORT, DroppedObject
+from pvegen.review.dropped_object import OPEN_PORT, DroppedObject
 from pvegen.support.markdown import format_code_span
 
 _format = partial(catalogue.format_message, "dropped")

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
-from pvegen.compose import Script
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.description import Description
+from pvegen.script import Script
 from pvegen.targets import Target
 
 

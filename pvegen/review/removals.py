@@ -12,7 +12,8 @@ from pvegen.describe.model.description import Description
 from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind, list_kinds_for_pattern
 from pvegen.review import variants as vary
-from pvegen.review.dropped import DroppedObject, list_dropped_objects
+from pvegen.review.dropped import list_dropped_objects
+from pvegen.review.dropped_object import DroppedObject
 from pvegen.review.edit import ChangedStep, Edit
 from pvegen.tables.firewall.plan import list_management_networks
 

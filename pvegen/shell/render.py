@@ -15,11 +15,11 @@ import jinja2
 
 from pvegen import __version__
 from pvegen.compose import Script, Step
-from pvegen.compose.script import NO_NETWORK
 from pvegen.describe.model.description import Limits
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.pve.options import list_options_that_keep_volumes
 from pvegen.pve.units import NEEDED_UNITS
+from pvegen.script import NO_NETWORK
 from pvegen.shell import awk, quote, site_code, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions

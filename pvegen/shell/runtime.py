@@ -17,7 +17,7 @@ from itertools import groupby
 from typing import Any, NamedTuple
 
 from pvegen import __version__
-from pvegen.compose.script import NO_NETWORK
+from pvegen.script import NO_NETWORK
 from pvegen.shell import library
 from pvegen.shell.awk import list_awk_files
 from pvegen.shell.call_comments import parse_function_comment

@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 from pvegen.describe.shell_outline import outline_script
 from pvegen.messages.catalogue import make_user_error
+from pvegen.script import Step
 from pvegen.shell.quote import Sh
 from pvegen.support.spelling import find_closest_match
-from pvegen.tables.declaration import Step
 
 # The names that the declarative functions have.
 _DECLARATION = re.compile(r"(?:need|want|expect)_\w+")

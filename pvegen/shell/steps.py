@@ -10,10 +10,10 @@ import tomllib
 from functools import cache
 from typing import NamedTuple
 
+from pvegen.script import Step
 from pvegen.shell.snippets import find_snippets_folder, list_folder, make_cache_key, read_normalized_bytes
 from pvegen.support.cache import Cache
 from pvegen.tables import list_undo_steps
-from pvegen.tables.declaration import Step
 from pvegen.tables.site_steps.model import STEP_PREFIX
 
 BATCH_TARGETS = ("pve-9",)

@@ -1,4 +1,4 @@
-"""The tables of a description, each in one package or module. The network and the membership are not among them."""
+"""The tables of a description, each in one package. The network and the membership are not among them."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from pvegen.tables import (
     watch,
     web,
 )
-from pvegen.tables.declaration import Planner, Stage, TableKeys, list_key_paths
+from pvegen.tables.keys import Stage, TableKeys, list_key_paths
 
 
 class AllTableKeys(
@@ -69,7 +69,7 @@ def list_used_tables(description: Table, written: Collection[str] = ()) -> list[
         table
         for table in TABLES
         if any(key in written for key in table.KEYS)
-        or any(_is_set(description, key) for key in (*list_key_paths(table), *table.DECLARATION.also_used_by))
+        or any(_is_set(description, key) for key in (*list_key_paths(table), *table.OUTLINE.also_used_by))
     ]
 
 
@@ -84,11 +84,7 @@ def _is_set(table: Table, path: str) -> bool:
     return bool(value != key.default)
 
 
-def list_planners(stage: Stage, tables: Collection[type[TableKeys]] = TABLES) -> list[Planner]:
-    """Returns the planners of one stage, in the order of their steps."""
-    return [planner for table in tables for planner in table.DECLARATION.planners if planner.stage == stage]
-
-
 def list_undo_steps() -> list[str]:
     """Returns the steps that undo deleted entries, in the order of undoing: the reverse of their order in a script."""
-    return [step for stage in get_args(Stage) for planner in list_planners(stage) for step in planner.undo_steps][::-1]
+    steps = [step for table in TABLES for step in table.OUTLINE.undo_steps]
+    return [step.name for stage in get_args(Stage) for step in steps if step.stage == stage][::-1]

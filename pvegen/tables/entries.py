@@ -9,7 +9,7 @@ from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.node import Node
 from pvegen.describe.model.node_scope import select_node_entries
-from pvegen.tables.declaration import Deletion
+from pvegen.tables.keys import Deletion
 
 
 def list_node_entries(deletion: Deletion, description: Description, node: Node) -> list[tuple[str, str]]:

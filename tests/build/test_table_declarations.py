@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pkgutil
-from collections.abc import Iterator
 
 import pytest
 from helpers import workstation
@@ -20,7 +19,8 @@ from pvegen.describe.model.description import Description, Ssh
 from pvegen.describe.model.node import Node
 from pvegen.review.dropped_host import list_dropped_host_entries
 from pvegen.tables import TABLES, list_undo_steps
-from pvegen.tables.declaration import Deferred, Deletion, TableKeys, list_key_paths
+from pvegen.tables.declaration import load_declaration
+from pvegen.tables.keys import Deletion, TableKeys, list_key_paths
 from pvegen.targets import get_builtin_targets, load_builtin_target
 
 KEY = (workstation.ROOT / "tests/unit/files/vendor.asc").read_bytes()
@@ -55,43 +55,34 @@ def has_deletion(path: str, keys: set[str]) -> bool:
     return inner is not None and all(has_deletion(f"{path}.{name}", keys) for name in inner.KEYS)
 
 
-def list_deferred_functions(part: object) -> Iterator[Deferred]:
-    if isinstance(part, Deferred):
-        yield part
-    elif isinstance(part, tuple):
-        for inner in part:
-            yield from list_deferred_functions(inner)
-
-
 def test_every_table_package_is_in_the_list() -> None:
-    modules = {f"{tables.__name__}.{module.name}" for module in pkgutil.iter_modules(tables.__path__)}
-    assert modules - {table.__module__ for table in TABLES} == {"pvegen.tables.declaration", "pvegen.tables.entries"}
+    modules = {f"{tables.__name__}.{module.name}" for module in pkgutil.iter_modules(tables.__path__) if module.ispkg}
+    assert modules == {table.__module__ for table in TABLES}
 
 
 @each_table
 def test_every_key_declares_what_its_deletion_does(table: type[TableKeys]) -> None:
-    keys = {deletion.key for deletion in table.DECLARATION.deletions}
+    keys = {deletion.key for deletion in table.OUTLINE.deletions}
     assert [path for path in list_key_paths(table) if not has_deletion(path, keys)] == []
 
 
 @each_table
-def test_declared_keys_and_functions_exist(table: type[TableKeys]) -> None:
-    declaration = table.DECLARATION
-    for path in (*list_key_paths(table), *declaration.also_used_by, *(one.key for one in declaration.deletions)):
+def test_declared_keys_exist(table: type[TableKeys]) -> None:
+    for path in (*list_key_paths(table), *table.OUTLINE.also_used_by, *(one.key for one in table.OUTLINE.deletions)):
         get_inner_table(Description, path)
-    assert all(callable(function.load()) for function in list_deferred_functions(declaration))
 
 
 @each_table
 def test_a_table_has_undo_steps_exactly_if_it_claims_an_undo(table: type[TableKeys]) -> None:
-    assert bool(table.DECLARATION.undo_steps) == (table in UNDONE.values())
+    assert bool(table.OUTLINE.undo_steps) == (table in UNDONE.values())
+    assert {step.stage for step in table.OUTLINE.undo_steps} <= {one.stage for one in load_declaration(table).planners}
 
 
 @each_undone_key
 def test_the_steps_of_an_undone_key_are_undo_steps(deletion: Deletion) -> None:
     added = list_step_names(load_node(deletion)) - list_step_names(load_node())
     assert added, "the deletion needs an example that adds a step"
-    assert added <= set(UNDONE[deletion].DECLARATION.undo_steps)
+    assert added <= {step.name for step in UNDONE[deletion].OUTLINE.undo_steps}
 
 
 def test_a_script_without_tables_has_every_undo_function() -> None:
@@ -112,7 +103,7 @@ def test_an_unused_table_can_be_skipped(table: type[TableKeys], monkeypatch: pyt
     """Without its own keys, a table reports and plans nothing, and reads no other table unless it declares that."""
     loaded = load_description_text("cluster.toml", workstation.describe_small_cluster(target="pve-9"))
     assert loaded.view is not None and loaded.view.tables == []
-    view, declaration, target = loaded.view, table.DECLARATION, load_builtin_target("pve-9")
+    view, declaration, target = loaded.view, load_declaration(table), load_builtin_target("pve-9")
     context = CheckContext(view, loaded.source, set(), get_builtin_targets())
     read: set[str] = set()
 
@@ -128,4 +119,4 @@ def test_an_unused_table_can_be_skipped(table: type[TableKeys], monkeypatch: pyt
         assert [step for planner in declaration.planners for step in planner.plan(view, target, node)] == []
         assert not declaration.secrets or not list(declaration.secrets.list_names(view, node))
     of_other_tables = {path for other in TABLES if other is not table for path in list_key_paths(other)}
-    assert read & of_other_tables <= set(declaration.also_used_by)
+    assert read & of_other_tables <= set(table.OUTLINE.also_used_by)

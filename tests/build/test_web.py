@@ -8,7 +8,7 @@ import pytest
 from helpers import workstation
 
 from pvegen import targets
-from pvegen.tables.web import plan_web_access
+from pvegen.tables.web.plan import plan_web_access
 
 
 @pytest.mark.parametrize(

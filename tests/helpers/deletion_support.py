@@ -9,9 +9,9 @@ from typing import Any
 import tomli_w
 
 from pvegen.tables import TABLES
-from pvegen.tables.declaration import Deletion
+from pvegen.tables.keys import Deletion
 
-UNDONE = {one: table for table in TABLES for one in table.DECLARATION.deletions if one.fate == "undone"}
+UNDONE = {one: table for table in TABLES for one in table.OUTLINE.deletions if one.fate == "undone"}
 """Each deletion that claims an undo, with its table."""
 
 

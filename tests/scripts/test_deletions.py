@@ -44,7 +44,7 @@ def test_every_table_that_claims_an_undo_is_undone_and_applied_again(tmp_path: P
     with Sandbox("pve-9:iso-lvm", "pve1", files=FILES) as box:
         key = publish_repository(box, tmp_path)
         applied = apply_script(box, build_script(describe_node(UNDONE), key))
-        assert all(applied & set(table.DECLARATION.undo_steps) for table in UNDONE.values())
+        assert all(applied & {step.name for step in table.OUTLINE.undo_steps} for table in UNDONE.values())
         assert apply_script(box, build_script(describe_node([]))) == applied
         support.check(box).expect(0)
         # The limit makes it a new script, which needs no --take-back. Had an undo left its setting in place, the step

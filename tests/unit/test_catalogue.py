@@ -17,7 +17,7 @@ from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import Diagnostic, is_warning
 
 PACKAGE = Path(pvegen.__file__).parent
-FILES = sorted([*(PACKAGE / "messages" / "en").glob("errors-*"), *(PACKAGE / "tables").rglob("*errors.toml")])
+FILES = sorted([*(PACKAGE / "messages" / "en").glob("errors-*"), *(PACKAGE / "tables").glob("*/errors.toml")])
 ERRORS = [(path, name, entry) for path in FILES for name, entry in tomllib.loads(path.read_text("utf-8")).items()]
 ENTRIES = {entry["code"]: entry for _, _, entry in ERRORS}
 CODES = sorted(ENTRIES)

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 import pvegen
+from pvegen.tables import TABLES
 
 PACKAGE = Path(pvegen.__file__).parent
 
@@ -25,12 +26,9 @@ def find_modules(package: Path) -> dict[str, Path]:
 def find_imports(name: str, path: Path, known: dict[str, Path]) -> set[str]:
     """Returns the modules that a module imports: at the top, inside functions, and for type checking only.
 
-    Python runs the enclosing packages before it imports a module, so they count too. There is one exception: a module
-    directly in pvegen/tables is loaded with the model, and may name the types of the engines that call its functions.
+    Python runs the enclosing packages before it imports a module, so they count too.
     """
     tree = ast.parse(path.read_text("utf-8"))
-    if path.parent == PACKAGE / "tables":
-        tree.body = [one for one in tree.body if not ast.unparse(one).startswith("if TYPE_CHECKING:")]
     found = set()
     for full in _iter_imported_names(tree):
         parts = full.split(".")
@@ -70,8 +68,12 @@ def find_cycle(graph: dict[str, set[str]]) -> list[str]:
 def test_package_has_no_import_cycles() -> None:
     known = find_modules(PACKAGE)
     assert len(known) > 100
-    found = find_cycle({name: find_imports(name, path, known) for name, path in known.items()})
-    assert not found, "a circle of imports: " + " -> ".join(found)
+    graph = {name: find_imports(name, path, known) for name, path in known.items()}
+    # A call of load_declaration imports a table's declaration.
+    for name in (name for name, path in known.items() if "load_declaration(table)" in path.read_text("utf-8")):
+        graph[name] |= {f"{table.__module__}.declaration" for table in TABLES}
+    found = find_cycle(graph)
+    assert not found, "import cycle: " + " -> ".join(found)
 
 
 @pytest.mark.parametrize(

@@ -18,7 +18,7 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.node import Node
 from pvegen.tables import list_used_tables
-from pvegen.tables.declaration import TableKeys
+from pvegen.tables.keys import TableKeys
 
 # Corosync supports links 0 to 7. Higher numbers are reported by the target checks.
 MOST_LINKS = 8

@@ -10,12 +10,13 @@ from pvegen.pve.immutable import is_immutable_setting
 from pvegen.review.edit import ChangedStep, Edit
 from pvegen.review.rules import cluster, nodes
 from pvegen.tables import TABLES
-from pvegen.tables.declaration import owns_path
+from pvegen.tables.declaration import load_declaration
+from pvegen.tables.keys import owns_path
 
 
 def assess_edit(edit: Edit) -> list[ChangedStep]:
     """Returns the steps that an edit changes, with their risks. The innermost rule that gives an answer decides."""
-    rules = [table.DECLARATION.assess_risk for table in TABLES if owns_path(table, edit.path)]
+    rules = [load_declaration(table).assess_risk for table in TABLES if owns_path(table, edit.path)]
     rules.append({"cluster": cluster.assess, "node": nodes.assess}.get(str(edit.path[0])))
     for rule in filter(None, rules):
         if (steps := rule(edit)) is not None:

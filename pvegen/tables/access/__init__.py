@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.access.model import Acl, Group, Pool, Realm, Role, Token, User
-from pvegen.tables.declaration import Declaration, Deferred, Deletion, Planner, Secrets, TableKeys
+from pvegen.tables.keys import Deletion, Outline, TableKeys
 
 
 class Keys(TableKeys):
@@ -18,7 +18,7 @@ class Keys(TableKeys):
     pool: tuple[Pool, ...] = declare_table_array(Pool, "Resource pools: guests and storages that share permissions.")
     acl: tuple[Acl, ...] = declare_table_array(Acl, "Permissions.")
 
-    DECLARATION = Declaration(
+    OUTLINE = Outline(
         deletions=(
             Deletion("realm", "exclusive"),
             Deletion("role", "exclusive"),
@@ -28,7 +28,4 @@ class Keys(TableKeys):
             Deletion("pool", "exclusive"),
             Deletion("acl", "exclusive"),
         ),
-        checks=(Deferred(__name__, "checks.check_access_control"),),
-        planners=(Planner("cluster", Deferred(__name__, "plan.plan_access_step")),),
-        secrets=Secrets("objects", Deferred(__name__, "plan.list_access_secrets")),
     )

@@ -12,8 +12,8 @@ from pvegen.pve import access as known
 from pvegen.pve.options import format_options
 from pvegen.pve.text import escape_non_ascii, format_option_value
 from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
+from pvegen.script import Step
 from pvegen.tables.access.model import Acl, Realm, User
-from pvegen.tables.declaration import Step
 from pvegen.targets import Target
 
 TABLES = ("realm", "role", "group", "user", "token", "pool", "acl")

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.accounts.model import LOGIN_KEY_EXAMPLE, Account, LinuxGroup, split_login_key
-from pvegen.tables.declaration import Declaration, Deferred, Deletion, Planner, Probe, Secrets, TableKeys
+from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep
 
 
 class Keys(TableKeys):
     account: tuple[Account, ...] = declare_table_array(Account, "Linux accounts, with their SSH keys and sudo.")
     linux_group: tuple[LinuxGroup, ...] = declare_table_array(LinuxGroup, "Linux groups, for accounts and files.")
 
-    DECLARATION = Declaration(
+    OUTLINE = Outline(
         deletions=(
             Deletion("account", "undone", example=f'[[account]]\nname = "anna"\nkeys = {LOGIN_KEY_EXAMPLE}'),
             Deletion("linux_group", "stays"),
@@ -20,18 +20,7 @@ class Keys(TableKeys):
             ),
             Deletion("ssh.disable_password_login", "undone", example="ssh.disable_password_login = true"),
         ),
-        checks=(Deferred(__name__, "checks.check_accounts"),),
-        planners=(
-            Planner(
-                "host",
-                Deferred(__name__, "plan.plan_login_steps"),
-                undo_steps=("accounts", "root-keys", "password-login"),
-            ),
-        ),
+        undo_steps=(UndoStep("host", "accounts"), UndoStep("host", "root-keys"), UndoStep("host", "password-login")),
         further_keys=("ssh.root_keys", "ssh.disable_password_login", "node.ssh.disable_password_login"),
         also_used_by=("exclusive",),
-        secrets=Secrets("accounts", Deferred(__name__, "plan.list_account_secrets")),
-        probes=(Probe("accounts", is_optional=True), Probe("root_keys", "probe_root_keys", is_optional=True)),
-        import_records=Deferred(__name__, "probe.import_records"),
-        list_records=Deferred(__name__, "probe.list_records"),
     )

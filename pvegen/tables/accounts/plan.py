@@ -10,9 +10,9 @@ from pvegen.describe.model.description import Description
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind
+from pvegen.script import Step
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts, needs_password
 from pvegen.tables.accounts.model import Account, compute_fingerprint, split_key_options
-from pvegen.tables.declaration import Step
 from pvegen.targets import Target
 
 

@@ -9,9 +9,8 @@ from typing import Any
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
+from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.node_tables import add_node_entries, add_shared_table
-from pvegen.probe.tables import Notes
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts
 from pvegen.tables.accounts.model import ACCOUNT_NAME, GROUP_NAME, SHELL, SYSTEM_ACCOUNTS, UID, compute_fingerprint
 from pvegen.tables.accounts.probe_root_keys import convert_keys

@@ -8,8 +8,7 @@ from typing import Any
 from pvegen.describe.checks.trust import is_valid_public_key
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
-from pvegen.probe.tables import Notes
+from pvegen.probe.facts import Facts, Notes
 from pvegen.tables.accounts.model import LOGIN_KEY, compute_fingerprint
 
 

@@ -9,9 +9,9 @@ from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node import Node
 from pvegen.pve import acme
 from pvegen.pve.versions import get_min_version_to_check_on_node
+from pvegen.script import Step
 from pvegen.tables.acme.derivation import list_acme_domains
 from pvegen.tables.collections.plan import plan_object_group
-from pvegen.tables.declaration import Step
 from pvegen.targets import Target
 
 # For each package manager: the folder for local CAs, the trust store, and the command that updates it.

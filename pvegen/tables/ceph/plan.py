@@ -7,8 +7,8 @@ from typing import Any
 from pvegen.describe.derivation.views import NodeView, View, find_addresses_in_network, sort_nodes_in_run_order
 from pvegen.pve.storage import CEPH_MANAGER_POOL
 from pvegen.pve.versions import get_version_range
+from pvegen.script import Step
 from pvegen.tables.ceph.model import Ceph, Osd
-from pvegen.tables.declaration import Step
 from pvegen.tables.storage.model import Storage
 from pvegen.targets import Target
 

@@ -9,8 +9,7 @@ from typing import Any
 
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
-from pvegen.probe.tables import Notes
+from pvegen.probe.facts import Facts, Notes
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MANAGER_POOL, CEPH_MIN_COPIES
 from pvegen.tables.ceph.model import FS_NAME, CephFs
 from pvegen.tables.ceph.probe_osds import import_osds

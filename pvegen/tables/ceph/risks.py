@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from pvegen.compose import Script
 from pvegen.describe.document.source import Path
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
 from pvegen.review.edit import ChangedStep, Edit
+from pvegen.script import Script
 from pvegen.tables.ceph.model import Ceph
 
 STEP = "ceph"

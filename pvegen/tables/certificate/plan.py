@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from pvegen.describe.derivation.views import NodeView, View
+from pvegen.script import Step
 from pvegen.tables.acme.derivation import list_acme_domains
-from pvegen.tables.declaration import Step
 from pvegen.targets import Target
 
 NAME = "certificate"

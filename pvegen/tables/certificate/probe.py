@@ -6,8 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
-from pvegen.probe.tables import Notes
+from pvegen.probe.facts import Facts, Notes
 
 
 def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.tables.collections.model import declare_cluster_object_tables
-from pvegen.tables.declaration import Declaration, Deferred, Deletion, Planner, Secrets, TableKeys
+from pvegen.tables.keys import Deletion, Outline, TableKeys
 
 
 class Keys(TableKeys):
@@ -18,7 +18,7 @@ class Keys(TableKeys):
     replication: Any = declare_cluster_object_tables("replication")
     sdn: Any = declare_cluster_object_tables("sdn", "Software-defined networks, for guests.")
 
-    DECLARATION = Declaration(
+    OUTLINE = Outline(
         deletions=(
             Deletion("mapping", "exclusive"),
             Deletion("metrics", "exclusive"),
@@ -27,13 +27,5 @@ class Keys(TableKeys):
             Deletion("replication", "exclusive"),
             Deletion("sdn", "exclusive"),
         ),
-        checks=(
-            Deferred(__name__, "checks.check_cluster_objects"),
-            Deferred(__name__, "checks_ha_rules.check_ha_rules"),
-            Deferred(__name__, "checks_notifications.check_notifications"),
-            Deferred(__name__, "checks_sdn.check_sdn"),
-        ),
-        planners=(Planner("cluster", Deferred(__name__, "plan.plan_cluster_object_steps")),),
         also_used_by=("acme", "backup"),
-        secrets=Secrets("objects", Deferred(__name__, "plan.list_objects_with_secrets")),
     )

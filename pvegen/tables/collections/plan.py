@@ -21,8 +21,8 @@ from pvegen.pve.collections import (
 )
 from pvegen.pve.text import encode_pve_text, escape_non_ascii
 from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
+from pvegen.script import Step
 from pvegen.tables.collections.plan_ha import list_required_services
-from pvegen.tables.declaration import Step
 from pvegen.targets import Target
 
 

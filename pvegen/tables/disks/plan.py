@@ -6,7 +6,7 @@ from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.pve.disks import describe_pool_storage, is_storage_on_pool
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.tables.disks.derivation import LocalPool, list_local_pools
 from pvegen.tables.disks.model import Directory, Zfs
 from pvegen.tables.storage.model import Storage

@@ -8,8 +8,7 @@ from typing import Any
 from pvegen.describe.document.source import Path
 from pvegen.probe import import_message
 from pvegen.probe.devices import SYSTEM, find_other_member, find_whole_disk, list_devices
-from pvegen.probe.facts import Facts
-from pvegen.probe.tables import Notes
+from pvegen.probe.facts import Facts, Notes
 from pvegen.pve.disks import is_storage_on_pool
 
 Table = dict[str, Any]

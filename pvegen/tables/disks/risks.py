@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pvegen.compose import Script
 from pvegen.review.edit import ChangedStep, Edit
+from pvegen.script import Script
 
 STEP = "disks"
 

@@ -22,7 +22,7 @@ from pvegen.pve.collections import (
 )
 from pvegen.pve.removal import MEMBERSHIP, RemovalKind, load_removal_kinds
 from pvegen.pve.text import escape_non_ascii, format_option_value
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.targets import Target
 
 # (kind, option, kind that the option names), in addition to `refers` in collections.toml.

@@ -9,7 +9,7 @@ from typing import Any
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_validating_program, is_apt_path
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.tables.files.content import encode_content
 from pvegen.tables.files.model import File
 from pvegen.tables.files.template import collect_values, fill_lines, fill_template

@@ -8,7 +8,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.pve.firewall import BLACKLIST, LOCAL_NETWORK, OWN
 from pvegen.pve.removal_patterns import matches_any_pattern
-from pvegen.review.dropped import MANAGEMENT, OPEN_PORT, DroppedObject
+from pvegen.review.dropped_object import MANAGEMENT, OPEN_PORT, DroppedObject
 from pvegen.tables.firewall.objects import list_firewall_objects
 from pvegen.tables.firewall.plan import list_allowed_lines, list_management_networks, plan_firewall_step
 

@@ -11,8 +11,8 @@ from pvegen.pve.acme import HTTP_PORT
 from pvegen.pve.collections import list_described_objects
 from pvegen.pve.firewall import CEPH_PORTS, OWN, SCOPES_SINCE
 from pvegen.pve.versions import get_min_version_to_check_on_node
+from pvegen.script import Step
 from pvegen.tables.acme.derivation import uses_http_challenge
-from pvegen.tables.declaration import Step
 from pvegen.tables.firewall.kinds import format_network
 from pvegen.tables.firewall.lines import list_described_lines
 from pvegen.tables.firewall.model import Firewall

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from pvegen.describe.model.declarations import declare_table
-from pvegen.tables.declaration import Declaration, Deferred, Deletion, TableKeys
 from pvegen.tables.install.model import Install
+from pvegen.tables.keys import Deletion, Outline, TableKeys
 
 
 class Keys(TableKeys):
     install: Install = declare_table(Install, "Settings for the Proxmox VE installer, used by `pvegen answer`.")
 
-    DECLARATION = Declaration(
+    OUTLINE = Outline(
         deletions=(Deletion("install", "stays"),),
-        checks=(Deferred(__name__, "checks.check_installer_settings"),),
         further_keys=("node.install",),
     )

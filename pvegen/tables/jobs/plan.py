@@ -11,7 +11,7 @@ from pvegen.pve.options import format_options
 from pvegen.pve.storage import format_backup_retention
 from pvegen.pve.text import format_option_value
 from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version, target_lacks_feature
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.tables.jobs.model import Backup, Datacenter
 from pvegen.targets import Target
 

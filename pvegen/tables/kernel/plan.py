@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.tables.kernel.checks import FIREWALL_SYSCTLS
 from pvegen.tables.kernel.derivation import (
     FORWARDING_SYSCTLS,

@@ -7,9 +7,8 @@ from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
+from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.node_tables import add_shared_table
-from pvegen.probe.tables import Notes
 from pvegen.tables.kernel.derivation import derive_kernel_settings, derive_sysctl_settings, get_parameter_selector
 
 # The facts that name what the probe has skipped, and the message for each.

@@ -6,9 +6,8 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-from pvegen.probe.facts import Facts
+from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.node_tables import add_shared_table
-from pvegen.probe.tables import Notes
 from pvegen.tables.kernel.probe import list_skipped_settings
 
 

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.openpgp import armor_public_keys
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.tables.packages.model import Repository
 from pvegen.targets import Target
 

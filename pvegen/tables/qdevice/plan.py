@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View, sort_nodes_in_run_order
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.targets import Target
 
 

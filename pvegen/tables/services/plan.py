@@ -7,7 +7,7 @@ import re
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.host_paths import is_apt_path
-from pvegen.tables.declaration import Step
+from pvegen.script import Step
 from pvegen.tables.files.model import File
 from pvegen.tables.services.model import Service
 from pvegen.targets import Target

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from pvegen.describe.model.declarations import declare_table_array
-from pvegen.tables.declaration import Declaration, Deferred, Deletion, TableKeys
+from pvegen.tables.keys import Deletion, Outline, TableKeys
 from pvegen.tables.site_steps.model import SiteStep
 
 
 class Keys(TableKeys):
     step: tuple[SiteStep, ...] = declare_table_array(SiteStep, "Steps of your own, for what no table describes.")
 
-    DECLARATION = Declaration(
-        deletions=(Deletion("step", "not-undone"),),
-        checks=(Deferred(__name__, "checks.check_site_steps"),),
-    )
+    OUTLINE = Outline(deletions=(Deletion("step", "not-undone"),))

@@ -6,8 +6,8 @@ import hashlib
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.script import Step
 from pvegen.support import textfile
-from pvegen.tables.declaration import Step
 from pvegen.tables.site_steps.model import SHELL_PREFIX, STEP_PREFIX, SiteStep
 
 SNIPPET = "site"

@@ -10,8 +10,8 @@ from pvegen.pve import storage as known
 from pvegen.pve.options import format_options, load_options
 from pvegen.pve.text import format_option_value
 from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version, target_lacks_feature
+from pvegen.script import Step
 from pvegen.tables.ceph.plan import find_ceph_maker, find_file_system, is_on_own_ceph
-from pvegen.tables.declaration import Step
 from pvegen.tables.disks.derivation import find_pool_storages
 from pvegen.tables.disks.plan import is_provided_by_pool
 from pvegen.tables.storage.model import Storage

@@ -4,11 +4,21 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from pvegen.describe.derivation.views import View
-from pvegen.tables.declaration import Step
-
 # Takes the place of the network manager in scripts that manage no interface. Their runtime has no network code.
 NO_NETWORK = "none"
+
+
+class Step(NamedTuple):
+    """One step of a node's setup script.
+
+    - `name`: the name that the script's `--only` option accepts.
+    - `snippet`: the step's shell template in `snippets/steps/`.
+    - `values`: the variables for that template and for the step's title.
+    """
+
+    name: str
+    snippet: str
+    values: dict[str, Any]
 
 
 class Script(NamedTuple):
@@ -20,7 +30,3 @@ class Script(NamedTuple):
     node: str
     steps: list[Step]
     values: dict[str, Any]
-
-
-def joins_through_api(view: View) -> bool:
-    return view.description.cluster.join == "api"

@@ -1,17 +1,12 @@
-"""[watch]: drift detection."""
+"""The [watch] table."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any, ClassVar
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import Table, declare_table, declare_toml_key
-from pvegen.tables.declaration import Declaration, Deletion, Planner, Step, TableKeys
-
-if TYPE_CHECKING:
-    from pvegen.describe.derivation.views import NodeView, View
-    from pvegen.targets import Target
+from pvegen.describe.model.declarations import Table, declare_toml_key
 
 _HOUR = 3600
 _DAY = 24 * _HOUR
@@ -66,27 +61,3 @@ class Watch(Table):
         """The longest interval between two scheduled checks, in seconds."""
         every = self.every or "daily"
         return _INTERVALS.get(every, 7 * _DAY if " " in every else _DAY)
-
-
-def plan_drift_detection(view: View, _: Target, node: NodeView) -> list[Step]:
-    """Return the step that schedules drift checks, if [watch] is set."""
-    stated = view.description.watch
-    if stated.every is None:
-        return []
-    values = {
-        "every": stated.every,
-        "seconds": stated.seconds,
-        "minutes": stated.minutes,
-        "metrics": stated.place,
-        # A cluster-wide problem is reported only by the first node that detects it.
-        "before": " ".join(other.name for other in view.nodes[: node.index]),
-    }
-    return [Step("watch", "watch", values)]
-
-
-class Keys(TableKeys):
-    watch: Watch = declare_table(
-        Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."
-    )
-
-    DECLARATION = Declaration(deletions=(Deletion("watch", "ends"),), planners=(Planner("last", plan_drift_detection),))

@@ -1,0 +1,35 @@
+"""An object that a new description no longer has, and what happens to it."""
+
+from __future__ import annotations
+
+from typing import Literal, NamedTuple
+
+MANAGEMENT = "management"
+"""The kind of an entry in the firewall's management IP set."""
+OPEN_PORT = "firewall.allow"
+"""The kind of a rule that the key `allow` gave."""
+MEMBER = "member"
+"""The kind of a user's membership in a group. It belongs to the table `group`."""
+
+Fate = Literal["removed", "stays", "excepted", "undone", "installed", "not-undone"]
+
+
+class DroppedObject(NamedTuple):
+    """An object that only the old description has.
+
+    - `kind`: a name from removal.toml, MEMBER, MANAGEMENT, "firewall.TABLE", or the key of a host table.
+    - `name`: its name in plans.
+    - `fate`: "removed" by the next plan; "stays" until it is removed manually; or "excepted", which stays on purpose.
+      A host entry is "undone" by the next apply, stays "installed", or is a site's step, which is "not-undone".
+    - `command`: removes it; empty if only the node knows the command.
+    - `exclusive_tables`: the value of `tables` in [exclusive] with which a plan would remove it; empty if none would.
+    - `nodes`: the nodes that lose a host entry.
+    """
+
+    kind: str
+    id: str
+    name: str
+    fate: Fate
+    command: tuple[str, ...]
+    exclusive_tables: tuple[str, ...] = ()
+    nodes: tuple[str, ...] = ()

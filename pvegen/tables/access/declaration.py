@@ -1,0 +1,12 @@
+"""The functions of this table that the engines call."""
+
+from __future__ import annotations
+
+from pvegen.tables.access import checks, plan
+from pvegen.tables.declaration import Declaration, Planner, Secrets
+
+DECLARATION = Declaration(
+    checks=(checks.check_access_control,),
+    planners=(Planner("cluster", plan.plan_access_step),),
+    secrets=Secrets("objects", plan.list_access_secrets),
+)

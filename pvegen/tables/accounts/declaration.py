@@ -1,0 +1,18 @@
+"""The functions of this table that the engines call."""
+
+from __future__ import annotations
+
+from pvegen.tables.accounts import checks, plan, probe, probe_root_keys
+from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
+
+DECLARATION = Declaration(
+    checks=(checks.check_accounts,),
+    planners=(Planner("host", plan.plan_login_steps),),
+    secrets=Secrets("accounts", plan.list_account_secrets),
+    probes=(
+        Probe("accounts", probe.import_table, is_optional=True),
+        Probe("root_keys", probe_root_keys.import_table, "probe_root_keys.sh", is_optional=True),
+    ),
+    import_records=probe.import_records,
+    list_records=probe.list_records,
+)

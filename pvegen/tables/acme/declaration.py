@@ -1,0 +1,13 @@
+"""The functions of this table that the engines call."""
+
+from __future__ import annotations
+
+from pvegen.tables.acme import checks, plan, risks
+from pvegen.tables.declaration import Declaration, Planner, Secrets
+
+DECLARATION = Declaration(
+    checks=(checks.check_acme,),
+    planners=(Planner("last", plan.plan_acme_steps),),
+    secrets=Secrets("acme-plugins", plan.list_plugin_secrets),
+    assess_risk=risks.assess,
+)

@@ -1,0 +1,13 @@
+"""The functions of this table that the engines call."""
+
+from __future__ import annotations
+
+from pvegen.tables.certificate import checks, plan, probe
+from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
+
+DECLARATION = Declaration(
+    checks=(checks.check_custom_certificates,),
+    planners=(Planner("joined", plan.plan_certificate_step),),
+    secrets=Secrets("certificate", plan.list_certificate_secrets),
+    probes=(Probe("certificate", probe.import_table),),
+)

@@ -1,0 +1,17 @@
+"""The functions of this table that the engines call."""
+
+from __future__ import annotations
+
+from pvegen.tables.collections import checks, checks_ha_rules, checks_notifications, checks_sdn, plan
+from pvegen.tables.declaration import Declaration, Planner, Secrets
+
+DECLARATION = Declaration(
+    checks=(
+        checks.check_cluster_objects,
+        checks_ha_rules.check_ha_rules,
+        checks_notifications.check_notifications,
+        checks_sdn.check_sdn,
+    ),
+    planners=(Planner("cluster", plan.plan_cluster_object_steps),),
+    secrets=Secrets("objects", plan.list_objects_with_secrets),
+)

@@ -1,0 +1,20 @@
+"""The functions of this table that the engines call."""
+
+from __future__ import annotations
+
+from pvegen.tables.declaration import Declaration, Planner, Secrets
+from pvegen.tables.files import checks, content_checks, plan, risks, user_directories
+
+DECLARATION = Declaration(
+    checks=(
+        checks.check_files,
+        content_checks.check_contents,
+        user_directories.check_user_directories,
+    ),
+    planners=(
+        Planner("apt", plan.plan_apt_files),
+        Planner("host", plan.plan_files),
+    ),
+    secrets=Secrets("files", plan.list_file_secrets),
+    assess_risk=risks.assess,
+)

@@ -1,0 +1,11 @@
+"""The functions of this table that the engines call."""
+
+from __future__ import annotations
+
+from pvegen.tables.declaration import Declaration, Planner
+from pvegen.tables.qdevice import checks, plan
+
+DECLARATION = Declaration(
+    checks=(checks.check_qdevice,),
+    planners=(Planner("last", plan.plan_qdevice_steps),),
+)

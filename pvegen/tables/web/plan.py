@@ -1,0 +1,48 @@
+"""Template values for the step that restricts access to the web interface."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Iterable
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.script import Step
+from pvegen.targets import Target
+
+# Loopback is always allowed, because Proxmox VE's tools and the node scripts use the local API.
+_LOOPBACK = ("127.0.0.0/8", "::1/128")
+_IPV4_MAPPED = ipaddress.IPv6Network("::ffff:0:0/96")
+"""IPv4-mapped addresses. pveproxy does not start if an IPv6 network includes them (normalize_v4_in_v6)."""
+_IPV6 = tuple(map(ipaddress.IPv6Network, ("2000::/3", "fc00::/7", "fe80::/10")))
+"""The IPv6 unicast ranges that hosts use."""
+
+
+def plan_web_access(view: View, _: Target, node: NodeView) -> list[Step]:
+    """Return the step `web`, if a restriction is described.
+
+    All nodes are always allowed, because each one proxies API requests to the others.
+    """
+    stated = view.description.web
+    if not stated.is_restricted:
+        return []
+    nodes = [ipaddress.ip_network(one.host_address) for one in view.nodes if one.host_address is not None]
+    allow = [*_LOOPBACK, *_normalize_pveproxy_networks([*stated.allow, *nodes])]
+    policy, deny = stated.decides, _normalize_pveproxy_networks(stated.deny)
+    lines = [f'ALLOW_FROM="{",".join(allow)}"', f'DENY_FROM="{",".join(deny)}"', f'POLICY="{policy}"']
+    values = {"allow": " ".join(allow), "deny": " ".join(deny), "policy": policy, "text": "\n".join(lines) + "\n"}
+    return [Step("web", "web", values)]
+
+
+def _normalize_pveproxy_networks(networks: Iterable[Any]) -> list[str]:
+    """Convert networks to a form that pveproxy accepts, and remove duplicates."""
+    found: dict[str, None] = {}
+    for network in networks:
+        parts = [network]
+        if network.version == 6 and network.overlaps(_IPV4_MAPPED):
+            parts = [part for part in _IPV6 if part.subnet_of(network)]
+            if network.subnet_of(_IPV4_MAPPED):
+                low = int(network.network_address) & 0xFFFFFFFF
+                parts = [ipaddress.IPv4Network((low, network.prefixlen - _IPV4_MAPPED.prefixlen))]
+        found.update(dict.fromkeys(map(str, parts)))
+    return list(found)
