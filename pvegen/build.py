@@ -11,7 +11,7 @@ from functools import partial
 from pathlib import Path
 from typing import TextIO
 
-from pvegen import output
+from pvegen import __version__, output
 from pvegen.compose import plan_node_scripts
 from pvegen.compose.auxiliary import plan_auxiliary_scripts
 from pvegen.compose.update import plan_update_script
@@ -19,7 +19,7 @@ from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
 from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
-from pvegen.output import Difference, Folder, manifest, parts
+from pvegen.output import Difference, Folder, collapsed, manifest, parts
 from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.review.built_folder import load_previous_description, open_built_folder
 from pvegen.shell.render import RenderedScript, Renderer
@@ -146,7 +146,9 @@ def _render_clusters(
     renderer = Renderer(site)
     for view in views:
         folder, scripts = _render_cluster(view, targets, renderer, _list_custom_snippets(site))
-        folders.append(_add_code_review_files(folder, scripts, parts_only=parts_only))
+        folder = _add_parts(folder, scripts)
+        customized = _list_customized_files(folder, view, targets) if site else []
+        folders.append(_add_git_files(folder, view, customized, parts_only=parts_only))
         yield from scripts
 
 
@@ -162,25 +164,48 @@ def _render_cluster(
     files = {f"{script.node}.sh": script.text.encode() for script in rendered}
     digests = _compute_checksums(files)
     texts = render_runbook(view, target, scripts, rendered, digests, renderer)
-    others = plan_auxiliary_scripts(view) | plan_update_script(view, targets)
-    texts |= {name: renderer.render_auxiliary_script(name, values) for name, values in others.items()}
+    texts |= _render_helper_scripts(view, targets, renderer)
     runbook = {name: text.encode() for name, text in texts.items()}
     digests |= _compute_checksums(runbook)
     files |= runbook | {MANIFEST: manifest.render_manifest(view, digests, list(runbook), snippets).encode()}
     return Folder(view.description.cluster.name, files | {SUMS: manifest.format_sha256sums(digests)}), rendered
 
 
-def _add_code_review_files(folder: Folder, scripts: list[RenderedScript], *, parts_only: bool) -> Folder:
-    """Adds the files for code review to a cluster's output: the scripts split into parts, and the git settings."""
-    collapsed = parts.list_files_hidden_in_diffs(script.node for script in scripts)
+def _render_helper_scripts(view: View, targets: Targets, renderer: Renderer) -> dict[str, str]:
+    helpers = plan_auxiliary_scripts(view) | plan_update_script(view, targets)
+    return {name: renderer.render_auxiliary_script(name, values) for name, values in helpers.items()}
+
+
+def _add_parts(folder: Folder, scripts: list[RenderedScript]) -> Folder:
+    """Adds the parts of the node scripts to a cluster's output, and the version and checksum of the shared ones."""
     files = folder.files | parts.split_scripts_into_part_files(scripts)
     for script in scripts:
         if parts.assemble_script(files, script.node) != files[f"{script.node}.sh"]:
             raise InternalError(f"{script.node}.sh is not the concatenation of its parts")
-    files[parts.GITATTRIBUTES] = parts.render_gitattributes(collapsed)
-    if parts_only:
-        files[parts.GITIGNORE] = parts.render_gitignore(collapsed)
-    return Folder(folder.name, files, tuple(collapsed) if parts_only else ())
+    return folder._replace(files=files | {collapsed.VERSION: collapsed.render_version_file(__version__, files)})
+
+
+def _list_customized_files(folder: Folder, view: View, targets: Targets) -> list[str]:
+    """Returns the shared parts and helper scripts that pvegen would not build without the custom snippets."""
+    renderer, target = Renderer(), targets.load(view.description.cluster.target)
+    scripts = [renderer.render_script(script) for script in plan_node_scripts(view, target)]
+    helpers = _render_helper_scripts(view, targets, renderer)
+    builtin = {*parts.split_scripts_into_part_files(scripts).values(), *(text.encode() for text in helpers.values())}
+    # A custom step can call a chapter that no built-in step of these scripts needs.
+    builtin |= {chapter.text.encode() for script in scripts for chapter in script.runtime.chapters}
+    return [
+        name for name in (*collapsed.list_shared_parts(folder.files), *helpers) if folder.files[name] not in builtin
+    ]
+
+
+def _add_git_files(folder: Folder, view: View, customized: list[str], *, parts_only: bool) -> Folder:
+    """Adds .gitattributes to a cluster's output, and .gitignore if only the parts are committed."""
+    nodes = [node.name for node in view.nodes]
+    files = folder.files | {parts.GITATTRIBUTES: collapsed.render_gitattributes(nodes, customized)}
+    if not parts_only:
+        return Folder(folder.name, files)
+    files[parts.GITIGNORE] = collapsed.render_gitignore(nodes)
+    return Folder(folder.name, files, tuple(collapsed.list_repeating_files(nodes)))
 
 
 def _compute_checksums(files: dict[str, bytes]) -> dict[str, str]:
@@ -261,8 +286,7 @@ def _print_build_summary(place: Path, view: View, folder: Folder, stream: TextIO
     _print_columns({name: _format(key) for name, key in _FILE_MESSAGES.items() if name in others}, stream)
     first = f"{order[0].name}.sh"
     own = folder.files[f"{parts.PARTS}/node-{first}"].count(b"\n")
-    shared = folder.files[first].count(b"\n") - own
-    print(_format("next" if view.is_cluster else "next_local", first=first, own=own, shared=shared), file=stream)
+    print(_format("next" if view.is_cluster else "next_local", first=first, own=own), file=stream)
 
 
 def _print_columns(rows: dict[str, str], stream: TextIO | None) -> None:

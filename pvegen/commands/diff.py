@@ -115,7 +115,7 @@ def print_diff(
     old = before.view
     dropped = [*list_dropped_host_entries(old, now), *list_dropped_objects(old, now)] if old else []
     name = catalogue.escape_unprintable(new.source.name)
-    added_code = find_added_code(old, now, known, Renderer(snippets)) if old and compared.changes else {}
+    added_code = find_added_code(old, now, known, Renderer(snippets)) if old and compared.changes else []
     report = DiffReport(before, name, compared, runbook_command, reverted, dropped, added_code)
     # After the change is built, the comparison is empty. Keep the runbook that was written before the build.
     if runbook is not None and (not is_built or compared.run or replaced):

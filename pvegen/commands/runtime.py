@@ -42,8 +42,8 @@ _MANAGERS = ("etcnet", "ifupdown2", NO_NETWORK)
 def command(**given: Any) -> int:
     """Print the runtime, the code that all scripts share.
 
-    Review it once per pvegen version. There is one runtime for each network manager, and one without network
-    code. FILE selects the runtime, and the chapters (optional shared modules) that its scripts include.
+    There is one runtime for each network manager, and one without network code. FILE selects the runtime, and
+    the chapters (optional shared modules) that its scripts include.
     """
     for option in ("function", "chapter"):
         if given[option] is not None and (given["digest"] or given["form"] == "json"):

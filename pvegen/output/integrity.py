@@ -1,6 +1,7 @@
 """Checks a cluster's output folder without its description, such as the folder that a renamed cluster leaves behind.
 
-Reviewers do not see collapsed files, so each of them must follow from the visible ones: the manifest and the parts.
+Reviewers do not see collapsed files, so each of them must follow from the visible ones: the manifest,
+the nodes' own parts, and the checksum of the shared parts.
 """
 
 from __future__ import annotations
@@ -8,7 +9,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Mapping
 
-from pvegen.output import parts
+from pvegen.output import collapsed, parts
 from pvegen.output.manifest import MANIFEST, SUMS, parse_manifest
 
 
@@ -22,6 +23,7 @@ def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
     except ValueError:
         return [MANIFEST]
     digests, nodes = manifest.digests, {script.file: script.node for script in manifest.scripts}
+    lists = {f"{parts.PARTS}/{node}.list": script for script, node in nodes.items()}
     # Builds before 0.4.0 have no parts, and collapse nothing.
     has_parts = any(name == parts.GITATTRIBUTES or parts.is_script_part_file(name) for name in files)
 
@@ -30,8 +32,12 @@ def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
             return False
         if name in digests:
             return hashlib.sha256(content).hexdigest() == digests[name]
+        if name in lists and lists[name] not in files:
+            return is_consistent(lists[name], parts.assemble_script(files, nodes[lists[name]]) or b"")
+        if name == collapsed.VERSION:
+            return content == collapsed.render_version_file(manifest.version, files)
         if name == parts.GITATTRIBUTES:
-            return content == parts.render_gitattributes(parts.list_files_hidden_in_diffs(nodes.values()))
+            return collapsed.is_built_gitattributes(content, nodes.values())
         return name in (MANIFEST, SUMS, parts.GITIGNORE) or parts.is_script_part_file(name)
 
     return [name for name, content in files.items() if not is_consistent(name, content)]

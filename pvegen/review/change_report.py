@@ -54,7 +54,7 @@ class DiffReport(NamedTuple):
     - `runbook`: the command that writes instructions for the manual steps, or "" if there are none.
     - `reverted`: maps each node whose script returns to an earlier version to the commit of that version.
     - `dropped`: the objects that only the old description has.
-    - `added_code`: the shared code that only the new scripts have, with its number of lines.
+    - `added_code`: the names of the shared code that only the new scripts have.
     """
 
     before: Baseline
@@ -63,7 +63,7 @@ class DiffReport(NamedTuple):
     runbook: str = ""
     reverted: Mapping[str, str] = {}
     dropped: Sequence[DroppedObject] = ()
-    added_code: Mapping[str, int] = {}
+    added_code: Sequence[str] = ()
 
     @property
     def old(self) -> str:
@@ -198,9 +198,7 @@ def _format_footer(report: DiffReport) -> list[str]:
     if code is None and report.before.kind == "revision" and not report.new:
         lines.append(_format("code_not_compared"))
     if report.added_code:
-        lines.append(
-            _format("chapters_added", names=",".join(report.added_code), count=sum(report.added_code.values()))
-        )
+        lines.append(_format("chapters_added", names=", ".join(report.added_code)))
     elif compared.changes and code and code.parts.old == code.parts.new and not code.parts.chapters:
         lines.append(_format("runtime_same"))
     if compared.run:
@@ -216,18 +214,15 @@ def _format_footer(report: DiffReport) -> list[str]:
 def _format_code_changes(code: CodeChanges) -> list[str]:
     """Returns the report lines about script changes that the description did not cause, as after a pvegen upgrade."""
     lines, parts = [], code.parts
-    if code.scripts:
-        scripts = ", ".join(code.scripts)
-        lines.append(_format("built_otherwise", scripts=scripts, version=code.version, this=__version__))
+    if code.version != __version__:
+        lines.append(_format("other_pvegen", version=code.version, this=__version__))
+    else:
+        if code.scripts:
+            lines.append(_format("built_otherwise", scripts=", ".join(code.scripts), this=__version__))
+        if parts.old != parts.new or parts.chapters:
+            lines.append(_format("runtime_changed"))
     if parts.node_parts:
         lines.append(_format("own_changed", scripts=", ".join(parts.node_parts)))
-    if parts.old != parts.new:
-        lines.append(_format("runtime_changed", old=parts.old or _format("runtime_none"), new=parts.new))
-        lines.append(
-            _format("changing_code_changed" if parts.is_state_changing_code_changed else "changing_code_unchanged")
-        )
-    if parts.chapters:
-        lines.append(_format("chapters_changed", names=",".join(parts.chapters)))
     return lines
 
 

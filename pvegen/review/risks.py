@@ -16,6 +16,7 @@ _GENERAL_RISKS = {
     "guests": Risk(100),
     "login": Risk(140, "bold yellow"),
     "joining": Risk(150),
+    "joins": Risk(247, "red"),
     "link": Risk(250, "red"),
     "member": Risk(290, "red"),
     "renamed": Risk(300, "red"),

@@ -352,11 +352,21 @@ def test_a_changed_limit_is_harmless(project: Path) -> None:
     assert [(one["key"], one["old"], one["new"]) for one in report["changes"]] == [("limits.join", 600, 700)]
 
 
+def test_a_second_node_makes_both_nodes_members_irreversibly(tmp_path: Path) -> None:
+    for name, nodes in {"old.toml": ["pve1"], "cluster.toml": ["pve1", "pve2"]}.items():
+        (tmp_path / name).write_text(workstation.describe_small_cluster(target="pve-9", nodes=nodes), "utf-8")
+    report = json.loads(run_diff(tmp_path, "--against", "old.toml", "--format", "json"))
+    effects = [effect for change in report["changes"] for effect in change["effects"] if effect["risk"] == "joins"]
+    assert report["risk"] == "joins"
+    assert [(effect["step"], effect["nodes"]) for effect in effects] == [("create", ["pve1"]), ("join", ["pve2"])]
+
+
 def test_added_and_removed_nodes_are_reported(project: Path) -> None:
     third = '\n[[node]]\nname = "pve3"\naddress = "10.0.0.253/24"\nnic = "eth0"\n'
     (project / "three.toml").write_text(MYPVE + third, "utf-8")
     shown = run_diff(project, "three.toml")
     assert "node[pve3]: added" in shown and "pve3: new node; run its complete script. No script can remove it" in shown
+    assert "a join replaces its /etc/pve\n  pve3: join (pvecm add)\n    node[pve3]: added\n" in shown
     assert "pve1, pve2: bridge (network), names (entries in /etc/hosts)" in shown
     assert "in this order: pve1.sh, pve2.sh, pve3.sh" in shown
     shown = run_diff(project, "--against", "three.toml")
@@ -445,21 +455,15 @@ def test_a_different_runtime_is_reported_separately_from_description_changes(pro
     text = manifest.read_text("utf-8").replace(f'pvegen = "{__version__}"', 'pvegen = "0.0.9"')
     manifest.write_text(text.replace(hashlib.sha256(old).hexdigest(), hashlib.sha256(new).hexdigest()), "utf-8")
     shown = run_diff(project)
-    assert (
-        "describe the same cluster" in shown
-        and "other than the description: pve2.sh. The cause is the pvegen version (built by 0.0.9" in shown
-    )
-    assert "The shared runtime has changed" in shown and "node-specific code" not in shown
-    assert "The runtime code that modifies nodes is unchanged" in shown
+    assert "describe the same cluster" in shown and "node-specific code" not in shown
+    assert f"built by pvegen 0.0.9, and this is pvegen {__version__}. Its changelog, CHANGELOG.md," in shown
     report = json.loads(run_diff(project, "--format", "json"))
     assert (report["hands_changed"], report["chapters_changed"]) == (False, [])
     assert (report["built_otherwise"], report["own_parts_changed"]) == (["pve2.sh"], [])
     assert report["runtime_changed"] is True
     edit_description(project, ("Europe/Moscow", "Europe/Oslo"))
     shown = run_diff(project)
-    assert (
-        'cluster.timezone: "Europe/Moscow" → "Europe/Oslo"' in shown and "other than the description: pve2.sh" in shown
-    )
+    assert 'cluster.timezone: "Europe/Moscow" → "Europe/Oslo"' in shown and "built by pvegen 0.0.9" in shown
 
 
 @pytest.mark.parametrize(
@@ -471,6 +475,7 @@ def test_changes_to_state_changing_code_are_distinguished_from_read_only_code(
 ) -> None:
     path = project / "dist/mypve/pve1.sh"
     path.write_text(path.read_text("utf-8").replace(f"\n{line}\n", f"\n{line}\n    :\n"), "utf-8")
+    assert "The shared code has changed." in run_diff(project)
     report = json.loads(run_diff(project, "--format", "json"))
     assert (report["hands_changed"], report["chapters_changed"], report["own_parts_changed"]) == (
         changes_state,

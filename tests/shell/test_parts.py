@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import tarfile
 from collections import Counter
@@ -11,6 +12,7 @@ import pytest
 from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
 
+from pvegen import __version__, output
 from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE
 from pvegen.output.parts import assemble_script, is_script_part_file, split_scripts_into_part_files
 
@@ -57,13 +59,39 @@ def test_different_runtimes_share_their_common_files(tmp_path: Path) -> None:
     assert sum(b"\nset_unit() {\n" in content for content in files.values()) == 1
 
 
-@pytest.mark.not_quick
-def test_only_node_scripts_and_the_html_runbook_are_collapsed(repository: Repository) -> None:
+def list_visible_files(repository: Repository, attribute: str = "linguist-generated") -> set[str]:
+    listed = repository.run(f"git ls-files -- dist ':(exclude,attr:{attribute})'")
+    return {name.removeprefix("dist/small/") for name in listed.split()}
+
+
+VISIBLE = {".gitattributes", "RUNBOOK.md", "SHA256SUMS", "manifest.toml", "parts/VERSION"} | {
+    f"parts/{kind}-pve{number}.sh" for kind in ("title", "node") for number in (1, 2, 3)
+}
+
+
+def test_everything_but_the_own_parts_and_the_records_is_collapsed(repository: Repository) -> None:
     (repository.place / ".gitattributes").write_text("dist/** linguist-generated gitlab-generated -diff\n")
-    collapsed = ["dist/small/pve1.sh", "dist/small/pve2.sh", "dist/small/pve3.sh", "dist/small/runbook.html"]
-    for attribute in ("linguist-generated", "gitlab-generated"):
-        assert repository.run(f"git ls-files ':(attr:{attribute})'").split() == collapsed
+    assert list_visible_files(repository) == list_visible_files(repository, "gitlab-generated") == VISIBLE
     assert repository.run("git ls-files ':(attr:-diff)'") == ""
+    assert (repository.place / "dist/small/parts/VERSION").read_text().startswith(f"pvegen {__version__}\n")
+
+
+def test_shared_code_with_text_of_the_site_stays_visible(repository: Repository) -> None:
+    site = repository.place / "site"
+    (site / "messages").mkdir(parents=True)
+    (site / "messages/en.toml").write_text('"plan.missing_do" = "Ask the site\'s help desk."\n')
+    (site / "dead_cluster.sh").write_text("#!/bin/sh\n# Ask the site's help desk.\n")
+    repository.pvegen("build", "--no-lint", "--snippets", "site")
+    repository.commit()
+    customized = set(repository.run("cd dist/small && grep -rl 'help desk' parts dead_cluster.sh").split())
+    visible = list_visible_files(repository) - VISIBLE
+    assert len(customized) == 2 and customized <= visible
+    # The others differ only in the checksum of a section that contains the text.
+    for name in visible - customized:
+        assert re.search(r"^# [A-Z]+ .*[0-9a-f]{64}$", (repository.place / "dist/small" / name).read_text(), re.M)
+    assert len(visible) <= 4
+    assert repository.run(read_documented_command("cmp")) == "OK\n"
+    assert output.find_edited_files(repository.place / "dist/small") == []
 
 
 @pytest.mark.not_quick
@@ -81,9 +109,12 @@ TAMPERING = {
     "part": "echo : >>parts/node-pve2.sh",
     "missing part list": "rm parts/pve2.list",
     "part list that names the script": "echo : >>pve2.sh && echo ../pve2.sh >parts/pve2.list",
-    "collapsed helper": f"echo '/update.sh {HIDE}' >>.gitattributes",
-    "collapsed and emptied helper": f": >update.sh && echo '/update.sh {HIDE}' >>.gitattributes",
-    "collapsed on GitLab only": "echo '/update.sh gitlab-generated=true' >>.gitattributes",
+    "shared part and its scripts": "for file in parts/$(tail -n 1 parts/pve1.list) pve?.sh; do echo : >>$file; done"
+    " && sha256sum *.* >SHA256SUMS",
+    "helper": "echo : >>update.sh",
+    "collapsed own part": f"echo '/parts/node-pve2.sh {HIDE}' >>.gitattributes",
+    "collapsed checksums": f"echo '/SHA256SUMS {HIDE}' >>.gitattributes",
+    "collapsed on GitLab only": "echo '/parts/VERSION gitlab-generated=true' >>.gitattributes",
     "binary part": "echo '/parts/node-pve2.sh -diff' >>.gitattributes",
     "collapsed attributes": f"echo '/.gitattributes {HIDE}' >>.gitattributes",
     "attributes among the parts": f"echo '*.sh {HIDE}' >parts/.gitattributes",
@@ -94,7 +125,7 @@ TAMPERING = {
 @pytest.mark.parametrize("name", TAMPERING)
 def test_tampering_is_found_with_and_without_pvegen(repository: Repository, name: str) -> None:
     command = read_documented_command("cmp")
-    assert repository.run(command) == "".join(f"dist/small/pve{number}.sh: OK\n" for number in (1, 2, 3))
+    assert repository.run(command) == "OK\n"
     repository.run(f"cd dist/small && {TAMPERING[name]}")
     repository.commit()
     repository.run(command, status=1)
@@ -158,6 +189,7 @@ def test_a_site_can_commit_only_the_parts(tmp_path: Path) -> None:
 
     repository.run("git clean -qfdx")
     repository.pvegen(*CHECK, "--parts-only")
+    assert repository.run(read_documented_command("cmp")) == "OK\n"
     assert "built with --parts-only" in repository.pvegen(*CHECK, status=EXIT_CHANGES)
     assert "nothing changes on any node" in repository.pvegen("diff", "--exit-code")
     assert "lacks pve1.sh" in repository.pvegen("bundle", status=EXIT_FAILURE)

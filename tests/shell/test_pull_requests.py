@@ -14,6 +14,7 @@ from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
 from history import LAST_RELEASE, export_release
 
+from pvegen import __version__
 from pvegen.messages.errors import EXIT_CHANGES
 
 pytestmark = pytest.mark.not_quick
@@ -77,8 +78,8 @@ def copy_pvegen_with_edit(folder: Path, function: str) -> Path:
 @pytest.mark.slow
 def test_size_of_the_first_commit_a_new_node_and_a_fix_in_pvegen(tmp_path: Path) -> None:
     repository = Repository(tmp_path / "site", CLUSTER)
-    _, _, visible = measure_last_commit(repository, "first commit")
-    assert visible.count("\n+set_unit() {\n") == 1
+    _, shown, visible = measure_last_commit(repository, "first commit")
+    assert shown < 1600 and "\n+step_host() {\n" in visible and "\n+set_unit() {\n" not in visible
 
     (repository.place / "cluster.toml").write_text(CLUSTER + FOURTH_NODE)
     repository.pvegen("build", "--no-lint")
@@ -92,7 +93,7 @@ def test_size_of_the_first_commit_a_new_node_and_a_fix_in_pvegen(tmp_path: Path)
     repository.build_with_sources(copy_pvegen_with_edit(tmp_path / "newer", "set_unit"))
     repository.commit()
     _, shown, visible = measure_last_commit(repository, "a one-line fix in pvegen")
-    assert visible.count(ADDED_LINE) == 1 and shown < 100
+    assert ADDED_LINE not in visible and "b/dist/office/parts/VERSION" in visible and shown < 100
 
 
 @pytest.mark.core
@@ -103,11 +104,12 @@ def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     repository.build_with_sources(export_release(LAST_RELEASE, tmp_path, "pvegen", "snippets"))
     repository.commit()
     report = repository.pvegen("diff", "--since", "main", "--exit-code", status=EXIT_CHANGES)
-    assert "The shared runtime has changed from 0.5.0 ifupdown2" in report and "nothing changes" not in report
+    assert f"built by pvegen 0.6.0, and this is pvegen {__version__}" in report and "CHANGELOG.md" in report
+    assert "nothing changes" not in report and "eview" not in report
     repository.pvegen("build", "--no-lint")
     repository.commit()
-    _, _, visible = measure_last_commit(repository, "an upgrade from 0.5.0")
-    assert visible.count("\n+is_last_applied() {\n") == 1
+    _, _, visible = measure_last_commit(repository, "an upgrade from 0.6.0")
+    assert f"\n+pvegen {__version__}\n" in visible and visible.count("\ndiff --git ") < 12
     repository.pvegen("diff", "--since", "main~", "--exit-code", status=EXIT_CHANGES)
     assert "nothing changes on any node" in repository.pvegen("diff", "--since", "main", "--exit-code")
 

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
+from history import LAST_RELEASE, export_release
 
 from pvegen import output
 from pvegen.messages.errors import EXIT_CHANGES
@@ -52,7 +53,16 @@ def test_check_fails_on_an_edited_script_of_a_renamed_cluster(renamed: Repositor
 
 
 @pytest.mark.parametrize(
-    "name", ["runbook.html", "update.sh", ".gitattributes", "manifest.toml", "pve4.sh", "parts/.gitattributes"]
+    "name",
+    [
+        "runbook.html",
+        "update.sh",
+        ".gitattributes",
+        "manifest.toml",
+        "parts/VERSION",
+        "pve4.sh",
+        "parts/.gitattributes",
+    ],
 )
 def test_an_edited_or_added_file_is_found(old_folder: Path, name: str) -> None:
     with (old_folder / name).open("a") as file:
@@ -76,3 +86,23 @@ def test_builds_without_scripts_or_without_parts_pass(old_folder: Path) -> None:
     shutil.rmtree(old_folder / "parts")
     (old_folder / ".gitattributes").unlink()
     assert output.find_edited_files(old_folder) == []
+
+
+def test_an_edited_shared_part_or_list_is_found_without_the_scripts(old_folder: Path) -> None:
+    for script in old_folder.glob("pve?.sh"):
+        script.unlink()
+    names = (old_folder / "parts/pve2.list").read_text().split()
+    (old_folder / "parts/pve2.list").write_text("\n".join(names[:-1]))
+    assert output.find_edited_files(old_folder) == [old_folder / "parts/pve2.list"]
+    (old_folder / "parts" / names[-1]).write_text("edited\n")
+    assert old_folder / "parts/VERSION" in output.find_edited_files(old_folder)
+
+
+@pytest.mark.not_quick
+def test_a_folder_of_the_last_release_passes_both_checks(tmp_path: Path) -> None:
+    repository = Repository(tmp_path / "site", workstation.describe_small_cluster(target="pve-9"))
+    shutil.rmtree(repository.place / "dist")
+    repository.build_with_sources(export_release(LAST_RELEASE, tmp_path, "pvegen", "snippets"))
+    repository.commit()
+    assert repository.run(read_documented_command("cmp")) == "OK\n"
+    assert output.find_edited_files(repository.place / "dist/small") == []

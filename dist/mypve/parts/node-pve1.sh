@@ -269,5 +269,5 @@ step_manager() {
 
 # ===========================================================================
 # The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
-# prints it. Review it once; after that, compare the digest at the start of each part.
+# prints it.
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='80198cb58e232d47ed9ff734c236183a31f80f5536c61a0a80c517ca9344ac5d'
+digest='c387a94c7a655c27174ddb2fb692bb5ad6630f7b24bc0eab03493a7c9ed60490'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

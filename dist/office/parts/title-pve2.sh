@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1a98369487a2d15bdd72d4d9df691a4496abab577086949dc81d6d083b0ae6ba'
+digest='ea2c370bb2c0ba45fdcbc29b4e0292984d6dae84150af370816f12d0d8c10297'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

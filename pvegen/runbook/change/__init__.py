@@ -58,6 +58,7 @@ def render_change_runbook(
         "cluster": cluster,
         "version": __version__,
         "parts": [(part, steps_by_part.get(id(part), [])) for part in found],
+        "describes_qdevice": any(view.description.qdevice.address is not None for view in (old, new)),
         "run": run,
         "pool_risks": pool_risks,
         "planned_removals": [one.name for one in dropped if one.fate == "removed"],

@@ -1,0 +1,74 @@
+"""Decides which built files a pull request shows, and renders the files that tell git about it.
+
+pvegen's own code is trusted like a package, so it is collapsed. `parts/VERSION` stands for it, like a lock file.
+Each node's own parts stay visible, and so does any other code that contains text of the site's snippets.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterable, Mapping
+
+from pvegen.output.parts import GIT_FILE_HEADER, PARTS
+
+VERSION = f"{PARTS}/VERSION"
+HELPER_SCRIPTS = ("dead_cluster.sh", "qdevice_host.sh", "update.sh")
+
+_OWN_PARTS = (f"{PARTS}/title-", f"{PARTS}/node-")
+_COLLAPSE, _SHOW = "linguist-generated gitlab-generated", "-linguist-generated -gitlab-generated"
+_SHOW_RULES = re.compile(rf"(?:/[\w./-]+ {_SHOW}\n)*".encode())
+
+
+def list_repeating_files(nodes: Iterable[str]) -> list[str]:
+    """Returns the built files whose content repeats that of other files."""
+    return [*(f"{node}.sh" for node in sorted(nodes)), "runbook.html"]
+
+
+def list_shared_parts(files: Iterable[str]) -> list[str]:
+    """Returns the parts that hold shared code, sorted by name."""
+    parts = (name for name in files if name.startswith(f"{PARTS}/") and name.endswith(".sh"))
+    return sorted(name for name in parts if not name.startswith(_OWN_PARTS))
+
+
+def render_version_file(version: str, files: Mapping[str, bytes]) -> bytes:
+    """Returns the pvegen version and the checksum of all shared parts, as `sha256sum` prints it for a pipe."""
+    checksum = hashlib.sha256(b"".join(files[name] for name in list_shared_parts(files))).hexdigest()
+    return f"pvegen {version}\n{checksum}  -\n".encode()
+
+
+def render_gitattributes(nodes: Iterable[str], customized: Iterable[str] = ()) -> bytes:
+    """Returns the .gitattributes file of a cluster's folder. `customized` are the files with the site's text."""
+    collapsed = [*HELPER_SCRIPTS, f"{PARTS}/*.list", f"{PARTS}/*.sh"]
+    visible = [*(f"{prefix}*.sh" for prefix in _OWN_PARTS), *sorted(customized)]
+    return (
+        _render_rules_for_repeating_files(nodes) + _render_rules(collapsed, _COLLAPSE) + _render_rules(visible, _SHOW)
+    )
+
+
+def is_built_gitattributes(content: bytes, nodes: Iterable[str]) -> bool:
+    """Returns whether a build for these nodes can have written a .gitattributes file."""
+    nodes = list(nodes)
+    # Up to version 0.6.0, nothing else was collapsed.
+    if content == _render_rules_for_repeating_files(nodes):
+        return True
+    start = render_gitattributes(nodes)
+    return content.startswith(start) and _SHOW_RULES.fullmatch(content, len(start)) is not None
+
+
+def render_gitignore(nodes: Iterable[str]) -> bytes:
+    """Returns a .gitignore file that keeps the repeating files out of the repository."""
+    return GIT_FILE_HEADER + "".join(f"/{name}\n" for name in list_repeating_files(nodes)).encode()
+
+
+def _render_rules_for_repeating_files(nodes: Iterable[str]) -> bytes:
+    """Returns the start of .gitattributes.
+
+    The first rule overrides attributes from parent folders. It also sets `diff`, so that a null byte cannot make git
+    hide a part as binary. Collapsed files keep their text diff too: with `-diff`, `git apply` rejects the patch.
+    """
+    return GIT_FILE_HEADER + f"* diff {_SHOW}\n".encode() + _render_rules(list_repeating_files(nodes), _COLLAPSE)
+
+
+def _render_rules(patterns: Iterable[str], attributes: str) -> bytes:
+    return "".join(f"/{pattern} {attributes}\n" for pattern in patterns).encode()
