@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d7f1eaecd0e5a4c0736f9f144bff2060cc03d5f24f94d1363dd65552d4465795'
+digest='3bb8579ac96a8a17fcf83c49af5f8d4a82169b5cf73480994cb22fae92c182c3'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -107,27 +107,25 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
+    # query
     query_packages pve-manager pve-cluster openssh-server openssh-clients
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
-    # need_cluster_build BUILD FIRST-NODE
+    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
-    set_described_objects <<'END' # reads the names of this script's cluster-wide objects
+    set_described_objects <<'END'
 END
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
-    # need_clock SECONDS: requires a plausible system time
-    need_clock 1459468800 # 2016-04-01
-    # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
-    need --fault 'time.zone_known|zone=Europe/Moscow' 'time zone Europe/Moscow is not installed' \
-        'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
+    need_clock 1459468800 # requires a system time after 2016-04-01
+    need_time_zone Europe/Moscow # requires that the time zone is installed
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
     # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE
@@ -143,24 +141,16 @@ END
 # both the node would be unreachable. systemd restores the old network unless the new one passes the node's
 # connectivity test.
 step_bridge() {
-    need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
-        'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
+    need_etcnet # requires that etcnet is installed
     need_not_disabled # requires that the files of the described interfaces have no Windows line endings
-    # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
-    need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
-        'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
-        test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
+    need_no_etcnet_profile # requires that no profile overrides the described files
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_commands brctl # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
     need_name_servers # requires that the DNS servers do not come from DHCP
     expect_carriers eth0 # fails verify for each of these NICs that has no carrier
-    # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
-    expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
-        'gateway 10.0.0.1 responds' "$limit_network" \
-        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
-        answers 10.0.0.1
+    expect_gateway 10.0.0.1 # tests that the gateway responds
     want_units required boot network # ensures that the units are enabled and, with "run", running
 }
 
@@ -203,9 +193,8 @@ END
 # Proxmox VE releases from early 2016 read the bridges from /etc/network/interfaces, which nothing else on this system
 # uses. Later releases read the etcnet files. The copy is generated from the same description.
 step_mirror() {
-    [ "$phase" = want ] || ! package_older pve-common 4.0.63 || mirror=yes
-    if [ -n "${mirror:-}" ]; then
-        want_file /etc/network/interfaces <<'END'
+    reads_interfaces_file pve-common 4.0.63 || return 0 # returns whether the package is older than this version
+    want_file /etc/network/interfaces <<'END'
 auto lo
 iface lo inet loopback
 
@@ -220,9 +209,6 @@ iface vmbr0 inet static
 	bridge_stp off
 	bridge_fd 0
 END
-    elif [ "$phase" = want ]; then
-        same 'this version of pve-common reads the etcnet files directly' # reports that WHAT is as described
-    fi
 }
 
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
@@ -235,12 +221,9 @@ END
 
 # The nodes reach each other over SSH, and consoles receive their ticket through it, in LC_PVE_TICKET.
 step_ssh() {
-    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
-        'the sshd configuration is valid' \
-        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
+    need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
     on_change sshd
-    # A member that was set up manually may already have such a line.
-    # want_block PATH TAG first|last|end [COMMAND...] <<END
+    # Adds these lines between two markers. A member that was set up manually needs none if grep finds such a line.
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
 AcceptEnv LC_PVE_TICKET
@@ -257,15 +240,11 @@ END
 # pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
 # top of sshd_config.
 step_root_login() {
-    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
-        'the sshd configuration is valid' \
-        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
+    need_valid_sshd_config
     on_change sshd
     want_root_login keep # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd
-    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
-        'PermitRootLogin is as described' 5 \
-        'See: sshd -T | grep -i permitrootlogin' has_root_login
+    expect_root_login # tests that sshd uses the described PermitRootLogin
 }
 
 # rrdcached stores the data for the graphs in the web interface. This release needs a configuration file that says
@@ -277,7 +256,8 @@ step_rrdcached() {
         /usr/share/doc/pve-cluster/rrdcached.sysconfig /usr/share/doc/pve-manager/rrdcached.sysconfig
     want_directory /var/lib/rrdcached/db # ensures that the directory exists
     want_directory /var/lib/rrdcached/journal
-    # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active
+    # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and
+    # $unit_file
     look_at_unit rrdcached
     if [ "$unit_load" = loaded ]; then settle rrdcached systemctl restart rrdcached; fi
 }
@@ -306,7 +286,8 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.251 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
+    # them
     need_earlier_steps 10.0.0.251
     want_cluster mypve # creates the cluster, unless this node is already a member
     if is_member; then want_units required run corosync; fi
@@ -318,14 +299,9 @@ step_manager() {
     want_units present run pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm
     want_units present run pve-manager
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    api_address=$(get_web_address 10.0.0.251)
-    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
-        "the API responds on https://$api_address:8006" "$limit_api" \
-        'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.0.0.251
+    expect_api 10.0.0.251 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
-    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
-        'the web interface presents the certificate that the other nodes expect' "$limit_api" \
-        'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.251
+    expect_own_certificate 10.0.0.251 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
@@ -451,7 +427,7 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 464eba4848ff9c0d4cc3907372d57ed837131167c0495301622264ea70e99074
+# CHAPTER creating b40d6730bffd1ca234cae6848de5c9d80c6db28d87499e8003509341aa3f7968
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -463,6 +439,15 @@ want_cluster() {
             "cluster $cluster" "run pvecm create $* (irreversible)" '' create_cluster "$@"
         predict_membership create
     fi
+}
+
+# expect_token_coefficient VALUE: checks that corosync.conf has this value. Changing it is a manual task.
+expect_token_coefficient() {
+    if [ "$phase" != want ] || ! is_member; then return 0; fi
+    actual=$(get_corosync_option totem token_coefficient <"$member_file")
+    leave_to_people --fault "cluster.has_coefficient|value=$1" "corosync.conf does not have token_coefficient $1" \
+        "corosync.conf has token_coefficient $1" 'change this manually, for all nodes at once' \
+        'pvecm sets token_coefficient only when it creates a cluster. Edit /etc/pve/corosync.conf as the Proxmox VE manual describes (and increase config_version), or put the current value in the description and build again.' test "$actual" = "$1"
 }
 
 # ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is
@@ -580,7 +565,7 @@ remove_file() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 76008fb6a546403ac818a5fa8d1dfafa9042dc7229831a567743b6c5afa154e7
+# CHAPTER membership f4397480815f5467b3d5d669e8fa1f2700983ef514a3367cd88409b80cdc256f
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -664,6 +649,12 @@ has_configured_votes() {
     case $corosync_options in *'quorum expected_votes '* | *'quorum last_man_standing 1'*) return 0 ;; esac
     actual=$(pvecm status 2>/dev/null | parse_votes | sed -n 's/^expected /expected votes: /p')
     [ -z "$actual" ] || [ "${actual##* }" -ge "$corosync_votes" ]
+}
+
+# expect_own_certificate ADDRESS: tests that pveproxy has loaded this node's certificate.
+expect_own_certificate() {
+    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
+        'the web interface presents the certificate that the other nodes expect' "$limit_api" 'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate "$1"
 }
 
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
@@ -828,11 +819,17 @@ do_clocks_agree() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login ac5032493625bbd692047856623290e2a4980a71bd4d58c427c21061a0f7d4b4
+# CHAPTER root-login 77bb329d8f8f921e262c6595119e1c7007765c807f72a4db342fe9cebba9cdde
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
     print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+}
+
+# expect_root_login: tests that sshd uses the described PermitRootLogin.
+expect_root_login() {
+    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
+        'PermitRootLogin is as described' 5 'See: sshd -T | grep -i permitrootlogin' has_root_login
 }
 
 # has_root_login: returns whether PermitRootLogin is as described.
@@ -1027,7 +1024,7 @@ accepts_writes() {
 
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 42e59cb87fab89fc886d9c94bd5b7c075ea347e7474b7609f067e1bf5e3f0aef
+# CHAPTER sysconfig 4b0b31f9c40ed24aed4cd31a63989d0608b59f666606ce6084a483bddeea72a6
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -1042,6 +1039,15 @@ want_copy() {
     if [ "$phase" = need ] && [ ! -f "$copied" ]; then
         need_failed --fault "file.no_source|path=$copied|sources=$*" "cannot create $copied: none of $* exists" 'Reinstall the package that provides one of these files.'
     fi
+}
+
+# reads_interfaces_file PACKAGE VERSION: returns whether the package is older than this version. If not, it reports that
+# /etc/network/interfaces is not needed.
+reads_interfaces_file() {
+    if [ "$phase" = need ] && package_older "$1" "$2"; then is_interfaces_file_read=yes; fi
+    if [ -n "${is_interfaces_file_read:-}" ]; then return 0; fi
+    if [ "$phase" = want ]; then same "this version of $1 reads the etcnet files directly"; fi
+    return 1
 }
 
 # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE. In a file with
@@ -1090,6 +1096,23 @@ want_no_example() {
 # is_as_packaged FILE: returns whether the file belongs to an RPM package and is unmodified.
 is_as_packaged() {
     rpm -q -f "$1" >/dev/null 2>&1 && ! rpm -V --nodeps -f "$1" 2>/dev/null | grep -q -e "^..5.* $1\$"
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-get_corosync_option b6c049e746828643da8c4711ec5fa762746b5156240419afc40da410dca70f95
+
+# get_corosync_option SECTION KEY <COROSYNC.CONF: prints the first value of an option, and fails if it is not set.
+get_corosync_option() {
+    load_corosync_conf
+    while read -r option_section option_key option_value; do
+        if [ "$option_section $option_key" = "$1 $2" ]; then
+            printf '%s\n' "$option_value"
+            return 0
+        fi
+    done <<END
+$corosync_options
+END
+    return 1
 }
 
 # ---------------------------------------------------------------------------
@@ -1284,7 +1307,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 54212143d93303ecc2b8df911b64233d95058d75063bcfc9502b0635e24b278d
+# RUNTIME 0.7.0 etcnet 1835c55b052fa122ad557e98170ca299b37a98686d60185be0e9e6196b66937d
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8671,6 +8694,12 @@ settle() {
         "$settled" "run $*" '' reload_unit "$settled" "$@"
 }
 
+# need_time_zone ZONE: requires that the time zone is installed.
+need_time_zone() {
+    need --fault "time.zone_known|zone=$1" "time zone $1 is not installed" \
+        "time zone $1 is installed" 'Install the tzdata package.' test -f "/usr/share/zoneinfo/$1"
+}
+
 # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs. All others are stopped,
 # and those in MASKED are also masked, because an old pve-cluster would start them again. Each input line "UNIT FILE
 # TEXT" is a line for that unit's configuration.
@@ -8931,10 +8960,28 @@ resolves() {
     case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
 }
 
+# expect_name_resolves NAME FQDN: tests that the name resolves to one address, and back.
+expect_name_resolves() {
+    expect --fault "names.both_ways|name=$1" "$1 does not resolve to exactly one address, or the reverse lookup gives another name" \
+        "$1 resolves to one address, and that address to $1" 5 "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $1; grep $1 /etc/hosts; grep hosts: /etc/nsswitch.conf" resolves "$1" '' "$2"
+}
+
+# expect_own_name NAME: tests that the name resolves to an address of this node.
+expect_own_name() {
+    expect --fault "names.own|name=$1" "$1 does not resolve to an address of this node" \
+        "$1 resolves to an address of this node" 5 "Check that the network is up as described. See: getent ahosts $1; ip addr" resolves_to_own "$1"
+}
+
 # resolves_to_own NAME: returns whether NAME resolves to an address of this node.
 resolves_to_own() {
     actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')
     [ -n "$actual" ] && [ -n "$(ip -o address show to "$actual" scope global)" ]
+}
+
+# need_valid_sshd_config: requires that "sshd -t" accepts the present configuration.
+need_valid_sshd_config() {
+    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
+        'the sshd configuration is valid' 'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
 }
 
 # sshd_accepts [FILE]: returns whether sshd accepts FILE, by default its current configuration.
@@ -9095,6 +9142,12 @@ pmxcfs_is_up() {
     [ -L /etc/pve/local ]
 }
 
+# expect_pmxcfs: tests that /etc/pve is mounted.
+expect_pmxcfs() {
+    expect --fault 'cluster.pmxcfs' '/etc/pve is not mounted' \
+        '/etc/pve is mounted' "$limit_unit" 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster' pmxcfs_is_up
+}
+
 # need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
 # files.
 need_bare_mountpoint() {
@@ -9232,6 +9285,13 @@ get_pveproxy_setting() {
 # has_pveproxy_access_rules: returns whether pveproxy is configured to deny some clients. ALLOW_FROM alone denies none.
 has_pveproxy_access_rules() {
     [ -n "$(get_pveproxy_setting DENY_FROM)" ] || [ "$(get_pveproxy_setting POLICY)" = deny ]
+}
+
+# expect_api ADDRESS: tests that the API responds on port 8006.
+expect_api() {
+    api_address=$(get_web_address "$1")
+    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
+        "the API responds on https://$api_address:8006" "$limit_api" 'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers "$1"
 }
 
 # api_answers ADDRESS: returns whether the API responds on port 8006.
@@ -10621,6 +10681,12 @@ print_shadowed_routes() {
         }'
 }
 
+# expect_gateway ADDRESS [INTERFACE]: tests that the gateway responds.
+expect_gateway() {
+    expect --fault "net.gateway|gateway=$1" "gateway $1 does not respond" \
+        "gateway $1 responds" "$limit_network" 'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' answers "$@"
+}
+
 # answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some
 # gateways answer nothing else.
 answers() {
@@ -11718,6 +11784,27 @@ sets_link_mtu() {
 # network_text: prints the options, addresses and routes of all interfaces, each line after the path of its file.
 network_text() {
     grep -s -e '' /etc/net/ifaces/*/options /etc/net/ifaces/*/ipv?address /etc/net/ifaces/*/ipv?route | sed 's/:/ /'
+}
+
+# need_etcnet: requires that etcnet is installed.
+need_etcnet() {
+    need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
+        'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
+}
+
+# need_bridge_options: requires an etcnet that supports BRIDGE_OPTIONS.
+need_bridge_options() {
+    need --fault 'net.bridge_options' 'this etcnet version does not support BRIDGE_OPTIONS' \
+        'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. Without BRIDGE_OPTIONS, bridges would wait 15 seconds before they forward traffic.' \
+        grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
+}
+
+# need_no_etcnet_profile: requires that no profile overrides the described files. Scripts up to 0.2.0 test a new network
+# in the profile "pvegen", and apply waits until that has ended.
+need_no_etcnet_profile() {
+    need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
+        'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
+        test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
 }
 
 # need_not_disabled: requires that the files of the described interfaces have no Windows line endings. etcnet

@@ -1,18 +1,22 @@
 """Annotates generated scripts: the first call of each shell library function gets a comment that explains it.
 
-The comment is the first sentence of the comment above the function's definition.
+The comment is the first sentence of the comment above the function's definition. A call that the step itself
+comments on gets none: steps name the paths and commands that a function's arguments do not show.
 """
 
 from __future__ import annotations
 
 import re
+import textwrap
 from collections.abc import Mapping
 
 from pvegen.shell import quote
 
-_WIDTH = 116
+_WIDTH = 120
 # The typical width of a call's arguments.
-_ARGUMENTS = 32
+_ARGUMENTS = 28
+# A parameter in a synopsis.
+_PARAMETER = re.compile(r"\b[A-Z][A-Z-]+\b")
 # A function call at the start of a line in a step.
 _CALL = re.compile(r"( {4,})([a-z_][a-z0-9_]*)(?= |$|\ue003)")
 # A source mark (see `source_marks`).
@@ -45,14 +49,12 @@ def add_comments_to_first_function_calls(step: str, uses: Mapping[str, str], kno
         found = _CALL.match(line)
         if found and not is_continuation and found[2] in uses and found[2] not in known:
             known.add(found[2])
-            if not open_quote and (
-                trailing := _format_trailing_comment(
-                    found[0], quote.remove_internal_markers(bare), uses[found[2]].partition(": ")[2]
-                )
-            ):
-                line += trailing
-            else:
-                lines.append(f"{found[1]}# {_truncate_at_clause(uses[found[2]], _WIDTH - len(found[1]))}")
+            if not _has_own_comment(bare, lines[-1] if lines else ""):
+                call, _, summary = uses[found[2]].partition(": ")
+                if not open_quote and _can_be_appended(found[0], quote.remove_internal_markers(bare), call, summary):
+                    line += f" # {summary}"
+                else:
+                    lines += _wrap_comment(uses[found[2]], found[1])
         lines.append(line)
         is_continuation = bare.endswith("\\")
         if heredoc_end:
@@ -68,19 +70,23 @@ def _find_unclosed_quote(line: str) -> str:
     return left[0] if left else ""
 
 
-def _format_trailing_comment(word: str, line: str, summary: str) -> str:
-    """Formats a comment to append to a line of shell code. Returns "" if it must go above the line instead.
+def _has_own_comment(line: str, previous_line: str) -> bool:
+    """Returns whether a line of a step ends in a comment, or follows one."""
+    is_below_comment = quote.remove_internal_markers(previous_line).lstrip().startswith("#")
+    return is_below_comment or any(token.startswith("#") for token in _PAIRED.findall(line))
+
+
+def _can_be_appended(word: str, line: str, call: str, summary: str) -> bool:
+    """Returns whether a summary fits at the end of a line, and is clear without the synopsis `call`.
 
     The choice assumes typical arguments, so that nodes with longer names or addresses get the same layout.
     """
     has_room = line == word or len(word + summary) < _WIDTH - _ARGUMENTS
     fits = len(line + summary) + 3 <= _WIDTH and not re.search(r"#|\\$", line)
-    return f" # {summary}" if has_room and fits else ""
+    return has_room and fits and set(_PARAMETER.findall(call)).isdisjoint(_PARAMETER.findall(summary))
 
 
-def _truncate_at_clause(text: str, width: int) -> str:
-    """Shortens text to `width` characters, at the end of a clause if possible."""
-    if len(text) <= width:
-        return text
-    ends = [at for at in (text.rfind(mark, 0, width) for mark in (": ", "; ", ", ")) if at > 0]
-    return text[: max(ends, default=width)]
+def _wrap_comment(text: str, indent: str) -> list[str]:
+    """Returns the text as indented comment lines."""
+    start = f"{indent}# "
+    return textwrap.wrap(text, _WIDTH, initial_indent=start, subsequent_indent=start, break_on_hyphens=False)

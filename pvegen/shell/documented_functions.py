@@ -11,6 +11,13 @@ from pvegen.shell.snippets import find_snippets_folder, list_snippet_files, read
 
 # Some functions are provided only for custom steps.
 _STEP_FOLDERS = ("steps/", "chapters/custom-steps/", "chapters/site-steps/")
+# Functions that a release has documented, and that no built-in step calls any longer.
+_RELEASED = frozenset((
+    "answers", "api_answers", "expect", "get_web_address", "has_address_in", "has_root_login", "has_thin_pool",
+    "has_zfs", "hosts_agree", "is_mounted", "is_on_btrfs", "keeps_no_ceph", "keeps_overlays_open", "leave_to_people",
+    "need", "need_version", "package_older", "pmxcfs_is_up", "resolves", "resolves_to_own", "same",
+    "shows_own_certificate", "sshd_accepts", "takes_nameservers", "uses_nameserver", "will_have_program", "works",
+))  # fmt: skip
 # Text that cannot be a call: Jinja expressions, quoted strings, comments and variables.
 _NO_CALL = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|'[^']*'|^\s*#.*?$|\$\{[^{}]*\}|\$\w+", re.DOTALL | re.MULTILINE)
 _WORD = re.compile(r"(?<![\w./-])[a-z_][a-z0-9_]*(?![\w./=-])")
@@ -23,7 +30,7 @@ def find_shell_command_names(snippet: str) -> list[str]:
 
 @cache
 def load_documented_functions() -> dict[str, str]:
-    """Returns the text of each shared function that a built-in step calls, by name."""
+    """Returns the text of each shared function that a built-in step calls, or called in a release, by name."""
     snippets = {
         name: read_normalized_bytes(os.path.join(find_snippets_folder(), name)).decode()
         for name in sorted(list_snippet_files(find_snippets_folder()))
@@ -31,5 +38,5 @@ def load_documented_functions() -> dict[str, str]:
     }
     shared = [text for name, text in snippets.items() if name.startswith(("runtime/", "chapters/"))]
     steps = [text for name, text in snippets.items() if name.startswith(_STEP_FOLDERS)]
-    called = {word for text in steps for word in find_shell_command_names(text)}
+    called = _RELEASED | {word for text in steps for word in find_shell_command_names(text)}
     return {name: function for name, function in sorted(split_functions("\n".join(shared))) if name in called}

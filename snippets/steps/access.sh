@@ -1,14 +1,13 @@
 step_access() {
     made_by {{ maker }}
 {% for need in needs %}
-    need_version pve-manager {{ need.since }} {{ m("access.version", what=need.what) }} {{ m("access.version_do") }}
+    need_version_for {{ need.what }} {{ need.since }}
 {% endfor %}
 {% for one in lost %}
-    need {{ check("access.lost", role=one.role, privilege=one.privilege) }} {{ m("access.lost_do", gone=one.gone) }} package_older pve-manager {{ one.gone }}
+    need_privilege {{ one.role }} {{ one.privilege }} {{ one.gone }}
 {% endfor %}
 {% for realm in realms %}
-    other_do={{ m("realm.other_do", name=realm.name) }}
-    want_thing {{ "realm/" ~ realm.name }} {{ realm.create }} {{ realm.change }} \
+    want_realm_thing {{ "realm/" ~ realm.name }} {{ realm.create }} {{ realm.change }} \
         {{ "type=" ~ realm.type }}{{ " " | sh if realm.fixed }}{{ realm.fixed }} \
         --{{ " " | sh if realm.has }}{{ realm.has }}
 {% endfor %}

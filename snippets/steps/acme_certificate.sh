@@ -1,7 +1,7 @@
 step_acme_certificate() {
     made_by {{ maker }}
 {% if since %}
-    need_version pve-manager {{ since }} {{ m("access.version", what="ACME") }} {{ m("access.version_do") }}
+    need_version_for ACME {{ since }}
 {% endif %}
     want_acme_domains {{ settings | heredoc }}
 {% if order %}

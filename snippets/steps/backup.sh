@@ -1,7 +1,7 @@
 step_backup() {
     made_by {{ maker }}
 {% if since %}
-    need_version pve-manager {{ since }} {{ m("backup.version") }} {{ m("backup.version_do") }}
+    need_version_for_job_names {{ since }}
 {% endif %}
 {% for job in jobs %}
     {{ ("want_job" if has_names else "want_nameless_job") | sh }} {{ job.id }} {{ job.words }}

@@ -1,13 +1,10 @@
 step_bridge() {
-    need {{ check("net.etcnet") }} {{ m("net.etcnet_do") }} test -d /etc/net/ifaces
+    need_etcnet
     need_not_disabled
 {% if bridge_options %}
-    need {{ check("net.bridge_options") }} {{ m("net.bridge_options_do") }} \
-        grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
+    need_bridge_options
 {% endif %}
-    # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
-    need {{ check("net.no_profile") }} {{ m("net.no_profile_do") }} \
-        test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
+    need_no_etcnet_profile
 {% for existing in existing_addresses %}
     need_address_elsewhere {{ existing }} {{ configured }}
 {% endfor %}

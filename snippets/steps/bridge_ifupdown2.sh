@@ -9,14 +9,12 @@ step_bridge() {
     need_brings_up {{ kinds }}
 {% endif %}
 {% if several_aware %}
-    need {{ check("net.several_aware") }} {{ m("net.several_aware_do") }} \
-        grep -q -s -E -e '^[[:blank:]]*multiple_vlan_aware_bridge_support[[:blank:]]*[=:][[:blank:]]*[^0[:space:]]' \
-        /etc/network/ifupdown2/ifupdown2.conf
+    need_several_vlan_aware_bridges
 {% endif %}
 {% if nameservers %}
-    need {{ check("net.takes_servers") }} {{ m("net.takes_servers_do") }} takes_nameservers {{ nameservers }}
+    need_resolvconf_for {{ nameservers }}
 {% endif %}
-    need {{ check("net.no_new") }} {{ m("net.no_new_do") }} test ! -e /etc/network/interfaces.new
+    need_no_pending_interfaces
 {% for name in made %}
     need_free {{ name }} {{ uppers | string }}
 {% endfor %}

@@ -1,10 +1,13 @@
 step_ceph() {
-    need {{ check("ceph.installed") }} {{ m("ceph.installed_deb", install=install, packages=packages) if by_apt else m("ceph.installed_rpm") }} will_have_program {{ ["ceph-volume"] + volume_packages if disks else ["ceph-mon", "ceph-mon"] }}
+{% if by_apt %}
+    ceph_packages={{ packages | string }} ceph_install={{ install | string }} # the advice if Ceph is missing
+{% endif %}
+    need_ceph {{ ["ceph-volume"] + volume_packages if disks else ["ceph-mon", "ceph-mon"] }}
 {% if "mds" in daemons %}
-    need {{ check("ceph.mds_installed") }} {{ m("ceph.mds_installed_do") }} will_have_program ceph-mds ceph-mds
+    need_ceph_mds
 {% endif %}
 {% for network in address_in %}
-    need {{ check("ceph.address", network=network) }} {{ m("ceph.address_do") }} has_address_in {{ network }}
+    need_ceph_address {{ network }}
 {% endfor %}
     made_by {{ maker }}
 {% if size or min_size %}

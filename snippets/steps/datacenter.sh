@@ -1,7 +1,7 @@
 step_datacenter() {
     made_by {{ maker }}
 {% if since %}
-    need_version pve-manager {{ since }} {{ m("datacenter.version") }} {{ m("access.version_do") }}
+    need_version_for_datacenter_options {{ since }}
 {% endif %}
     want_cluster_options {{ words }}
 }

@@ -10,8 +10,8 @@ step_firewall() {
     want_firewall_lines {{ described | join("\n") | lines }}
 {% endif %}
 {% if members and enable %}
-    need {{ check("firewall.ceph") }} {{ m("firewall.ceph_do") }} keeps_no_ceph{{ " unless-off" | sh if is_new }}
-    need {{ check("firewall.overlay") }} {{ m("firewall.overlay_do") }} keeps_overlays_open {{ sdn_objects | join(" ") }}{{ " unless-off" | sh if is_new }}
+    need_ceph_not_blocked{{ " unless-off" | sh if is_new }}
+    need_overlays_not_blocked {{ sdn_objects | join(" ") }}{{ " unless-off" | sh if is_new }}
 {% endif %}
     want_firewall {{ enable }}{{ " unless-off" | sh if is_new }}
 }

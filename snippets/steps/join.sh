@@ -4,7 +4,7 @@ step_join() {
     need_earlier_steps{% if own_address %} {{ own_address }}{% endif %}
 
 {% if many_links_from %}
-    need_version pve-cluster {{ many_links_from }} {{ m("cluster.many_links") }} {{ m("cluster.many_links_do") }}
+    need_version_for_many_links {{ many_links_from }}
 {% endif %}
 {% if rsync_from and not by_api %}
     need_rsync_copies {{ rsync_from }}
@@ -15,7 +15,7 @@ step_join() {
     described_storages={{ storages | string }}
 {% endif %}
 {% if by_api %}
-    need_version pve-cluster 5.0.21 {{ m("api.join") }} {{ m("api.version_do") }}
+    need_version_for_api_join 5.0.21
     want_joined_by_api {{ address }} {{ member }} {{ fingerprint | string }}{{ ' ' | sh if options }}{{ options }}
 {% else %}
     want_joined {{ address }} {{ member }}{{ ' ' | sh if options }}{{ options }}

@@ -1,8 +1,4 @@
 step_mirror() {
-    [ "$phase" = want ] || ! package_older {{ package }} {{ before }} || mirror=yes
-    if [ -n "${mirror:-}" ]; then
-        want_file /etc/network/interfaces {{ mirror | heredoc }}
-    elif [ "$phase" = want ]; then
-        same {{ m("mirror.not_needed", package=package) }}
-    fi
+    reads_interfaces_file {{ package }} {{ before }} || return 0
+    want_file /etc/network/interfaces {{ mirror | heredoc }}
 }

@@ -17,8 +17,7 @@ step_names() {
     need_no_foreign_hosts {{ text | heredoc }}
 {% endif %}
 {% if own_address %}
-    need {{ check("names.not_other", name=own, address=own_address) }} \
-        {{ m("names.not_other_do") }} hosts_agree {{ own_address }}
+    need_no_other_hosts_entry {{ own }} {{ own_address }}
     tell_loopback_first
     expect_names {{ own_line | heredoc }}
 {% endif %}
@@ -30,11 +29,9 @@ step_names() {
     expect_extra_hosts
 {% endif %}
 {% for node in unknown %}
-    expect {{ check("names.both_ways", name=node.name) }} 5 \
-        {{ m("names.resolves_do", name=node.name) }} resolves {{ node.name }} '' {{ node.fqdn }}
+    expect_name_resolves {{ node.name }} {{ node.fqdn }}
 {% endfor %}
 {% if kept %}
-    expect {{ check("names.own", name=own) }} 5 \
-        {{ m("names.own_do", name=own) }} resolves_to_own {{ own }}
+    expect_own_name {{ own }}
 {% endif %}
 }

@@ -11,7 +11,6 @@ step_services() {
 {% endfor %}
     want_units required run {{ cluster }}
 {% if alone %}
-    expect {{ check("cluster.pmxcfs") }} "$limit_unit" \
-        {{ m("unit.run_failed_do", unit="pve-cluster") }} pmxcfs_is_up
+    expect_pmxcfs
 {% endif %}
 }

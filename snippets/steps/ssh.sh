@@ -1,9 +1,8 @@
 step_ssh() {
 {% if environment %}
-    need {{ check("ssh.fine") }} \
-        {{ m("ssh.fine_do") }} sshd_accepts
+    need_valid_sshd_config
     on_change {{ unit }}
-    # A member that was set up manually may already have such a line.
+    # Adds these lines between two markers. A member that was set up manually needs none if grep finds such a line.
     want_block {{ sshd_config }} environment first \
         grep -q -E -e 'LC_(PVE_|[*])' {{ sshd_config }} {{ "AcceptEnv LC_PVE_TICKET\n" | heredoc }}
     settle {{ unit }} systemctl reload-or-restart {{ unit }}

@@ -1,25 +1,25 @@
 step_storage() {
     made_by {{ maker }}
 {% for need in needs if need.kind == "version" %}
-    need_version pve-manager {{ need.since }} {{ m("storage.version", id=need.id) }} {{ m("storage.version_do", what=need.what) }}
+    need_version_for_storage {{ need.id }} {{ need.what }} {{ need.since }}
 {% endfor %}
 {% for id, of_storage in needs | rejectattr("kind", "equalto", "version") | groupby("id") %}
     if is_new_storage {{ id }}; then
 {% for need in of_storage %}
 {% if need.kind == "tool" %}
-        need {{ check("storage.tool", tool=need.tool, id=id) }} {{ m("storage.tool_do", package=need.package) }} will_have_program {{ need.tool }} {{ need.package }}
+        need_storage_program {{ id }} {{ need.tool }} {{ need.package }}
 {% elif need.kind == "volume_group" %}
-        need {{ check("storage.volume_group", name=need.group, id=id) }} {{ m("storage.volume_group_do") }} works vgs {{ need.group }}
+        need_volume_group {{ id }} {{ need.group }}
 {% elif need.kind == "thin_pool" %}
-        need {{ check("storage.thin_pool", name=need.group ~ "/" ~ need.pool, id=id) }} {{ m("storage.thin_pool_do") }} has_thin_pool {{ need.group }} {{ need.pool }}
+        need_thin_pool {{ id }} {{ need.group }} {{ need.pool }}
 {% elif need.kind == "zfs" %}
-        need {{ check("storage.zfs", name=need.pool, id=id) }} {{ m("storage.zfs_do") }} has_zfs {{ need.pool }}
+        need_zfs_dataset {{ id }} {{ need.pool }}
 {% elif need.kind == "no_key" %}
-        need {{ check("storage.no_key", id=id) }} {{ m("storage.no_key_do", id=id) }} test ! -e /etc/pve/priv/ceph.client.admin.keyring
+        need_no_local_ceph_key {{ id }}
 {% elif need.kind == "btrfs" %}
-        need {{ check("storage.btrfs", path=need.path, id=id) }} {{ m("storage.btrfs_do") }} is_on_btrfs {{ need.path }}
+        need_btrfs {{ id }} {{ need.path }}
 {% elif need.kind == "mounted" %}
-        need {{ check("storage.mounted", path=need.path, id=id) }} {{ m("storage.mounted_do") }} is_mounted {{ need.path }}
+        need_mount_point {{ id }} {{ need.path }}
 {% endif %}
 {% endfor %}
     fi

@@ -1,6 +1,6 @@
 step_time() {
-    need_clock {{ released }} # {{ released_day }}
-    need {{ check("time.zone_known", zone=timezone) }} {{ m("time.zone_do") }} test -f {{ "/usr/share/zoneinfo/" ~ timezone }}
+    need_clock {{ released }} # requires a system time after {{ released_day }}
+    need_time_zone {{ timezone }}
     want_link /etc/localtime {{ "/usr/share/zoneinfo/" ~ timezone }}
 {% if packages_by == "rpm" %}
     want_setting /etc/sysconfig/clock ZONE {{ timezone }}

@@ -6,9 +6,7 @@ step_trust() {
     want_no_block /root/.ssh/known_hosts keys
 {% else %}
 {% if missing %}
-    # Only "--only trust", which creates this node's key, may run without the keys of the other nodes.
-    need {{ check("trust.missing", names=missing) }} \
-        {{ m("trust.missing_do") }} test "$only" = trust
+    need_described_keys_of {{ missing | join(", ") | string }}
 {% endif %}
 {% if user_keys %}
     want_authorized_keys {{ user_keys | heredoc }}

@@ -259,7 +259,7 @@ FUTURE_TARGETS = {
             'config = "/etc/openssh"': 'config = "/etc/newssh"',
             '"pve-lxc-syscalld"]': '"pve-lxc-syscalld", "pve-novelty"]',
         },
-        ["'ALT *' '10'", "need_clock 1801612800 # 2027-02-03", "/etc/newssh/sshd_config", " pve-novelty", "ALT p12, Proxmox VE 10"],
+        ["'ALT *' '10'", "need_clock 1801612800 # requires a system time after 2027-02-03", "/etc/newssh/sshd_config", " pve-novelty", "ALT p12, Proxmox VE 10"],
         ["/etc/openssh"],
     ),
     "pve-10": (

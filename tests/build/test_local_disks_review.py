@@ -115,7 +115,8 @@ def test_a_storage_on_the_pool_replaces_the_added_one(dataset: str, is_required:
     scripts = build(describe(TANK, more=ZFS_STORAGE.format("guests", dataset)))
     assert "\n    want_pool_storage" not in scripts["pve1"]
     # The step creates the pool but no dataset in it, and the other node has no pool at all.
-    assert (f" has_zfs {dataset}" in scripts["pve1"], f" has_zfs {dataset}" in scripts["pve2"]) == (is_required, True)
+    found = [bool(re.search(rf" need_zfs_dataset \S+ {dataset}", scripts[node])) for node in ("pve1", "pve2")]
+    assert found == [is_required, True]
 
 
 def test_show_has_the_pools(tmp_path: Path) -> None:

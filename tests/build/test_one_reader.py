@@ -66,7 +66,7 @@ SOURCES = {
         r"/corosync\.conf|\$member_file|\$conf\b",
         {
             FEEDS: f"""chapters/creating/10-create.sh chapters/joining/10-join.sh
-                chapters/unmanaged-hosts/10-hosts.sh qdevice_host.sh runtime/inspect/90-cluster.sh steps/create.sh
+                chapters/unmanaged-hosts/10-hosts.sh qdevice_host.sh runtime/inspect/90-cluster.sh
                 update/inspect/identity.sh chapters/sysctl/10-sysctl.sh {CHANGE}/frame.sh""",
             HANDLES: """chapters/membership/10-membership.sh chapters/membership/20-change.sh dead_cluster.sh
                 chapters/sysconfig/10-sysconfig.sh chapters/watch/11-old-findings.sh runtime/inspect/36-rollback.sh

@@ -15,7 +15,7 @@ from scripts.acme_support import ACCOUNT, BY_HTTP, EXAMPLE_CA
 
 from pvegen.build import build_clusters
 from pvegen.describe.derivation.views import View
-from pvegen.shell.documented_functions import find_shell_command_names
+from pvegen.shell.documented_functions import find_shell_command_names, load_documented_functions
 from pvegen.shell.legacy import find_legacy_snippets
 from pvegen.shell.site import find_unused_snippets
 from pvegen.shell.snippets import Messages, find_snippets_folder
@@ -29,7 +29,7 @@ FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
 @pytest.fixture(scope="module", params=RELEASES[RELEASES.index("9929fbd0") :])
 def release(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Returns a folder with the snippets of a release, and descriptions that were valid for it."""
-    paths = ("snippets", "examples", "tests/fixtures/descriptions", "tests/golden/rich.toml")
+    paths = ("snippets", "examples", "tests/fixtures/descriptions", "tests/golden/rich.toml", "docs")
     return export_release(request.param, tmp_path_factory.mktemp("release"), *paths)
 
 
@@ -86,6 +86,12 @@ def test_functions_that_released_steps_call_still_exist(release: Path) -> None:
     steps = {path.name: path.read_text("utf-8") for path in (release / "snippets/steps").glob("*.sh")}
     assert len(steps) > 20
     assert {name: calls for name, text in steps.items() if (calls := removed & {*find_shell_command_names(text)})} == {}
+
+
+def test_functions_that_a_release_documented_are_still_documented(release: Path) -> None:
+    pages = "".join(path.read_text("utf-8") for path in release.glob("docs/**/words.md"))
+    named = set(re.findall(r"`(\w+)[` ]", pages)) & list_shared_functions(release / "snippets")
+    assert named - load_documented_functions().keys() == set()
 
 
 def test_released_message_keys_still_exist(release: Path) -> None:

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 76008fb6a546403ac818a5fa8d1dfafa9042dc7229831a567743b6c5afa154e7
+# CHAPTER membership f4397480815f5467b3d5d669e8fa1f2700983ef514a3367cd88409b80cdc256f
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
 need_earlier_steps() {
@@ -84,6 +84,12 @@ has_configured_votes() {
     case $corosync_options in *'quorum expected_votes '* | *'quorum last_man_standing 1'*) return 0 ;; esac
     actual=$(pvecm status 2>/dev/null | parse_votes | sed -n 's/^expected /expected votes: /p')
     [ -z "$actual" ] || [ "${actual##* }" -ge "$corosync_votes" ]
+}
+
+# expect_own_certificate ADDRESS: tests that pveproxy has loaded this node's certificate.
+expect_own_certificate() {
+    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
+        'the web interface presents the certificate that the other nodes expect' "$limit_api" 'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate "$1"
 }
 
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.

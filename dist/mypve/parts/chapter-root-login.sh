@@ -1,10 +1,16 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login ac5032493625bbd692047856623290e2a4980a71bd4d58c427c21061a0f7d4b4
+# CHAPTER root-login 77bb329d8f8f921e262c6595119e1c7007765c807f72a4db342fe9cebba9cdde
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
     print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+}
+
+# expect_root_login: tests that sshd uses the described PermitRootLogin.
+expect_root_login() {
+    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
+        'PermitRootLogin is as described' 5 'See: sshd -T | grep -i permitrootlogin' has_root_login
 }
 
 # has_root_login: returns whether PermitRootLogin is as described.

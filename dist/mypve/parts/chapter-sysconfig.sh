@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 42e59cb87fab89fc886d9c94bd5b7c075ea347e7474b7609f067e1bf5e3f0aef
+# CHAPTER sysconfig 4b0b31f9c40ed24aed4cd31a63989d0608b59f666606ce6084a483bddeea72a6
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -15,6 +15,15 @@ want_copy() {
     if [ "$phase" = need ] && [ ! -f "$copied" ]; then
         need_failed --fault "file.no_source|path=$copied|sources=$*" "cannot create $copied: none of $* exists" 'Reinstall the package that provides one of these files.'
     fi
+}
+
+# reads_interfaces_file PACKAGE VERSION: returns whether the package is older than this version. If not, it reports that
+# /etc/network/interfaces is not needed.
+reads_interfaces_file() {
+    if [ "$phase" = need ] && package_older "$1" "$2"; then is_interfaces_file_read=yes; fi
+    if [ -n "${is_interfaces_file_read:-}" ]; then return 0; fi
+    if [ "$phase" = want ]; then same "this version of $1 reads the etcnet files directly"; fi
+    return 1
 }
 
 # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE. In a file with

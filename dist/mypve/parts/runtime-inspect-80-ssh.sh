@@ -1,3 +1,9 @@
+# need_valid_sshd_config: requires that "sshd -t" accepts the present configuration.
+need_valid_sshd_config() {
+    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
+        'the sshd configuration is valid' 'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
+}
+
 # sshd_accepts [FILE]: returns whether sshd accepts FILE, by default its current configuration.
 sshd_accepts() {
     if sshd_error=$(/usr/sbin/sshd -t ${1:+-f "$1"} 2>&1); then return 0; fi

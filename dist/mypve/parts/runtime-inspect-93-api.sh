@@ -27,6 +27,13 @@ has_pveproxy_access_rules() {
     [ -n "$(get_pveproxy_setting DENY_FROM)" ] || [ "$(get_pveproxy_setting POLICY)" = deny ]
 }
 
+# expect_api ADDRESS: tests that the API responds on port 8006.
+expect_api() {
+    api_address=$(get_web_address "$1")
+    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
+        "the API responds on https://$api_address:8006" "$limit_api" 'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers "$1"
+}
+
 # api_answers ADDRESS: returns whether the API responds on port 8006.
 api_answers() {
     set -- "$(get_web_address "$1")"

@@ -85,6 +85,27 @@ network_text() {
     grep -s -e '' /etc/net/ifaces/*/options /etc/net/ifaces/*/ipv?address /etc/net/ifaces/*/ipv?route | sed 's/:/ /'
 }
 
+# need_etcnet: requires that etcnet is installed.
+need_etcnet() {
+    need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
+        'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
+}
+
+# need_bridge_options: requires an etcnet that supports BRIDGE_OPTIONS.
+need_bridge_options() {
+    need --fault 'net.bridge_options' 'this etcnet version does not support BRIDGE_OPTIONS' \
+        'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. Without BRIDGE_OPTIONS, bridges would wait 15 seconds before they forward traffic.' \
+        grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
+}
+
+# need_no_etcnet_profile: requires that no profile overrides the described files. Scripts up to 0.2.0 test a new network
+# in the profile "pvegen", and apply waits until that has ended.
+need_no_etcnet_profile() {
+    need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
+        'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
+        test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
+}
+
 # need_not_disabled: requires that the files of the described interfaces have no Windows line endings. etcnet
 # cannot read such files.
 need_not_disabled() {

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 464eba4848ff9c0d4cc3907372d57ed837131167c0495301622264ea70e99074
+# CHAPTER creating b40d6730bffd1ca234cae6848de5c9d80c6db28d87499e8003509341aa3f7968
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -12,6 +12,15 @@ want_cluster() {
             "cluster $cluster" "run pvecm create $* (irreversible)" '' create_cluster "$@"
         predict_membership create
     fi
+}
+
+# expect_token_coefficient VALUE: checks that corosync.conf has this value. Changing it is a manual task.
+expect_token_coefficient() {
+    if [ "$phase" != want ] || ! is_member; then return 0; fi
+    actual=$(get_corosync_option totem token_coefficient <"$member_file")
+    leave_to_people --fault "cluster.has_coefficient|value=$1" "corosync.conf does not have token_coefficient $1" \
+        "corosync.conf has token_coefficient $1" 'change this manually, for all nodes at once' \
+        'pvecm sets token_coefficient only when it creates a cluster. Edit /etc/pve/corosync.conf as the Proxmox VE manual describes (and increase config_version), or put the current value in the description and build again.' test "$actual" = "$1"
 }
 
 # ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is

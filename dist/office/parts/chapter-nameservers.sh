@@ -1,10 +1,22 @@
 # ---------------------------------------------------------------------------
 # DNS servers that the description specifies.
-# CHAPTER nameservers e09bcff50e6bd61374d372f355bea6f4d7d55b029cff03ef39bb5b7382e994ef
+# CHAPTER nameservers a0ccc2c6488f0ed3b413a1ef52b6eebb3d4b8282d1f3514c9669cc28bbc0567a
+
+# expect_nameserver ADDRESS: tests that the DNS server is in /etc/resolv.conf.
+expect_nameserver() {
+    expect --fault "net.nameserver|server=$1" "DNS server $1 is missing from /etc/resolv.conf" \
+        "DNS server $1 is in /etc/resolv.conf" "$limit_network" 'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' uses_nameserver "$1"
+}
 
 # uses_nameserver ADDRESS: returns whether /etc/resolv.conf lists this DNS server.
 uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
+}
+
+# need_resolvconf_for ADDRESS...: requires that these DNS servers will get into /etc/resolv.conf.
+need_resolvconf_for() {
+    need --fault 'net.takes_servers' 'nothing on this node would write the described DNS servers to /etc/resolv.conf' \
+        'the described DNS servers will be written to /etc/resolv.conf' 'Install resolvconf (apt-get install resolvconf; on ALT resolvconf-ifupdown2), or add the servers to /etc/resolv.conf manually; then run the script again. resolvconf copies dns-nameservers from /etc/network/interfaces; openresolv does that only for interfaces without IPv6.' takes_nameservers "$@"
 }
 
 # takes_nameservers ADDRESS...: returns whether these DNS servers are in /etc/resolv.conf, or resolvconf will put them

@@ -1,6 +1,13 @@
 # ---------------------------------------------------------------------------
 # Root's SSH key, which a node needs to log in to a member before it has joined.
-# CHAPTER root-key ce68b4f472eb14cd727d7406d78b8b03ef5125539d2387a66f4f33482c7a76f0
+# CHAPTER root-key 06eee0fd19cca616847b3e0e3b1f6e75a824170fa3e998de8ed571085b22829c
+
+# need_described_keys_of NODES: refuses every run except "--only trust", because the description lacks the SSH keys of
+# these nodes. That run creates this node's key.
+need_described_keys_of() {
+    need --fault "trust.missing|names=$1" "the description lacks the SSH keys of $1" \
+        "the description has the SSH keys of $1" 'On each of these nodes, run: sh NODE.sh apply --only trust, then sh NODE.sh keys. Paste the output into the description and build again.' test "$only" = trust
+}
 
 # want_root_key: ensures that root has an SSH key pair. It is of the kind that pvecm would create.
 want_root_key() {

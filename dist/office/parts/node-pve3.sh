@@ -42,24 +42,22 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
+    # query
     query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
-    # need_cluster_build BUILD FIRST-NODE
+    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
     need_cluster_build d7ca2f952df1a348 pve1
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
-    # need_clock SECONDS: requires a plausible system time
-    need_clock 1754352000 # 2025-08-05
-    # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
-    need --fault 'time.zone_known|zone=Europe/Berlin' 'time zone Europe/Berlin is not installed' \
-        'time zone Europe/Berlin is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Berlin
+    need_clock 1754352000 # requires a system time after 2025-08-05
+    need_time_zone Europe/Berlin # requires that the time zone is installed
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Berlin
     # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
@@ -78,22 +76,13 @@ END
 step_bridge() {
     need_interface nic1 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_interface nic0 'vmbr0'
-    need --fault 'net.takes_servers' 'nothing on this node would write the described DNS servers to /etc/resolv.conf' \
-        'the described DNS servers will be written to /etc/resolv.conf' 'Install resolvconf (apt-get install resolvconf; on ALT resolvconf-ifupdown2), or add the servers to /etc/resolv.conf manually; then run the script again. resolvconf copies dns-nameservers from /etc/network/interfaces; openresolv does that only for interfaces without IPv6.' takes_nameservers 192.168.10.1
-    need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
-        'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
+    need_resolvconf_for 192.168.10.1 # requires that these DNS servers will get into /etc/resolv.conf
+    need_no_pending_interfaces # requires that the web interface has no pending network changes
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
     expect_carriers nic1 nic0 # fails verify for each of these NICs that has no carrier
-    # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
-    expect --fault 'net.gateway|gateway=192.168.10.1' 'gateway 192.168.10.1 does not respond' \
-        'gateway 192.168.10.1 responds' "$limit_network" \
-        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
-        answers 192.168.10.1
-    expect --fault 'net.nameserver|server=192.168.10.1' 'DNS server 192.168.10.1 is missing from /etc/resolv.conf' \
-        'DNS server 192.168.10.1 is in /etc/resolv.conf' "$limit_network" \
-        'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
-        uses_nameserver 192.168.10.1
+    expect_gateway 192.168.10.1 # tests that the gateway responds
+    expect_nameserver 192.168.10.1 # tests that the DNS server is in /etc/resolv.conf
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
     expect_nameservers_respond 192.168.10.1
     want_units required boot networking # ensures that the units are enabled and, with "run", running
@@ -154,15 +143,11 @@ step_ssh() {
 # pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
 # top of sshd_config.
 step_root_login() {
-    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
-        'the sshd configuration is valid' \
-        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
+    need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
     on_change ssh
     want_root_login keep # ensures that PermitRootLogin has this value
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
-    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
-        'PermitRootLogin is as described' 5 \
-        'See: sshd -T | grep -i permitrootlogin' has_root_login
+    expect_root_login # tests that sshd uses the described PermitRootLogin
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -186,11 +171,13 @@ step_trust() {
 # with 0 even if it fails, so the result is read from pmxcfs.
 step_join() {
     need_own_cluster 192.168.10.13 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
+    # them
     need_earlier_steps 192.168.10.13
     # These are compared with the member's data before the join.
     own_address='192.168.10.13' own_links='0 1'
-    # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster
+    # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member
+    # over SSH
     want_joined 192.168.10.11 pve1 --use_ssh 1 --link0 192.168.10.13 --link1 192.168.20.13
     if is_member; then want_units required run corosync; fi
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
@@ -205,14 +192,9 @@ step_manager() {
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    api_address=$(get_web_address 192.168.10.13)
-    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
-        "the API responds on https://$api_address:8006" "$limit_api" \
-        'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 192.168.10.13
+    expect_api 192.168.10.13 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
-    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
-        'the web interface presents the certificate that the other nodes expect' "$limit_api" \
-        'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 192.168.10.13
+    expect_own_certificate 192.168.10.13 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }

@@ -1,3 +1,9 @@
+# need_time_zone ZONE: requires that the time zone is installed.
+need_time_zone() {
+    need --fault "time.zone_known|zone=$1" "time zone $1 is not installed" \
+        "time zone $1 is installed" 'Install the tzdata package.' test -f "/usr/share/zoneinfo/$1"
+}
+
 # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs. All others are stopped,
 # and those in MASKED are also masked, because an old pve-cluster would start them again. Each input line "UNIT FILE
 # TEXT" is a line for that unit's configuration.

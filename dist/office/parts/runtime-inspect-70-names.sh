@@ -208,6 +208,18 @@ resolves() {
     case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
 }
 
+# expect_name_resolves NAME FQDN: tests that the name resolves to one address, and back.
+expect_name_resolves() {
+    expect --fault "names.both_ways|name=$1" "$1 does not resolve to exactly one address, or the reverse lookup gives another name" \
+        "$1 resolves to one address, and that address to $1" 5 "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $1; grep $1 /etc/hosts; grep hosts: /etc/nsswitch.conf" resolves "$1" '' "$2"
+}
+
+# expect_own_name NAME: tests that the name resolves to an address of this node.
+expect_own_name() {
+    expect --fault "names.own|name=$1" "$1 does not resolve to an address of this node" \
+        "$1 resolves to an address of this node" 5 "Check that the network is up as described. See: getent ahosts $1; ip addr" resolves_to_own "$1"
+}
+
 # resolves_to_own NAME: returns whether NAME resolves to an address of this node.
 resolves_to_own() {
     actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')

@@ -5,6 +5,12 @@ pmxcfs_is_up() {
     [ -L /etc/pve/local ]
 }
 
+# expect_pmxcfs: tests that /etc/pve is mounted.
+expect_pmxcfs() {
+    expect --fault 'cluster.pmxcfs' '/etc/pve is not mounted' \
+        '/etc/pve is mounted' "$limit_unit" 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster' pmxcfs_is_up
+}
+
 # need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
 # files.
 need_bare_mountpoint() {

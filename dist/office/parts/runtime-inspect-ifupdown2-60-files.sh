@@ -1,5 +1,19 @@
 # --- ifupdown only: the desired state of its files, and the effects of a network change
 
+# need_no_pending_interfaces: requires that the web interface has no pending network changes.
+need_no_pending_interfaces() {
+    need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
+        'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
+}
+
+# need_several_vlan_aware_bridges: requires that ifupdown2.conf allows more than one VLAN-aware bridge.
+need_several_vlan_aware_bridges() {
+    need --fault 'net.several_aware' 'ifupdown2 is configured to allow only one VLAN-aware bridge' \
+        'ifupdown2 allows more than one VLAN-aware bridge' 'Set multiple_vlan_aware_bridge_support=1 in /etc/network/ifupdown2/ifupdown2.conf.' \
+        grep -q -s -E -e '^[[:blank:]]*multiple_vlan_aware_bridge_support[[:blank:]]*[=:][[:blank:]]*[^0[:space:]]' \
+        /etc/network/ifupdown2/ifupdown2.conf
+}
+
 # want_interfaces <<END: ensures that /etc/network/interfaces has these stanzas. A line that ends in "# if new" is a
 # default: it is added only with a new interface, or with a new option just above it.
 want_interfaces() {

@@ -503,6 +503,12 @@ print_shadowed_routes() {
         }'
 }
 
+# expect_gateway ADDRESS [INTERFACE]: tests that the gateway responds.
+expect_gateway() {
+    expect --fault "net.gateway|gateway=$1" "gateway $1 does not respond" \
+        "gateway $1 responds" "$limit_network" 'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' answers "$@"
+}
+
 # answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some
 # gateways answer nothing else.
 answers() {

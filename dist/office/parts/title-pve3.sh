@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2416ecf5815d765a3d5cf60dd235db81a3d46cc9032342ce8dcefb221d638885'
+digest='d5088da2a91919b93dd84993f71225768988bf5ea9ca0a90ff47d486883156af'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -2,6 +2,26 @@
 # Ceph, set up with pveceph. Nothing is removed, and only empty disks are used, because an OSD erases its disk.
 # CHAPTER ceph {{ digest }}
 
+# need_ceph PROGRAM PACKAGE...: requires that this Ceph program is installed, or that this run installs it. On Debian,
+# the advice names $ceph_packages and $ceph_install.
+need_ceph() {
+    ceph_advice={{ m("ceph.installed_rpm") }}
+    if [ -n "${ceph_install:-}" ]; then
+        ceph_advice={{ m("ceph.installed_deb", install=v("$ceph_install"), packages=v("${ceph_packages:-}")) }}
+    fi
+    need {{ check("ceph.installed") }} "$ceph_advice" will_have_program "$@"
+}
+
+# need_ceph_mds: requires that ceph-mds is installed, or that this run installs it.
+need_ceph_mds() {
+    need {{ check("ceph.mds_installed") }} {{ m("ceph.mds_installed_do") }} will_have_program ceph-mds ceph-mds
+}
+
+# need_ceph_address NETWORK: requires that this node has an address in the network.
+need_ceph_address() {
+    need {{ check("ceph.address", network=v("$1")) }} {{ m("ceph.address_do") }} has_address_in "$1"
+}
+
 # has_address_in NETWORK: returns whether this node has an address in the network.
 has_address_in() {
     [ -n "$(ip -o address show to "$1")" ]

@@ -14,6 +14,14 @@ want_cluster() {
     fi
 }
 
+# expect_token_coefficient VALUE: checks that corosync.conf has this value. Changing it is a manual task.
+expect_token_coefficient() {
+    if [ "$phase" != want ] || ! is_member; then return 0; fi
+    actual=$(get_corosync_option totem token_coefficient <"$member_file")
+    leave_to_people {{ check("cluster.has_coefficient", value=v("$1")) }} {{ m("links.by_hand") }} \
+        {{ m("cluster.has_coefficient_do") }} test "$actual" = "$1"
+}
+
 # ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is
 # unknown.
 ask_others() {

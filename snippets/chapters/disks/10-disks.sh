@@ -2,15 +2,35 @@
 # Requirements of storages on local disks.
 # CHAPTER disks {{ digest }}
 
+# need_volume_group STORAGE GROUP: requires that the LVM volume group exists.
+need_volume_group() {
+    need {{ check("storage.volume_group", name=v("$2"), id=v("$1")) }} {{ m("storage.volume_group_do") }} works vgs "$2"
+}
+
+# need_thin_pool STORAGE GROUP POOL: requires that the LVM thin pool exists.
+need_thin_pool() {
+    need {{ check("storage.thin_pool", name=v("$2/$3"), id=v("$1")) }} {{ m("storage.thin_pool_do") }} has_thin_pool "$2" "$3"
+}
+
 # has_thin_pool GROUP POOL: returns whether the LVM volume group has this thin pool.
 has_thin_pool() {
     [ "$(lvs --noheadings -o segtype "$1/$2" 2>/dev/null | tr -d ' ')" = thin-pool ]
+}
+
+# need_zfs_dataset STORAGE NAME: requires that the ZFS pool or dataset exists or can be imported.
+need_zfs_dataset() {
+    need {{ check("storage.zfs", name=v("$2"), id=v("$1")) }} {{ m("storage.zfs_do") }} has_zfs "$2"
 }
 
 # has_zfs NAME: returns whether the ZFS pool or dataset exists or can be imported. Proxmox VE imports pools on demand.
 has_zfs() {
     if works zfs list -H -o name "$1"; then return 0; fi
     zpool import 2>/dev/null | grep -q -x -e " *pool: ${1%%/*}"
+}
+
+# need_mount_point STORAGE DIRECTORY: requires that a file system is mounted there.
+need_mount_point() {
+    need {{ check("storage.mounted", path=v("$2"), id=v("$1")) }} {{ m("storage.mounted_do") }} is_mounted "$2"
 }
 
 # is_mounted DIRECTORY: returns whether the directory is a mount point.

@@ -10,9 +10,19 @@ awk_firewall_overlays={{ awk("pve_firewall/overlays") }}
 # shellcheck disable=SC2016 # awk text
 awk_firewall_access={{ awk("pve_firewall/access") }}
 
+# need_ceph_not_blocked [unless-off]: requires that the firewall cannot block a Ceph on these nodes.
+need_ceph_not_blocked() {
+    need {{ check("firewall.ceph") }} {{ m("firewall.ceph_do") }} keeps_no_ceph "$@"
+}
+
 # keeps_no_ceph [unless-off]: returns whether the lines described so far cannot block a Ceph on these nodes.
 keeps_no_ceph() {
     keeps_flows_open "$(list_ceph_flows)" "${1:-}"
+}
+
+# need_overlays_not_blocked DESCRIBED [unless-off]: requires that the firewall cannot block VXLAN or a routing protocol.
+need_overlays_not_blocked() {
+    need {{ check("firewall.overlay") }} {{ m("firewall.overlay_do") }} keeps_overlays_open "$@"
 }
 
 # keeps_overlays_open DESCRIBED [unless-off]: returns whether the lines described so far cannot block VXLAN or a routing

@@ -83,6 +83,11 @@ has_configured_votes() {
     [ -z "$actual" ] || [ "${actual##* }" -ge "$corosync_votes" ]
 }
 
+# expect_own_certificate ADDRESS: tests that pveproxy has loaded this node's certificate.
+expect_own_certificate() {
+    expect {{ check("manager.shows") }} "$limit_api" {{ m("manager.shows_do") }} shows_own_certificate "$1"
+}
+
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
 # It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {

@@ -2,9 +2,19 @@
 # DNS servers that the description specifies.
 # CHAPTER nameservers {{ digest }}
 
+# expect_nameserver ADDRESS: tests that the DNS server is in /etc/resolv.conf.
+expect_nameserver() {
+    expect {{ check("net.nameserver", server=v("$1")) }} "$limit_network" {{ m("net.nameserver_do") }} uses_nameserver "$1"
+}
+
 # uses_nameserver ADDRESS: returns whether /etc/resolv.conf lists this DNS server.
 uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
+}
+
+# need_resolvconf_for ADDRESS...: requires that these DNS servers will get into /etc/resolv.conf.
+need_resolvconf_for() {
+    need {{ check("net.takes_servers") }} {{ m("net.takes_servers_do") }} takes_nameservers "$@"
 }
 
 # takes_nameservers ADDRESS...: returns whether these DNS servers are in /etc/resolv.conf, or resolvconf will put them

@@ -43,6 +43,13 @@ want_thing() {
     if is_cluster_state_unknown; then conditionally plan_all_values "$@"; fi
 }
 
+# want_realm_thing realm/NAME CREATE CHANGE FIXED... -- WORD...: ensures that the authentication realm exists with these
+# options. See want_thing.
+want_realm_thing() {
+    other_do={{ m("realm.other_do", name=v("${1#realm/}")) }}
+    want_thing "$@"
+}
+
 # plan_all_values WORD...: plans to set every described value of $thing, although it seems to have them already.
 plan_all_values() {
     thing_always=all

@@ -2,6 +2,12 @@
 # Root's SSH key, which a node needs to log in to a member before it has joined.
 # CHAPTER root-key {{ digest }}
 
+# need_described_keys_of NODES: refuses every run except "--only trust", because the description lacks the SSH keys of
+# these nodes. That run creates this node's key.
+need_described_keys_of() {
+    need {{ check("trust.missing", names=v("$1")) }} {{ m("trust.missing_do") }} test "$only" = trust
+}
+
 # want_root_key: ensures that root has an SSH key pair. It is of the kind that pvecm would create.
 want_root_key() {
     if [ -s /root/.ssh/id_rsa ] && [ -s /root/.ssh/id_rsa.pub ]; then

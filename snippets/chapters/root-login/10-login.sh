@@ -7,6 +7,11 @@ root_login() {
     print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
+# expect_root_login: tests that sshd uses the described PermitRootLogin.
+expect_root_login() {
+    expect {{ check("ssh.root_login") }} 5 {{ m("ssh.root_login_do") }} has_root_login
+}
+
 # has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
     actual=$(root_login)

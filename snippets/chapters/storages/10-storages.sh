@@ -18,6 +18,18 @@ is_new_storage() {
     ! value_of "storage/$1" type
 }
 
+# need_storage_program STORAGE PROGRAM PACKAGE: requires that the program is installed, or that this run installs it.
+need_storage_program() {
+    need {{ check("storage.tool", tool=v("$2"), id=v("$1")) }} {{ m("storage.tool_do", package=v("$3")) }} \
+        will_have_program "$2" "$3"
+}
+
+# need_no_local_ceph_key STORAGE: requires that Proxmox VE has no local Ceph key to copy to the storage.
+need_no_local_ceph_key() {
+    need {{ check("storage.no_key", id=v("$1")) }} {{ m("storage.no_key_do", id=v("$1")) }} \
+        test ! -e /etc/pve/priv/ceph.client.admin.keyring
+}
+
 # expect_storages ID...: checks that each storage is active on this node, and writable if it holds backups or guest
 # disks. A failure does not stop the remaining steps.
 expect_storages() {

@@ -17,6 +17,15 @@ want_copy() {
     fi
 }
 
+# reads_interfaces_file PACKAGE VERSION: returns whether the package is older than this version. If not, it reports that
+# /etc/network/interfaces is not needed.
+reads_interfaces_file() {
+    if [ "$phase" = need ] && package_older "$1" "$2"; then is_interfaces_file_read=yes; fi
+    if [ -n "${is_interfaces_file_read:-}" ]; then return 0; fi
+    if [ "$phase" = want ]; then same {{ m("mirror.not_needed", package=v("$1")) }}; fi
+    return 1
+}
+
 # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE. In a file with
 # sections, it changes only the first one that has NAME.
 want_setting() {

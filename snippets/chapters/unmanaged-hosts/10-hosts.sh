@@ -2,6 +2,11 @@
 # An /etc/hosts that the administrator manages.
 # CHAPTER unmanaged-hosts {{ digest }}
 
+# need_no_other_hosts_entry NAME ADDRESS: requires that /etc/hosts gives this node no other address.
+need_no_other_hosts_entry() {
+    need {{ check("names.not_other", name=v("$1"), address=v("$2")) }} {{ m("names.not_other_do") }} hosts_agree "$2"
+}
+
 # hosts_agree ADDRESS: returns whether the node's name resolves to this address, or is not in /etc/hosts. DNS may be set
 # up later.
 hosts_agree() {

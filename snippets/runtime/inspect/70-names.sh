@@ -206,6 +206,16 @@ resolves() {
     case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
 }
 
+# expect_name_resolves NAME FQDN: tests that the name resolves to one address, and back.
+expect_name_resolves() {
+    expect {{ check("names.both_ways", name=v("$1")) }} 5 {{ m("names.resolves_do", name=v("$1")) }} resolves "$1" '' "$2"
+}
+
+# expect_own_name NAME: tests that the name resolves to an address of this node.
+expect_own_name() {
+    expect {{ check("names.own", name=v("$1")) }} 5 {{ m("names.own_do", name=v("$1")) }} resolves_to_own "$1"
+}
+
 # resolves_to_own NAME: returns whether NAME resolves to an address of this node.
 resolves_to_own() {
     actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')

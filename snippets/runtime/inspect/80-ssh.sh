@@ -1,3 +1,8 @@
+# need_valid_sshd_config: requires that "sshd -t" accepts the present configuration.
+need_valid_sshd_config() {
+    need {{ check("ssh.fine") }} {{ m("ssh.fine_do") }} sshd_accepts
+}
+
 # sshd_accepts [FILE]: returns whether sshd accepts FILE, by default its current configuration.
 sshd_accepts() {
     if sshd_error=$(/usr/sbin/sshd -t ${1:+-f "$1"} 2>&1); then return 0; fi

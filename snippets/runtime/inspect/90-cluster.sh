@@ -5,6 +5,11 @@ pmxcfs_is_up() {
     [ -L /etc/pve/local ]
 }
 
+# expect_pmxcfs: tests that /etc/pve is mounted.
+expect_pmxcfs() {
+    expect {{ check("cluster.pmxcfs") }} "$limit_unit" {{ m("unit.run_failed_do", unit="pve-cluster") }} pmxcfs_is_up
+}
+
 # need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
 # files.
 need_bare_mountpoint() {

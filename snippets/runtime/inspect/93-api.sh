@@ -27,6 +27,12 @@ has_pveproxy_access_rules() {
     [ -n "$(get_pveproxy_setting DENY_FROM)" ] || [ "$(get_pveproxy_setting POLICY)" = deny ]
 }
 
+# expect_api ADDRESS: tests that the API responds on port 8006.
+expect_api() {
+    api_address=$(get_web_address "$1")
+    expect {{ check("manager.api", address=v("$api_address")) }} "$limit_api" {{ m("manager.api_do") }} api_answers "$1"
+}
+
 # api_answers ADDRESS: returns whether the API responds on port 8006.
 api_answers() {
     set -- "$(get_web_address "$1")"

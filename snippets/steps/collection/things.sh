@@ -1,6 +1,6 @@
     made_by {{ maker }}
 {% for need in needs %}
-    need_version pve-manager {{ need.since }} {{ m("access.version", what=need.what) }} {{ m("access.version_do") }}
+    need_version_for {{ need.what }} {{ need.since }}
 {% endfor %}
 {% if packages %}
     need_packages {{ packages }}

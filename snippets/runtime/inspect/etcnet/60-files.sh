@@ -85,6 +85,24 @@ network_text() {
     grep -s -e '' /etc/net/ifaces/*/options /etc/net/ifaces/*/ipv?address /etc/net/ifaces/*/ipv?route | sed 's/:/ /'
 }
 
+# need_etcnet: requires that etcnet is installed.
+need_etcnet() {
+    need {{ check("net.etcnet") }} {{ m("net.etcnet_do") }} test -d /etc/net/ifaces
+}
+
+# need_bridge_options: requires an etcnet that supports BRIDGE_OPTIONS.
+need_bridge_options() {
+    need {{ check("net.bridge_options") }} {{ m("net.bridge_options_do") }} \
+        grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
+}
+
+# need_no_etcnet_profile: requires that no profile overrides the described files. Scripts up to 0.2.0 test a new network
+# in the profile "pvegen", and apply waits until that has ended.
+need_no_etcnet_profile() {
+    need {{ check("net.no_profile") }} {{ m("net.no_profile_do") }} \
+        test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
+}
+
 # need_not_disabled: requires that the files of the described interfaces have no Windows line endings. etcnet
 # cannot read such files.
 need_not_disabled() {

@@ -1,5 +1,17 @@
 # --- ifupdown only: the desired state of its files, and the effects of a network change
 
+# need_no_pending_interfaces: requires that the web interface has no pending network changes.
+need_no_pending_interfaces() {
+    need {{ check("net.no_new") }} {{ m("net.no_new_do") }} test ! -e /etc/network/interfaces.new
+}
+
+# need_several_vlan_aware_bridges: requires that ifupdown2.conf allows more than one VLAN-aware bridge.
+need_several_vlan_aware_bridges() {
+    need {{ check("net.several_aware") }} {{ m("net.several_aware_do") }} \
+        grep -q -s -E -e '^[[:blank:]]*multiple_vlan_aware_bridge_support[[:blank:]]*[=:][[:blank:]]*[^0[:space:]]' \
+        /etc/network/ifupdown2/ifupdown2.conf
+}
+
 # want_interfaces <<END: ensures that /etc/network/interfaces has these stanzas. A line that ends in "# if new" is a
 # default: it is added only with a new interface, or with a new option just above it.
 want_interfaces() {

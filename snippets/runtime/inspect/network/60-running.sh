@@ -89,6 +89,11 @@ print_shadowed_routes() {
         }'
 }
 
+# expect_gateway ADDRESS [INTERFACE]: tests that the gateway responds.
+expect_gateway() {
+    expect {{ check("net.gateway", gateway=v("$1")) }} "$limit_network" {{ m("net.gateway_do") }} answers "$@"
+}
+
 # answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some
 # gateways answer nothing else.
 answers() {

@@ -46,33 +46,30 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
+    # query
     query_packages pve-manager pve-cluster openssh-server openssh-clients
     need_release /etc/altlinux-release 'ALT *' '7' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
-    # need_cluster_build BUILD FIRST-NODE
+    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
-    set_described_objects <<'END' # reads the names of this script's cluster-wide objects
+    set_described_objects <<'END'
 END
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
-    # need_clock SECONDS: requires a plausible system time
-    need_clock 1625097600 # 2021-07-01
-    # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
-    need --fault 'time.zone_known|zone=Europe/Moscow' 'time zone Europe/Moscow is not installed' \
-        'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
+    need_clock 1625097600 # requires a system time after 2021-07-01
+    need_time_zone Europe/Moscow # requires that the time zone is installed
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
     # want_setting PATH NAME VALUE: ensures that the file, if it exists, has the line NAME=VALUE
     want_setting /etc/sysconfig/clock ZONE Europe/Moscow
-    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
-    want_time_service '' chronyd ntpd systemd-timesyncd <<'END'
+    want_time_service '' chronyd ntpd systemd-timesyncd <<'END' # ensures that exactly one of these time services runs
 chronyd /etc/chrony.conf server ntp1.example.org iburst
 chronyd /etc/chrony.conf server ntp2.example.org iburst
 ntpd /etc/ntpd.conf server ntp1.example.org
@@ -84,16 +81,10 @@ END
 # both the node would be unreachable. systemd restores the old network unless the new one passes the node's
 # connectivity test.
 step_bridge() {
-    need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
-        'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
+    need_etcnet # requires that etcnet is installed
     need_not_disabled # requires that the files of the described interfaces have no Windows line endings
-    need --fault 'net.bridge_options' 'this etcnet version does not support BRIDGE_OPTIONS' \
-        'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. Without BRIDGE_OPTIONS, bridges would wait 15 seconds before they forward traffic.' \
-        grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
-    # Scripts up to 0.2.0 test a new network in the profile "pvegen". apply waits until that has ended.
-    need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
-        'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
-        test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
+    need_bridge_options # requires an etcnet that supports BRIDGE_OPTIONS
+    need_no_etcnet_profile # requires that no profile overrides the described files
     need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -116,31 +107,18 @@ iptables -t nat -C POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE 2>/dev/nu
 iptables -t raw -C PREROUTING -i fwbr+ -j CT --zone 1 2>/dev/null ||
     iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
 END
-    # want_resolver INTERFACE: ensures that /etc/resolv.conf lists the interface's DNS servers first
-    want_resolver vmbr0
-    # want_command COMMAND...
+    want_resolver vmbr0 # ensures that /etc/resolv.conf lists the interface's DNS servers first
+    # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in
+    # effect
     want_command sysctl -w net/ipv4/ip_forward=1
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
     want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
     expect_bond_ports # fails verify if a bond port has no link
     expect_carriers eno3 eno1 eno2 # fails verify for each of these NICs that has no carrier
-    # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
-    expect --fault 'net.gateway|gateway=10.20.0.1' 'gateway 10.20.0.1 does not respond' \
-        'gateway 10.20.0.1 responds' "$limit_network" \
-        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
-        answers 10.20.0.1
-    expect --fault 'net.gateway|gateway=2001:db8:20::1' 'gateway 2001:db8:20::1 does not respond' \
-        'gateway 2001:db8:20::1 responds' "$limit_network" \
-        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
-        answers 2001:db8:20::1
-    expect --fault 'net.nameserver|server=10.20.0.1' 'DNS server 10.20.0.1 is missing from /etc/resolv.conf' \
-        'DNS server 10.20.0.1 is in /etc/resolv.conf' "$limit_network" \
-        'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
-        uses_nameserver 10.20.0.1
-    expect --fault 'net.nameserver|server=2001:db8:20::1' 'DNS server 2001:db8:20::1 is missing from /etc/resolv.conf' \
-        'DNS server 2001:db8:20::1 is in /etc/resolv.conf' "$limit_network" \
-        'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
-        uses_nameserver 2001:db8:20::1
+    expect_gateway 10.20.0.1 # tests that the gateway responds
+    expect_gateway 2001:db8:20::1
+    expect_nameserver 10.20.0.1 # tests that the DNS server is in /etc/resolv.conf
+    expect_nameserver 2001:db8:20::1
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
     expect_nameservers_respond 10.20.0.1 2001:db8:20::1
     want_units required boot network # ensures that the units are enabled and, with "run", running
@@ -313,27 +291,24 @@ step_repositories() {
     undo_repositories \
         /etc/apt/sources.list.d/pvegen-components.list \
         /etc/apt/sources.list.d/pvegen-components.sources
-    # want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE
+    # want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE: ensures that the repositories of the base
+    # system offer these components, and the backports unless that suite is empty
     want_components p10 '' 'extra' ''
-    # need_usable_repositories: requires that APT accepts the future sources
-    need_usable_repositories
+    need_usable_repositories # requires that APT accepts the future sources, and can download the lists of this step's
 }
 
 # Installs and removes packages with APT, unless that would remove or upgrade Proxmox VE. A rollback leaves the
 # packages as they are.
 step_install() {
-    # want_packages "INSTALL..." "REMOVE...": ensures that the first packages are installed
+    # want_packages "INSTALL..." "REMOVE...": ensures that the first packages are installed, and that the others are not
     want_packages 'smartmontools sudo' 'os-prober'
 }
 
 # The nodes reach each other over SSH, and consoles receive their ticket through it, in LC_PVE_TICKET.
 step_ssh() {
-    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
-        'the sshd configuration is valid' \
-        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
+    need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
     on_change sshd
-    # A member that was set up manually may already have such a line.
-    # want_block PATH TAG first|last|end [COMMAND...] <<END
+    # Adds these lines between two markers. A member that was set up manually needs none if grep finds such a line.
     want_block /etc/openssh/sshd_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/sshd_config <<'END'
 AcceptEnv LC_PVE_TICKET
@@ -350,17 +325,14 @@ END
 # pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
 # top of sshd_config.
 step_root_login() {
-    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
-        'the sshd configuration is valid' \
-        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
-    # keeps_own_root_login POLICY: returns whether the policy allows the login of this run
+    need_valid_sshd_config
+    # keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
+    # manual task
     keeps_own_root_login prohibit-password || return 0
     on_change sshd
     want_root_login prohibit-password # ensures that PermitRootLogin has this value
     settle sshd systemctl reload-or-restart sshd
-    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
-        'PermitRootLogin is as described' 5 \
-        'See: sshd -T | grep -i permitrootlogin' has_root_login
+    expect_root_login # tests that sshd uses the described PermitRootLogin
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -382,7 +354,8 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
+    # them
     need_earlier_steps 10.20.0.11
     # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member
     want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20
@@ -398,14 +371,9 @@ step_manager() {
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    api_address=$(get_web_address 10.20.0.11)
-    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
-        "the API responds on https://$api_address:8006" "$limit_api" \
-        'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.20.0.11
+    expect_api 10.20.0.11 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
-    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
-        'the web interface presents the certificate that the other nodes expect' "$limit_api" \
-        'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
+    expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
@@ -421,7 +389,7 @@ step_kernel() {
     need_initramfs_tool # requires a program that rebuilds the initramfs, which has its own copy of /etc/modprobe.d
     # need_dispensable_module MODULE: requires that the node can boot and be reached without this driver
     need_dispensable_module nouveau
-    # need_loadable_module MODULE: requires that the module is not built into the kernel
+    # need_loadable_module MODULE: requires that the module is not built into the kernel, which ignores /etc/modprobe.d
     need_loadable_module vfio_pci
     on_change 'initramfs'
     want_file /etc/modprobe.d/zz-pvegen.conf 644 <<'END'
@@ -445,28 +413,31 @@ if [ -n "${grub_mkconfig_dir:-}" ]; then
     export GRUB_CMDLINE_LINUX_DEFAULT="$(pvegen_drop_replaced "$GRUB_CMDLINE_LINUX_DEFAULT") $pvegen_parameters"
 fi
 END
-    # want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters
+    # want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters, and none that an
+    # earlier description had
     want_kernel_cmdline 'intel_iommu console=ttyS0' 'intel_iommu=on console=ttyS0'
     want_module_loaded vfio_pci # ensures that the module is loaded
     finish_kernel_step 'intel_iommu=on console=ttyS0' # updates the boot files, and reports a pending reboot
-    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them
+    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them, and
+    # that nothing overrides one
     expect_kernel_parameters 'intel_iommu=on console=ttyS0' 'intel_iommu console=ttyS0'
     expect_module_options # tests each option in our file of /etc/modprobe.d
-    # expect_modules_loadable MODULE...
+    # expect_modules_loadable MODULE...: tests that no rule of modprobe and no parameter keeps them from loading at boot
     expect_modules_loadable vfio_pci
-    # expect_module_unloaded MODULE: tests that nothing loads a blacklisted module by its name at boot
+    # expect_module_unloaded MODULE: tests that nothing loads a blacklisted module by its name at boot, and that it is
+    # not loaded, unless it is waiting for a reboot
     expect_module_unloaded nouveau
 }
 
 # Each value is set in the running kernel first, so that one which the kernel rejects never reaches the file for the
 # next boot.
 step_sysctl() {
-    # begin_sysctl_step [etcnet]: reads the settings of the node's other files into $other_sysctls
-    begin_sysctl_step etcnet
+    begin_sysctl_step etcnet # reads the settings of the node's other files into $other_sysctls
     # undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step
     undo_entries undo_sysctl_value \
         vm.swappiness
-    # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value
+    # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value, and tests that nothing
+    # overrides it
     want_sysctl vm.swappiness 10
     want_file /etc/sysctl.d/zz-pvegen.conf 644 <<'END'
 # Written by pvegen. To change it, edit the cluster's description.

@@ -46,27 +46,25 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
+    # query
     query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '11.*' '7' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
-    # need_cluster_build BUILD FIRST-NODE
+    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
-    set_described_objects <<'END' # reads the names of this script's cluster-wide objects
+    set_described_objects <<'END'
 END
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
-    # need_clock SECONDS: requires a plausible system time
-    need_clock 1625529600 # 2021-07-06
-    # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
-    need --fault 'time.zone_known|zone=Europe/Moscow' 'time zone Europe/Moscow is not installed' \
-        'time zone Europe/Moscow is installed' 'Install the tzdata package.' test -f /usr/share/zoneinfo/Europe/Moscow
+    need_clock 1625529600 # requires a system time after 2021-07-06
+    need_time_zone Europe/Moscow # requires that the time zone is installed
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
     want_file /etc/timezone <<'END' # ensures that the file has exactly this content
@@ -93,10 +91,8 @@ step_bridge() {
     need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
-    need --fault 'net.takes_servers' 'nothing on this node would write the described DNS servers to /etc/resolv.conf' \
-        'the described DNS servers will be written to /etc/resolv.conf' 'Install resolvconf (apt-get install resolvconf; on ALT resolvconf-ifupdown2), or add the servers to /etc/resolv.conf manually; then run the script again. resolvconf copies dns-nameservers from /etc/network/interfaces; openresolv does that only for interfaces without IPv6.' takes_nameservers 10.20.0.1 2001:db8:20::1
-    need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
-        'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
+    need_resolvconf_for 10.20.0.1 2001:db8:20::1 # requires that these DNS servers will get into /etc/resolv.conf
+    need_no_pending_interfaces # requires that the web interface has no pending network changes
     # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -106,29 +102,17 @@ step_bridge() {
     switch_network # ensures that the network files and the running network match the description
     need_leases_alone # requires that no interface gets a described address beside a DHCP lease
     need_ipv6_on # requires that IPv6 is enabled on each interface that gets an IPv6 address
-    # want_command COMMAND...
+    # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in
+    # effect
     want_command sysctl -w net/ipv4/ip_forward=1
     want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
     want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
     expect_bond_ports # fails verify if a bond port has no link
     expect_carriers eno3 eno1 eno2 # fails verify for each of these NICs that has no carrier
-    # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
-    expect --fault 'net.gateway|gateway=10.20.0.1' 'gateway 10.20.0.1 does not respond' \
-        'gateway 10.20.0.1 responds' "$limit_network" \
-        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
-        answers 10.20.0.1
-    expect --fault 'net.gateway|gateway=2001:db8:20::1' 'gateway 2001:db8:20::1 does not respond' \
-        'gateway 2001:db8:20::1 responds' "$limit_network" \
-        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
-        answers 2001:db8:20::1
-    expect --fault 'net.nameserver|server=10.20.0.1' 'DNS server 10.20.0.1 is missing from /etc/resolv.conf' \
-        'DNS server 10.20.0.1 is in /etc/resolv.conf' "$limit_network" \
-        'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
-        uses_nameserver 10.20.0.1
-    expect --fault 'net.nameserver|server=2001:db8:20::1' 'DNS server 2001:db8:20::1 is missing from /etc/resolv.conf' \
-        'DNS server 2001:db8:20::1 is in /etc/resolv.conf' "$limit_network" \
-        'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
-        uses_nameserver 2001:db8:20::1
+    expect_gateway 10.20.0.1 # tests that the gateway responds
+    expect_gateway 2001:db8:20::1
+    expect_nameserver 10.20.0.1 # tests that the DNS server is in /etc/resolv.conf
+    expect_nameserver 2001:db8:20::1
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
     expect_nameservers_respond 10.20.0.1 2001:db8:20::1
     want_units required boot networking # ensures that the units are enabled and, with "run", running
@@ -298,16 +282,16 @@ step_repositories() {
     undo_repositories \
         /etc/apt/sources.list.d/pvegen-components.list \
         /etc/apt/sources.list.d/pvegen-components.sources
-    # want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE
+    # want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE: ensures that the repositories of the base
+    # system offer these components, and the backports unless that suite is empty
     want_components bullseye 'bullseye-security' 'extra' ''
-    # need_usable_repositories: requires that APT accepts the future sources
-    need_usable_repositories
+    need_usable_repositories # requires that APT accepts the future sources, and can download the lists of this step's
 }
 
 # Installs and removes packages with APT, unless that would remove or upgrade Proxmox VE. A rollback leaves the
 # packages as they are.
 step_install() {
-    # want_packages "INSTALL..." "REMOVE...": ensures that the first packages are installed
+    # want_packages "INSTALL..." "REMOVE...": ensures that the first packages are installed, and that the others are not
     want_packages 'smartmontools sudo' 'os-prober'
 }
 
@@ -319,17 +303,14 @@ step_ssh() {
 # pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
 # top of sshd_config.
 step_root_login() {
-    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
-        'the sshd configuration is valid' \
-        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
-    # keeps_own_root_login POLICY: returns whether the policy allows the login of this run
+    need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
+    # keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
+    # manual task
     keeps_own_root_login prohibit-password || return 0
     on_change ssh
     want_root_login prohibit-password # ensures that PermitRootLogin has this value
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
-    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
-        'PermitRootLogin is as described' 5 \
-        'See: sshd -T | grep -i permitrootlogin' has_root_login
+    expect_root_login # tests that sshd uses the described PermitRootLogin
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -350,7 +331,8 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
+    # them
     need_earlier_steps 10.20.0.11
     # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member
     want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20
@@ -366,14 +348,9 @@ step_manager() {
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    api_address=$(get_web_address 10.20.0.11)
-    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
-        "the API responds on https://$api_address:8006" "$limit_api" \
-        'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.20.0.11
+    expect_api 10.20.0.11 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
-    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
-        'the web interface presents the certificate that the other nodes expect' "$limit_api" \
-        'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.20.0.11
+    expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
@@ -390,7 +367,7 @@ step_kernel() {
     need_initramfs_tool # requires a program that rebuilds the initramfs, which has its own copy of /etc/modprobe.d
     # need_dispensable_module MODULE: requires that the node can boot and be reached without this driver
     need_dispensable_module nouveau
-    # need_loadable_module MODULE: requires that the module is not built into the kernel
+    # need_loadable_module MODULE: requires that the module is not built into the kernel, which ignores /etc/modprobe.d
     need_loadable_module vfio_pci
     on_change 'boot-entries'
     want_file /etc/default/grub.d/zz-pvegen.cfg 644 <<'END'
@@ -417,28 +394,31 @@ vfio_pci
 END
     on_change boot-entries
     want_no_grub_block # removes the parameters from the GRUB settings of ALT Linux
-    # want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters
+    # want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters, and none that an
+    # earlier description had
     want_kernel_cmdline 'intel_iommu console=ttyS0' 'intel_iommu=on console=ttyS0'
     want_module_loaded vfio_pci # ensures that the module is loaded
     finish_kernel_step 'intel_iommu=on console=ttyS0' # updates the boot files, and reports a pending reboot
-    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them
+    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them, and
+    # that nothing overrides one
     expect_kernel_parameters 'intel_iommu=on console=ttyS0' 'intel_iommu console=ttyS0'
     expect_module_options # tests each option in our file of /etc/modprobe.d
-    # expect_modules_loadable MODULE...
+    # expect_modules_loadable MODULE...: tests that no rule of modprobe and no parameter keeps them from loading at boot
     expect_modules_loadable vfio_pci
-    # expect_module_unloaded MODULE: tests that nothing loads a blacklisted module by its name at boot
+    # expect_module_unloaded MODULE: tests that nothing loads a blacklisted module by its name at boot, and that it is
+    # not loaded, unless it is waiting for a reboot
     expect_module_unloaded nouveau
 }
 
 # Each value is set in the running kernel first, so that one which the kernel rejects never reaches the file for the
 # next boot.
 step_sysctl() {
-    # begin_sysctl_step [etcnet]: reads the settings of the node's other files into $other_sysctls
-    begin_sysctl_step ''
+    begin_sysctl_step '' # reads the settings of the node's other files into $other_sysctls
     # undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step
     undo_entries undo_sysctl_value \
         vm.swappiness
-    # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value
+    # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value, and tests that nothing
+    # overrides it
     want_sysctl vm.swappiness 10
     want_file /etc/sysctl.d/zz-pvegen.conf 644 <<'END'
 # Written by pvegen. To change it, edit the cluster's description.

@@ -36,24 +36,24 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet
+    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
+    # query
     query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     need_release /etc/debian_version '12.*' '8' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
-    # need_cluster_build BUILD FIRST-NODE
+    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
-    set_described_objects <<'END' # reads the names of this script's cluster-wide objects
+    set_described_objects <<'END'
 END
 }
 
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
-    # need_clock SECONDS: requires a plausible system time
-    need_clock 1687392000 # 2023-06-22
+    need_clock 1687392000 # requires a system time after 2023-06-22
     # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
     want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd </dev/null
 }
@@ -62,18 +62,12 @@ step_time() {
 # systemd restores the old network unless the new one passes the node's connectivity test.
 step_bridge() {
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
-    # need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds
-    need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
-        'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
+    need_no_pending_interfaces # requires that the web interface has no pending network changes
     on_change network # names the service to reload if one of the following files changes
     switch_network # ensures that the network files and the running network match the description
     need_name_servers # requires that the DNS servers do not come from DHCP
     expect_carriers eth0 # fails verify for each of these NICs that has no carrier
-    # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command
-    expect --fault 'net.gateway|gateway=10.0.0.1' 'gateway 10.0.0.1 does not respond' \
-        'gateway 10.0.0.1 responds' "$limit_network" \
-        'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' \
-        answers 10.0.0.1
+    expect_gateway 10.0.0.1 # tests that the gateway responds
     want_units required boot networking # ensures that the units are enabled and, with "run", running
 }
 
@@ -120,15 +114,11 @@ step_ssh() {
 # pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
 # top of sshd_config.
 step_root_login() {
-    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
-        'the sshd configuration is valid' \
-        'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
+    need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
     on_change ssh
     want_root_login keep # ensures that PermitRootLogin has this value
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
-    expect --fault 'ssh.root_login' 'PermitRootLogin differs from the description' \
-        'PermitRootLogin is as described' 5 \
-        'See: sshd -T | grep -i permitrootlogin' has_root_login
+    expect_root_login # tests that sshd uses the described PermitRootLogin
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -149,7 +139,8 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.11 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done
+    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
+    # them
     need_earlier_steps 10.0.0.11
     want_cluster small --link0 10.0.0.11 # creates the cluster, unless this node is already a member
     if is_member; then want_units required run corosync; fi
@@ -163,14 +154,9 @@ step_manager() {
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
     want_certificate # ensures that the node has a certificate from the cluster's CA
-    api_address=$(get_web_address 10.0.0.11)
-    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
-        "the API responds on https://$api_address:8006" "$limit_api" \
-        'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers 10.0.0.11
+    expect_api 10.0.0.11 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
-    expect --fault 'manager.shows' 'the web interface presents a certificate that the other nodes do not expect' \
-        'the web interface presents the certificate that the other nodes expect' "$limit_api" \
-        'pveproxy has not loaded the new certificate, so the web interfaces of the other nodes cannot reach this node. Run: systemctl reload-or-restart pvedaemon pveproxy' shows_own_certificate 10.0.0.11
+    expect_own_certificate 10.0.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi
 }
