@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6b4b13ae2eb7a525545675cab6585a32d9da15110391d7a7093bd510ee50556f'
+digest='5f0e860d53f61a66c893ba055b7d48960f3d4a2a3fcd6f7da8ae8144ee570e78'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1611,7 +1611,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 1835c55b052fa122ad557e98170ca299b37a98686d60185be0e9e6196b66937d
+# RUNTIME 0.7.0 etcnet 7ff08ad8b0d53b4c3cc2b4664ca73af7722d65714fd8dac4a5bc53d5feee9c98
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3566,6 +3566,12 @@ note() {
     out "    # $1"
 }
 
+# note_warning TEXT: outputs a note that pvegen always shows. It reduces other notes to a count, or omits them.
+note_warning() {
+    note warning
+    note "also: $1"
+}
+
 # announce TEXT: outputs a message that the user must see immediately.
 announce() {
     if [ -n "$subtest" ]; then note "... $1"; else out "# $1"; fi
@@ -4851,7 +4857,9 @@ print_plan() {
                 text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))
             print kind, TapStep ":", text
         }
-        TapKind == "note" && sub(/^also: /, "", TapText) { add("note", TapText) }
+        TapKind == "note" && sub(/^also: /, "", TapText) { add(is_warning ? "warning" : "note", TapText) }
+        { is_warning = TapKind == "note" && TapText == "warning" }
+        TapKind == "summary" && sub(/: /, " ", TapText) { print "step", TapText }
         TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
     explain_dropped_objects | sed 's/^/note undescribed: /'
@@ -10216,13 +10224,6 @@ predict_network() {
         }')
 }
 
-# describe_switch_over: describes the network change by its desired state. What is missing now can change with a reboot.
-describe_switch_over() {
-    printf '%s\n' 'network interfaces' "activate $activate"
-    printf '%s\n' "$network_state" | sed 's/^/state /'
-    printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'
-}
-
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_conflicts='
 # --- awk/running/conflicts.awk
@@ -12003,6 +12004,52 @@ print_firewall_repairs() {
     } 2>/dev/null | awk "$awk_common$awk_state_lines$awk_firewall_rules$awk_restore_lost"
 }
 
+# --- Network change: its description in a plan
+
+# describe_switch_over: describes the network change. Only its desired state binds apply to the plan: the commands and
+# the missing state depend on the running network, which can change with a reboot.
+describe_switch_over() {
+    printf '%s\n' 'network interfaces' "activate $activate"
+    printf '%s\n' "$network_state" | sed 's/^/state /'
+    if [ -n "$plan_from" ]; then return 0; fi
+    # If the files differ, their diffs are the reason for the change.
+    if ! is_word network "$network_differs"; then printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'; fi
+    if [ "$activate" = reboot ]; then return 0; fi
+    print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route del /'
+    plan_network_commands
+    print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route append /'
+    list_interrupted_interfaces | sed 's/^/down /'
+    printf 'info %s\n' 'Undescribed links, addresses, routes and rules that this drops are restored.'
+}
+
+# list_interrupted_interfaces: prints the undescribed interfaces that are up, and that the network change takes down.
+list_interrupted_interfaces() {
+    for other_interface in $(ip -o link show up | sed 's/^[0-9]*: \([^:@]*\).*/\1/'); do
+        if is_word "$other_interface" "lo $network_interfaces"; then continue; fi
+        if goes_down "$other_interface"; then printf '%s\n' "$other_interface"; fi
+    done
+}
+
+# plan_clear_interfaces: prints the commands of clear_interfaces after a stop, which normally deletes the bridges.
+plan_clear_interfaces() {
+    for planned_interface in $network_interfaces; do
+        if ! is_word "$planned_interface" "$network_bridges"; then plan_clear_interface "$planned_interface" down; fi
+    done
+}
+
+# plan_clear_interface NAME up|down: prints the commands of clear_interface.
+plan_clear_interface() {
+    if [ ! -e "/sys/class/net/$1" ]; then return 0; fi
+    for client_file in "/run/dhclient.$1.pid" "/run/dhclient6.$1.pid"; do
+        if [ -e "$client_file" ]; then print_plan_command may-run dhclient -x -pf "$client_file" "$1"; fi
+    done
+    print_plan_command run ip address flush "$1"
+    print_plan_command run ip link set "$1" nomaster "$2"
+    for ipv6_setting in 1 $(sysctl -n -e net/ipv6/conf/default/disable_ipv6); do
+        print_plan_command run sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$ipv6_setting"
+    done
+}
+
 # --- Only with etcnet: the files in /etc/net/ifaces
 
 # The files of an interface that the script edits. "options" is written last: without it, etcnet skips the interface.
@@ -13293,6 +13340,15 @@ print_configured_mtus() {
 # print_configured_gateways DIR: prints the routers of the default routes in those copies.
 print_configured_gateways() {
     query_etcnet gateways "$1"
+}
+
+# --- Only with etcnet: the commands of a network change, for a plan
+
+# plan_network_commands: prints the commands of change_network.
+plan_network_commands() {
+    print_plan_command run systemctl stop "$network_unit"
+    plan_clear_interfaces
+    print_plan_command run systemctl start "$network_unit"
 }
 
 # list_regular_accounts: prints "NAME UID HOME SHELL" for the local accounts that are not system accounts. As for

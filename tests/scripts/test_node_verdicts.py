@@ -9,6 +9,7 @@ import pytest
 from . import support
 from .disks_support import format_pool_table, get_disk_path, install_mock_disks
 from .nodes import Nodes, description
+from .plan_support import make_plan
 from .scheduled_check_support import inject_drift
 
 pytestmark = pytest.mark.sandbox
@@ -85,12 +86,13 @@ def test_a_dead_dns_server_fails_verify(nodes: Nodes) -> None:
         nodes.serve_dns()
 
 
-def test_a_backup_job_that_was_disabled_manually_gets_a_note(nodes: Nodes) -> None:
+def test_a_backup_job_that_was_disabled_manually_gets_a_warning(nodes: Nodes) -> None:
     note = "also: backup job nightly is disabled"
     assert note not in verify_step(nodes, "backup").expect(0).stdout
     enable = "pvesh set /cluster/backup/nightly --schedule 02:00 --storage local --enabled"
     with inject_drift(nodes["pve1"], f"{enable} 0", f"{enable} 1"):
-        assert note in verify_step(nodes, "backup").expect(0).stdout
+        assert f"    # warning\n    # {note}" in verify_step(nodes, "backup").expect(0).stdout
+        assert "\nwarning backup: backup job nightly is disabled" in make_plan(nodes["pve1"], "--only", "backup")
 
 
 def verify_pool(nodes: Nodes, *rows: str, errors: str = "No known data errors") -> support.Run:

@@ -109,6 +109,28 @@ def test_a_node_that_changes_during_the_question_stops_all_nodes(user: User) -> 
     assert not any(map(user.list_applies, NODES))
 
 
+@pytest.mark.parametrize("options", ["", "--node pve1"])
+def test_a_description_that_is_edited_during_the_question_is_not_called_complete(user: User, options: str) -> None:
+    description, included = user.host.folder / "cluster.toml", user.host.folder / "shared.toml"
+    included.write_text('[[group]]\nname = "typo"\n')
+    description.write_text('include = ["shared.toml"]\n' + description.read_text())
+
+    def edit_and_agree(text: str) -> Iterator[str]:
+        included.write_text(text)
+        yield "yes"
+
+    result = user.type(f"apply {options}", edit_and_agree('[[group]]\nname = "admins"\n'))
+    assert result.status == 4 and result.lines[-1].startswith("The description cluster.toml was edited")
+    assert user.type(f"apply {options}", edit_and_agree('# A comment.\n[[group]]\nname = "admins"\n')).status == 0
+
+
+def test_verify_shows_a_warning_once_and_no_other_notes(user: User) -> None:
+    output = "# Subtest: backup\n    # warning\n    # also: job nightly is disabled\n    # also: not described: job/old"
+    for node in NODES:
+        user.set_result(node, "verify", 0, "point ok - job/nightly", output)
+    assert user.type("verify")[:2] == (0, ["Warning: pve1, pve2, pve3: backup: job nightly is disabled", COMPLETE])
+
+
 @pytest.mark.parametrize("options", ["", "--allow-removals", "--yes --plan plans", "--plan plans --allow-removals"])
 def test_apply_without_a_terminal_needs_one_clear_approval(user: User, options: str) -> None:
     assert user.type(f"apply {options}").status == 2

@@ -13,7 +13,9 @@ print_plan() {
                 text = substr(text, 1, at - 1) short substr(text, at + length(ENVIRON["path"]))
             print kind, TapStep ":", text
         }
-        TapKind == "note" && sub(/^also: /, "", TapText) { add("note", TapText) }
+        TapKind == "note" && sub(/^also: /, "", TapText) { add(is_warning ? "warning" : "note", TapText) }
+        { is_warning = TapKind == "note" && TapText == "warning" }
+        TapKind == "summary" && sub(/: /, " ", TapText) { print "step", TapText }
         TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
     explain_dropped_objects | sed 's/^/note undescribed: /'

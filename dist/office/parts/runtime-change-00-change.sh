@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 9f3e10f3830d50a70fb9fe6882a1733469835e33f47cdec8dc866e65b02aced1
+# HANDS c8f0e16f51c55256b12db1539dddff0bc6e57de9326d6d201f039064020f1c2a
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -50,13 +50,6 @@ predict_network() {
         }')
 }
 
-# describe_switch_over: describes the network change by its desired state. What is missing now can change with a reboot.
-describe_switch_over() {
-    printf '%s\n' 'network interfaces' "activate $activate"
-    printf '%s\n' "$network_state" | sed 's/^/state /'
-    printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'
-}
-
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_conflicts='
 # --- awk/running/conflicts.awk

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d5088da2a91919b93dd84993f71225768988bf5ea9ca0a90ff47d486883156af'
+digest='259fce3914ea5c1923fe613e0406cc55c8a58f17a9babaa050598f50faa832b5'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -8,13 +8,15 @@ from pathlib import Path
 
 from pvegen.build import build_clusters
 from pvegen.commands.member_password import prompt_member_password
-from pvegen.commands.workflow import workflow_error
+from pvegen.commands.workflow import workflow_error, workflow_message
 from pvegen.commands.workflow.findings import format_findings
 from pvegen.commands.workflow.progress import ProgressMonitor
 from pvegen.commands.workflow.request import Request, WorkflowAdvice
 from pvegen.describe.derivation.views import View
+from pvegen.describe.load import load_unchecked_description
+from pvegen.messages.catalogue import escape_unprintable
 from pvegen.messages.errors import UserError
-from pvegen.output.manifest import MANIFEST
+from pvegen.output.manifest import MANIFEST, hash_description
 from pvegen.output.parts import GITIGNORE
 from pvegen.remote.nodes import Node, load_cluster
 from pvegen.remote.receipt_files import save_receipts
@@ -41,8 +43,9 @@ class Deployment:
     `names` are the selected nodes, in run order.
     """
 
-    def __init__(self, request: Request, folder: Path) -> None:
+    def __init__(self, request: Request, view: View, folder: Path) -> None:
         self.request = request
+        self._description_checksum = hash_description(view)
         self.cluster = load_cluster(folder, request.hosts, Ssh)
         self.build = load_build(folder)
         self.names = [node.name for node in self.cluster.select_nodes(request.only)]
@@ -55,9 +58,18 @@ class Deployment:
         )
         self._printed: set[tuple[str, str]] = set()
 
+    def is_description_edited(self) -> bool:
+        """Return whether the description, or a file that it refers to, has changed since the build."""
+        # Standard input and pipes cannot be read again.
+        if not Path(self.request.file).is_file():
+            return False
+        view = load_unchecked_description(Path(self.request.file))
+        return view is None or hash_description(view) != self._description_checksum
+
     def mark_notes_as_printed(self, plans: Mapping[str, SavedPlan]) -> None:
-        """Keep apply from repeating the notes that the summary of these plans has shown."""
-        self._printed |= {(node, self.advice.convert(note)) for node, plan in plans.items() for note in plan.notes}
+        """Keep apply and verify from repeating the notes and warnings that the summary of these plans has shown."""
+        for node, plan in plans.items():
+            self._printed |= {(node, self.advice.convert(text)) for text in (*plan.notes, *plan.warnings)}
 
     def print_result(self, node: Node, tap: str) -> None:
         """Print the announcements and the failed checks of a script that has run outside a session."""
@@ -101,6 +113,8 @@ class Deployment:
             raise
         finally:
             self._print_findings(monitor)
+        if action == "verify":
+            self._print_warnings(monitor)
         if action != "plan":
             save_receipts(session.receipts, self.receipt_folder, action)
         return session
@@ -108,6 +122,15 @@ class Deployment:
     def _print_findings(self, monitor: ProgressMonitor) -> None:
         if findings := format_findings(monitor.transcripts, self.advice.convert):
             print_wrapped(*findings)
+
+    def _print_warnings(self, monitor: ProgressMonitor) -> None:
+        nodes_by_text: dict[str, list[str]] = {}
+        for node, transcript in monitor.transcripts.items():
+            for text in map(self.advice.convert, transcript.warnings):
+                if (node, text) not in self._printed:
+                    nodes_by_text.setdefault(text, []).append(node)
+        for text, nodes in nodes_by_text.items():
+            print_wrapped(workflow_message("warning", nodes=", ".join(nodes), text=escape_unprintable(text)))
 
 
 def build_deployment(request: Request, view: View, targets: Targets) -> Deployment:
@@ -128,4 +151,4 @@ def build_deployment(request: Request, view: View, targets: Targets) -> Deployme
         parts_only=(folder / GITIGNORE).is_file(),
         brief=True,
     )
-    return Deployment(request, folder)
+    return Deployment(request, view, folder)

@@ -11,6 +11,7 @@ _DETAIL_MARGIN = " " * 8
 # The results of whole steps, the numbers of results, and the limits of a block of details.
 _STRUCTURE = re.compile(r"(?:not )?ok \d+ - .*|    1\.\.\d+|      (?:---|\.\.\.)")
 _PROGRESS_MARKER = "    # progress"
+_WARNING_MARKER = "    # warning"
 _STEPS_END = re.compile(r"1\.\.\d+")
 
 
@@ -28,7 +29,8 @@ class Transcript:
 
     - `step`, `activity`: what is running now. The activity is a command or a wait, or "" if there is none.
     - `change_count`: the number of changes made.
-    - `notes`: the warnings of the steps, as "STEP: TEXT", which is their form in a plan.
+    - `notes`: the notes of the steps, as "STEP: TEXT", which is their form in a plan.
+    - `warnings`: those of them that are always shown.
     - `stop_reason`: why the script has ended early, or "".
     """
 
@@ -37,14 +39,16 @@ class Transcript:
         self.change_count = 0
         self.findings: list[Finding] = []
         self.notes: list[str] = []
-        self._is_in_steps = self._is_progress_next = False
+        self.warnings: list[str] = []
+        self._is_in_steps = False
+        self._previous_line = ""
         self._details: dict[str, list[str]] = {}
         self._detail_lines: list[str] = []
 
     def read_line(self, line: str) -> str:
         """Take one line, and return its text if the user must see it now: an announcement, or anything but TAP."""
-        is_progress, self._is_progress_next = self._is_progress_next, line == _PROGRESS_MARKER
-        if is_progress:
+        previous, self._previous_line = self._previous_line, line
+        if previous == _PROGRESS_MARKER:
             self.activity = line.lstrip("# ").removeprefix("... ")
         elif line.startswith(_DETAIL_MARGIN):
             self._detail_lines.append(line.removeprefix(_DETAIL_MARGIN))
@@ -53,7 +57,7 @@ class Transcript:
         elif found := _POINT.fullmatch(line):
             self._read_point(found)
         elif line.startswith("    # "):
-            return self._read_note(line.removeprefix("    # "))
+            return self._read_note(line.removeprefix("    # "), is_warning=previous == _WARNING_MARKER)
         elif line.startswith("# Subtest: "):
             self.step, self.activity, self._is_in_steps = line.removeprefix("# Subtest: "), "", True
         elif line.startswith("#"):
@@ -75,10 +79,12 @@ class Transcript:
         elif not point["failure"] and point["text"].startswith("changed: "):
             self.change_count += 1
 
-    def _read_note(self, note: str) -> str:
+    def _read_note(self, note: str, *, is_warning: bool) -> str:
         marker, _, text = note.partition(" ")
         if marker == "+":
             self.activity = text
         elif marker == "also:":
             self.notes.append(f"{self.step}: {text}")
+            if is_warning:
+                self.warnings.append(self.notes[-1])
         return text if marker == "..." else ""

@@ -40,6 +40,9 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
         outcome = _describe_healthy_nodes(deployment, summary)
     else:
         outcome = _describe_incomplete_cluster(deployment, receipts, applied)
+    if outcome.status == 0 and deployment.is_description_edited():
+        file, command = deployment.request.file, deployment.request.format_command("apply")
+        outcome = Outcome(workflow_message("left_edit", file=file, command=command), errors.EXIT_CHANGES)
     return _add_remaining_access(outcome, deployment, receipts, applied or {})
 
 

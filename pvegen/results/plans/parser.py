@@ -45,7 +45,8 @@ class SavedPlan(NamedTuple):
     - `source`: the file name.
     - `content`: the file's text, without a byte order mark, carriage returns and trailing spaces.
     - `script`, `options`: the checksum and the options of the script that made the plan.
-    - `notes`: warnings.
+    - `step_titles`: the title of each step, in the order of the steps. It is empty before version 0.7.0.
+    - `notes`, `warnings`: remarks of the steps, as "STEP: TEXT". Warnings are always shown.
     - `manual_actions`: tasks for the administrator.
     """
 
@@ -57,7 +58,9 @@ class SavedPlan(NamedTuple):
     script: str
     pvegen: str
     options: str
+    step_titles: dict[str, str]
     notes: tuple[str, ...]
+    warnings: tuple[str, ...]
     manual_actions: tuple[str, ...]
     changes: tuple[Change, ...]
 
@@ -109,7 +112,9 @@ def parse_plan(source: str, data: bytes) -> SavedPlan:
         script=get_field("script"),
         pvegen=get_field("pvegen"),
         options=get_field("options"),
+        step_titles=dict(step.partition(" ")[::2] for step in _list_values_for_key(header, "step")),
         notes=_list_values_for_key(header, "note"),
+        warnings=_list_values_for_key(header, "warning"),
         manual_actions=_list_values_for_key(header, "manual"),
         changes=tuple(map(_parse_change, blocks)),
     )

@@ -9,9 +9,9 @@ note_unused_mailto() {
     if [ "$value" = notification-system ]; then note "also: "{{ m("backup.mailto_unused", id=v("$1")) }}; fi
 }
 
-# note_disabled_job ID: makes verify add a note if the backup job of the previous line is disabled. That is no failure,
-# because the description does not specify "enabled".
+# note_disabled_job ID: warns in check and verify if the backup job of the previous line is disabled. That is no
+# failure, because the description does not specify "enabled".
 note_disabled_job() {
-    if [ "$phase $call" != 'want verify' ] || ! in_its_cluster '' || ! value_of "$thing" enabled; then return 0; fi
-    case $value in 0 | no | off | false) note "also: "{{ m("backup.disabled", id=v("$1")) }} ;; esac
+    if [ "$phase" != want ] || [ "$call" = apply ] || ! in_its_cluster '' || ! value_of "$thing" enabled; then return 0; fi
+    case $value in 0 | no | off | false) note_warning {{ m("backup.disabled", id=v("$1")) }} ;; esac
 }

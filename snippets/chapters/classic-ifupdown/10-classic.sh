@@ -32,3 +32,16 @@ need_last_stanza_reached() {
         done
     done
 }
+
+# plan_classic_commands: prints the commands of change_by_classic, for a plan.
+plan_classic_commands() {
+    # shellcheck disable=SC2046 # one word for each interface
+    print_plan_command run ifdown $(ifquery --state | sed '/^lo=/d; s/=.*//' | tac)
+    for planned_bridge in $network_bridges; do
+        if [ -e "/sys/class/net/$planned_bridge" ]; then print_plan_command may-run ifdown --force "$planned_bridge"; fi
+    done
+    plan_clear_interfaces
+    query_interfaces rule-removals | sed 's/^/run /'
+    print_plan_command run ifup -a
+    ifquery --state | sed '/^lo=/d; s/=.*//; s/^/run ifup /'
+}

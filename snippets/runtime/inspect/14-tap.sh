@@ -30,6 +30,12 @@ note() {
     out "    # $1"
 }
 
+# note_warning TEXT: outputs a note that pvegen always shows. It reduces other notes to a count, or omits them.
+note_warning() {
+    note warning
+    note "also: $1"
+}
+
 # announce TEXT: outputs a message that the user must see immediately.
 announce() {
     if [ -n "$subtest" ]; then note "... $1"; else out "# $1"; fi

@@ -19,7 +19,7 @@ change_by_reload() {
     # The described interfaces are flushed where necessary, so that ifreload finds nothing that is not in the files.
     # Links that were up stay up, because some take long to come back.
     for interface in $network_interfaces; do
-        if [ "$1" = new ] && can_stay "$interface"; then continue; fi
+        if [ "$1" = new ] && can_stay "$interface" "$(cat "$switch/state")" "$(cat "$switch/before")"; then continue; fi
         if grep -q -s -e " $interface up" "$switch/before"; then link_is=up; else link_is=down; fi
         clear_interface "$interface" "$link_is"
         resolvconf -d "$interface.inet" 2>/dev/null # ifreload would leave its name servers behind

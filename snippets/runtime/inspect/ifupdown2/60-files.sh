@@ -67,16 +67,18 @@ guests_stay() {
     grep -q -s -F -e 'tap|veth' "${network_addons:-/usr/share/ifupdown2/addons}/bridge.py"
 }
 
-# can_stay INTERFACE: returns whether apply can skip flushing the interface before the reload. It cannot if the
-# interface leaves a bridge or bond, or joins one while it has a labelled address, or if it gets a described address
-# while it has a lease or a peer (process_addresses in addons/address.py).
+# can_stay INTERFACE DESCRIBED-STATE PRESENT-STATE: returns whether apply can skip flushing the interface before the
+# reload. It cannot if the interface leaves a bridge or bond, or joins one while it has a labelled address, or if it
+# gets a described address while it has a lease or a peer (process_addresses in addons/address.py).
 can_stay() {
-    if [ ! -s "$switch/state" ]; then return 1; fi
-    if grep -q -e "^ip address .* dev $1\$" "$switch/state"; then
-        if grep -q -E -e " (valid_lft|peer) .* dev $1\$" "$switch/before"; then return 1; fi
+    if [ -z "$2" ]; then return 1; fi
+    if printf '%s\n' "$2" | grep -q -e "^ip address .* dev $1\$"; then
+        if printf '%s\n' "$3" | grep -q -E -e " (valid_lft|peer) .* dev $1\$"; then return 1; fi
     fi
-    if grep -q -e " $1 master " "$switch/state" && ip address show dev "$1" | grep -q -e " $1:[^ ]"; then return 1; fi
-    [ ! -e "/sys/class/net/$1/master" ] || grep -q -e " $1 master " "$switch/state"
+    case $2 in
+        *" $1 master "*) ! ip address show dev "$1" | grep -q -e " $1:[^ ]" ;;
+        *) [ ! -e "/sys/class/net/$1/master" ] ;;
+    esac
 }
 
 # has_resolvconf: returns whether resolvconf is installed, with the hook that passes dns-nameservers on to it.
