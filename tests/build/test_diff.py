@@ -367,7 +367,9 @@ def test_added_and_removed_nodes_are_reported(project: Path) -> None:
     shown = run_diff(project, "three.toml")
     assert "node[pve3]: added" in shown and "pve3: new node; run its complete script. No script can remove it" in shown
     assert "a join replaces its /etc/pve\n  pve3: join (pvecm add)\n    node[pve3]: added\n" in shown
-    assert "pve1, pve2: bridge (network), names (entries in /etc/hosts)" in shown
+    [change] = json.loads(run_diff(project, "three.toml", "--format", "json"))["changes"]
+    for step in ("bridge", "names"):
+        assert {"step": step, "risk": "harmless", "nodes": ["pve1", "pve2"]} in change["effects"]
     assert "in this order: pve1.sh, pve2.sh, pve3.sh" in shown
     shown = run_diff(project, "--against", "three.toml")
     assert "node[pve3]: no longer described" in shown and "`pvecm delnode pve3`" in shown
