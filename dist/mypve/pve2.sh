@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5f0e860d53f61a66c893ba055b7d48960f3d4a2a3fcd6f7da8ae8144ee570e78'
+digest='b0ebe126f850ca8928746a66c4330b09b44de08fe9d938a13a36f75088f02ace'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1611,7 +1611,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 7ff08ad8b0d53b4c3cc2b4664ca73af7722d65714fd8dac4a5bc53d5feee9c98
+# RUNTIME 0.7.0 etcnet 341094dde2b4c099c4dd519e60be719f185850c5cbf2f3cb1100df93505dd101
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1619,7 +1619,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 47b714156e9adb565ed52dd62f94571875159debea107b651549543522b7328b
+# HANDS 923b541b51be5507d38fb7c1c78daffa1a3079827447bdc097b847f0b49b9d90
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2611,7 +2611,10 @@ write_to_preview() {
     while read -r candidate; do
         candidate_path=$1${candidate%'|'*} candidate_content=${candidate##*'|'}
         [ "$(readlink -m "${candidate_path%/*}")" = "${candidate_path%/*}" ] || return 1
-        { rm -f "$candidate_path" && mkdir -p "${candidate_path%/*}"; } || return 1
+        # A file keeps its mode, because update-grub runs only the executable files in /etc/grub.d.
+        if [ "$candidate_content" = - ] || [ -L "$candidate_path" ] || [ ! -f "$candidate_path" ]; then
+            { rm -f "$candidate_path" && mkdir -p "${candidate_path%/*}"; } || return 1
+        fi
         if [ "$candidate_content" = - ]; then continue; fi
         printf '%s' "$candidate_content" | base64 -d >"$candidate_path" || return 1
     done
@@ -2632,24 +2635,55 @@ consult() {
 # --- The condition "boot": the trial of update-grub, and the boot files after a step's files were put back
 
 # try_update_grub: prints the grub.cfg that update-grub would write. If update-grub fails, it prints its output and
-# returns 1; any other status means that there is no answer. The trial has a private mount namespace, in which the
-# system is read-only and /boot/grub is in memory. os-prober is hidden, because it would mount the guests' disks.
-# Without PVE_EFIBOOT_UNSHARED, 000_proxmox_boot_header would refresh the ESPs.
+# returns 1; any other status means that there is no answer. update-grub executes its configuration, which may be
+# described text that nobody has approved yet. So it gets namespaces of its own, without a network or other processes.
 try_update_grub() {
-    # shellcheck disable=SC2016 # for that shell
-    consult unshare -m --propagation private /bin/sh -c '
-        for directory in / /boot /etc /var; do
-            if mountpoint -q "$directory"; then mount -n -o remount,bind,ro "$directory" || exit 2; fi
-        done
-        mount -n -t tmpfs -o mode=700 pvegen /boot/grub || exit 2
-        if [ -e /etc/grub.d/30_os-prober ]; then mount -n --bind /dev/null /etc/grub.d/30_os-prober || exit 2; fi
-        TMPDIR=/boot/grub PVE_EFIBOOT_UNSHARED=1 timeout 300 update-grub >/boot/grub/output 2>&1
-        case $? in
-            0) cat /boot/grub/grub.cfg || exit 2 ;;
-            124) exit 2 ;;
-            *) cat /boot/grub/output && exit 3 ;;
-        esac' </dev/null 2>/dev/null
+    consult timeout -s KILL 300 unshare --mount --net --ipc --uts --pid --fork --mount-proc --propagation private \
+        /bin/sh -c "$(print_grub_trial)" </dev/null 2>/dev/null 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
     case $? in 0) ;; 3) return 1 ;; *) return 2 ;; esac
+}
+
+# print_grub_trial: prints the program that confines and runs update-grub. It exits with 3 if update-grub fails.
+print_grub_trial() {
+    cat <<'END'
+trap 'exit 2' EXIT
+set -e
+# Only grub-probe needs the disks and root's capabilities, and it only reads. It runs in a mount namespace that stays as
+# it is now. A substitute passes each call to it.
+mount -n -t tmpfs -o mode=700 pvegen /mnt
+mkfifo /mnt/arguments /mnt/status
+cat >/mnt/grub-probe <<'SUBSTITUTE'
+#!/bin/sh
+printf '%s\n' "$@" >/mnt/arguments && read -r status </mnt/status || exit 1
+cat /mnt/output && cat /mnt/errors >&2 && exit "$status"
+SUBSTITUTE
+chmod 700 /mnt/grub-probe
+if probe=$(command -v grub-probe); then
+    unshare --mount /bin/sh -c 'while echo "$?" >/mnt/status; do
+        xargs -d "\n" grub-probe </mnt/arguments >/mnt/output 2>/mnt/errors
+    done' &
+    read -r _ </mnt/status
+    mount -n --bind /mnt/grub-probe "$probe"
+fi
+# os-prober could only fail, because it mounts disks.
+if [ -e /etc/grub.d/30_os-prober ]; then mount -n --bind /dev/null /etc/grub.d/30_os-prober; fi
+# A read-only mount does not protect the sockets of services, so /run is hidden. Hidden mounts fail to remount.
+mount -n -t tmpfs -o mode=700,size=256m pvegen /run
+cut -d ' ' -f 2 /proc/self/mounts | sed '\,^/run$,d; s/\\/\\0/g' | sort -u | while read -r target; do
+    target=$(printf '%b' "$target")
+    mount -n -o remount,bind,ro,nodev "$target" || [ ! -w "$target" ] || exit 1
+done
+# grub-mkrelpath asks ZFS for its pools.
+for device in /dev/null /dev/zero /dev/urandom /dev/zfs; do
+    if [ -e "$device" ]; then mount -n --bind "$device" "$device" && mount -n -o remount,bind,ro,dev "$device"; fi
+done
+cp -R /boot/grub/. /run/grub
+mount -n --bind /run/grub /boot/grub
+trap - EXIT
+# Without PVE_EFIBOOT_UNSHARED, 000_proxmox_boot_header would refresh the ESPs. With "noroot", root has no capabilities.
+TMPDIR=/run PVE_EFIBOOT_UNSHARED=1 setpriv --securebits +noroot,+noroot_locked --no-new-privs /bin/sh -c '
+    if update-grub >/run/output 2>&1; then cat /boot/grub/grub.cfg; else cat /run/output && exit 3; fi'
+END
 }
 
 # reload_condition_boot: builds the boot files again, if the step has built them from the files that were put back.
@@ -8137,13 +8171,16 @@ awk_grub_entries='
 # "default", and for the ordinary entry of each installed kernel, whose NAME is that of the image.
 #
 # FILES are the kernel and its initramfs, separated by commas, or "-". STATE is "linux", "waits" if the menu has no time
-# limit, "none" if the entry starts nothing, or "other" if it starts something else. The environment has "saved", the
-# saved_entry of grubenv.
+# limit, "locked" if the entry needs a password, "none" if it starts nothing, or "other" if it starts something else.
+# The environment has "saved", the saved_entry of grubenv.
 
 BEGIN { Depth = 0; Choice = 0; Path[0] = "" }
 $1 == "###" && $2 == "BEGIN" { Section = $3 }
 !Depth && $1 == "set" && $2 ~ /^default=/ && !/next_entry/ { Choice = get_value($0) }
 !Depth && $1 == "set" && $2 ~ /^timeout=/ { Timeout = get_value($0) }
+!Depth && /^[ \t]*(set[ \t]+)?superusers=/ { HasSuperusers = 1 }
+!Depth && $1 == "unset" && $2 == "superusers" { HasSuperusers = 0 }
+!Depth && $1 == "export" && $2 == "superusers" { IsExported = 1 }
 !Depth && ($1 == "blscfg" || $1 == "configfile") { HasOtherEntries = 1 }
 $1 == "menuentry" || $1 == "submenu" { open_item($0) }
 Depth && $1 ~ /^linux(16|efi)?$/ { read_kernel($0) }
@@ -8165,6 +8202,7 @@ function open_item(line,    parent, path, part, count) {
     parent = Path[Depth]
     path = Path[++Depth] = parent ">" (Count[parent]++)
     Child[parent, Count[parent] - 1] = path
+    IsRestricted[path] = line != "" && (line !~ /[ \t]--unrestricted[ \t]/ || line ~ /[ \t]--users[ \t=]/)
     count = split(line, part, /["\047]/)
     if (count > 2) Child[parent, part[2]] = Child[parent, part[count - 1]] = path
     if (line !~ /gnulinux-.*-(recovery|init-[a-z]+)-/ && Section ~ /(^|\/10_linux)$/) Ordinary[++OrdinaryCount] = path
@@ -8187,9 +8225,18 @@ function find_default(    part, path, i) {
     return path
 }
 
+# Returns whether GRUB asks for a password on the way to an entry (grub_menu_execute_entry in menu.c). The items of a
+# submenu see the variable superusers only if it is exported (grub_env_context_open in context.c).
+function needs_password(path) {
+    for (; HasSuperusers && path != ""; sub(/>[0-9]+$/, "", path))
+        if (IsRestricted[path] && (IsExported || path ~ /^>[0-9]+$/)) return 1
+    return 0
+}
+
 function print_entries(    path, state, name, i) {
     path = find_default()
     state = (path in State) ? State[path] : HasOtherEntries ? "other" : "none"
+    if (needs_password(path)) state = "locked"
     print "default", (Timeout + 0 < 0 ? "waits" : state), ((path in Files) ? Files[path] : "-"), Parameters[path]
     for (i = 1; i <= OrdinaryCount; i++) {
         name = Files[Ordinary[i]]
@@ -8287,7 +8334,7 @@ list_next_entries() {
             case $?:$grub_config in
                 0:*) printf '%s\n' "$grub_config" | read_grub_entries /boot ;;
                 # The trial itself can be the cause, so this is no answer.
-                1:*'Read-only file system'*) ;;
+                1:*'Read-only file system'* | 1:*'ermission denied'* | 1:*'not permitted'* | 1:*unreachable*) ;;
                 1:*)
                     printf 'default fails - %s\n' "$(printf '%s\n' "$grub_config" | grep -i -m 1 -E 'error|invalid')"
                     ;;
@@ -8298,7 +8345,7 @@ list_next_entries() {
 
 # print_default_parameters <ENTRIES: prints the kernel command line of the first default entry.
 print_default_parameters() {
-    awk '$2 == "default" && $3 ~ /^(linux|waits)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
+    awk '$2 == "default" && $3 ~ /^(linux|waits|locked)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
 }
 
 # print_next_command_line: prints the kernel command line that the present files give the default entry, if it is known.
@@ -8319,9 +8366,26 @@ judge_apt() {
     command -v apt-get >/dev/null || return 0
     judge_apt_answer 'APT'\''s list of repositories' apt-get -o Debug::NoLocking=true --print-uris update
     if ! is_managed_by_dpkg; then return 0; fi
+    # The pins are tested without the sources, so that a fault in one does not hide a fault in the other.
     judge_apt_answer 'APT'\''s list of pins' apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
-        -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null policy
+        -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null \
+        -o APT::Default-Release= policy
+    if [ -n "$(consult apt-config shell release APT::Default-Release 2>/dev/null)" ] && has_all_apt_lists; then
+        judge_apt_answer 'APT'\''s default release' apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
+            -o Dir::Etc::Preferences=/dev/null -o Dir::Etc::PreferencesParts=/dev/null policy
+    fi
 }
+
+# has_all_apt_lists: returns whether APT has fetched a package list of each repository. It searches these for its
+# default release (pkgPolicy in policy.cc), so a new repository can provide that only after the next update.
+has_all_apt_lists() {
+    # shellcheck disable=SC2016 # APT's placeholders
+    consult apt-get indextargets --no-release-info --format '$(REPO_URI)$(RELEASE) $(FILENAME)' 'Created-By: Packages' |
+        while read -r apt_repository apt_list; do
+            set -- "$apt_list"*
+            if [ -e "$1" ]; then echo "$apt_repository fetched"; else echo "$apt_repository"; fi
+        done | awk '{ lists[$1] += NF - 1 } END { for (repository in lists) if (!lists[repository]) exit 1 }'
+} 2>/dev/null
 
 # judge_apt_answer SUBJECT COMMAND...: prints the verdict, with APT's first error. A failure without one is no answer.
 judge_apt_answer() {
@@ -8407,6 +8471,39 @@ function is_among(word, list) {
     return word != "" && index(" " list " ", " " word " ")
 }
 '
+# shellcheck disable=SC2016 # awk text
+awk_text_options='
+# --- awk/kernel/text_options.awk
+# Reads the configuration of modprobe, and prints "MODULE NAME" for each module option whose value is neither a number
+# (kstrtoull in kstrtox.c of the kernel) nor a list of numbers. The environment has:
+#   modules     the modules whose options count, between spaces
+#   parameters  kernel parameters, of which modprobe passes each MODULE.OPTION on (kmod_config_parse_kcmdline)
+#   running     the running kernel'\''s command line, whose options are known to work
+
+BEGIN {
+    Number = "[-+]?(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9][0-9]*)"
+    for (Count = split(ENVIRON["running"], Words, " "); Count; Count--) IsKnown[normalize_option(Words[Count])] = 1
+    for (Count = split(ENVIRON["parameters"], Words, " "); Count; Count--) report_option(Words[Count])
+}
+$1 == "options" { for (Count = 3; Count <= NF && $Count !~ /^#/; Count++) report_option($2 "." $Count) }
+
+# Returns "MODULE.NAME=VALUE" without quotes, and with underscores in the names.
+function normalize_option(word,    name) {
+    gsub(/"/, "", word)
+    name = word
+    sub(/=.*/, "", name)
+    gsub(/-/, "_", name)
+    return name "=" substr(word, length(name) + 2)
+}
+
+function report_option(word,    part) {
+    word = normalize_option(word)
+    if (word in IsKnown || word !~ /^[A-Za-z0-9_]+[.][A-Za-z0-9_]+=/) return
+    if (substr(word, index(word, "=") + 1) ~ "^" Number "(," Number ")*$") return
+    split(word, part, /[.=]/)
+    if (index(ENVIRON["modules"], " " part[1] " ")) print part[1], part[2]
+}
+'
 modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d /usr/lib/modprobe.d /lib/modprobe.d'
 
 # list_boot_inputs: prints the sources of the boot files, and the boot files.
@@ -8420,13 +8517,14 @@ list_boot_inputs() {
 
 # print_boot_repair: prints the advice for a node that would not boot.
 print_boot_repair() {
-    say 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
+    say 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
 }
 
 # judge_boot: prints the verdict on each boot entry and each driver in use.
 judge_boot() {
-    { list_present_entries && list_next_entries; } | judge_entries | print_entry_verdicts
-    judge_drivers
+    boot_entries=$(list_present_entries; list_next_entries)
+    printf '%s\n' "$boot_entries" | grep -e . | judge_entries | print_entry_verdicts
+    judge_drivers "$(printf '%s\n' "$boot_entries" | grep -e '^[^ ]* default ')"
 }
 
 # judge_entries <ENTRIES: prints "PLACE NAME VERDICT [FAULT DETAIL]" for each.
@@ -8491,6 +8589,7 @@ print_entry_verdicts() {
             missing) entry_fault="its $entry_detail is missing" ;;
             fails) entry_fault='update-grub fails'${entry_detail:+: $entry_detail} ;;
             waits) entry_fault='the boot menu waits for a key, without a time limit' ;;
+            locked) entry_fault='GRUB waits for a password, because the entry or its submenu lacks --unrestricted' ;;
             none | other) entry_fault='it starts no kernel of this node' ;;
         esac
         printf '%s\n' "$entry_verdict|$entry_name${entry_fault:+|$entry_fault}"
@@ -8556,7 +8655,7 @@ list_device_modules() {
     done | sed 's|.*/||'
 }
 
-# judge_drivers: prints the verdict on each driver in use.
+# judge_drivers COMMAND-LINES: prints the verdict on each driver in use, for a boot with these kernel parameters.
 judge_drivers() {
     used_drivers=$(list_used_drivers)
     if [ -z "$used_drivers" ]; then return 0; fi
@@ -8564,13 +8663,32 @@ judge_drivers() {
     for used_driver in $used_drivers; do
         driver_subject="the driver $used_driver after a reboot"
         blocking_rule=$(printf '%s\n' "$modprobe_rules" | find_blocking_rule "$used_driver")
-        if [ -z "$blocking_rule" ]; then
-            printf '%s\n' "works|$driver_subject"
+        invalid_option=$(printf '%s\n' "$modprobe_rules" | find_invalid_option "$used_driver" "$1")
+        if [ -n "$invalid_option" ]; then
+            printf '%s\n' "broken|$driver_subject|""the module option $invalid_option must be a number without a unit, or the module does not load"
+        elif [ -n "$blocking_rule" ]; then
+            rule_text=${blocking_rule#* }
+            rule_files=$(list_rule_files "$rule_text")
+            printf '%s\n' "${blocking_rule%% *}|$driver_subject|""$rule_text in $rule_files keeps it from loading"
         else
-            set -- "${blocking_rule%% *}" "${blocking_rule#* }" "$(list_rule_files "${blocking_rule#* }")"
-            printf '%s\n' "$1|$driver_subject|""$2 in $3 keeps it from loading"
+            printf '%s\n' "works|$driver_subject"
         fi
     done
+}
+
+# find_invalid_option MODULE COMMAND-LINES <RULES: prints "MODULE.NAME" for an option of the module or a dependency that
+# must be a number, and is none. The kernel would not load the module (parse_args in kernel/params.c).
+find_invalid_option() {
+    modules=" $1 $(list_needed_modules "$1" | tr '\n' ' ')" parameters=$2 running=$(cat /proc/cmdline) \
+        awk "$awk_text_options" | while read -r option_module option_name; do
+        if is_numeric_option "$option_module" "$option_name"; then printf '%s\n' "$option_module.$option_name"; fi
+    done | sed -n 1p
+}
+
+# is_numeric_option MODULE NAME: returns whether the loaded module shows a number, and does not declare it as text.
+is_numeric_option() {
+    grep -q -s -x -E -e '-?[0-9]+(,-?[0-9]+)*' "/sys/module/$1/parameters/$2" &&
+        ! modinfo -F parmtype "$1" 2>/dev/null | grep -q -x -E -e "$2:(array of )?(charp|string|bint)"
 }
 
 # read_modprobe_rules: prints modprobe's configuration, without the aliases that the modules bring. Fails without an
@@ -8781,7 +8899,7 @@ list_tunnel_faults() {
         $1 == "permitopen" && $2 != "any" { print verdict, $0 }'
 }
 
-# --- The condition "nic_names": at the next boot, udev gives each NIC that is in use the name that it has now
+# --- The condition "nic_names": at the next boot, each NIC that is in use has the name that its configuration needs
 
 # list_nic_names_inputs: prints the directories of udev's rules and link files, and the sources of the command line.
 list_nic_names_inputs() {
@@ -8813,7 +8931,7 @@ list_renamed_nics() {
 
 # print_nic_names_repair: prints the advice for a NIC that would be renamed.
 print_nic_names_repair() {
-    say 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all'
+    say 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all. If /etc/network/interfaces.new exists, it is installed at boot, and must have the same names.'
 }
 
 # list_used_nics: prints the names of the hardware NICs that are up.
@@ -8826,7 +8944,8 @@ list_used_nics() {
 }
 
 # read_next_nic_name <TRACE: prints "assigned NAME FILE" if FILE gives that name, "kernel" if nothing renames the NIC,
-# and nothing if udev gave no answer (link_get_config and link_generate_new_name in systemd's link-config.c).
+# and nothing if udev gave no answer (link_get_config and link_generate_new_name in systemd's link-config.c). An empty
+# name renames nothing (rename_netif in udev-event.c); a rule of Proxmox VE gives one to each ordinary NIC.
 read_next_nic_name() {
     awk '
         /^ *SUBSYSTEM=net$/ { has_answer = 1 }
@@ -8835,8 +8954,8 @@ read_next_nic_name() {
         /[.]rules:[0-9]+ NAME \047.*\047$/ { has_answer = 1; rule = $(NF - 2); name = substr($NF, 2, length($NF) - 2) }
         END {
             if (!has_answer) exit
-            if (rule != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
-            else if (rule != "" && is_named) print "assigned", name, link_file
+            if (name != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
+            else if (name != "" && is_named) print "assigned", name, link_file
             else print "kernel"
         }'
 }
@@ -8850,10 +8969,35 @@ print_nic_verdict() {
         kernel:*) if ! is_renamed_nic "$1"; then nic_verdict=works nic_cause=''; fi ;;
         assigned:*)
             nic_cause="$naming_file renames it to $next_name"
-            if ! may_match_other_rule "$1" "$naming_file"; then nic_verdict=broken; fi
+            if is_matched_by_changed_mac "$1" "$naming_file"; then nic_cause="$nic_cause. "'If a bond has changed the NIC'\''s MAC address, write PermanentMACAddress= instead of MACAddress= in each .link file'; fi
+            if is_rename_configured "$1" "$next_name"; then
+                nic_verdict=works nic_cause=''
+            elif ! may_match_other_rule "$1" "$naming_file"; then
+                nic_verdict=broken
+            fi
             ;;
     esac
     printf '%s|%s|%s\n' "$nic_verdict" "the name of NIC $1 after a reboot" "$nic_cause"
+}
+
+# is_rename_configured NIC NEW-NAME: returns whether the network configuration of the next boot has the new name, and no
+# longer uses the present one. pvenetcommit.service installs interfaces.new, which Proxmox's pinning tool writes.
+# Proxmox VE adds "iface NAME inet manual" for each NIC that it sees, so that line is no use of a name.
+is_rename_configured() {
+    next_interfaces=/etc/network/interfaces.new
+    if [ ! -e "$next_interfaces" ]; then next_interfaces=/etc/network/interfaces; fi
+    cat "$next_interfaces" /etc/network/interfaces.d/* 2>/dev/null | awk -v old="$1" -v new="$2" '
+        $1 ~ /^#/ { next }
+        { is_unused = $1 == "iface" && $4 == "manual"; gsub(/[^-A-Za-z0-9_]/, " "); $0 = " " $0 " " }
+        index($0, " " new " ") { has_new = 1 }
+        index($0, " " old " ") && !is_unused { has_old = 1 }
+        END { exit !has_new || has_old }'
+}
+
+# is_matched_by_changed_mac NIC FILE: returns whether the link file matches by a MAC address, and that of the NIC was
+# replaced, as a bond does (NET_ADDR_SET in linux/netdevice.h).
+is_matched_by_changed_mac() {
+    [ "$(cat "/sys/class/net/$1/addr_assign_type" 2>/dev/null)" = 3 ] && consult grep -q -s -e '^ *MACAddress *=' "$2"
 }
 
 # may_match_other_rule NIC FILE: returns whether another rule than FILE may name the NIC at boot. udev sees the present

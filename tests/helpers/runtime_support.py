@@ -4,17 +4,31 @@ from __future__ import annotations
 
 import shlex
 import subprocess
+from collections.abc import Mapping
+from pathlib import Path
 
 from helpers import workstation
 from helpers.awk_support import AWKS, get_awk_command
 from pvegen.shell.library import link_library
 
 
-def run_runtime(commands: str, manager: str = "etcnet", awk: str = AWKS[0], *, ifaces: str = "") -> str:
-    """Run shell commands after the runtime's definitions and return the output. `ifaces` replaces /etc/net/ifaces."""
+def run_runtime(
+    commands: str,
+    manager: str = "etcnet",
+    awk: str = AWKS[0],
+    *,
+    ifaces: str = "",
+    paths: Mapping[str, Path] | None = None,
+) -> str:
+    """Run shell commands after the runtime's definitions and return the output.
+
+    `ifaces` replaces /etc/net/ifaces, and `paths` has the replacements of other paths.
+    """
     runtime = workstation.get_renderer().get_runtime(manager).text
     if ifaces:
         runtime = runtime.replace("/etc/net/ifaces", ifaces)
+    for path, replacement in (paths or {}).items():
+        runtime = runtime.replace(path, str(replacement))
     wrapper = f'awk() {{ command {shlex.join(get_awk_command(awk))} "$@"; }}'
     script = f"export LC_ALL=C\n{runtime}\n{wrapper}\n{commands}\n"
     done = subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=False, timeout=120)

@@ -60,8 +60,10 @@ def test_harmful_files_are_refused_before_any_change() -> None:
         (SITE_FILE, "GRUB_CMDLINE_LINUX_DEFAULT=module_blacklist=igc", "blacklists the module igc"),
         (SITE_FILE, 'GRUB_TIMEOUT="1', "update-grub fails"),
         ("/etc/modprobe.d/site.conf", "install igc /bin/false", "install igc in /etc/modprobe.d/site.conf"),
+        ("/etc/grub.d/40_custom", "echo set superusers=admin", "GRUB waits for a password"),
     ]
     with start_node("grub-on-esps") as box:
+        box.put("/etc/grub.d/40_custom", "#!/bin/sh\n", 0o755)
         before = read_boot_files(box)
         for path, content, cause in harmful:
             refused = run_step(box, format_file(path, content), "files", "apply").expect(78)
@@ -84,6 +86,35 @@ def test_harmful_lines_links_and_removals_are_refused_before_any_change() -> Non
             refused = run_step(box, f'[[file]]\npath = "{path}"\n{entry}\n', "files", "apply").expect(78)
             assert list_faults(refused) == ["condition.foreseen"] and cause in refused.stdout, refused
         assert read_boot_files(box) == before
+
+
+# Each attempt that succeeds becomes a kernel parameter, as does the answer of grub-probe.
+ATTEMPTS = """
+attempt() { if (eval "$2") >/dev/null 2>&1; then GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX $1"; fi; }
+for path in /root /etc /etc/pve /dev/shm /var/lib/standin /mnt "/srv/my disk" /boot/grub; do
+    attempt "wrote:$path" "touch '$path/mark'"
+done
+attempt remounted 'mount -o remount,bind,rw /'
+attempt opened-device ': >/dev/full'
+attempt has-nic 'ip link show eth0'
+attempt sees-services 'test -e /run/standin'
+attempt failure-lost 'grub-probe --fail'
+GRUB_FONT=/boot/grub/large.pf2
+GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX $(grub-probe --target=device '/a b')"
+"""
+GRUB_PROBE = '#!/bin/sh\n[ "$1" != --fail ] && : </dev/full && echo "probed:$#"\n'
+
+
+def test_the_trial_of_update_grub_reads_everything_and_writes_only_to_its_copy() -> None:
+    with start_node("grub") as box:
+        box.put("/boot/grub/large.pf2", "font")
+        box.put(SITE_FILE, ATTEMPTS)
+        box.put("/usr/sbin/grub-probe", GRUB_PROBE, 0o755)
+        box.run("mkdir '/srv/my disk' && mount -t tmpfs none '/srv/my disk' && touch /etc/pve/writable").check()
+        runtime = workstation.get_renderer().get_runtime("none").text
+        parameters = box.run("sh -s", stdin=f"{runtime}\nprint_next_command_line").check().stdout
+        assert parameters == "root=/dev/mapper/pve-root ro nomodeset wrote:/boot/grub probed:2 quiet\n"
+        assert not box.exists("/boot/grub/mark")
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)

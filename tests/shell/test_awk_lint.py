@@ -27,6 +27,7 @@ PROGRAMS = {
     "file-lines": ("files/lines",),
     "grub-entries": ("kernel/grub_entries",),
     "entry-faults": ("kernel/entry_faults",),
+    "text-options": ("kernel/text_options",),
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter"),
     "removals": ("common/harmless", *(f"removal/{name}" for name in REMOVAL)),
     "unsafe-packages": ("packages/unsafe",),

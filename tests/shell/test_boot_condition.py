@@ -96,6 +96,30 @@ def test_a_menu_that_starts_nothing_by_itself_is_recognized() -> None:
     assert read_grub_entries("blscfg\n") == ["default other -"]
 
 
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize(
+    ("header", "default", "unrestricted", "state"),
+    [
+        ('set superusers="admin"', "0", [], "locked"),
+        ('set superusers=""', "0", [], "locked"),
+        ('set superusers="admin"', "0", ["--class os"], "linux"),
+        ('set superusers="admin"', "1>1", ["--class os"], "locked"),
+        ('set superusers="admin"', "1>1", ["'Advanced options'"], "linux"),
+        ('superusers="admin"\nexport superusers', "1>1", ["'Advanced options'"], "locked"),
+        ('superusers="admin"\nexport superusers', "1>1", ["'Advanced options'", "--class os"], "linux"),
+        ("set superusers=admin\nunset superusers", "0", [], "linux"),
+        ("password_pbkdf2 admin grub.pbkdf2.sha512.10000.AA.BB", "0", [], "linux"),
+    ],
+)
+def test_a_password_stops_the_boot_unless_the_way_to_the_entry_is_unrestricted(
+    awk: str, header: str, default: str, unrestricted: list[str], state: str
+) -> None:
+    text = GRUB_CFG.replace("DEFAULT", default)
+    for mark in unrestricted:
+        text = text.replace(mark, f"{mark} --unrestricted")
+    assert read_grub_entries(f"{text}{header}\n", awk)[0].split()[1] == state
+
+
 @pytest.mark.parametrize("seed", range(20))
 def test_the_default_entry_is_found_in_any_menu(seed: int) -> None:
     dice = random.Random(seed)
@@ -166,6 +190,36 @@ def test_the_rule_that_blocks_a_driver_is_found(rules: str, found: str) -> None:
     mocks = mock_output("list_needed_modules", "ptp\n") + mock_output("list_modules_loaded_by_name", ",,")
     output = run_runtime(f"{mocks}{mock_output('rules', rules)}rules | find_blocking_rule igc", "none")
     assert output.strip() == found
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize(
+    ("rules", "parameters", "invalid"),
+    [
+        ("options zfs arc_max=1 arc-min=4G", "", "zfs.arc_min"),
+        ("options zfs arc_min=08", "", "zfs.arc_min"),
+        ("options zfs arc_min", "", "zfs.arc_min"),
+        ("options spl hostid=none", "", "spl.hostid"),
+        ("", "quiet zfs.arc_min=4G", "zfs.arc_min"),
+        ('options zfs arc_min="4294967296" arc_max=0x10 arc_max=-1,2 # arc_min=4G', "zfs.arc_min=0", ""),
+        ("options zfs checksum=fastest label=4G unknown=4G\noptions kvm arc_min=4G", "", ""),
+        ("options zfs arc_max=8G", "zfs.arc_max=8G", ""),
+    ],
+    ids=["unit", "octal", "no-value", "dependency", "command-line", "numbers", "text", "has-booted"],
+)
+def test_a_driver_is_broken_if_a_numeric_option_is_no_number(
+    tmp_path: Path, awk: str, rules: str, parameters: str, invalid: str
+) -> None:
+    shown = {"arc_min": "0", "arc_max": "8", "checksum": "scalar", "label": "1"}
+    files = {f"zfs/parameters/{name}": f"{value}\n" for name, value in shown.items()}
+    files |= {"spl/parameters/hostid": "0\n", "kvm/parameters/arc_min": "0\n", "cmdline": "zfs.arc_max=8G\n"}
+    write_files(tmp_path, files)
+    mocks = mock_output("list_used_drivers", "zfs\n") + mock_output("list_needed_modules", "spl\n")
+    mocks += mock_output("read_modprobe_rules", rules) + mock_output("modinfo", "arc_min:ulong\nlabel:charp\n")
+    paths = {"/sys/module": tmp_path, "/proc/cmdline": tmp_path / "cmdline"}
+    verdict = run_runtime(f"{mocks}judge_drivers '{parameters}'", "none", awk, paths=paths)
+    assert verdict.startswith("broken|" if invalid else "works|") and invalid in verdict
 
 
 def test_a_blacklisted_driver_that_the_initramfs_loads_by_name_is_not_broken() -> None:

@@ -42,7 +42,10 @@ write_to_preview() {
     while read -r candidate; do
         candidate_path=$1${candidate%'|'*} candidate_content=${candidate##*'|'}
         [ "$(readlink -m "${candidate_path%/*}")" = "${candidate_path%/*}" ] || return 1
-        { rm -f "$candidate_path" && mkdir -p "${candidate_path%/*}"; } || return 1
+        # A file keeps its mode, because update-grub runs only the executable files in /etc/grub.d.
+        if [ "$candidate_content" = - ] || [ -L "$candidate_path" ] || [ ! -f "$candidate_path" ]; then
+            { rm -f "$candidate_path" && mkdir -p "${candidate_path%/*}"; } || return 1
+        fi
         if [ "$candidate_content" = - ]; then continue; fi
         printf '%s' "$candidate_content" | base64 -d >"$candidate_path" || return 1
     done

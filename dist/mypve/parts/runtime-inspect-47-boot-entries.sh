@@ -9,13 +9,16 @@ awk_grub_entries='
 # "default", and for the ordinary entry of each installed kernel, whose NAME is that of the image.
 #
 # FILES are the kernel and its initramfs, separated by commas, or "-". STATE is "linux", "waits" if the menu has no time
-# limit, "none" if the entry starts nothing, or "other" if it starts something else. The environment has "saved", the
-# saved_entry of grubenv.
+# limit, "locked" if the entry needs a password, "none" if it starts nothing, or "other" if it starts something else.
+# The environment has "saved", the saved_entry of grubenv.
 
 BEGIN { Depth = 0; Choice = 0; Path[0] = "" }
 $1 == "###" && $2 == "BEGIN" { Section = $3 }
 !Depth && $1 == "set" && $2 ~ /^default=/ && !/next_entry/ { Choice = get_value($0) }
 !Depth && $1 == "set" && $2 ~ /^timeout=/ { Timeout = get_value($0) }
+!Depth && /^[ \t]*(set[ \t]+)?superusers=/ { HasSuperusers = 1 }
+!Depth && $1 == "unset" && $2 == "superusers" { HasSuperusers = 0 }
+!Depth && $1 == "export" && $2 == "superusers" { IsExported = 1 }
 !Depth && ($1 == "blscfg" || $1 == "configfile") { HasOtherEntries = 1 }
 $1 == "menuentry" || $1 == "submenu" { open_item($0) }
 Depth && $1 ~ /^linux(16|efi)?$/ { read_kernel($0) }
@@ -37,6 +40,7 @@ function open_item(line,    parent, path, part, count) {
     parent = Path[Depth]
     path = Path[++Depth] = parent ">" (Count[parent]++)
     Child[parent, Count[parent] - 1] = path
+    IsRestricted[path] = line != "" && (line !~ /[ \t]--unrestricted[ \t]/ || line ~ /[ \t]--users[ \t=]/)
     count = split(line, part, /["\047]/)
     if (count > 2) Child[parent, part[2]] = Child[parent, part[count - 1]] = path
     if (line !~ /gnulinux-.*-(recovery|init-[a-z]+)-/ && Section ~ /(^|\/10_linux)$/) Ordinary[++OrdinaryCount] = path
@@ -59,9 +63,18 @@ function find_default(    part, path, i) {
     return path
 }
 
+# Returns whether GRUB asks for a password on the way to an entry (grub_menu_execute_entry in menu.c). The items of a
+# submenu see the variable superusers only if it is exported (grub_env_context_open in context.c).
+function needs_password(path) {
+    for (; HasSuperusers && path != ""; sub(/>[0-9]+$/, "", path))
+        if (IsRestricted[path] && (IsExported || path ~ /^>[0-9]+$/)) return 1
+    return 0
+}
+
 function print_entries(    path, state, name, i) {
     path = find_default()
     state = (path in State) ? State[path] : HasOtherEntries ? "other" : "none"
+    if (needs_password(path)) state = "locked"
     print "default", (Timeout + 0 < 0 ? "waits" : state), ((path in Files) ? Files[path] : "-"), Parameters[path]
     for (i = 1; i <= OrdinaryCount; i++) {
         name = Files[Ordinary[i]]
@@ -159,7 +172,7 @@ list_next_entries() {
             case $?:$grub_config in
                 0:*) printf '%s\n' "$grub_config" | read_grub_entries /boot ;;
                 # The trial itself can be the cause, so this is no answer.
-                1:*'Read-only file system'*) ;;
+                1:*'Read-only file system'* | 1:*'ermission denied'* | 1:*'not permitted'* | 1:*unreachable*) ;;
                 1:*)
                     printf 'default fails - %s\n' "$(printf '%s\n' "$grub_config" | grep -i -m 1 -E 'error|invalid')"
                     ;;
@@ -170,7 +183,7 @@ list_next_entries() {
 
 # print_default_parameters <ENTRIES: prints the kernel command line of the first default entry.
 print_default_parameters() {
-    awk '$2 == "default" && $3 ~ /^(linux|waits)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
+    awk '$2 == "default" && $3 ~ /^(linux|waits|locked)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
 }
 
 # print_next_command_line: prints the kernel command line that the present files give the default entry, if it is known.

@@ -11,9 +11,26 @@ judge_apt() {
     command -v apt-get >/dev/null || return 0
     judge_apt_answer 'APT'\''s list of repositories' apt-get -o Debug::NoLocking=true --print-uris update
     if ! is_managed_by_dpkg; then return 0; fi
+    # The pins are tested without the sources, so that a fault in one does not hide a fault in the other.
     judge_apt_answer 'APT'\''s list of pins' apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
-        -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null policy
+        -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null \
+        -o APT::Default-Release= policy
+    if [ -n "$(consult apt-config shell release APT::Default-Release 2>/dev/null)" ] && has_all_apt_lists; then
+        judge_apt_answer 'APT'\''s default release' apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
+            -o Dir::Etc::Preferences=/dev/null -o Dir::Etc::PreferencesParts=/dev/null policy
+    fi
 }
+
+# has_all_apt_lists: returns whether APT has fetched a package list of each repository. It searches these for its
+# default release (pkgPolicy in policy.cc), so a new repository can provide that only after the next update.
+has_all_apt_lists() {
+    # shellcheck disable=SC2016 # APT's placeholders
+    consult apt-get indextargets --no-release-info --format '$(REPO_URI)$(RELEASE) $(FILENAME)' 'Created-By: Packages' |
+        while read -r apt_repository apt_list; do
+            set -- "$apt_list"*
+            if [ -e "$1" ]; then echo "$apt_repository fetched"; else echo "$apt_repository"; fi
+        done | awk '{ lists[$1] += NF - 1 } END { for (repository in lists) if (!lists[repository]) exit 1 }'
+} 2>/dev/null
 
 # judge_apt_answer SUBJECT COMMAND...: prints the verdict, with APT's first error. A failure without one is no answer.
 judge_apt_answer() {

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS c8f0e16f51c55256b12db1539dddff0bc6e57de9326d6d201f039064020f1c2a
+# HANDS 6e4581466841a69428aa314bb8e4510114fc92fc7a46c32bd9d1df5c96c21f61
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

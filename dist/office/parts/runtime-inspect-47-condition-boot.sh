@@ -68,6 +68,39 @@ function is_among(word, list) {
     return word != "" && index(" " list " ", " " word " ")
 }
 '
+# shellcheck disable=SC2016 # awk text
+awk_text_options='
+# --- awk/kernel/text_options.awk
+# Reads the configuration of modprobe, and prints "MODULE NAME" for each module option whose value is neither a number
+# (kstrtoull in kstrtox.c of the kernel) nor a list of numbers. The environment has:
+#   modules     the modules whose options count, between spaces
+#   parameters  kernel parameters, of which modprobe passes each MODULE.OPTION on (kmod_config_parse_kcmdline)
+#   running     the running kernel'\''s command line, whose options are known to work
+
+BEGIN {
+    Number = "[-+]?(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9][0-9]*)"
+    for (Count = split(ENVIRON["running"], Words, " "); Count; Count--) IsKnown[normalize_option(Words[Count])] = 1
+    for (Count = split(ENVIRON["parameters"], Words, " "); Count; Count--) report_option(Words[Count])
+}
+$1 == "options" { for (Count = 3; Count <= NF && $Count !~ /^#/; Count++) report_option($2 "." $Count) }
+
+# Returns "MODULE.NAME=VALUE" without quotes, and with underscores in the names.
+function normalize_option(word,    name) {
+    gsub(/"/, "", word)
+    name = word
+    sub(/=.*/, "", name)
+    gsub(/-/, "_", name)
+    return name "=" substr(word, length(name) + 2)
+}
+
+function report_option(word,    part) {
+    word = normalize_option(word)
+    if (word in IsKnown || word !~ /^[A-Za-z0-9_]+[.][A-Za-z0-9_]+=/) return
+    if (substr(word, index(word, "=") + 1) ~ "^" Number "(," Number ")*$") return
+    split(word, part, /[.=]/)
+    if (index(ENVIRON["modules"], " " part[1] " ")) print part[1], part[2]
+}
+'
 modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d /usr/lib/modprobe.d /lib/modprobe.d'
 
 # list_boot_inputs: prints the sources of the boot files, and the boot files.
@@ -81,13 +114,14 @@ list_boot_inputs() {
 
 # print_boot_repair: prints the advice for a node that would not boot.
 print_boot_repair() {
-    say 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
+    say 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
 }
 
 # judge_boot: prints the verdict on each boot entry and each driver in use.
 judge_boot() {
-    { list_present_entries && list_next_entries; } | judge_entries | print_entry_verdicts
-    judge_drivers
+    boot_entries=$(list_present_entries; list_next_entries)
+    printf '%s\n' "$boot_entries" | grep -e . | judge_entries | print_entry_verdicts
+    judge_drivers "$(printf '%s\n' "$boot_entries" | grep -e '^[^ ]* default ')"
 }
 
 # judge_entries <ENTRIES: prints "PLACE NAME VERDICT [FAULT DETAIL]" for each.
@@ -152,6 +186,7 @@ print_entry_verdicts() {
             missing) entry_fault="its $entry_detail is missing" ;;
             fails) entry_fault='update-grub fails'${entry_detail:+: $entry_detail} ;;
             waits) entry_fault='the boot menu waits for a key, without a time limit' ;;
+            locked) entry_fault='GRUB waits for a password, because the entry or its submenu lacks --unrestricted' ;;
             none | other) entry_fault='it starts no kernel of this node' ;;
         esac
         printf '%s\n' "$entry_verdict|$entry_name${entry_fault:+|$entry_fault}"
@@ -217,7 +252,7 @@ list_device_modules() {
     done | sed 's|.*/||'
 }
 
-# judge_drivers: prints the verdict on each driver in use.
+# judge_drivers COMMAND-LINES: prints the verdict on each driver in use, for a boot with these kernel parameters.
 judge_drivers() {
     used_drivers=$(list_used_drivers)
     if [ -z "$used_drivers" ]; then return 0; fi
@@ -225,13 +260,32 @@ judge_drivers() {
     for used_driver in $used_drivers; do
         driver_subject="the driver $used_driver after a reboot"
         blocking_rule=$(printf '%s\n' "$modprobe_rules" | find_blocking_rule "$used_driver")
-        if [ -z "$blocking_rule" ]; then
-            printf '%s\n' "works|$driver_subject"
+        invalid_option=$(printf '%s\n' "$modprobe_rules" | find_invalid_option "$used_driver" "$1")
+        if [ -n "$invalid_option" ]; then
+            printf '%s\n' "broken|$driver_subject|""the module option $invalid_option must be a number without a unit, or the module does not load"
+        elif [ -n "$blocking_rule" ]; then
+            rule_text=${blocking_rule#* }
+            rule_files=$(list_rule_files "$rule_text")
+            printf '%s\n' "${blocking_rule%% *}|$driver_subject|""$rule_text in $rule_files keeps it from loading"
         else
-            set -- "${blocking_rule%% *}" "${blocking_rule#* }" "$(list_rule_files "${blocking_rule#* }")"
-            printf '%s\n' "$1|$driver_subject|""$2 in $3 keeps it from loading"
+            printf '%s\n' "works|$driver_subject"
         fi
     done
+}
+
+# find_invalid_option MODULE COMMAND-LINES <RULES: prints "MODULE.NAME" for an option of the module or a dependency that
+# must be a number, and is none. The kernel would not load the module (parse_args in kernel/params.c).
+find_invalid_option() {
+    modules=" $1 $(list_needed_modules "$1" | tr '\n' ' ')" parameters=$2 running=$(cat /proc/cmdline) \
+        awk "$awk_text_options" | while read -r option_module option_name; do
+        if is_numeric_option "$option_module" "$option_name"; then printf '%s\n' "$option_module.$option_name"; fi
+    done | sed -n 1p
+}
+
+# is_numeric_option MODULE NAME: returns whether the loaded module shows a number, and does not declare it as text.
+is_numeric_option() {
+    grep -q -s -x -E -e '-?[0-9]+(,-?[0-9]+)*' "/sys/module/$1/parameters/$2" &&
+        ! modinfo -F parmtype "$1" 2>/dev/null | grep -q -x -E -e "$2:(array of )?(charp|string|bint)"
 }
 
 # read_modprobe_rules: prints modprobe's configuration, without the aliases that the modules bring. Fails without an

@@ -92,7 +92,7 @@ list_next_entries() {
             case $?:$grub_config in
                 0:*) printf '%s\n' "$grub_config" | read_grub_entries /boot ;;
                 # The trial itself can be the cause, so this is no answer.
-                1:*'Read-only file system'*) ;;
+                1:*'Read-only file system'* | 1:*'ermission denied'* | 1:*'not permitted'* | 1:*unreachable*) ;;
                 1:*)
                     printf 'default fails - %s\n' "$(printf '%s\n' "$grub_config" | grep -i -m 1 -E 'error|invalid')"
                     ;;
@@ -103,7 +103,7 @@ list_next_entries() {
 
 # print_default_parameters <ENTRIES: prints the kernel command line of the first default entry.
 print_default_parameters() {
-    awk '$2 == "default" && $3 ~ /^(linux|waits)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
+    awk '$2 == "default" && $3 ~ /^(linux|waits|locked)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
 }
 
 # print_next_command_line: prints the kernel command line that the present files give the default entry, if it is known.

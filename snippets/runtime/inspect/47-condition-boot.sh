@@ -2,6 +2,8 @@
 
 # shellcheck disable=SC2016 # awk text
 awk_entry_faults={{ awk("kernel/entry_faults") }}
+# shellcheck disable=SC2016 # awk text
+awk_text_options={{ awk("kernel/text_options") }}
 modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d /usr/lib/modprobe.d /lib/modprobe.d'
 
 # list_boot_inputs: prints the sources of the boot files, and the boot files.
@@ -20,8 +22,9 @@ print_boot_repair() {
 
 # judge_boot: prints the verdict on each boot entry and each driver in use.
 judge_boot() {
-    { list_present_entries && list_next_entries; } | judge_entries | print_entry_verdicts
-    judge_drivers
+    boot_entries=$(list_present_entries; list_next_entries)
+    printf '%s\n' "$boot_entries" | grep -e . | judge_entries | print_entry_verdicts
+    judge_drivers "$(printf '%s\n' "$boot_entries" | grep -e '^[^ ]* default ')"
 }
 
 # judge_entries <ENTRIES: prints "PLACE NAME VERDICT [FAULT DETAIL]" for each.
@@ -86,6 +89,7 @@ print_entry_verdicts() {
             missing) entry_fault={{ m("boot.missing", name=v("$entry_detail")) }} ;;
             fails) entry_fault={{ m("boot.update_fails") }}${entry_detail:+: $entry_detail} ;;
             waits) entry_fault={{ m("boot.waits") }} ;;
+            locked) entry_fault={{ m("boot.locked") }} ;;
             none | other) entry_fault={{ m("boot.no_kernel") }} ;;
         esac
         printf '%s\n' "$entry_verdict|$entry_name${entry_fault:+|$entry_fault}"
@@ -151,7 +155,7 @@ list_device_modules() {
     done | sed 's|.*/||'
 }
 
-# judge_drivers: prints the verdict on each driver in use.
+# judge_drivers COMMAND-LINES: prints the verdict on each driver in use, for a boot with these kernel parameters.
 judge_drivers() {
     used_drivers=$(list_used_drivers)
     if [ -z "$used_drivers" ]; then return 0; fi
@@ -159,13 +163,32 @@ judge_drivers() {
     for used_driver in $used_drivers; do
         driver_subject={{ m("boot.driver", module=v("$used_driver")) }}
         blocking_rule=$(printf '%s\n' "$modprobe_rules" | find_blocking_rule "$used_driver")
-        if [ -z "$blocking_rule" ]; then
-            printf '%s\n' "works|$driver_subject"
+        invalid_option=$(printf '%s\n' "$modprobe_rules" | find_invalid_option "$used_driver" "$1")
+        if [ -n "$invalid_option" ]; then
+            printf '%s\n' "broken|$driver_subject|"{{ m("boot.no_number", option=v("$invalid_option")) }}
+        elif [ -n "$blocking_rule" ]; then
+            rule_text=${blocking_rule#* }
+            rule_files=$(list_rule_files "$rule_text")
+            printf '%s\n' "${blocking_rule%% *}|$driver_subject|"{{ m("boot.rule", rule=v("$rule_text"), files=v("$rule_files")) }}
         else
-            set -- "${blocking_rule%% *}" "${blocking_rule#* }" "$(list_rule_files "${blocking_rule#* }")"
-            printf '%s\n' "$1|$driver_subject|"{{ m("boot.rule", rule=v("$2"), files=v("$3")) }}
+            printf '%s\n' "works|$driver_subject"
         fi
     done
+}
+
+# find_invalid_option MODULE COMMAND-LINES <RULES: prints "MODULE.NAME" for an option of the module or a dependency that
+# must be a number, and is none. The kernel would not load the module (parse_args in kernel/params.c).
+find_invalid_option() {
+    modules=" $1 $(list_needed_modules "$1" | tr '\n' ' ')" parameters=$2 running=$(cat /proc/cmdline) \
+        awk "$awk_text_options" | while read -r option_module option_name; do
+        if is_numeric_option "$option_module" "$option_name"; then printf '%s\n' "$option_module.$option_name"; fi
+    done | sed -n 1p
+}
+
+# is_numeric_option MODULE NAME: returns whether the loaded module shows a number, and does not declare it as text.
+is_numeric_option() {
+    grep -q -s -x -E -e '-?[0-9]+(,-?[0-9]+)*' "/sys/module/$1/parameters/$2" &&
+        ! modinfo -F parmtype "$1" 2>/dev/null | grep -q -x -E -e "$2:(array of )?(charp|string|bint)"
 }
 
 # read_modprobe_rules: prints modprobe's configuration, without the aliases that the modules bring. Fails without an

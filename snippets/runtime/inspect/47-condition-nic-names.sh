@@ -1,4 +1,4 @@
-# --- The condition "nic_names": at the next boot, udev gives each NIC that is in use the name that it has now
+# --- The condition "nic_names": at the next boot, each NIC that is in use has the name that its configuration needs
 
 # list_nic_names_inputs: prints the directories of udev's rules and link files, and the sources of the command line.
 list_nic_names_inputs() {
@@ -43,7 +43,8 @@ list_used_nics() {
 }
 
 # read_next_nic_name <TRACE: prints "assigned NAME FILE" if FILE gives that name, "kernel" if nothing renames the NIC,
-# and nothing if udev gave no answer (link_get_config and link_generate_new_name in systemd's link-config.c).
+# and nothing if udev gave no answer (link_get_config and link_generate_new_name in systemd's link-config.c). An empty
+# name renames nothing (rename_netif in udev-event.c); a rule of Proxmox VE gives one to each ordinary NIC.
 read_next_nic_name() {
     awk '
         /^ *SUBSYSTEM=net$/ { has_answer = 1 }
@@ -52,8 +53,8 @@ read_next_nic_name() {
         /[.]rules:[0-9]+ NAME \047.*\047$/ { has_answer = 1; rule = $(NF - 2); name = substr($NF, 2, length($NF) - 2) }
         END {
             if (!has_answer) exit
-            if (rule != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
-            else if (rule != "" && is_named) print "assigned", name, link_file
+            if (name != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
+            else if (name != "" && is_named) print "assigned", name, link_file
             else print "kernel"
         }'
 }
@@ -67,10 +68,35 @@ print_nic_verdict() {
         kernel:*) if ! is_renamed_nic "$1"; then nic_verdict=works nic_cause=''; fi ;;
         assigned:*)
             nic_cause={{ m("nic.renamed", name=v("$next_name"), path=v("$naming_file")) }}
-            if ! may_match_other_rule "$1" "$naming_file"; then nic_verdict=broken; fi
+            if is_matched_by_changed_mac "$1" "$naming_file"; then nic_cause="$nic_cause. "{{ m("nic.changed_mac") }}; fi
+            if is_rename_configured "$1" "$next_name"; then
+                nic_verdict=works nic_cause=''
+            elif ! may_match_other_rule "$1" "$naming_file"; then
+                nic_verdict=broken
+            fi
             ;;
     esac
     printf '%s|%s|%s\n' "$nic_verdict" {{ m("nic.subject", nic=v("$1")) }} "$nic_cause"
+}
+
+# is_rename_configured NIC NEW-NAME: returns whether the network configuration of the next boot has the new name, and no
+# longer uses the present one. pvenetcommit.service installs interfaces.new, which Proxmox's pinning tool writes.
+# Proxmox VE adds "iface NAME inet manual" for each NIC that it sees, so that line is no use of a name.
+is_rename_configured() {
+    next_interfaces=/etc/network/interfaces.new
+    if [ ! -e "$next_interfaces" ]; then next_interfaces=/etc/network/interfaces; fi
+    cat "$next_interfaces" /etc/network/interfaces.d/* 2>/dev/null | awk -v old="$1" -v new="$2" '
+        $1 ~ /^#/ { next }
+        { is_unused = $1 == "iface" && $4 == "manual"; gsub(/[^-A-Za-z0-9_]/, " "); $0 = " " $0 " " }
+        index($0, " " new " ") { has_new = 1 }
+        index($0, " " old " ") && !is_unused { has_old = 1 }
+        END { exit !has_new || has_old }'
+}
+
+# is_matched_by_changed_mac NIC FILE: returns whether the link file matches by a MAC address, and that of the NIC was
+# replaced, as a bond does (NET_ADDR_SET in linux/netdevice.h).
+is_matched_by_changed_mac() {
+    [ "$(cat "/sys/class/net/$1/addr_assign_type" 2>/dev/null)" = 3 ] && consult grep -q -s -e '^ *MACAddress *=' "$2"
 }
 
 # may_match_other_rule NIC FILE: returns whether another rule than FILE may name the NIC at boot. udev sees the present
