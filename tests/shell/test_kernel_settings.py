@@ -96,6 +96,8 @@ def test_the_probe_prints_only_harmless_kernel_settings(tmp_path: Path) -> None:
         "proc/sys/vm/a": "1\t2\n",
         "proc/sys/vm/b": "SECRET\n",
         "proc/sys/vm/c": "0\n",
+        "etc/net/sysctl.conf": "vm.d = 4\nvm.e = 5\n",
+        "proc/sys/vm/d": "4\n",
     }
     write_files(tmp_path, files)
     probe = build_probe_script(["kernel", "sysctl"]).removesuffix("main\n")
@@ -112,6 +114,8 @@ def test_the_probe_prints_only_harmless_kernel_settings(tmp_path: Path) -> None:
         "sysctl vm.a 1 2",
         "sysctl-hidden vm.b",
         "sysctl-inactive vm.c",
+        "sysctl vm.d 4",
+        "sysctl-inactive vm.e",
     ]
 
 

@@ -16,6 +16,7 @@ from pvegen.describe.load import LoadResult, load_description
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ListOf
+from pvegen.describe.model.source_file import MAX_SIZE
 from pvegen.describe.parsing.includes import JOINED_LISTS, ORDERED_TABLES
 from pvegen.describe.parsing.reader import LIMIT
 from pvegen.output.manifest import hash_description
@@ -72,8 +73,28 @@ def test_tables_merge_and_the_included_entries_come_first() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "# Nobody is left.\n"])
-def test_an_included_file_may_be_empty(text: str) -> None:
-    assert get_description(load(text)).group == ()
+def test_an_empty_included_file_gets_a_warning(text: str) -> None:
+    loaded = load(text)
+    assert get_description(loaded).group == ()
+    assert "main.toml:2:12: warning PVE960" in report.render_report([(loaded.source, loaded.diagnostics)])
+
+
+def test_two_values_for_one_kernel_parameter_get_a_warning_that_names_both_files() -> None:
+    loaded = load('[kernel]\nparameters = ["mitigations=auto"]\n', '[kernel]\nparameters = ["mitigations=off"]\n')
+    text = report.render_report([(loaded.source, loaded.diagnostics)])
+    assert loaded.view and "main.toml:11:15: warning PVE961" in text and "common/a.toml" in text
+
+
+def test_an_included_source_has_the_same_size_limit() -> None:
+    Path("common/large").write_bytes(b"x" * (MAX_SIZE + 1))
+    assert "PVE764" in format_errors(load('[[file]]\npath = "/etc/motd"\nsource = "large"\n'))
+
+
+@pytest.mark.parametrize("source", ["../motd", "missing"])
+def test_an_error_about_a_source_names_the_folder_that_it_is_relative_to(source: str) -> None:
+    entry = f'[[file]]\npath = "/etc/motd"\nsource = "{source}"\n'
+    assert "the included file's folder" in format_errors(load(entry))
+    assert "the description's folder" in format_errors(load("", entry))
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])

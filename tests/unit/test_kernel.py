@@ -62,6 +62,10 @@ def test_a_node_adds_to_the_cluster_and_wins_in_a_conflict(tmp_path: Path) -> No
     [
         ('[kernel]\nparameters = ["root=/dev/a", "init=/bin/sh", "1", "systemd.unit=a"]', ["PVE745"] * 4),
         ('[kernel]\nparameters = ["rootdelay=10", "8250.nr_uarts=1", "ipv6.disable=1"]', []),
+        ('[kernel]\nparameters = ["a-b=1", "a_b=2", "intel_iommu=on", "intel_iommu=off"]', ["PVE961"] * 2),
+        ('[kernel]\nparameters = ["console=a", "console=b", "intel_iommu=on", "intel_iommu=igfx_off"]', []),
+        ('[kernel]\nparameters = ["hugepagesz=1G", "hugepages=4", "hugepagesz=2M", "hugepages=512"]', []),
+        ('[kernel]\nparameters = ["a=1"]\n[node.kernel]\nparameters = ["a=2"]', []),
         ('[kernel]\nparameters = ["a=;", "a=b c"]', ["PVE740"] * 2),
         ('[kernel]\nparameters = ["module_blacklist=a,bridge"]', ["PVE749"]),
         ('[sysctl]\n"net.ipv4.ip_forward" = 0\n"net.ipv6.conf.all.disable_ipv6" = 1', []),

@@ -54,29 +54,29 @@ def test_file_inside_the_folder_is_read_byte_for_byte(folder: SourceFolder, path
 
 
 @pytest.mark.parametrize(
-    ("path", "code"),
+    ("path", "error_name"),
     [
-        *((path, "PVE761") for path in ("nothing", "dangling", "files/plain/below")),
-        *((path, "PVE762") for path in ("outside", "above/other", "absolute", "loop")),
-        *((path, "PVE762") for path in ("token", ".git/config", ".GIT./config", "files/.git")),
-        *((path, "PVE763") for path in ("files", "folder", ".")),
-        ("large", "PVE764"),
+        *((path, "source_unreadable") for path in ("nothing", "dangling", "files/plain/below")),
+        *((path, "source_outside_folder") for path in ("outside", "above/other", "absolute", "loop")),
+        *((path, "source_outside_folder") for path in ("token", ".git/config", ".GIT./config", "files/.git")),
+        *((path, "source_not_regular_file") for path in ("files", "folder", ".")),
+        ("large", "source_too_large"),
     ],
 )
-def test_other_paths_are_refused(folder: SourceFolder, path: str, code: str) -> None:
-    with pytest.raises(InvalidValue, match=code):
+def test_other_paths_are_refused(folder: SourceFolder, path: str, error_name: str) -> None:
+    with pytest.raises(InvalidValue, match=error_name):
         folder.read_file(path)
 
 
 def test_named_pipe_is_refused_without_blocking(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe")
-    with pytest.raises(InvalidValue, match="PVE763"):
+    with pytest.raises(InvalidValue, match="source_not_regular_file"):
         DiskFolder(tmp_path).read_file("pipe")
 
 
 @pytest.mark.parametrize("path", ["/etc/motd", "../motd", "a/../../motd", "a/..", "a\\b", "C:x", "a//b", "a/", ""])
 def test_path_must_be_relative_and_must_not_go_up(path: str) -> None:
-    with pytest.raises(InvalidValue, match="PVE760"):
+    with pytest.raises(InvalidValue, match="invalid_source_path"):
         SOURCE_FILE.parse(path)
 
 
@@ -95,7 +95,7 @@ def test_record_keeps_the_content() -> None:
     ],
 )
 def test_private_key_is_refused(start: str) -> None:
-    with pytest.raises(InvalidValue, match="PVE766"):
+    with pytest.raises(InvalidValue, match="private_key_in_file"):
         reject_private_key(f"{start}{'A' * 43}=\n".encode())
 
 

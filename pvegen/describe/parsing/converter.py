@@ -415,11 +415,12 @@ class _Converter:
 
     def _load_source_file(self, path: Path, value: Any) -> SourceFile:
         """Return the file that a key names. After an error, return an empty placeholder."""
+        folder = self.source.find_origin(path).source.folder
         try:
             if self._read_source is None:
                 return SourceFile.from_record(value)
             relative = SOURCE_FILE.parse(value).path
-            name = SOURCE_FILE.parse(self.source.find_origin(path).source.folder + relative).path
+            name = SOURCE_FILE.parse(folder + relative).path
             if self._total_source_size > MAX_TOTAL_SIZE:  # already reported
                 self.invalid_paths.add(path)
                 return SourceFile(name)
@@ -429,7 +430,8 @@ class _Converter:
                 raise InvalidValue("sources_too_large_in_total", limit=MAX_TOTAL_SIZE)
             reject_private_key(data)
         except InvalidValue as rejected:
-            self._reject_value(rejected.error_name, path, **{"value": value, **rejected.facts})
+            folder_name = GlossaryTerm("included_folder" if folder else "main_folder")
+            self._reject_value(rejected.error_name, path, folder=folder_name, **{"value": value, **rejected.facts})
             return SourceFile("")
         return SourceFile(name, data)
 

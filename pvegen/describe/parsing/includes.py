@@ -78,11 +78,14 @@ def merge_included_files(main: Read, read_source: SourceReader) -> Read:
     if diagnostics:
         raise UnreadableDescription(*syntax_errors, *diagnostics, main=source)
     settings = []
-    for file in files:
+    for number, file in enumerate(files):
         try:
             included, included_data, found = _parse_included_file(source, file)
         except UnreadableDescription as unreadable:
             raise UnreadableDescription(*syntax_errors, *diagnostics, *unreadable.diagnostics, main=source) from None
+        if not included_data and not found:
+            facts = {"value": file.path}
+            diagnostics.append(Diagnostic("included_file_empty", source, ("include", number), facts=facts))
         diagnostics += [*found, *_remove_keys_of_main_file(included, included_data)]
         settings.append(_Setting(Origin(included, ()), included_data))
     settings.append(_Setting(Origin(source, ()), {key: value for key, value in data.items() if key != "include"}))

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import re
+from itertools import combinations
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.document.source import Path
+from pvegen.messages.diagnostic import LineReference
 from pvegen.network.common import list_forwarding_sysctls
 from pvegen.tables.kernel.derivation import (
     KernelSettings,
+    are_parameters_contradictory,
     derive_kernel_settings,
     derive_sysctl_settings,
     get_parameter_name,
@@ -53,6 +56,7 @@ def check_kernel_settings(context: CheckContext) -> None:
     for node in context.view.nodes:
         kernel = derive_kernel_settings(context.description, node)
         _check_parameters(context, node, kernel)
+        _check_contradictory_parameters(context, kernel)
         _check_modules(context, node, kernel)
         for key, setting in derive_sysctl_settings(context.description, node).items():
             # Without quotes, TOML reads the key as nested tables.
@@ -75,6 +79,13 @@ def _check_parameters(context: CheckContext, node: NodeView, kernel: KernelSetti
         elif name in _BLACKLIST_PARAMETERS:
             for module in value.replace("-", "_").split(","):
                 _check_blacklisted_module(context, node, kernel, module, path)
+
+
+def _check_contradictory_parameters(context: CheckContext, kernel: KernelSettings) -> None:
+    for (earlier, earlier_path), (later, path) in combinations(kernel.parameters.items(), 2):
+        if are_parameters_contradictory(earlier, later) and context.is_valid(earlier_path, path):
+            first = LineReference(earlier_path)
+            context.report("contradictory_kernel_parameters", path, value=later, other=earlier, first=first)
 
 
 def _check_modules(context: CheckContext, node: NodeView, kernel: KernelSettings) -> None:

@@ -14,6 +14,12 @@ from pvegen.tables.kernel.model import Kernel
 _CUMULATIVE = frozenset(
     {"acpi_osi", "console", "initcall_blacklist", "memmap", "modprobe.blacklist", "pci", "video"},
 )
+# The kernel or systemd also evaluates each occurrence of these, so they may be repeated with other values.
+_REPEATABLE = frozenset({
+    "acpi", "amd_iommu", "cgroup_disable", "cgroup_enable", "crashkernel", "dyndbg", "earlyprintk", "efi", "fbcon",
+    "hugepages", "hugepagesz", "intel_iommu", "iommu", "isolcpus", "reboot", "reserve", "systemd.setenv",
+    "systemd.wants", "tsc",
+})  # fmt: skip
 # Both keys name one setting (devinet_sysctl_forward in devinet.c).
 FORWARDING_SYSCTLS = ("net.ipv4.ip_forward", "net.ipv4.conf.all.forwarding")
 
@@ -43,6 +49,14 @@ def get_parameter_selector(parameter: str) -> str:
     """Returns what a parameter replaces: all of its name, or only an identical one if such parameters add up."""
     name = get_parameter_name(parameter)
     return parameter if name in _CUMULATIVE else name
+
+
+def are_parameters_contradictory(first: str, second: str) -> bool:
+    """Returns whether the second parameter on a command line overrides the first."""
+    name, values = get_parameter_name(first), {one.partition("=")[2] for one in (first, second)}
+    if name != get_parameter_name(second) or name in _CUMULATIVE or len(values) == 1:
+        return False
+    return name not in _REPEATABLE or values == {"on", "off"}
 
 
 def derive_kernel_settings(description: Description, node: NodeView) -> KernelSettings:

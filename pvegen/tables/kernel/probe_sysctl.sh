@@ -2,7 +2,7 @@
 # numbers and the names of network algorithms are known to be harmless.
 print_sysctl() {
     sed -n 's/^[[:space:]]*-\{0,1\}\([a-z][A-Za-z0-9_./*?-]*\)[[:space:]]*=/\1 /p' /etc/sysctl.d/*.conf /etc/sysctl.conf \
-        2>/dev/null | awk '{ $1 = $1 } !seen[$0]++' | while read -r key value; do
+        /etc/net/sysctl.conf 2>/dev/null | awk '{ $1 = $1 } !seen[$0]++' | while read -r key value; do
         # If its first separator is a slash, the key is a path (sysctl.d(5)).
         case ${key%%.*} in */*) key=$(printf '%s\n' "$key" | tr ./ /.) ;; *) ;; esac
         case $key in *[*?]*) fact sysctl-unsupported "$key" && continue ;; *) ;; esac
