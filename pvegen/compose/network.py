@@ -115,9 +115,10 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         values["restart"] = target.network["restart_unit"]
         # udev assigns a MAC address to each bridge from systemd 242 on, which was released in that month.
         values["bridges_have_macs"] = target.pve["released"] >= date(2019, 4, 1)
-        values["files"] = "".join(
-            f"{line}\n" for line in network.render_etcnet_lines(node, view.description.network, domain, target.network)
-        )
+        file_lines = network.render_etcnet_lines(node, view.description.network, domain, target.network)
+        values["file_calls"] = network.group_etcnet_lines(file_lines)
+        values["files"] = "".join(f"{line}\n" for line in file_lines)  # for sites' copies of released snippets
+        values["ports"] = [lower for i in node.interfaces if i.kind in ("bridge", "bond") for lower in i.lowers]
         values["hooks"] = [
             {"path": f"/etc/net/ifaces/{i.name}/ifup-post", "text": "\n".join(lines) + "\n"}
             for i in bridges

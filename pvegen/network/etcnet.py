@@ -14,6 +14,13 @@ BOND_MODES = {
     "balance-rr": 0, "active-backup": 1, "balance-xor": 2, "broadcast": 3, "802.3ad": 4, "balance-tlb": 5,
     "balance-alb": 6,
 }  # fmt: skip
+# The shell function for each separator of `render_etcnet_lines`. A default precedes the line that modifies it.
+_LINE_FUNCTIONS = {
+    "?": "network_lines_if_new",
+    "~": "network_lines_if_new_or_different",
+    ":": "network_lines",
+    "+": "network_lines_if_unset",
+}
 
 
 def render_etcnet_lines(node: NodeView, network: Any, domain: str, facts: dict[str, Any]) -> list[str]:
@@ -30,6 +37,24 @@ def render_etcnet_lines(node: NodeView, network: Any, domain: str, facts: dict[s
         f"{interface.name}/{line}"
         for interface in reversed(node.interfaces)
         for line in _render_interface_files(interface, node, network, domain, facts)
+    ]
+
+
+def group_etcnet_lines(lines: list[str]) -> list[dict[str, str]]:
+    """Return the result of `render_etcnet_lines` as one shell call for each file and separator.
+
+    Each call has a `function`, a `path` and a `text`. The shell function `sort_options` restores the order of the lines.
+    """
+    files: dict[str, dict[str, str]] = {}
+    for line in lines:
+        file, separator, text = re.split(r"([:?+~])", line.partition("/")[2], maxsplit=1)
+        texts = files.setdefault(f"/etc/net/ifaces/{line.partition('/')[0]}/{file}", {})
+        texts[separator] = f"{texts.get(separator, '')}{text}\n"
+    return [
+        {"function": function, "path": path, "text": texts[separator]}
+        for path, texts in files.items()
+        for separator, function in _LINE_FUNCTIONS.items()
+        if separator in texts
     ]
 
 

@@ -19,7 +19,7 @@ _RELEASED = frozenset((
     "shows_own_certificate", "sshd_accepts", "takes_nameservers", "uses_nameserver", "will_have_program", "works",
 ))  # fmt: skip
 # Text that cannot be a call: Jinja expressions, quoted strings, comments and variables.
-_NO_CALL = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|'[^']*'|^\s*#.*?$|\$\{[^{}]*\}|\$\w+", re.DOTALL | re.MULTILINE)
+_NO_CALL = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|'[^']*'|(?<!\S)#.*?$|\$\{[^{}]*\}|\$\w+", re.DOTALL | re.MULTILINE)
 _WORD = re.compile(r"(?<![\w./-])[a-z_][a-z0-9_]*(?![\w./=-])")
 
 

@@ -41,6 +41,9 @@ step_access() {
     want_in_pool {{ pool.name }} {{ pool.storages }}
 {% endif %}
 {% endfor %}
+{% if rights %}
+    # Runs "pveum aclmod" to grant exactly these roles on each path, and "pveum acldel" for any other role of that holder.
+{% endif %}
 {% for right in rights %}
     want_rights {{ right.path }} {{ right.of }} {{ right.who }} {{ right.stated }}
 {% endfor %}

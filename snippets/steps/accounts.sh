@@ -9,6 +9,10 @@ step_accounts() {
     if [ "$phase" = need ]; then need_packages sudo; fi
 {% endif %}
 {% for account in accounts %}
+{% if loop.first %}
+    # Runs "useradd" or "usermod" with this UID, shell and comment; an empty value is left unchanged. They edit
+    # /etc/passwd, /etc/shadow and /etc/group. Keys go to .ssh/authorized_keys in the account's home directory.
+{% endif %}
     want_account {{ account.name }} {{ account.uid | string }} {{ account.shell | string }} {{ account.comment | string }}
 {% for group in account.groups %}
     want_account_group {{ account.name }} {{ group }}
@@ -24,18 +28,24 @@ step_accounts() {
 
 {% endif %}
 {% if account.sudo %}
+    # Allows any command without a password, in {{ "/etc/sudoers.d/pvegen-" ~ account.name | replace(".", "+") }}.
     want_sudo {{ account.name }} {{ sudoers_mode }}
 {% else %}
+    # Deletes {{ "/etc/sudoers.d/pvegen-" ~ account.name | replace(".", "+") }}, if it exists.
     revoke_sudo {{ account.name }}
 {% endif %}
 {% if account.needs_password %}
     want_account_password {{ account.name }}
 {% endif %}
 {% endfor %}
+    # Revokes the keys, groups and sudo rules that an earlier script gave and that are not listed here, and closes such
+    # accounts with "usermod -e 1". Only the node can find them.
     undo_accounts{% for row in kept | rows %} \
         {{ row }}{% endfor %}
 
 {% if is_exclusive %}
+    # Closes every other regular account with "usermod -e 1", and removes its keys and sudo, unless it matches a
+    # pattern. Only the node can find them, and only apply --plan does it. Irreversible.
     want_exclusive_accounts{% for pattern in exceptions %} {{ pattern | string }}{% endfor %}
 
 {% endif %}

@@ -3,6 +3,9 @@ step_backup() {
 {% if since %}
     need_version_for_job_names {{ since }}
 {% endif %}
+{% if jobs %}
+    # Runs "pvesh create /cluster/backup"{% if has_names %} or "pvesh set", which edit /etc/pve/jobs.cfg{% else %}, which edits /etc/pve/vzdump.cron{% endif %}.
+{% endif %}
 {% for job in jobs %}
     {{ ("want_job" if has_names else "want_nameless_job") | sh }} {{ job.id }} {{ job.words }}
 {% if "enabled=0" not in job.words and "enabled=1" not in job.words %}

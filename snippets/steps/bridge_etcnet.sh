@@ -21,9 +21,16 @@ step_bridge() {
     need_commands iptables
 {% endif %}
 {% if bridges_have_macs %}
+    # So that a new bridge keeps the MAC address of its port, it gets a link file for udev:
+{% for name in bridges.split() %}
+    #   {{ "/etc/systemd/network/90-" ~ name ~ ".link" }}
+{% endfor %}
     want_macs_of_ports
 {% endif %}
     on_change network
+    # If the files (see network_file) or the running network differ: runs "systemctl stop {{ restart }}", which takes down
+    # every interface, "ip address flush" for the described ones, writes the files, and runs "systemctl start {{ restart }}".
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
 {% if not nameservers %}
     need_name_servers
@@ -32,11 +39,11 @@ step_bridge() {
     need_leases_alone
 {% endif %}
 {% for hook in hooks %}
-    # This file belongs to no profile, and changing it needs no network restart.
-    on_change ''
+    on_change '' # changing this file needs no network restart
     want_file {{ hook.path }} 755 {{ hook.text | heredoc }}
 {% endfor %}
 {% if nameservers %}
+    # Passes the DNS servers on to /etc/resolv.conf, with "resolvconf -a" if that is installed.
     want_resolver {{ bridge }}
 {% endif %}
 {% include 'steps/bridge/guests.sh' %}
@@ -53,12 +60,20 @@ step_bridge() {
     want_units required boot {{ boot_units }}
 }
 
+# The described lines of etcnet's files. Missing directories are created, and all other lines are kept.
+{% if ports %}
+# The addresses and routes of a port move to its bridge or bond. These files are deleted if that leaves them empty:
+{% for name in ports %}
+#   {{ "/etc/net/ifaces/" ~ name ~ "/ipv4address" }} {{ "/etc/net/ifaces/" ~ name ~ "/ipv4route" }}
+{% endfor %}
+{% endif %}
+# Only the node can find further files to move or edit in these directories, such as resolv.conf, ipv6address or iplink.
+network_file() {
+{% for call in file_calls %}
+    {{ call.function | sh }} {{ call.path }} {{ call.text | heredoc }}
+{% endfor %}
+}
+
 # Settings for applying the network.
 network_unit={{ restart }}
 {% include 'steps/bridge/state.sh' %}
-
-# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
-# only to a new file, and one with "~" also to a file that sets another value.
-network_file() {
-    cat {{ files | heredoc }}
-}

@@ -22,6 +22,12 @@ step_bridge() {
     need_commands iptables
 {% endif %}
     on_change network
+    # If the file (see network_files) or the running network differs: runs "ip address flush" for the described
+    # interfaces that must change, which interrupts their traffic, writes the file, and runs "ifreload -a".
+{% if may_be_classic %}
+    # Without ifupdown2 it runs "ifdown" for every interface, and "ifup -a" instead.
+{% endif %}
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
 {% if not nameservers %}
     need_name_servers
@@ -53,7 +59,8 @@ step_bridge() {
 network_ifup={{ ifup | string }} network_addons={{ addons | string }}
 {% include 'steps/bridge/state.sh' %}
 
-# The described lines of /etc/network/interfaces. All other lines are kept.
+# The described lines of /etc/network/interfaces. All other lines are kept. A line that ends in "# if new" is
+# added only with a new interface, or with a new option just above it.
 network_files() {
     want_interfaces {{ described | heredoc }}
 }

@@ -13,6 +13,7 @@ step_ceph() {
 {% if size or min_size %}
     ceph_size={{ size }} ceph_min_size={{ min_size }}
 {% endif %}
+    # Unless Ceph is initialized, runs "pveceph init" with these networks. It writes /etc/pve/ceph.conf and the keyrings.
     want_ceph {{ network }}{{ " " | sh if cluster_network }}{{ cluster_network if cluster_network else "" | sh }}
 {% if precedes_maker %}
     can_add_ceph_services || return 0
@@ -25,8 +26,12 @@ step_ceph() {
     begin_ceph_services
 {% endif %}
 {% for daemon in daemons if daemon != "mds" %}
+    # Runs "pveceph {{ daemon }} create" unless this node has one, and keeps it running.
     want_ceph_daemon {{ daemon }}
 {% endfor %}
+{% if disks %}
+    # Runs "pveceph osd create" for each disk that has no OSD. Irreversible: it formats the disk, which must be empty.
+{% endif %}
 {% for disk in disks %}
 {% if disk in osds %}
     want_ceph_disk {{ [disk] + osds[disk].options }}
@@ -41,18 +46,28 @@ step_ceph() {
 {% endif %}
 {% endfor %}
 {% if "mds" in daemons %}
+    # Runs "pveceph mds create" unless this node has one, and keeps it running.
     want_ceph_mds
 {% endif %}
 {% for pool in pools %}
+{% if loop.first %}
+    # Runs "pveceph pool create" unless the pool exists.
+{% endif %}
     want_ceph_pool {{ pool }}
 {% endfor %}
 {% if (pool_settings or file_systems) and node != maker %}
     made_by_or_completed {{ maker }}
 {% endif %}
 {% for name in file_systems %}
+{% if loop.first %}
+    # Runs "pveceph fs create" unless the file system exists.
+{% endif %}
     want_cephfs {{ name }}
 {% endfor %}
 {% for pool in pool_settings %}
+{% if loop.first %}
+    # Creates a missing rbd pool, and sets these values. A change can make Ceph move data.
+{% endif %}
     want_ceph_pool_settings {{ pool.name }} {{ pool.application }}{{ " " | sh if pool.words }}{{ pool.words }}
 {% endfor %}
 {% if metadata_servers %}

@@ -9,6 +9,8 @@ step_create() {
 {% if coefficient_from %}
     need_version_for_token_coefficient {{ coefficient_from }}
 {% endif %}
+    # Unless this node is already a member, runs "pvecm create {{ cluster }}"{{ " with these options" | sh if options }}. Irreversible.
+    # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
     want_cluster {{ cluster }}{{ ' ' | sh if options }}{{ options }}
     if is_member; then want_units required run {{ boot }}; fi
     expect_quorum

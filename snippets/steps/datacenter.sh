@@ -3,5 +3,6 @@ step_datacenter() {
 {% if since %}
     need_version_for_datacenter_options {{ since }}
 {% endif %}
+    # Runs "pvesh set /cluster/options", which edits /etc/pve/datacenter.cfg.
     want_cluster_options {{ words }}
 }

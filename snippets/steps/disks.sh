@@ -11,14 +11,18 @@ step_disks() {
 {% endif %}
 {% for pool in pools %}
 {% if pool.kind == "zfs" %}
+    # Unless it exists, runs "pvesh create {{ "/nodes/" ~ node ~ "/disks/zfs" }}". Irreversible: it formats the empty disks.
     want_zfs_pool {{ pool.name }} {{ pool.options }} \
 {% for disk in pool.disks[:-1] %}
         {{ disk }} \
 {% endfor %}
         {{ pool.disks[-1] }}
 {% elif pool.kind == "lvmthin" %}
+    # Unless it exists, runs "pvesh create {{ "/nodes/" ~ node ~ "/disks/lvmthin" }}". Irreversible: it formats the empty disk.
     want_thin_pool {{ pool.name }} {{ pool.disks }}
 {% else %}
+    # Unless it exists, runs "pvesh create {{ "/nodes/" ~ node ~ "/disks/directory" }}". Irreversible: it formats the empty disk.
+    # It is mounted on {{ "/mnt/pve/" ~ pool.name }}, by {{ "/etc/systemd/system/mnt-pve-" ~ pool.name | replace("-", "\\x2d") ~ ".mount" }}.
     want_disk_directory {{ pool.name }} {{ pool.disks + pool.options }}
 {% endif %}
 {% if pool.storage %}
@@ -26,6 +30,8 @@ step_disks() {
 {% endif %}
 {% endfor %}
 {% if arc_max %}
+    # Sets the limit in /etc/modprobe.d/zfs.conf and in the running kernel. With the root file system on ZFS, also runs
+    # {% if packages_by == "rpm" %}"make-initrd"{% else %}"update-initramfs -u -k all"{% endif %}.
     # This comes after any ZFS pools, because their zpool calls load the kernel module on demand.
     want_zfs_arc_max {{ arc_max }}
 {% endif %}

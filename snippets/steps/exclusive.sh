@@ -1,5 +1,7 @@
 step_exclusive() {
     made_by {{ maker }}
+    # Runs the command that exclusive_rules below gives for each undescribed object. Irreversible. Only the node can
+    # find these objects, and the plan lists them.
     want_exclusive
 }
 

@@ -13,5 +13,12 @@ step_firewall() {
     need_ceph_not_blocked{{ " unless-off" | sh if is_new }}
     need_overlays_not_blocked {{ sdn_objects | join(" ") }}{{ " unless-off" | sh if is_new }}
 {% endif %}
+    # {{ ("Enables" if enable else "Disables") | sh }} the firewall, and writes the lines above. Every node loads them, which can block connections:
+    #   /etc/pve/firewall/cluster.fw
+{% for line in described if line.startswith("@file node/") %}
+    #   {{ "/etc/pve/nodes/" ~ line.removeprefix("@file node/") ~ "/host.fw" }}
+{% endfor %}
+    # Until the change is confirmed, it is kept in /etc/pve/pvegen-firewall, /etc/pvegen-firewall.sh and
+    # /etc/systemd/system/pvegen-firewall.service.
     want_firewall {{ enable }}{{ " unless-off" | sh if is_new }}
 }

@@ -7,7 +7,7 @@ step_host() {
     need_machine_id {{ machine_id }}
 {% endif %}
     need_space {{ written }}
-    query_packages {{ packages }}
+    query_packages {{ packages }} # reads their versions at once
     need_release {{ release_file }} {{ release_pattern }} {{ series | string }}
     need_packages {{ packages }}
 {% if rivals %}

@@ -16,12 +16,25 @@ step_join() {
 {% endif %}
 {% if by_api %}
     need_version_for_api_join 5.0.21
+{% endif %}
+    # Unless this node is already a member, runs "pvecm add {{ address }}"{{ " with these options" | sh if options }}. Irreversible.
+    # pvecm restarts corosync, pve-cluster, pvedaemon and pveproxy, and writes /etc/corosync/authkey and
+    # /etc/corosync/corosync.conf. After a backup, it replaces /var/lib/pve-cluster/config.db, and so all of /etc/pve.
+    # During the join, /root/.ssh/authorized_keys.pvegen and /root/.ssh/authorized_keys2 keep root's keys valid.
+{% if by_api %}
+    # The lock is the empty user group pvegen-join.
     want_joined_by_api {{ address }} {{ member }} {{ fingerprint | string }}{{ ' ' | sh if options }}{{ options }}
 {% else %}
+    # The lock is /etc/pve/priv/pvegen-join on the member.
+{% if trust == "password" %}
+    # Root's public key is added to /root/.ssh/authorized_keys there, if it is missing.
+{% endif %}
     want_joined {{ address }} {{ member }}{{ ' ' | sh if options }}{{ options }}
 {% endif %}
     if is_member; then want_units required run {{ boot }}; fi
     expect_quorum
+    # After the join: merges root's keys through /root/.ssh/authorized_keys.org by running "pvecm updatecerts", runs
+    # "systemctl try-restart pveproxy", and removes the lock and the two temporary files.
     want_join_finished
 {% if links %}
     want_links {{ links }}

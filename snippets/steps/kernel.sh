@@ -22,12 +22,17 @@ step_kernel() {
 {% if grub_block %}
     want_block {{ grub_block.path }} kernel end {{ grub_block.text | heredoc }}
 {% else %}
+    # Removes the parameters from /etc/sysconfig/grub2, if an earlier description put them there.
     want_no_grub_block
 {% endif %}
+    # Where systemd-boot is used, merges the parameters (second argument) into /etc/kernel/cmdline. The first argument
+    # selects the words that they replace.
     want_kernel_cmdline {{ selectors | string }} {{ parameters | string }}
 {% for module in modules %}
     want_module_loaded {{ module }}
 {% endfor %}
+    # After a change, rewrites the boot files in /boot, which only the node can find, and reports a pending reboot. Runs
+    # "update-grub" or "proxmox-boot-tool refresh", and for modules {% if packages_by == "rpm" %}"make-initrd"{% else %}"update-initramfs -u -k all"{% endif %}.
     finish_kernel_step {{ parameters | string }}
 {% if parameters %}
     expect_kernel_parameters {{ parameters | string }} {{ selectors | string }}

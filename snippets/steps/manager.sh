@@ -5,6 +5,8 @@ step_manager() {
 {% if onboot %}
     want_units present boot {{ onboot }}
 {% endif %}
+    # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
+    # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
     want_certificate
     expect_api {{ address }}
     expect_pvedaemon

@@ -1,3 +1,5 @@
 step_password_login() {
+    # Sets PasswordAuthentication and KbdInteractiveAuthentication to no in {{ ssh_dir ~ "/sshd_config" }}, and runs
+    # "systemctl reload-or-restart {{ unit }}", unless the administrator may depend on a password.
     want_no_password_login {{ unit }}
 }

@@ -5,6 +5,8 @@ step_repositories() {
 {% endfor %}
         {{ paths[-1] }}
 {% if components or backports %}
+    # Adds the missing components and backports of the base system, in /etc/apt/sources.list.d/pvegen-components.list
+    # or /etc/apt/sources.list.d/pvegen-components.sources.
     want_components {{ suite }} {{ security | string }} {{ components | join(" ") | string }} {{ backports | string }}
 {% endif %}
 {% for one in files %}

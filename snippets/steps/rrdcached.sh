@@ -5,6 +5,6 @@ step_rrdcached() {
 {% for directory in directories %}
     want_directory {{ directory }}
 {% endfor %}
-    look_at_unit rrdcached
+    look_at_unit rrdcached # reads the state of the unit
     if [ "$unit_load" = loaded ]; then settle rrdcached systemctl restart rrdcached; fi
 }

@@ -4,7 +4,7 @@ step_services() {
 {% endif %}
     need_bare_mountpoint
 {% if example %}
-    want_no_example
+    want_no_example /etc/corosync/corosync.conf
 {% endif %}
 {% for some in before | rows %}
     want_units present run {{ some }}

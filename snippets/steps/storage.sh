@@ -27,6 +27,10 @@ step_storage() {
 {% if ceph_storages is defined %}
     later_storages={{ ceph_storages | join(" ") | string }} # the first node with a Ceph monitor adds these
 {% endif %}
+{% if storages %}
+    # Runs "pvesm add" or "pvesm set", which edit /etc/pve/storage.cfg. The options before "--" can never be changed.
+    # Passwords and keys are kept in /etc/pve/priv.
+{% endif %}
 {% for storage in storages %}
 {% if storage.encrypt %}
     want_storage_key {{ storage.id }}

@@ -1,3 +1,3 @@
 step_stub() {
-    want_no_example
+    want_no_example /etc/corosync/corosync.conf
 }

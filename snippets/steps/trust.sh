@@ -1,5 +1,6 @@
 step_trust() {
 {% if trust == "keys" or joins %}
+    # Unless root has a key pair, runs ssh-keygen to create /root/.ssh/id_rsa and /root/.ssh/id_rsa.pub.
     want_root_key
 {% endif %}
 {% if trust == "password" %}
@@ -9,6 +10,7 @@ step_trust() {
     need_described_keys_of {{ missing | join(", ") | string }}
 {% endif %}
 {% if user_keys %}
+    # Adds these keys to /root/.ssh/authorized_keys, or to /etc/pve/priv/authorized_keys if it is a link to that.
     want_authorized_keys {{ user_keys | heredoc }}
 {% endif %}
 {% if host_keys %}

@@ -1,4 +1,6 @@
 step_watch() {
+    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts the timer.
+    # Each check writes /etc/pve/local/pvegen-watch{% if metrics %}, and a metrics file in {{ metrics }}{% endif %}.
     want_watch {{ every | string }}
     expect_lasting_certificates
 {% if is_cluster %}

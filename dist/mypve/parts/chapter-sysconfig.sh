@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 4b0b31f9c40ed24aed4cd31a63989d0608b59f666606ce6084a483bddeea72a6
+# CHAPTER sysconfig 03d522ce12e5370a2b75c9e103cc6d77f50bfedb5641dd930a1130287d30a288
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -55,11 +55,11 @@ want_directory() {
     fi
 }
 
-# want_no_example: removes the example configuration of the corosync package. At its first start pve-cluster would treat
-# it as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy the one that it belongs
-# to.
+# want_no_example [PATH]: deletes the file, but only if it is the package's unchanged example. At its first start
+# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy
+# the one that it belongs to.
 want_no_example() {
-    example=/etc/corosync/corosync.conf
+    example=${1:-/etc/corosync/corosync.conf}
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then
         return 0
     elif is_as_packaged "$example"; then

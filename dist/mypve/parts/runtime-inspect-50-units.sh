@@ -41,9 +41,9 @@ query_units() {
         }'
 }
 
-# want_units required|present run|boot UNIT...: ensures that the units are enabled and, with "run", running. With
-# "present", missing and masked units are skipped, and so are disabled ones on systems whose packages enable their
-# units.
+# want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+# needed; "present" skips missing units. It also skips masked ones, and disabled ones on systems whose packages enable
+# their units.
 want_units() {
     units_rule=$1 units_what=$2
     shift 2

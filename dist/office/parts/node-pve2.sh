@@ -1,7 +1,8 @@
 # Every step runs twice. The "need" phase tests the need_... lines: if any of these requirements fails, nothing is
 # changed. The "want" phase handles the want_... lines, which declare the desired state: check shows the differences,
-# apply fixes them, verify fails on them. expect tests the running system. A comment explains each function at its
-# first use.
+# apply fixes them, verify fails on them. expect_... lines test the running system. A comment explains each function
+# at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen. It also undoes
+# the host settings of an earlier script that this one no longer describes; only the node knows those paths.
 
 node='pve2'
 cluster='office'
@@ -60,7 +61,9 @@ step_time() {
     need_time_zone Europe/Berlin # requires that the time zone is installed
     # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Berlin
-    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
+    # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
+    # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    # Each line "UNIT FILE TEXT" is added to FILE if UNIT is chosen. A change runs "systemctl restart UNIT".
     want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd <<'END'
 chrony /etc/chrony/chrony.conf server 192.168.10.1 iburst
 ntpsec /etc/ntpsec/ntp.conf server 192.168.10.1
@@ -79,13 +82,18 @@ step_bridge() {
     need_resolvconf_for 192.168.10.1 # requires that these DNS servers will get into /etc/resolv.conf
     need_no_pending_interfaces # requires that the web interface has no pending network changes
     on_change network # names the service to reload if one of the following files changes
-    switch_network # ensures that the network files and the running network match the description
+    # If the file (see network_files) or the running network differs: runs "ip address flush" for the described
+    # interfaces that must change, which interrupts their traffic, writes the file, and runs "ifreload -a".
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
+    switch_network
     expect_carriers nic1 nic0 # fails verify for each of these NICs that has no carrier
     expect_gateway 192.168.10.1 # tests that the gateway responds
     expect_nameserver 192.168.10.1 # tests that the DNS server is in /etc/resolv.conf
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
     expect_nameservers_respond 192.168.10.1
-    want_units required boot networking # ensures that the units are enabled and, with "run", running
+    # want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+    # needed; "present" skips missing units
+    want_units required boot networking
 }
 
 # Settings for applying the network.
@@ -105,7 +113,8 @@ ip link set vmbr0 type bridge vlan_filtering 1
 ip address add 192.168.10.12/24 dev vmbr0
 ip -4 route add default via 192.168.10.1 dev vmbr0'
 
-# The described lines of /etc/network/interfaces. All other lines are kept.
+# The described lines of /etc/network/interfaces. All other lines are kept. A line that ends in "# if new" is
+# added only with a new interface, or with a new option just above it.
 network_files() {
     want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto nic1
@@ -145,7 +154,8 @@ step_ssh() {
 step_root_login() {
     need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
     on_change ssh
-    want_root_login keep # ensures that PermitRootLogin has this value
+    # Sets PermitRootLogin in /etc/ssh/sshd_config. "keep" is the value from before pvecm.
+    want_root_login keep
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
     expect_root_login # tests that sshd uses the described PermitRootLogin
 }
@@ -161,7 +171,8 @@ step_services() {
 # Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
 # its key earlier.
 step_trust() {
-    want_root_key # ensures that root has an SSH key pair
+    # Unless root has a key pair, runs ssh-keygen to create /root/.ssh/id_rsa and /root/.ssh/id_rsa.pub.
+    want_root_key
     # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added
     want_no_block /root/.ssh/known_hosts keys
 }
@@ -176,12 +187,18 @@ step_join() {
     need_earlier_steps 192.168.10.12
     # These are compared with the member's data before the join.
     own_address='192.168.10.12' own_links='0 1'
-    # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member
-    # over SSH
+    # Unless this node is already a member, runs "pvecm add 192.168.10.11" with these options. Irreversible.
+    # pvecm restarts corosync, pve-cluster, pvedaemon and pveproxy, and writes /etc/corosync/authkey and
+    # /etc/corosync/corosync.conf. After a backup, it replaces /var/lib/pve-cluster/config.db, and so all of /etc/pve.
+    # During the join, /root/.ssh/authorized_keys.pvegen and /root/.ssh/authorized_keys2 keep root's keys valid.
+    # The lock is /etc/pve/priv/pvegen-join on the member.
+    # Root's public key is added to /root/.ssh/authorized_keys there, if it is missing.
     want_joined 192.168.10.11 pve1 --use_ssh 1 --link0 192.168.10.12 --link1 192.168.20.12
     if is_member; then want_units required run corosync; fi
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
-    want_join_finished # completes the cleanup after this node's join
+    # After the join: merges root's keys through /root/.ssh/authorized_keys.org by running "pvecm updatecerts", runs
+    # "systemctl try-restart pveproxy", and removes the lock and the two temporary files.
+    want_join_finished
     want_links '0=192.168.10.12 1=192.168.20.12' # checks that corosync.conf has these links for this node
     expect_links # reports each corosync link that is down
 }
@@ -191,7 +208,9 @@ step_manager() {
     want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
-    want_certificate # ensures that the node has a certificate from the cluster's CA
+    # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
+    # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
+    want_certificate
     expect_api 192.168.10.12 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 192.168.10.12 # tests that pveproxy has loaded this node's certificate

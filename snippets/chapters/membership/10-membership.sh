@@ -2,7 +2,7 @@
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
 # CHAPTER membership {{ digest }}
 
-# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
     before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"

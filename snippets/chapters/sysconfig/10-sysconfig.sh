@@ -55,11 +55,11 @@ want_directory() {
     fi
 }
 
-# want_no_example: removes the example configuration of the corosync package. At its first start pve-cluster would treat
-# it as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy the one that it belongs
-# to.
+# want_no_example [PATH]: deletes the file, but only if it is the package's unchanged example. At its first start
+# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy
+# the one that it belongs to.
 want_no_example() {
-    example=/etc/corosync/corosync.conf
+    example=${1:-/etc/corosync/corosync.conf}
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then
         return 0
     elif is_as_packaged "$example"; then

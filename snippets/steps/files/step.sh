@@ -22,6 +22,7 @@ step_{{ function | sh }}() {
         {{ file.path }} {{ file.function | sh }}{% endfor %}
 
 {% endif %}
+    # Restores or deletes the paths that an earlier script managed and that are not listed here. Only the node knows them.
     undo_other_files{% for row in kept | rows %} \
         {{ row }}{% endfor %}
 
@@ -68,6 +69,16 @@ step_{{ function | sh }}() {
 {% if has_banner_conflict %}
     expect_banner_to_stay
 {% endif %}
+    # For each service that on_change names above a changed file, runs "systemctl reload-or-try-restart SERVICE".
+{% for name in files | map(attribute="on_change") | unique %}
+{% if name.startswith("daemon-reload") %}
+    # For {{ name }}, runs "systemctl daemon-reload"{% if "+" in name %} and "systemctl try-restart {{ name.partition("+")[2] }}"{% endif %} instead.
+{% elif name == "boot-entries" %}
+    # For boot-entries, runs "update-grub" or "proxmox-boot-tool refresh" instead, which rewrites files in /boot.
+{% elif name == "initramfs" %}
+    # For initramfs, runs {% if packages_by == "rpm" %}"make-initrd"{% else %}"update-initramfs -u -k all"{% endif %} instead, which rewrites files in /boot.
+{% endif %}
+{% endfor %}
     reload_after_files
 }
 {% for file in files if file.function %}

@@ -1,3 +1,11 @@
+    # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
+    # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+{% if masked %}
+    # Also runs "systemctl mask" for {{ masked }}, unless it is chosen.
+{% endif %}
+{% if server_text %}
+    # Each line "UNIT FILE TEXT" is added to FILE if UNIT is chosen. A change runs "systemctl restart UNIT".
+{% endif %}
 {% if other_servers %}
     want_time_service {{ masked | string }} {{ services }} </dev/null
     want_chrony_servers {{ other_servers }} {{ server_text | heredoc }}

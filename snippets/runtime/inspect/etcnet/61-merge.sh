@@ -19,10 +19,58 @@ new_network() {
         printf '= described\n%s\n= missing\n%s\n= files\n' "$network_state" "${network_lacks:-}"
         print_described_files
         echo '= wanted'
-        network_file
+        network_file | sort_options
     } | awk -v Output="$1" -v Ours="$network_interfaces" -v Files="$etcnet_files" -v OwnAddress="${own_now:-}" \
         -v ResolverDiffers="$resolver_differs" \
         "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_edits$awk_etcnet_main"
+}
+
+# network_lines PATH <<END: these lines are always set. The step's function network_file consists of such calls.
+network_lines() {
+    print_wanted_lines "$1" :
+}
+
+# network_lines_if_new PATH <<END: only for a file that does not exist yet.
+network_lines_if_new() {
+    print_wanted_lines "$1" '?'
+}
+
+# network_lines_if_new_or_different PATH <<END: for a new file, or if etcnet would use another value.
+network_lines_if_new_or_different() {
+    print_wanted_lines "$1" '~'
+}
+
+# network_lines_if_unset PATH <<END: only where the option is not set.
+network_lines_if_unset() {
+    print_wanted_lines "$1" +
+}
+
+# print_wanted_lines PATH MARK <<END: prints the lines as awk/etcnet/main.awk above reads them.
+print_wanted_lines() {
+    while IFS= read -r wanted_line; do printf '%s\n' "${1#/etc/net/ifaces/}$2$wanted_line"; done
+}
+
+# sort_options <LINES: puts the wanted lines of each options file into the order in which they are written. Other lines
+# keep their order.
+sort_options() {
+    awk -v Known='BOOTPROTO CONFIG_WIRELESS CONFIG_IPV4 CONFIG_IPV6 HOST ONBOOT TYPE BONDMODE BONDOPTIONS VID' '
+        function print_file(    keys, count, i) {
+            count = split(Known " other", keys, " ")
+            for (i = 1; i <= count; i++) {
+                printf "%s", Lines[keys[i]]
+                Lines[keys[i]] = ""
+            }
+        }
+        {
+            file = substr($0, 1, match($0, /[:~+?]/) - 1)
+            key = substr($0, RSTART + 1)
+            sub(/=.*/, "", key)
+            if (file != Previous) print_file()
+            Previous = file
+            if (file !~ /options$/ || !index(" " Known " ", " " key " ")) key = "other"
+            Lines[key] = Lines[key] $0 "\n"
+        }
+        END { print_file() }'
 }
 
 # print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for their defaults.

@@ -74,7 +74,10 @@ step_time() {
     want_file /etc/timezone <<'END' # ensures that the file has exactly this content
 Europe/Moscow
 END
-    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
+    # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
+    # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    # Also runs "systemctl mask" for systemd-timesyncd, unless it is chosen.
+    # Each line "UNIT FILE TEXT" is added to FILE if UNIT is chosen. A change runs "systemctl restart UNIT".
     want_time_service 'systemd-timesyncd' ntpd openntpd chronyd systemd-timesyncd <<'END'
 ntpd /etc/ntpd.conf server ntp1.example.org
 ntpd /etc/ntpd.conf server ntp2.example.org
@@ -102,9 +105,11 @@ step_bridge() {
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables
     on_change network # names the service to reload if one of the following files changes
-    switch_network # ensures that the network files and the running network match the description
-    # This file belongs to no profile, and changing it needs no network restart.
-    on_change ''
+    # If the files (see network_file) or the running network differ: runs "systemctl stop network", which takes down
+    # every interface, "ip address flush" for the described ones, writes the files, and runs "systemctl start network".
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
+    switch_network
+    on_change '' # changing this file needs no network restart
     want_file /etc/net/ifaces/vmbr10/ifup-post 755 <<'END'
 #!/bin/sh
 # Guests on vmbr10 reach the world under the node's own address.
@@ -114,7 +119,8 @@ iptables -t nat -C POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE 2>/dev/nu
 iptables -t raw -C PREROUTING -i fwbr+ -j CT --zone 1 2>/dev/null ||
     iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
 END
-    want_resolver vmbr0 # ensures that /etc/resolv.conf lists the interface's DNS servers first
+    # Passes the DNS servers on to /etc/resolv.conf, with "resolvconf -a" if that is installed.
+    want_resolver vmbr0
     # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in
     # effect
     want_command sysctl -w net/ipv4/ip_forward=1
@@ -128,7 +134,216 @@ END
     expect_nameserver 2001:db8:20::1
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
     expect_nameservers_respond 10.20.0.1 2001:db8:20::1
-    want_units required boot network # ensures that the units are enabled and, with "run", running
+    # want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+    # needed; "present" skips missing units
+    want_units required boot network
+}
+
+# The described lines of etcnet's files. Missing directories are created, and all other lines are kept.
+# The addresses and routes of a port move to its bridge or bond. These files are deleted if that leaves them empty:
+#   /etc/net/ifaces/eno1/ipv4address /etc/net/ifaces/eno1/ipv4route
+#   /etc/net/ifaces/eno2/ipv4address /etc/net/ifaces/eno2/ipv4route
+#   /etc/net/ifaces/bond0/ipv4address /etc/net/ifaces/bond0/ipv4route
+#   /etc/net/ifaces/bond0.50/ipv4address /etc/net/ifaces/bond0.50/ipv4route
+# Only the node can find further files to move or edit in these directories, such as resolv.conf, ipv6address or iplink.
+network_file() {
+    network_lines_if_new /etc/net/ifaces/vmbr10/brctl <<'END' # only for a file that does not exist yet
+stp AUTO off
+setfd AUTO 0
+END
+    network_lines /etc/net/ifaces/vmbr10/sysctl.conf <<'END' # these lines are always set
+net.ipv4.ip_forward=1
+END
+    network_lines /etc/net/ifaces/vmbr10/ipv4address <<'END'
+10.10.10.1/24 broadcast +
+END
+    network_lines_if_new /etc/net/ifaces/vmbr10/options <<'END'
+CONFIG_WIRELESS=no
+END
+    # network_lines_if_new_or_different PATH <<END: etcnet's defaults; they replace other values
+    network_lines_if_new_or_different /etc/net/ifaces/vmbr10/options <<'END'
+BOOTPROTO=static
+CONFIG_IPV4=yes
+HOST=''
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/vmbr10/options <<'END'
+TYPE=bri
+END
+    network_lines_if_new /etc/net/ifaces/vmbr1/brctl <<'END'
+stp AUTO off
+setfd AUTO 0
+END
+    network_lines /etc/net/ifaces/vmbr1/ipv6address <<'END'
+2001:db8:21::11/64
+END
+    network_lines_if_new /etc/net/ifaces/vmbr1/options <<'END'
+CONFIG_WIRELESS=no
+CONFIG_IPV4=yes
+END
+    network_lines_if_new_or_different /etc/net/ifaces/vmbr1/options <<'END'
+BOOTPROTO=static
+HOST=''
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/vmbr1/options <<'END'
+CONFIG_IPV6=yes
+TYPE=bri
+END
+    network_lines_if_new /etc/net/ifaces/vmbr50/brctl <<'END'
+stp AUTO off
+setfd AUTO 0
+END
+    network_lines_if_new /etc/net/ifaces/vmbr50/options <<'END'
+CONFIG_WIRELESS=no
+CONFIG_IPV4=yes
+END
+    network_lines_if_new_or_different /etc/net/ifaces/vmbr50/options <<'END'
+BOOTPROTO=static
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/vmbr50/options <<'END'
+HOST='bond0.50'
+TYPE=bri
+END
+    network_lines_if_new /etc/net/ifaces/vmbr0/brctl <<'END'
+stp AUTO off
+setfd AUTO 0
+END
+    network_lines /etc/net/ifaces/vmbr0/iplink <<'END'
+mtu 9000
+END
+    network_lines /etc/net/ifaces/vmbr0/ipv4address <<'END'
+10.20.0.11/24 broadcast +
+10.20.0.111/24 broadcast +
+END
+    network_lines /etc/net/ifaces/vmbr0/ipv6address <<'END'
+2001:db8:20::11/64
+END
+    network_lines /etc/net/ifaces/vmbr0/ipv4route <<'END'
+default via 10.20.0.1
+10.60.0.0/16 via 10.20.0.2
+END
+    network_lines /etc/net/ifaces/vmbr0/ipv6route <<'END'
+default via 2001:db8:20::1
+2001:db8:60::/64 via 2001:db8:20::2 metric 50
+END
+    network_lines /etc/net/ifaces/vmbr0/resolv.conf <<'END'
+search example.org example.net
+nameserver 10.20.0.1
+nameserver 2001:db8:20::1
+END
+    network_lines_if_new /etc/net/ifaces/vmbr0/options <<'END'
+CONFIG_WIRELESS=no
+END
+    network_lines_if_new_or_different /etc/net/ifaces/vmbr0/options <<'END'
+BOOTPROTO=static
+CONFIG_IPV4=yes
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/vmbr0/options <<'END'
+CONFIG_IPV6=yes
+HOST='bond0'
+TYPE=bri
+END
+    network_lines /etc/net/ifaces/bond0.40/iplink <<'END'
+mtu 1500
+END
+    network_lines /etc/net/ifaces/bond0.40/ipv4address <<'END'
+10.40.0.11/24 broadcast +
+END
+    network_lines_if_new /etc/net/ifaces/bond0.40/options <<'END'
+CONFIG_WIRELESS=no
+END
+    network_lines_if_new_or_different /etc/net/ifaces/bond0.40/options <<'END'
+BOOTPROTO=static
+CONFIG_IPV4=yes
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/bond0.40/options <<'END'
+HOST='bond0'
+TYPE=vlan
+VID=40
+END
+    network_lines /etc/net/ifaces/bond0.50/iplink <<'END'
+mtu 1500
+END
+    network_lines_if_new /etc/net/ifaces/bond0.50/options <<'END'
+CONFIG_WIRELESS=no
+CONFIG_IPV4=yes
+END
+    network_lines_if_new_or_different /etc/net/ifaces/bond0.50/options <<'END'
+BOOTPROTO=static
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/bond0.50/options <<'END'
+HOST='bond0'
+TYPE=vlan
+VID=50
+END
+    network_lines /etc/net/ifaces/bond0/iplink <<'END'
+mtu 9000
+END
+    network_lines_if_new /etc/net/ifaces/bond0/options <<'END'
+CONFIG_WIRELESS=no
+CONFIG_IPV4=yes
+BONDOPTIONS='miimon=100 xmit_hash_policy=layer3+4'
+END
+    network_lines_if_new_or_different /etc/net/ifaces/bond0/options <<'END'
+BOOTPROTO=static
+ONBOOT=yes
+TYPE=bond
+END
+    network_lines /etc/net/ifaces/bond0/options <<'END'
+HOST='eno1 eno2'
+BONDMODE=4
+BONDOPTIONS='xmit_hash_policy=layer3+4'
+END
+    network_lines /etc/net/ifaces/eno2/iplink <<'END'
+mtu 9000
+END
+    network_lines_if_new /etc/net/ifaces/eno2/options <<'END'
+CONFIG_WIRELESS=no
+CONFIG_IPV4=yes
+END
+    network_lines_if_new_or_different /etc/net/ifaces/eno2/options <<'END'
+BOOTPROTO=static
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/eno2/options <<'END'
+TYPE=eth
+END
+    network_lines /etc/net/ifaces/eno1/iplink <<'END'
+mtu 9000
+END
+    network_lines_if_new /etc/net/ifaces/eno1/options <<'END'
+CONFIG_WIRELESS=no
+CONFIG_IPV4=yes
+END
+    network_lines_if_new_or_different /etc/net/ifaces/eno1/options <<'END'
+BOOTPROTO=static
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/eno1/options <<'END'
+TYPE=eth
+END
+    network_lines /etc/net/ifaces/eno3/iplink <<'END'
+mtu 9000
+END
+    network_lines /etc/net/ifaces/eno3/ipv4address <<'END'
+10.30.0.11/24 broadcast +
+END
+    network_lines_if_new /etc/net/ifaces/eno3/options <<'END'
+CONFIG_WIRELESS=no
+END
+    network_lines_if_new_or_different /etc/net/ifaces/eno3/options <<'END'
+BOOTPROTO=static
+CONFIG_IPV4=yes
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/eno3/options <<'END'
+TYPE=eth
+END
 }
 
 # Settings for applying the network.
@@ -175,107 +390,6 @@ ip address add 2001:db8:21::11/64 dev vmbr1
 ip link set vmbr10 up
 ip address add 10.10.10.1/24 dev vmbr10'
 
-# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
-# only to a new file, and one with "~" also to a file that sets another value.
-network_file() {
-    cat <<'END'
-vmbr10/brctl?stp AUTO off
-vmbr10/brctl?setfd AUTO 0
-vmbr10/sysctl.conf:net.ipv4.ip_forward=1
-vmbr10/ipv4address:10.10.10.1/24 broadcast +
-vmbr10/options~BOOTPROTO=static
-vmbr10/options?CONFIG_WIRELESS=no
-vmbr10/options~CONFIG_IPV4=yes
-vmbr10/options~HOST=''
-vmbr10/options~ONBOOT=yes
-vmbr10/options:TYPE=bri
-vmbr1/brctl?stp AUTO off
-vmbr1/brctl?setfd AUTO 0
-vmbr1/ipv6address:2001:db8:21::11/64
-vmbr1/options~BOOTPROTO=static
-vmbr1/options?CONFIG_WIRELESS=no
-vmbr1/options?CONFIG_IPV4=yes
-vmbr1/options:CONFIG_IPV6=yes
-vmbr1/options~HOST=''
-vmbr1/options~ONBOOT=yes
-vmbr1/options:TYPE=bri
-vmbr50/brctl?stp AUTO off
-vmbr50/brctl?setfd AUTO 0
-vmbr50/options~BOOTPROTO=static
-vmbr50/options?CONFIG_WIRELESS=no
-vmbr50/options?CONFIG_IPV4=yes
-vmbr50/options:HOST='bond0.50'
-vmbr50/options~ONBOOT=yes
-vmbr50/options:TYPE=bri
-vmbr0/brctl?stp AUTO off
-vmbr0/brctl?setfd AUTO 0
-vmbr0/iplink:mtu 9000
-vmbr0/ipv4address:10.20.0.11/24 broadcast +
-vmbr0/ipv4address:10.20.0.111/24 broadcast +
-vmbr0/ipv6address:2001:db8:20::11/64
-vmbr0/ipv4route:default via 10.20.0.1
-vmbr0/ipv4route:10.60.0.0/16 via 10.20.0.2
-vmbr0/ipv6route:default via 2001:db8:20::1
-vmbr0/ipv6route:2001:db8:60::/64 via 2001:db8:20::2 metric 50
-vmbr0/resolv.conf:search example.org example.net
-vmbr0/resolv.conf:nameserver 10.20.0.1
-vmbr0/resolv.conf:nameserver 2001:db8:20::1
-vmbr0/options~BOOTPROTO=static
-vmbr0/options?CONFIG_WIRELESS=no
-vmbr0/options~CONFIG_IPV4=yes
-vmbr0/options:CONFIG_IPV6=yes
-vmbr0/options:HOST='bond0'
-vmbr0/options~ONBOOT=yes
-vmbr0/options:TYPE=bri
-bond0.40/iplink:mtu 1500
-bond0.40/ipv4address:10.40.0.11/24 broadcast +
-bond0.40/options~BOOTPROTO=static
-bond0.40/options?CONFIG_WIRELESS=no
-bond0.40/options~CONFIG_IPV4=yes
-bond0.40/options:HOST='bond0'
-bond0.40/options~ONBOOT=yes
-bond0.40/options:TYPE=vlan
-bond0.40/options:VID=40
-bond0.50/iplink:mtu 1500
-bond0.50/options~BOOTPROTO=static
-bond0.50/options?CONFIG_WIRELESS=no
-bond0.50/options?CONFIG_IPV4=yes
-bond0.50/options:HOST='bond0'
-bond0.50/options~ONBOOT=yes
-bond0.50/options:TYPE=vlan
-bond0.50/options:VID=50
-bond0/iplink:mtu 9000
-bond0/options~BOOTPROTO=static
-bond0/options?CONFIG_WIRELESS=no
-bond0/options?CONFIG_IPV4=yes
-bond0/options:HOST='eno1 eno2'
-bond0/options~ONBOOT=yes
-bond0/options~TYPE=bond
-bond0/options:BONDMODE=4
-bond0/options?BONDOPTIONS='miimon=100 xmit_hash_policy=layer3+4'
-bond0/options:BONDOPTIONS='xmit_hash_policy=layer3+4'
-eno2/iplink:mtu 9000
-eno2/options~BOOTPROTO=static
-eno2/options?CONFIG_WIRELESS=no
-eno2/options?CONFIG_IPV4=yes
-eno2/options~ONBOOT=yes
-eno2/options:TYPE=eth
-eno1/iplink:mtu 9000
-eno1/options~BOOTPROTO=static
-eno1/options?CONFIG_WIRELESS=no
-eno1/options?CONFIG_IPV4=yes
-eno1/options~ONBOOT=yes
-eno1/options:TYPE=eth
-eno3/iplink:mtu 9000
-eno3/ipv4address:10.30.0.11/24 broadcast +
-eno3/options~BOOTPROTO=static
-eno3/options?CONFIG_WIRELESS=no
-eno3/options~CONFIG_IPV4=yes
-eno3/options~ONBOOT=yes
-eno3/options:TYPE=eth
-END
-}
-
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
     further_addresses='pve1=10.20.0.111'
@@ -288,7 +402,8 @@ END
 
 # Configures the APT repositories. Other entries for the same packages are disabled, not removed.
 step_packages() {
-    # want_source KIND FILE ["FURTHER..."] <<END: ensures that packages of this kind come from the given repository
+    # Only the node can find the other entries that are disabled, in /etc/apt/sources.list and /etc/apt/sources.list.d.
+    # A file below is left out or deleted if such an entry is equivalent; so is its twin in the other format.
     want_source system /etc/apt/sources.list.d/pvegen-system.list 'extra' <<'END'
 rpm [updates] http://10.20.0.9/mirror p8/branch/x86_64 classic
 rpm [updates] http://10.20.0.9/mirror p8/branch/noarch classic
@@ -302,8 +417,8 @@ step_repositories() {
     undo_repositories \
         /etc/apt/sources.list.d/pvegen-components.list \
         /etc/apt/sources.list.d/pvegen-components.sources
-    # want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE: ensures that the repositories of the base
-    # system offer these components, and the backports unless that suite is empty
+    # Adds the missing components and backports of the base system, in /etc/apt/sources.list.d/pvegen-components.list
+    # or /etc/apt/sources.list.d/pvegen-components.sources.
     want_components p8 '' 'extra' ''
     need_usable_repositories # requires that APT accepts the future sources, and can download the lists of this step's
 }
@@ -311,7 +426,8 @@ step_repositories() {
 # Installs and removes packages with APT, unless that would remove or upgrade Proxmox VE. A rollback leaves the
 # packages as they are.
 step_install() {
-    # want_packages "INSTALL..." "REMOVE...": ensures that the first packages are installed, and that the others are not
+    # Runs "apt-get install" to install the first packages and to remove the second ones. Only the node can find the
+    # files and services that this changes. A package's own scripts may restart its service.
     want_packages 'smartmontools sudo' 'os-prober'
 }
 
@@ -341,7 +457,8 @@ step_root_login() {
     # manual task
     keeps_own_root_login without-password || return 0
     on_change sshd
-    want_root_login without-password # ensures that PermitRootLogin has this value
+    # Sets PermitRootLogin in /etc/openssh/sshd_config.
+    want_root_login without-password
     settle sshd systemctl reload-or-restart sshd
     expect_root_login # tests that sshd uses the described PermitRootLogin
 }
@@ -364,7 +481,7 @@ step_rrdcached() {
 # The corosync package installs an example configuration. At its first start pve-cluster would treat that as a real
 # cluster, and pvecm create would then always refuse.
 step_stub() {
-    want_no_example # removes the example configuration of the corosync package
+    want_no_example /etc/corosync/corosync.conf # deletes the file, but only if it is the package's unchanged example
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -388,7 +505,9 @@ step_create() {
     # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
     # them
     need_earlier_steps 10.20.0.11
-    want_cluster rich # creates the cluster, unless this node is already a member
+    # Unless this node is already a member, runs "pvecm create rich". Irreversible.
+    # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
+    want_cluster rich
     if is_member; then want_units required run corosync; fi
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
 }
@@ -397,7 +516,9 @@ step_create() {
 step_manager() {
     want_units present run pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm
     want_units present boot pve-guests pve-manager
-    want_certificate # ensures that the node has a certificate from the cluster's CA
+    # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
+    # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
+    want_certificate
     expect_api 10.20.0.11 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
@@ -440,11 +561,13 @@ if [ -n "${grub_mkconfig_dir:-}" ]; then
     export GRUB_CMDLINE_LINUX_DEFAULT="$(pvegen_drop_replaced "$GRUB_CMDLINE_LINUX_DEFAULT") $pvegen_parameters"
 fi
 END
-    # want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters, and none that an
-    # earlier description had
+    # Where systemd-boot is used, merges the parameters (second argument) into /etc/kernel/cmdline. The first argument
+    # selects the words that they replace.
     want_kernel_cmdline 'intel_iommu console=ttyS0' 'intel_iommu=on console=ttyS0'
     want_module_loaded vfio_pci # ensures that the module is loaded
-    finish_kernel_step 'intel_iommu=on console=ttyS0' # updates the boot files, and reports a pending reboot
+    # After a change, rewrites the boot files in /boot, which only the node can find, and reports a pending reboot. Runs
+    # "update-grub" or "proxmox-boot-tool refresh", and for modules "make-initrd".
+    finish_kernel_step 'intel_iommu=on console=ttyS0'
     # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them, and
     # that nothing overrides one
     expect_kernel_parameters 'intel_iommu=on console=ttyS0' 'intel_iommu console=ttyS0'
@@ -489,7 +612,9 @@ END
 # A systemd timer runs verify (Sun 03:00) to detect manual edits, package changes, failed services and expiring
 # certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
 step_watch() {
-    want_watch 'Sun 03:00' # ensures that a systemd timer runs verify from the last applied script
+    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts the timer.
+    # Each check writes /etc/pve/local/pvegen-watch, and a metrics file in /srv/metrics.
+    want_watch 'Sun 03:00'
     expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
     expect_others_up # makes a scheduled check detect the members that are offline
 }

@@ -56,7 +56,9 @@ END
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     need_clock 1501804800 # requires a system time after 2017-08-04
-    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
+    # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
+    # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    # Also runs "systemctl mask" for systemd-timesyncd, unless it is chosen.
     want_time_service 'systemd-timesyncd' ntpd openntpd chronyd systemd-timesyncd </dev/null
 }
 
@@ -70,11 +72,55 @@ step_bridge() {
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_commands brctl # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
-    switch_network # ensures that the network files and the running network match the description
+    # If the files (see network_file) or the running network differ: runs "systemctl stop network", which takes down
+    # every interface, "ip address flush" for the described ones, writes the files, and runs "systemctl start network".
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
+    switch_network
     need_name_servers # requires that the DNS servers do not come from DHCP
     expect_carriers eth0 # fails verify for each of these NICs that has no carrier
     expect_gateway 10.0.0.1 # tests that the gateway responds
-    want_units required boot network # ensures that the units are enabled and, with "run", running
+    # want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+    # needed; "present" skips missing units
+    want_units required boot network
+}
+
+# The described lines of etcnet's files. Missing directories are created, and all other lines are kept.
+# The addresses and routes of a port move to its bridge or bond. These files are deleted if that leaves them empty:
+#   /etc/net/ifaces/eth0/ipv4address /etc/net/ifaces/eth0/ipv4route
+# Only the node can find further files to move or edit in these directories, such as resolv.conf, ipv6address or iplink.
+network_file() {
+    network_lines_if_new /etc/net/ifaces/vmbr0/brctl <<'END' # only for a file that does not exist yet
+stp AUTO off
+setfd AUTO 0
+END
+    network_lines /etc/net/ifaces/vmbr0/ipv4address <<'END' # these lines are always set
+10.0.0.11/24 broadcast +
+END
+    network_lines /etc/net/ifaces/vmbr0/ipv4route <<'END'
+default via 10.0.0.1
+END
+    network_lines_if_new /etc/net/ifaces/vmbr0/options <<'END'
+CONFIG_WIRELESS=no
+END
+    # network_lines_if_new_or_different PATH <<END: etcnet's defaults; they replace other values
+    network_lines_if_new_or_different /etc/net/ifaces/vmbr0/options <<'END'
+BOOTPROTO=static
+CONFIG_IPV4=yes
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/vmbr0/options <<'END'
+HOST='eth0'
+TYPE=bri
+END
+    network_lines_if_new /etc/net/ifaces/eth0/options <<'END'
+CONFIG_WIRELESS=no
+CONFIG_IPV4=yes
+END
+    network_lines_if_new_or_different /etc/net/ifaces/eth0/options <<'END'
+BOOTPROTO=static
+ONBOOT=yes
+TYPE=eth
+END
 }
 
 # Settings for applying the network.
@@ -90,28 +136,6 @@ ip link set eth0 master vmbr0
 ip link set vmbr0 up
 ip address add 10.0.0.11/24 dev vmbr0
 ip -4 route add default via 10.0.0.1 dev vmbr0'
-
-# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
-# only to a new file, and one with "~" also to a file that sets another value.
-network_file() {
-    cat <<'END'
-vmbr0/brctl?stp AUTO off
-vmbr0/brctl?setfd AUTO 0
-vmbr0/ipv4address:10.0.0.11/24 broadcast +
-vmbr0/ipv4route:default via 10.0.0.1
-vmbr0/options~BOOTPROTO=static
-vmbr0/options?CONFIG_WIRELESS=no
-vmbr0/options~CONFIG_IPV4=yes
-vmbr0/options:HOST='eth0'
-vmbr0/options~ONBOOT=yes
-vmbr0/options:TYPE=bri
-eth0/options~BOOTPROTO=static
-eth0/options?CONFIG_WIRELESS=no
-eth0/options?CONFIG_IPV4=yes
-eth0/options~ONBOOT=yes
-eth0/options~TYPE=eth
-END
-}
 
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
@@ -144,7 +168,8 @@ END
 step_root_login() {
     need_valid_sshd_config
     on_change sshd
-    want_root_login keep # ensures that PermitRootLogin has this value
+    # Sets PermitRootLogin in /etc/openssh/sshd_config. "keep" is the value from before pvecm.
+    want_root_login keep
     settle sshd systemctl reload-or-restart sshd
     expect_root_login # tests that sshd uses the described PermitRootLogin
 }
@@ -167,7 +192,7 @@ step_rrdcached() {
 # The corosync package installs an example configuration. At its first start pve-cluster would treat that as a real
 # cluster, and pvecm create would then always refuse.
 step_stub() {
-    want_no_example # removes the example configuration of the corosync package
+    want_no_example /etc/corosync/corosync.conf # deletes the file, but only if it is the package's unchanged example
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -191,7 +216,9 @@ step_create() {
     # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
     # them
     need_earlier_steps 10.0.0.11
-    want_cluster small # creates the cluster, unless this node is already a member
+    # Unless this node is already a member, runs "pvecm create small". Irreversible.
+    # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
+    want_cluster small
     if is_member; then want_units required run corosync; fi
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
 }
@@ -200,7 +227,9 @@ step_create() {
 step_manager() {
     want_units present run pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm
     want_units present boot pve-guests pve-manager
-    want_certificate # ensures that the node has a certificate from the cluster's CA
+    # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
+    # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
+    want_certificate
     expect_api 10.0.0.11 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.0.0.11 # tests that pveproxy has loaded this node's certificate

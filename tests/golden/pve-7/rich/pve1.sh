@@ -70,7 +70,9 @@ step_time() {
     want_file /etc/timezone <<'END' # ensures that the file has exactly this content
 Europe/Moscow
 END
-    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
+    # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
+    # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    # Each line "UNIT FILE TEXT" is added to FILE if UNIT is chosen. A change runs "systemctl restart UNIT".
     want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd <<'END'
 chrony /etc/chrony/chrony.conf server ntp1.example.org iburst
 chrony /etc/chrony/chrony.conf server ntp2.example.org iburst
@@ -99,7 +101,10 @@ step_bridge() {
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
-    switch_network # ensures that the network files and the running network match the description
+    # If the file (see network_files) or the running network differs: runs "ip address flush" for the described
+    # interfaces that must change, which interrupts their traffic, writes the file, and runs "ifreload -a".
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
+    switch_network
     need_leases_alone # requires that no interface gets a described address beside a DHCP lease
     need_ipv6_on # requires that IPv6 is enabled on each interface that gets an IPv6 address
     # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in
@@ -115,7 +120,9 @@ step_bridge() {
     expect_nameserver 2001:db8:20::1
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
     expect_nameservers_respond 10.20.0.1 2001:db8:20::1
-    want_units required boot networking # ensures that the units are enabled and, with "run", running
+    # want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+    # needed; "present" skips missing units
+    want_units required boot networking
 }
 
 # Settings for applying the network.
@@ -163,7 +170,8 @@ ip address add 2001:db8:21::11/64 dev vmbr1
 ip link set vmbr10 up
 ip address add 10.10.10.1/24 dev vmbr10'
 
-# The described lines of /etc/network/interfaces. All other lines are kept.
+# The described lines of /etc/network/interfaces. All other lines are kept. A line that ends in "# if new" is
+# added only with a new interface, or with a new option just above it.
 network_files() {
     want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto eno3
@@ -259,7 +267,8 @@ END
 
 # Configures the APT repositories. Other entries for the same packages are disabled, not removed.
 step_packages() {
-    # want_source KIND FILE ["FURTHER..."] <<END: ensures that packages of this kind come from the given repository
+    # Only the node can find the other entries that are disabled, in /etc/apt/sources.list and /etc/apt/sources.list.d.
+    # A file below is left out or deleted if such an entry is equivalent; so is its twin in the other format.
     want_source proxmox /etc/apt/sources.list.d/pvegen-proxmox.list <<'END'
 deb http://10.20.0.9/pve bullseye pve-no-subscription
 END
@@ -282,8 +291,8 @@ step_repositories() {
     undo_repositories \
         /etc/apt/sources.list.d/pvegen-components.list \
         /etc/apt/sources.list.d/pvegen-components.sources
-    # want_components SUITE SECURITY-SUITE "COMPONENT..." BACKPORTS-SUITE: ensures that the repositories of the base
-    # system offer these components, and the backports unless that suite is empty
+    # Adds the missing components and backports of the base system, in /etc/apt/sources.list.d/pvegen-components.list
+    # or /etc/apt/sources.list.d/pvegen-components.sources.
     want_components bullseye 'bullseye-security' 'extra' ''
     need_usable_repositories # requires that APT accepts the future sources, and can download the lists of this step's
 }
@@ -291,7 +300,8 @@ step_repositories() {
 # Installs and removes packages with APT, unless that would remove or upgrade Proxmox VE. A rollback leaves the
 # packages as they are.
 step_install() {
-    # want_packages "INSTALL..." "REMOVE...": ensures that the first packages are installed, and that the others are not
+    # Runs "apt-get install" to install the first packages and to remove the second ones. Only the node can find the
+    # files and services that this changes. A package's own scripts may restart its service.
     want_packages 'smartmontools sudo' 'os-prober'
 }
 
@@ -308,7 +318,8 @@ step_root_login() {
     # manual task
     keeps_own_root_login prohibit-password || return 0
     on_change ssh
-    want_root_login prohibit-password # ensures that PermitRootLogin has this value
+    # Sets PermitRootLogin in /etc/ssh/sshd_config.
+    want_root_login prohibit-password
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
     expect_root_login # tests that sshd uses the described PermitRootLogin
 }
@@ -334,7 +345,8 @@ step_create() {
     # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
     # them
     need_earlier_steps 10.20.0.11
-    # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member
+    # Unless this node is already a member, runs "pvecm create rich" with these options. Irreversible.
+    # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
     want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20
     if is_member; then want_units required run corosync; fi
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
@@ -347,7 +359,9 @@ step_manager() {
     want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
-    want_certificate # ensures that the node has a certificate from the cluster's CA
+    # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
+    # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
+    want_certificate
     expect_api 10.20.0.11 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
@@ -393,12 +407,15 @@ END
 vfio_pci
 END
     on_change boot-entries
-    want_no_grub_block # removes the parameters from the GRUB settings of ALT Linux
-    # want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters, and none that an
-    # earlier description had
+    # Removes the parameters from /etc/sysconfig/grub2, if an earlier description put them there.
+    want_no_grub_block
+    # Where systemd-boot is used, merges the parameters (second argument) into /etc/kernel/cmdline. The first argument
+    # selects the words that they replace.
     want_kernel_cmdline 'intel_iommu console=ttyS0' 'intel_iommu=on console=ttyS0'
     want_module_loaded vfio_pci # ensures that the module is loaded
-    finish_kernel_step 'intel_iommu=on console=ttyS0' # updates the boot files, and reports a pending reboot
+    # After a change, rewrites the boot files in /boot, which only the node can find, and reports a pending reboot. Runs
+    # "update-grub" or "proxmox-boot-tool refresh", and for modules "update-initramfs -u -k all".
+    finish_kernel_step 'intel_iommu=on console=ttyS0'
     # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them, and
     # that nothing overrides one
     expect_kernel_parameters 'intel_iommu=on console=ttyS0' 'intel_iommu console=ttyS0'
@@ -443,7 +460,9 @@ END
 # A systemd timer runs verify (Sun 03:00) to detect manual edits, package changes, failed services and expiring
 # certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
 step_watch() {
-    want_watch 'Sun 03:00' # ensures that a systemd timer runs verify from the last applied script
+    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts the timer.
+    # Each check writes /etc/pve/local/pvegen-watch, and a metrics file in /srv/metrics.
+    want_watch 'Sun 03:00'
     expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
     expect_others_up # makes a scheduled check detect the members that are offline
 }

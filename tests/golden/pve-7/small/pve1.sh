@@ -54,7 +54,8 @@ END
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     need_clock 1625529600 # requires a system time after 2021-07-06
-    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
+    # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
+    # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
     want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd </dev/null
 }
 
@@ -64,11 +65,16 @@ step_bridge() {
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_no_pending_interfaces # requires that the web interface has no pending network changes
     on_change network # names the service to reload if one of the following files changes
-    switch_network # ensures that the network files and the running network match the description
+    # If the file (see network_files) or the running network differs: runs "ip address flush" for the described
+    # interfaces that must change, which interrupts their traffic, writes the file, and runs "ifreload -a".
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
+    switch_network
     need_name_servers # requires that the DNS servers do not come from DHCP
     expect_carriers eth0 # fails verify for each of these NICs that has no carrier
     expect_gateway 10.0.0.1 # tests that the gateway responds
-    want_units required boot networking # ensures that the units are enabled and, with "run", running
+    # want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+    # needed; "present" skips missing units
+    want_units required boot networking
 }
 
 # Settings for applying the network.
@@ -85,7 +91,8 @@ ip link set vmbr0 up
 ip address add 10.0.0.11/24 dev vmbr0
 ip -4 route add default via 10.0.0.1 dev vmbr0'
 
-# The described lines of /etc/network/interfaces. All other lines are kept.
+# The described lines of /etc/network/interfaces. All other lines are kept. A line that ends in "# if new" is
+# added only with a new interface, or with a new option just above it.
 network_files() {
     want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
 auto vmbr0
@@ -116,7 +123,8 @@ step_ssh() {
 step_root_login() {
     need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
     on_change ssh
-    want_root_login keep # ensures that PermitRootLogin has this value
+    # Sets PermitRootLogin in /etc/ssh/sshd_config. "keep" is the value from before pvecm.
+    want_root_login keep
     settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
     expect_root_login # tests that sshd uses the described PermitRootLogin
 }
@@ -142,7 +150,9 @@ step_create() {
     # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
     # them
     need_earlier_steps 10.0.0.11
-    want_cluster small --link0 10.0.0.11 # creates the cluster, unless this node is already a member
+    # Unless this node is already a member, runs "pvecm create small" with these options. Irreversible.
+    # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
+    want_cluster small --link0 10.0.0.11
     if is_member; then want_units required run corosync; fi
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
     expect_links # reports each corosync link that is down
@@ -153,7 +163,9 @@ step_manager() {
     want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
     want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
     want_units present boot pve-guests
-    want_certificate # ensures that the node has a certificate from the cluster's CA
+    # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
+    # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
+    want_certificate
     expect_api 10.0.0.11 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.0.0.11 # tests that pveproxy has loaded this node's certificate
