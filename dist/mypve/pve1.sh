@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0755ed6aab02f510d17a280abea1b95516ec9e5dee0ab3eb5d89fdd06dc26e3b'
+digest='d8d1fe39519c07a5f3cb2320a3aac2a692130716bae5b3138a6c6edf282d97f9'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -63,8 +63,9 @@ set -u
 
 # Every step runs twice. The "need" phase tests the need_... lines: if any of these requirements fails, nothing is
 # changed. The "want" phase handles the want_... lines, which declare the desired state: check shows the differences,
-# apply fixes them, verify fails on them. expect tests the running system. A comment explains each function at its
-# first use.
+# apply fixes them, verify fails on them. expect_... lines test the running system. A comment explains each function
+# at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen. It also undoes
+# the host settings of an earlier script that this one no longer describes; only the node knows those paths.
 
 node='pve1'
 cluster='mypve'
@@ -107,15 +108,13 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
-    # query
-    query_packages pve-manager pve-cluster openssh-server openssh-clients
+    query_packages pve-manager pve-cluster openssh-server openssh-clients # reads their versions at once
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
-    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
+    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
     set_described_objects <<'END'
@@ -133,7 +132,9 @@ step_time() {
     want_file /etc/timezone <<'END' # ensures that the file has exactly this content
 Europe/Moscow
 END
-    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
+    # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
+    # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    # Also runs "systemctl mask" for systemd-timesyncd, unless it is chosen.
     want_time_service 'systemd-timesyncd' ntpd openntpd chronyd systemd-timesyncd </dev/null
 }
 
@@ -147,11 +148,59 @@ step_bridge() {
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_commands brctl # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
-    switch_network # ensures that the network files and the running network match the description
+    # Writes the files of network_file below. If they or the running network differ, it restarts the network:
+    #   "systemctl stop network" takes down every interface;
+    #   "ip address flush", "ip link set" and "sysctl" clear the described ones;
+    #   "systemctl start network" brings up the new network.
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
+    switch_network
     need_name_servers # requires that the DNS servers do not come from DHCP
     expect_carriers eth0 # fails verify for each of these NICs that has no carrier
     expect_gateway 10.0.0.1 # tests that the gateway responds
-    want_units required boot network # ensures that the units are enabled and, with "run", running
+    # want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+    # needed; "present" skips missing units
+    want_units required boot network
+}
+
+# The described lines of etcnet's files. Missing directories are created, and all other lines are kept.
+# The settings of a port move to its bridge or bond, and the emptied files are deleted:
+#   /etc/net/ifaces/eth0/ipv4address -> /etc/net/ifaces/vmbr0/ipv4address
+#   /etc/net/ifaces/eth0/ipv4route -> /etc/net/ifaces/vmbr0/ipv4route
+#   /etc/net/ifaces/eth0/resolv.conf -> /etc/net/ifaces/vmbr0/resolv.conf
+# Only the node can find further files to move or edit in these directories, such as ipv6address, ipv4rule or iplink.
+network_file() {
+    network_lines_if_new /etc/net/ifaces/vmbr0/brctl <<'END' # only for a file that does not exist yet
+stp AUTO off
+setfd AUTO 0
+END
+    network_lines /etc/net/ifaces/vmbr0/ipv4address <<'END' # these lines are always set
+10.0.0.251/24 broadcast +
+END
+    network_lines /etc/net/ifaces/vmbr0/ipv4route <<'END'
+default via 10.0.0.1
+END
+    network_lines_if_new /etc/net/ifaces/vmbr0/options <<'END'
+CONFIG_WIRELESS=no
+END
+    # network_lines_if_new_or_different PATH <<END: for a new file, or if etcnet would use another value
+    network_lines_if_new_or_different /etc/net/ifaces/vmbr0/options <<'END'
+BOOTPROTO=static
+CONFIG_IPV4=yes
+ONBOOT=yes
+END
+    network_lines /etc/net/ifaces/vmbr0/options <<'END'
+HOST='eth0'
+TYPE=bri
+END
+    network_lines_if_new /etc/net/ifaces/eth0/options <<'END'
+CONFIG_WIRELESS=no
+CONFIG_IPV4=yes
+END
+    network_lines_if_new_or_different /etc/net/ifaces/eth0/options <<'END'
+BOOTPROTO=static
+ONBOOT=yes
+TYPE=eth
+END
 }
 
 # Settings for applying the network.
@@ -167,28 +216,6 @@ ip link set eth0 master vmbr0
 ip link set vmbr0 up
 ip address add 10.0.0.251/24 dev vmbr0
 ip -4 route add default via 10.0.0.1 dev vmbr0'
-
-# The described lines of the files in /etc/net/ifaces; all other lines are kept. A line with "?" in place of ":" applies
-# only to a new file, and one with "~" also to a file that sets another value.
-network_file() {
-    cat <<'END'
-vmbr0/brctl?stp AUTO off
-vmbr0/brctl?setfd AUTO 0
-vmbr0/ipv4address:10.0.0.251/24 broadcast +
-vmbr0/ipv4route:default via 10.0.0.1
-vmbr0/options~BOOTPROTO=static
-vmbr0/options?CONFIG_WIRELESS=no
-vmbr0/options~CONFIG_IPV4=yes
-vmbr0/options:HOST='eth0'
-vmbr0/options~ONBOOT=yes
-vmbr0/options:TYPE=bri
-eth0/options~BOOTPROTO=static
-eth0/options?CONFIG_WIRELESS=no
-eth0/options?CONFIG_IPV4=yes
-eth0/options~ONBOOT=yes
-eth0/options~TYPE=eth
-END
-}
 
 # Proxmox VE releases from early 2016 read the bridges from /etc/network/interfaces, which nothing else on this system
 # uses. Later releases read the etcnet files. The copy is generated from the same description.
@@ -242,7 +269,8 @@ END
 step_root_login() {
     need_valid_sshd_config
     on_change sshd
-    want_root_login keep # ensures that PermitRootLogin has this value
+    # Sets PermitRootLogin in /etc/openssh/sshd_config. "keep" is the value from before pvecm.
+    want_root_login keep
     settle sshd systemctl reload-or-restart sshd
     expect_root_login # tests that sshd uses the described PermitRootLogin
 }
@@ -256,16 +284,14 @@ step_rrdcached() {
         /usr/share/doc/pve-cluster/rrdcached.sysconfig /usr/share/doc/pve-manager/rrdcached.sysconfig
     want_directory /var/lib/rrdcached/db # ensures that the directory exists
     want_directory /var/lib/rrdcached/journal
-    # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and
-    # $unit_file
-    look_at_unit rrdcached
+    look_at_unit rrdcached # reads the state of the unit
     if [ "$unit_load" = loaded ]; then settle rrdcached systemctl restart rrdcached; fi
 }
 
 # The corosync package installs an example configuration. At its first start pve-cluster would treat that as a real
 # cluster, and pvecm create would then always refuse.
 step_stub() {
-    want_no_example # removes the example configuration of the corosync package
+    want_no_example /etc/corosync/corosync.conf # deletes the file, but only if it is the package's unchanged example
 }
 
 # Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
@@ -286,10 +312,10 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.251 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
-    # them
-    need_earlier_steps 10.0.0.251
-    want_cluster mypve # creates the cluster, unless this node is already a member
+    need_earlier_steps 10.0.0.251 # requires that the steps which pvecm depends on are done
+    # Unless this node is already a member, runs "pvecm create mypve". Irreversible.
+    # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
+    want_cluster mypve
     if is_member; then want_units required run corosync; fi
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
 }
@@ -298,12 +324,14 @@ step_create() {
 step_manager() {
     want_units present run pvedaemon pveproxy pvestatd spiceproxy pve-firewall pvefw-logger pve-ha-lrm pve-ha-crm
     want_units present run pve-manager
-    want_certificate # ensures that the node has a certificate from the cluster's CA
+    # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
+    # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
+    want_certificate
     expect_api 10.0.0.251 # tests that the API responds on port 8006
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.0.0.251 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
-    if ! is_word storage "$step_names"; then report_other_storages; fi
+    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
 }
 
 # ===========================================================================
@@ -565,9 +593,9 @@ remove_file() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership f4397480815f5467b3d5d669e8fa1f2700983ef514a3367cd88409b80cdc256f
+# CHAPTER membership 397f44f4dfd5c01588e4b289020e1000f0340be7c4e942bb1270a74df81fac91
 
-# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
     before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
@@ -1024,7 +1052,7 @@ accepts_writes() {
 
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 4b0b31f9c40ed24aed4cd31a63989d0608b59f666606ce6084a483bddeea72a6
+# CHAPTER sysconfig 03d522ce12e5370a2b75c9e103cc6d77f50bfedb5641dd930a1130287d30a288
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -1079,11 +1107,11 @@ want_directory() {
     fi
 }
 
-# want_no_example: removes the example configuration of the corosync package. At its first start pve-cluster would treat
-# it as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy the one that it belongs
-# to.
+# want_no_example [PATH]: deletes the file, but only if it is the package's unchanged example. At its first start
+# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy
+# the one that it belongs to.
 want_no_example() {
-    example=/etc/corosync/corosync.conf
+    example=${1:-/etc/corosync/corosync.conf}
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then
         return 0
     elif is_as_packaged "$example"; then
@@ -1307,7 +1335,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 341094dde2b4c099c4dd519e60be719f185850c5cbf2f3cb1100df93505dd101
+# RUNTIME 0.7.0 etcnet 3c698e9370a642d1a82a053052de49a3da6b86721ec0ece98f2d1d9b3cceec7e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8751,9 +8779,9 @@ query_units() {
         }'
 }
 
-# want_units required|present run|boot UNIT...: ensures that the units are enabled and, with "run", running. With
-# "present", missing and masked units are skipped, and so are disabled ones on systems whose packages enable their
-# units.
+# want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+# needed; "present" skips missing units. It also skips masked ones, and disabled ones on systems whose packages enable
+# their units.
 want_units() {
     units_rule=$1 units_what=$2
     shift 2
@@ -13140,10 +13168,58 @@ new_network() {
         printf '= described\n%s\n= missing\n%s\n= files\n' "$network_state" "${network_lacks:-}"
         print_described_files
         echo '= wanted'
-        network_file
+        network_file | sort_options
     } | awk -v Output="$1" -v Ours="$network_interfaces" -v Files="$etcnet_files" -v OwnAddress="${own_now:-}" \
         -v ResolverDiffers="$resolver_differs" \
         "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_edits$awk_etcnet_main"
+}
+
+# network_lines PATH <<END: these lines are always set. The step's function network_file consists of such calls.
+network_lines() {
+    print_wanted_lines "$1" :
+}
+
+# network_lines_if_new PATH <<END: only for a file that does not exist yet.
+network_lines_if_new() {
+    print_wanted_lines "$1" '?'
+}
+
+# network_lines_if_new_or_different PATH <<END: for a new file, or if etcnet would use another value.
+network_lines_if_new_or_different() {
+    print_wanted_lines "$1" '~'
+}
+
+# network_lines_if_unset PATH <<END: only where the option is not set.
+network_lines_if_unset() {
+    print_wanted_lines "$1" +
+}
+
+# print_wanted_lines PATH MARK <<END: prints the lines as awk/etcnet/main.awk above reads them.
+print_wanted_lines() {
+    while IFS= read -r wanted_line; do printf '%s\n' "${1#/etc/net/ifaces/}$2$wanted_line"; done
+}
+
+# sort_options <LINES: puts the wanted lines of each options file into the order in which they are written. Other lines
+# keep their order.
+sort_options() {
+    awk -v Known='BOOTPROTO CONFIG_WIRELESS CONFIG_IPV4 CONFIG_IPV6 HOST ONBOOT TYPE BONDMODE BONDOPTIONS VID' '
+        function print_file(    keys, count, i) {
+            count = split(Known " other", keys, " ")
+            for (i = 1; i <= count; i++) {
+                printf "%s", Lines[keys[i]]
+                Lines[keys[i]] = ""
+            }
+        }
+        {
+            file = substr($0, 1, match($0, /[:~+?]/) - 1)
+            key = substr($0, RSTART + 1)
+            sub(/=.*/, "", key)
+            if (file != Previous) print_file()
+            Previous = file
+            if (file !~ /options$/ || !index(" " Known " ", " " key " ")) key = "other"
+            Lines[key] = Lines[key] $0 "\n"
+        }
+        END { print_file() }'
 }
 
 # print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for their defaults.

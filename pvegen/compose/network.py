@@ -118,7 +118,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         file_lines = network.render_etcnet_lines(node, view.description.network, domain, target.network)
         values["file_calls"] = network.group_etcnet_lines(file_lines)
         values["files"] = "".join(f"{line}\n" for line in file_lines)  # for sites' copies of released snippets
-        values["ports"] = [lower for i in node.interfaces if i.kind in ("bridge", "bond") for lower in i.lowers]
+        values["ports"] = [[nic, upper] for nic in values["nics"] if (upper := _find_topmost_master(node, nic)) != nic]
         values["hooks"] = [
             {"path": f"/etc/net/ifaces/{i.name}/ifup-post", "text": "\n".join(lines) + "\n"}
             for i in bridges
@@ -133,6 +133,12 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
     values["ifup"], values["addons"] = target.network["ifup"], target.network["addons"]
     values["several_aware"] = sum(bridge.vlan_aware for bridge in bridges) > 1
     return Step("bridge", f"{kind}_ifupdown2", values)
+
+
+def _find_topmost_master(node: NodeView, name: str) -> str:
+    """Return the bridge or bond that an interface finally belongs to, or its own name if it is no port."""
+    masters = [one.name for one in node.interfaces if one.kind in ("bridge", "bond") and name in one.lowers]
+    return _find_topmost_master(node, masters[0]) if masters else name
 
 
 def _list_configured_interfaces(node: NodeView) -> list[str]:

@@ -43,7 +43,7 @@ def render_etcnet_lines(node: NodeView, network: Any, domain: str, facts: dict[s
 def group_etcnet_lines(lines: list[str]) -> list[dict[str, str]]:
     """Return the result of `render_etcnet_lines` as one shell call for each file and separator.
 
-    Each call has a `function`, a `path` and a `text`. The shell function `sort_options` restores the order of the lines.
+    Each call has a `function`, a `path` and a `text`. On the node, `sort_options` restores the order of the lines.
     """
     files: dict[str, dict[str, str]] = {}
     for line in lines:

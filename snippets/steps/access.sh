@@ -12,6 +12,7 @@ step_access() {
         --{{ " " | sh if realm.has }}{{ realm.has }}
 {% endfor %}
 {% for name in secrets %}
+    # "secret {{ name }}" writes the password to {{ "/etc/pve/priv/" ~ name ~ ".pw" }} (before Proxmox VE 6.2, in priv/ldap).
     want_secret {{ name }}
 {% endfor %}
 {% for name in client_keys %}
@@ -42,7 +43,7 @@ step_access() {
 {% endif %}
 {% endfor %}
 {% if rights %}
-    # Runs "pveum aclmod" to grant exactly these roles on each path, and "pveum acldel" for any other role of that holder.
+    # Runs "pveum aclmod" to grant these roles on each path, and "pveum acldel" for the holder's other roles there.
 {% endif %}
 {% for right in rights %}
     want_rights {{ right.path }} {{ right.of }} {{ right.who }} {{ right.stated }}

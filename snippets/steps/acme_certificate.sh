@@ -8,7 +8,7 @@ step_acme_certificate() {
 {% if order %}
     acme_timer={{ timer | string }}
     # Unless the certificate is valid for these domains, runs "pvenode acme cert order --force 1". That replaces
-    # /etc/pve/local/pveproxy-ssl.pem and /etc/pve/local/pveproxy-ssl.key, and restarts pveproxy.
+    # /etc/pve/local/pveproxy-ssl.pem and /etc/pve/local/pveproxy-ssl.key, and reloads pveproxy.
     want_acme_certificate {{ address }}{{ " " | sh if directory }}{{ directory }}
 {% endif %}
 }

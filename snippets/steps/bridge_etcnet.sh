@@ -28,8 +28,10 @@ step_bridge() {
     want_macs_of_ports
 {% endif %}
     on_change network
-    # If the files (see network_file) or the running network differ: runs "systemctl stop {{ restart }}", which takes down
-    # every interface, "ip address flush" for the described ones, writes the files, and runs "systemctl start {{ restart }}".
+    # Writes the files of network_file below. If they or the running network differ, it restarts the network:
+    #   "systemctl stop {{ restart }}" takes down every interface;
+    #   "ip address flush", "ip link set" and "sysctl" clear the described ones;
+    #   "systemctl start {{ restart }}" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
 {% if not nameservers %}
@@ -62,12 +64,14 @@ step_bridge() {
 
 # The described lines of etcnet's files. Missing directories are created, and all other lines are kept.
 {% if ports %}
-# The addresses and routes of a port move to its bridge or bond. These files are deleted if that leaves them empty:
-{% for name in ports %}
-#   {{ "/etc/net/ifaces/" ~ name ~ "/ipv4address" }} {{ "/etc/net/ifaces/" ~ name ~ "/ipv4route" }}
+# The settings of a port move to its bridge or bond, and the emptied files are deleted:
+{% for port, upper in ports %}
+{% for file in ("ipv4address", "ipv4route", "resolv.conf") %}
+#   {{ "/etc/net/ifaces/" ~ port ~ "/" ~ file }} -> {{ "/etc/net/ifaces/" ~ upper ~ "/" ~ file }}
+{% endfor %}
 {% endfor %}
 {% endif %}
-# Only the node can find further files to move or edit in these directories, such as resolv.conf, ipv6address or iplink.
+# Only the node can find further files to move or edit in these directories, such as ipv6address, ipv4rule or iplink.
 network_file() {
 {% for call in file_calls %}
     {{ call.function | sh }} {{ call.path }} {{ call.text | heredoc }}

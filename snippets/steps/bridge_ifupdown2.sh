@@ -22,8 +22,9 @@ step_bridge() {
     need_commands iptables
 {% endif %}
     on_change network
-    # If the file (see network_files) or the running network differs: runs "ip address flush" for the described
-    # interfaces that must change, which interrupts their traffic, writes the file, and runs "ifreload -a".
+    # Writes the file of network_files below. If it or the running network differs, it reloads the network:
+    #   "ip address flush", "ip link set", "sysctl" and "resolvconf -d" clear the described interfaces that must change,
+    #   which interrupts their traffic; "ifreload -a" brings up the new network.
 {% if may_be_classic %}
     # Without ifupdown2 it runs "ifdown" for every interface, and "ifup -a" instead.
 {% endif %}

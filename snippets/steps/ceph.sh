@@ -1,6 +1,7 @@
 step_ceph() {
 {% if by_apt %}
-    ceph_packages={{ packages | string }} ceph_install={{ install | string }} # the advice if Ceph is missing
+    # The advice names these if Ceph is missing.
+    ceph_packages={{ packages | string }} ceph_install={{ install | string }}
 {% endif %}
     need_ceph {{ ["ceph-volume"] + volume_packages if disks else ["ceph-mon", "ceph-mon"] }}
 {% if "mds" in daemons %}
@@ -13,7 +14,8 @@ step_ceph() {
 {% if size or min_size %}
     ceph_size={{ size }} ceph_min_size={{ min_size }}
 {% endif %}
-    # Unless Ceph is initialized, runs "pveceph init" with these networks. It writes /etc/pve/ceph.conf and the keyrings.
+    # Unless Ceph is initialized, runs "pveceph init" with these networks. It writes /etc/pve/ceph.conf,
+    # /etc/ceph/ceph.conf and the keyrings in /etc/pve/priv.
     want_ceph {{ network }}{{ " " | sh if cluster_network }}{{ cluster_network if cluster_network else "" | sh }}
 {% if precedes_maker %}
     can_add_ceph_services || return 0

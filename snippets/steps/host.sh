@@ -14,6 +14,7 @@ step_host() {
     need_no_rival {{ rivals }}
 {% endif %}
 {% if cluster_build %}
+    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
     need_cluster_build {{ cluster_build }}
 {% endif %}
 {% if lists_objects %}

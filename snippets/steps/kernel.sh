@@ -1,4 +1,5 @@
 step_kernel() {
+    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them.
     begin_kernel_step {{ configured | string }}{% for file in files %} \
         {{ file.path }}{% endfor %}
 

@@ -14,5 +14,5 @@ step_manager() {
     expect_own_certificate {{ address }}
     expect_logins
 {% endif %}
-    if ! is_word storage "$step_names"; then report_other_storages; fi
+    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
 }

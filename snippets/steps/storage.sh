@@ -29,10 +29,12 @@ step_storage() {
 {% endif %}
 {% if storages %}
     # Runs "pvesm add" or "pvesm set", which edit /etc/pve/storage.cfg. The options before "--" can never be changed.
-    # Passwords and keys are kept in /etc/pve/priv.
+    # Passwords and keys are kept in /etc/pve/priv/storage and /etc/pve/priv/ceph.
 {% endif %}
 {% for storage in storages %}
 {% if storage.encrypt %}
+    # "secret" sets the encryption key, {{ "/etc/pve/priv/storage/" ~ storage.id ~ ".enc" }}. Until the storage exists, it waits
+    # in {{ "/etc/pve/priv/storage/" ~ storage.id ~ ".enc.pending" }}, which is then deleted.
     want_storage_key {{ storage.id }}
 {% endif %}
 {% set has_other_maker = ceph_storages is defined and storage.id in ceph_storages %}

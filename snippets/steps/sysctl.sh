@@ -1,5 +1,6 @@
 step_sysctl() {
     begin_sysctl_step {{ "etcnet" if has_etcnet else "" }}
+    # Restores the keys of earlier scripts that are not listed here.
     undo_entries undo_sysctl_value \
 {% for key in keys[:-1] %}
         {{ key }} \

@@ -1,6 +1,9 @@
 step_watch() {
-    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts the timer.
-    # Each check writes /etc/pve/local/pvegen-watch{% if metrics %}, and a metrics file in {{ metrics }}{% endif %}.
+    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts
+    # pvegen-watch.timer. The checks write to {{ "/var/lib/pvegen/" ~ cluster ~ "/watch" }} and /etc/pve/local/pvegen-watch.
+{% if metrics %}
+    # They also write a metrics file in {{ metrics }}.
+{% endif %}
     want_watch {{ every | string }}
     expect_lasting_certificates
 {% if is_cluster %}

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import NamedTuple
 
 import pytest
+from helpers import workstation
 from helpers.awk_support import AWKS
 from helpers.etcnet_support import build_network_variables, parse_files, run_merge, select_unedited, write_files
 from helpers.runtime_support import run_runtime
+
+from pvegen.compose import plan_node_scripts
+from pvegen.targets import load_builtin_target
 
 ADDRESS = 'address = "10.0.0.251/24"\n'
 ETH = "BOOTPROTO=static\nTYPE=eth\nONBOOT=yes\nCONFIG_IPV4=yes\n"
@@ -565,3 +570,16 @@ def test_only_the_link_mtu_in_a_hook_overrides_the_files(command: str, overrides
     write_files({"vmbr0/ifup-post": f"#!/bin/sh\n{command}\n"}, tmp_path)
     commands = "network_interfaces=vmbr0 network_lacks='ip link set vmbr0 mtu 9000'\nprint_overriding_files"
     assert run_runtime(commands, ifaces=str(tmp_path)) == f"{tmp_path}/vmbr0/ifup-post " * overrides
+
+
+@pytest.mark.parametrize("target", ["alt-p8", "alt-p10"])
+def test_the_calls_in_the_own_part_give_the_described_lines_in_their_order(target: str, tmp_path: Path) -> None:
+    """The calls group the lines by their marks. The order decides how the written files look."""
+    text = (workstation.ROOT / "tests/golden/rich.toml").read_text("utf-8").replace('"alt-p11"', f'"{target}"')
+    text = re.sub(r"(?m)^(vlan_aware|proxmox|ceph|security|token_coefficient) = .*\n|^\[\[link\]\]\n(.+\n)+", "", text)
+    script = plan_node_scripts(workstation.load_view_from_text(text, tmp_path), load_builtin_target(target))[0]
+    [lines] = [step.values["files"] for step in script.steps if step.name == "bridge"]
+    function = re.search(r"(?ms)^network_file\(\) \{.*?^\}$", workstation.get_renderer().render_script(script).head)
+    assert function and "bond0/options:BONDOPTIONS" in lines
+    for awk in AWKS:
+        assert run_runtime(f"{function[0]}\nnetwork_file | sort_options", awk=awk) == lines

@@ -1,8 +1,8 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership f4397480815f5467b3d5d669e8fa1f2700983ef514a3367cd88409b80cdc256f
+# CHAPTER membership 397f44f4dfd5c01588e4b289020e1000f0340be7c4e942bb1270a74df81fac91
 
-# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips them.
+# need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
     before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"

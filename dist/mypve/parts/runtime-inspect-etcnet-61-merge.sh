@@ -1096,7 +1096,7 @@ network_lines_if_new() {
     print_wanted_lines "$1" '?'
 }
 
-# network_lines_if_new_or_different PATH <<END: etcnet's defaults; they replace other values.
+# network_lines_if_new_or_different PATH <<END: for a new file, or if etcnet would use another value.
 network_lines_if_new_or_different() {
     print_wanted_lines "$1" '~'
 }

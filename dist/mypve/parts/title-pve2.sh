@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b0ebe126f850ca8928746a66c4330b09b44de08fe9d938a13a36f75088f02ace'
+digest='354d99747479ad30c2e063d9f81ca1df50816fdfdf2e5dc8bfb4508d48e2c33d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

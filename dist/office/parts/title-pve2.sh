@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fe3bd96eb1fa91c5a511642a9aaec7e296e63429351337bb5237c6ffd69919af'
+digest='6a436f960fae018831a124ba1dc212be37fabb76ba5bfee3a25899c4db232bb4'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -22,7 +22,7 @@ step_{{ function | sh }}() {
         {{ file.path }} {{ file.function | sh }}{% endfor %}
 
 {% endif %}
-    # Restores or deletes the paths that an earlier script managed and that are not listed here. Only the node knows them.
+    # Restores or deletes the paths of earlier scripts that are not listed here. Only the node knows them.
     undo_other_files{% for row in kept | rows %} \
         {{ row }}{% endfor %}
 
@@ -69,14 +69,16 @@ step_{{ function | sh }}() {
 {% if has_banner_conflict %}
     expect_banner_to_stay
 {% endif %}
-    # For each service that on_change names above a changed file, runs "systemctl reload-or-try-restart SERVICE".
-{% for name in files | map(attribute="on_change") | unique %}
+    # After a change, runs the commands for the file's on_change. That includes the files that were restored above.
+{% for name in files | map(attribute="on_change") | select | unique %}
 {% if name.startswith("daemon-reload") %}
-    # For {{ name }}, runs "systemctl daemon-reload"{% if "+" in name %} and "systemctl try-restart {{ name.partition("+")[2] }}"{% endif %} instead.
+    #   "systemctl daemon-reload"{% if "+" in name %} and "systemctl try-restart {{ name.partition("+")[2] }}"{% endif +%}
 {% elif name == "boot-entries" %}
-    # For boot-entries, runs "update-grub" or "proxmox-boot-tool refresh" instead, which rewrites files in /boot.
+    #   "update-grub" or "proxmox-boot-tool refresh", which rewrites files in /boot
 {% elif name == "initramfs" %}
-    # For initramfs, runs {% if packages_by == "rpm" %}"make-initrd"{% else %}"update-initramfs -u -k all"{% endif %} instead, which rewrites files in /boot.
+    #   {% if packages_by == "rpm" %}"make-initrd"{% else %}"update-initramfs -u -k all"{% endif %}, which rewrites files in /boot
+{% else %}
+    #   "systemctl reload-or-try-restart {{ name }}"
 {% endif %}
 {% endfor %}
     reload_after_files

@@ -49,15 +49,13 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
-    # query
-    query_packages pve-manager pve-cluster openssh-server openssh-clients
+    query_packages pve-manager pve-cluster openssh-server openssh-clients # reads their versions at once
     need_release /etc/altlinux-release 'ALT *' '4' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
-    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
+    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
     set_described_objects <<'END'
@@ -106,8 +104,10 @@ step_bridge() {
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables
     on_change network # names the service to reload if one of the following files changes
-    # If the files (see network_file) or the running network differ: runs "systemctl stop network", which takes down
-    # every interface, "ip address flush" for the described ones, writes the files, and runs "systemctl start network".
+    # Writes the files of network_file below. If they or the running network differ, it restarts the network:
+    #   "systemctl stop network" takes down every interface;
+    #   "ip address flush", "ip link set" and "sysctl" clear the described ones;
+    #   "systemctl start network" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
     on_change '' # changing this file needs no network restart
@@ -141,12 +141,14 @@ END
 }
 
 # The described lines of etcnet's files. Missing directories are created, and all other lines are kept.
-# The addresses and routes of a port move to its bridge or bond. These files are deleted if that leaves them empty:
-#   /etc/net/ifaces/eno1/ipv4address /etc/net/ifaces/eno1/ipv4route
-#   /etc/net/ifaces/eno2/ipv4address /etc/net/ifaces/eno2/ipv4route
-#   /etc/net/ifaces/bond0/ipv4address /etc/net/ifaces/bond0/ipv4route
-#   /etc/net/ifaces/bond0.50/ipv4address /etc/net/ifaces/bond0.50/ipv4route
-# Only the node can find further files to move or edit in these directories, such as resolv.conf, ipv6address or iplink.
+# The settings of a port move to its bridge or bond, and the emptied files are deleted:
+#   /etc/net/ifaces/eno1/ipv4address -> /etc/net/ifaces/vmbr0/ipv4address
+#   /etc/net/ifaces/eno1/ipv4route -> /etc/net/ifaces/vmbr0/ipv4route
+#   /etc/net/ifaces/eno1/resolv.conf -> /etc/net/ifaces/vmbr0/resolv.conf
+#   /etc/net/ifaces/eno2/ipv4address -> /etc/net/ifaces/vmbr0/ipv4address
+#   /etc/net/ifaces/eno2/ipv4route -> /etc/net/ifaces/vmbr0/ipv4route
+#   /etc/net/ifaces/eno2/resolv.conf -> /etc/net/ifaces/vmbr0/resolv.conf
+# Only the node can find further files to move or edit in these directories, such as ipv6address, ipv4rule or iplink.
 network_file() {
     network_lines_if_new /etc/net/ifaces/vmbr10/brctl <<'END' # only for a file that does not exist yet
 stp AUTO off
@@ -161,7 +163,7 @@ END
     network_lines_if_new /etc/net/ifaces/vmbr10/options <<'END'
 CONFIG_WIRELESS=no
 END
-    # network_lines_if_new_or_different PATH <<END: etcnet's defaults; they replace other values
+    # network_lines_if_new_or_different PATH <<END: for a new file, or if etcnet would use another value
     network_lines_if_new_or_different /etc/net/ifaces/vmbr10/options <<'END'
 BOOTPROTO=static
 CONFIG_IPV4=yes
@@ -491,7 +493,8 @@ END
 # Configures the APT repositories. Other entries for the same packages are disabled, not removed.
 step_packages() {
     # Only the node can find the other entries that are disabled, in /etc/apt/sources.list and /etc/apt/sources.list.d.
-    # A file below is left out or deleted if such an entry is equivalent; so is its twin in the other format.
+    # If one of them is equivalent, it stays, and the file below is deleted instead. A file of the same name with the
+    # other extension (.list or .sources) is deleted too.
     want_source system /etc/apt/sources.list.d/pvegen-system.list 'extra' <<'END'
 rpm [updates] http://10.20.0.9/mirror p8/branch/x86_64 classic
 rpm [updates] http://10.20.0.9/mirror p8/branch/noarch classic
@@ -560,9 +563,7 @@ step_rrdcached() {
         /usr/share/doc/pve-cluster/rrdcached.sysconfig /usr/share/doc/pve-manager/rrdcached.sysconfig
     want_directory /var/lib/rrdcached/db # ensures that the directory exists
     want_directory /var/lib/rrdcached/journal
-    # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and
-    # $unit_file
-    look_at_unit rrdcached
+    look_at_unit rrdcached # reads the state of the unit
     if [ "$unit_load" = loaded ]; then settle rrdcached systemctl restart rrdcached; fi
 }
 
@@ -590,9 +591,7 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
-    # them
-    need_earlier_steps 10.20.0.11
+    need_earlier_steps 10.20.0.11 # requires that the steps which pvecm depends on are done
     # Unless this node is already a member, runs "pvecm create rich". Irreversible.
     # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
     want_cluster rich
@@ -611,13 +610,13 @@ step_manager() {
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
-    if ! is_word storage "$step_names"; then report_other_storages; fi
+    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
 }
 
 # The parameters are merged into the node's own. The script never reboots and never unloads a module: it reports a
 # pending reboot.
 step_kernel() {
-    # begin_kernel_step MODULES [KEPT-PATH...]: removes the files that are no longer described
+    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them.
     begin_kernel_step 'nouveau vfio_pci' \
         /etc/modprobe.d/zz-pvegen.conf \
         /etc/modules-load.d/pvegen.conf
@@ -671,7 +670,7 @@ END
 # next boot.
 step_sysctl() {
     begin_sysctl_step etcnet # reads the settings of the node's other files into $other_sysctls
-    # undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step
+    # Restores the keys of earlier scripts that are not listed here.
     undo_entries undo_sysctl_value \
         vm.swappiness
     # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value, and tests that nothing
@@ -700,8 +699,9 @@ END
 # A systemd timer runs verify (Sun 03:00) to detect manual edits, package changes, failed services and expiring
 # certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
 step_watch() {
-    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts the timer.
-    # Each check writes /etc/pve/local/pvegen-watch, and a metrics file in /srv/metrics.
+    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts
+    # pvegen-watch.timer. The checks write to /var/lib/pvegen/rich/watch and /etc/pve/local/pvegen-watch.
+    # They also write a metrics file in /srv/metrics.
     want_watch 'Sun 03:00'
     expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
     expect_others_up # makes a scheduled check detect the members that are offline

@@ -36,15 +36,13 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
-    # query
-    query_packages pve-manager pve-cluster openssh-server openssh-clients
+    query_packages pve-manager pve-cluster openssh-server openssh-clients # reads their versions at once
     need_release /etc/altlinux-release 'ALT *' '6' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
-    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
+    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
     set_described_objects <<'END'
@@ -72,8 +70,10 @@ step_bridge() {
     #   /etc/systemd/network/90-vmbr0.link
     want_macs_of_ports
     on_change network # names the service to reload if one of the following files changes
-    # If the files (see network_file) or the running network differ: runs "systemctl stop network", which takes down
-    # every interface, "ip address flush" for the described ones, writes the files, and runs "systemctl start network".
+    # Writes the files of network_file below. If they or the running network differ, it restarts the network:
+    #   "systemctl stop network" takes down every interface;
+    #   "ip address flush", "ip link set" and "sysctl" clear the described ones;
+    #   "systemctl start network" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
     need_name_servers # requires that the DNS servers do not come from DHCP
@@ -85,9 +85,11 @@ step_bridge() {
 }
 
 # The described lines of etcnet's files. Missing directories are created, and all other lines are kept.
-# The addresses and routes of a port move to its bridge or bond. These files are deleted if that leaves them empty:
-#   /etc/net/ifaces/eth0/ipv4address /etc/net/ifaces/eth0/ipv4route
-# Only the node can find further files to move or edit in these directories, such as resolv.conf, ipv6address or iplink.
+# The settings of a port move to its bridge or bond, and the emptied files are deleted:
+#   /etc/net/ifaces/eth0/ipv4address -> /etc/net/ifaces/vmbr0/ipv4address
+#   /etc/net/ifaces/eth0/ipv4route -> /etc/net/ifaces/vmbr0/ipv4route
+#   /etc/net/ifaces/eth0/resolv.conf -> /etc/net/ifaces/vmbr0/resolv.conf
+# Only the node can find further files to move or edit in these directories, such as ipv6address, ipv4rule or iplink.
 network_file() {
     network_lines_if_new /etc/net/ifaces/vmbr0/brctl <<'END' # only for a file that does not exist yet
 stp AUTO off
@@ -102,7 +104,7 @@ END
     network_lines_if_new /etc/net/ifaces/vmbr0/options <<'END'
 CONFIG_WIRELESS=no
 END
-    # network_lines_if_new_or_different PATH <<END: etcnet's defaults; they replace other values
+    # network_lines_if_new_or_different PATH <<END: for a new file, or if etcnet would use another value
     network_lines_if_new_or_different /etc/net/ifaces/vmbr0/options <<'END'
 BOOTPROTO=static
 CONFIG_IPV4=yes
@@ -198,9 +200,7 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.11 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
-    # them
-    need_earlier_steps 10.0.0.11
+    need_earlier_steps 10.0.0.11 # requires that the steps which pvecm depends on are done
     # Unless this node is already a member, runs "pvecm create small" with these options. Irreversible.
     # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
     want_cluster small --link0 10.0.0.11
@@ -220,7 +220,7 @@ step_manager() {
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.0.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
-    if ! is_word storage "$step_names"; then report_other_storages; fi
+    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
 }
 
 # ===========================================================================

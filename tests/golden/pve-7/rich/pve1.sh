@@ -46,15 +46,13 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
-    # query
-    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
+    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client # reads their versions at once
     need_release /etc/debian_version '11.*' '7' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
-    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
+    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
     set_described_objects <<'END'
@@ -101,8 +99,9 @@ step_bridge() {
     need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands iptables # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
-    # If the file (see network_files) or the running network differs: runs "ip address flush" for the described
-    # interfaces that must change, which interrupts their traffic, writes the file, and runs "ifreload -a".
+    # Writes the file of network_files below. If it or the running network differs, it reloads the network:
+    #   "ip address flush", "ip link set", "sysctl" and "resolvconf -d" clear the described interfaces that must change,
+    #   which interrupts their traffic; "ifreload -a" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
     need_leases_alone # requires that no interface gets a described address beside a DHCP lease
@@ -268,7 +267,8 @@ END
 # Configures the APT repositories. Other entries for the same packages are disabled, not removed.
 step_packages() {
     # Only the node can find the other entries that are disabled, in /etc/apt/sources.list and /etc/apt/sources.list.d.
-    # A file below is left out or deleted if such an entry is equivalent; so is its twin in the other format.
+    # If one of them is equivalent, it stays, and the file below is deleted instead. A file of the same name with the
+    # other extension (.list or .sources) is deleted too.
     want_source proxmox /etc/apt/sources.list.d/pvegen-proxmox.list <<'END'
 deb http://10.20.0.9/pve bullseye pve-no-subscription
 END
@@ -342,9 +342,7 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
-    # them
-    need_earlier_steps 10.20.0.11
+    need_earlier_steps 10.20.0.11 # requires that the steps which pvecm depends on are done
     # Unless this node is already a member, runs "pvecm create rich" with these options. Irreversible.
     # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
     want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20
@@ -366,13 +364,13 @@ step_manager() {
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
-    if ! is_word storage "$step_names"; then report_other_storages; fi
+    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
 }
 
 # The parameters are merged into the node's own. The script never reboots and never unloads a module: it reports a
 # pending reboot.
 step_kernel() {
-    # begin_kernel_step MODULES [KEPT-PATH...]: removes the files that are no longer described
+    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them.
     begin_kernel_step 'nouveau vfio_pci' \
         /etc/default/grub.d/zz-pvegen.cfg \
         /etc/modprobe.d/zz-pvegen.conf \
@@ -431,7 +429,7 @@ END
 # next boot.
 step_sysctl() {
     begin_sysctl_step '' # reads the settings of the node's other files into $other_sysctls
-    # undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step
+    # Restores the keys of earlier scripts that are not listed here.
     undo_entries undo_sysctl_value \
         vm.swappiness
     # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value, and tests that nothing
@@ -460,8 +458,9 @@ END
 # A systemd timer runs verify (Sun 03:00) to detect manual edits, package changes, failed services and expiring
 # certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
 step_watch() {
-    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts the timer.
-    # Each check writes /etc/pve/local/pvegen-watch, and a metrics file in /srv/metrics.
+    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts
+    # pvegen-watch.timer. The checks write to /var/lib/pvegen/rich/watch and /etc/pve/local/pvegen-watch.
+    # They also write a metrics file in /srv/metrics.
     want_watch 'Sun 03:00'
     expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
     expect_others_up # makes a scheduled check detect the members that are offline

@@ -36,15 +36,13 @@ each_step() {
 step_host() {
     if [ "$phase" = want ]; then return 0; fi # this step has only requirements
     need_space /etc /root /var/lib /var/log # requires enough free space for a run
-    # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one
-    # query
-    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
+    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client # reads their versions at once
     need_release /etc/debian_version '12.*' '8' # requires this OS release and Proxmox VE major version
     # need_packages NAME...: requires that these packages are installed, or that this run installs them
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
-    # need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script
+    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
     # The plan of a later script names those of these objects that it no longer describes.
     set_described_objects <<'END'
@@ -65,8 +63,9 @@ step_bridge() {
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_no_pending_interfaces # requires that the web interface has no pending network changes
     on_change network # names the service to reload if one of the following files changes
-    # If the file (see network_files) or the running network differs: runs "ip address flush" for the described
-    # interfaces that must change, which interrupts their traffic, writes the file, and runs "ifreload -a".
+    # Writes the file of network_files below. If it or the running network differs, it reloads the network:
+    #   "ip address flush", "ip link set", "sysctl" and "resolvconf -d" clear the described interfaces that must change,
+    #   which interrupts their traffic; "ifreload -a" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
     need_name_servers # requires that the DNS servers do not come from DHCP
@@ -147,9 +146,7 @@ step_trust() {
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
     need_own_cluster 10.0.0.11 # requires that a member is in the described cluster
-    # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done, if --only or --from skips
-    # them
-    need_earlier_steps 10.0.0.11
+    need_earlier_steps 10.0.0.11 # requires that the steps which pvecm depends on are done
     # Unless this node is already a member, runs "pvecm create small" with these options. Irreversible.
     # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
     want_cluster small --link0 10.0.0.11
@@ -170,7 +167,7 @@ step_manager() {
     expect_pvedaemon # makes verify test pvedaemon
     expect_own_certificate 10.0.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
-    if ! is_word storage "$step_names"; then report_other_storages; fi
+    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
 }
 
 # ===========================================================================
