@@ -22,6 +22,7 @@ from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
 from pvegen.output import Difference, Folder, collapsed, manifest, parts
 from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.review.built_folder import load_previous_description, open_built_folder
+from pvegen.shell import layout
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.snippets import list_snippet_files
 from pvegen.tables.site_steps import plan as site_steps
@@ -224,7 +225,7 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
     if not findings:
         return
     # A syntax error in a step's script also causes findings in the lines around it.
-    if own := [one for one in findings if one.snippet == f"steps/{site_steps.SNIPPET}.sh"]:
+    if own := [one for one in findings if layout.get_stem(one.snippet) == site_steps.SNIPPET]:
         raise _make_error("step_findings", findings=VerbatimText("\n".join(dict.fromkeys(map(str, own)))))
     from pvegen.review.trace import format_settings_behind_lint_finding
 

@@ -12,7 +12,7 @@ class Step(NamedTuple):
     """One step of a node's setup script.
 
     - `name`: the name that the script's `--only` option accepts.
-    - `snippet`: the step's shell template in `snippets/steps/`.
+    - `snippet`: the NAME of the step's shell template, `NAME.step.sh`.
     - `values`: the variables for that template and for the step's title.
     """
 

@@ -21,12 +21,11 @@ from pvegen.script import NO_NETWORK
 from pvegen.shell.call_graph import find_reachable_functions, split_functions
 from pvegen.shell.library import load_definitions
 from pvegen.shell.render import RenderedScript, Renderer
-from pvegen.shell.runtime import END, Runtime
+from pvegen.shell.runtime import END, MANAGERS, Runtime
 from pvegen.targets import Targets
 
 # The default description, and the target to assume if that file does not exist.
 _DESCRIPTION, _TARGET = "cluster.toml", "pve-9"
-_MANAGERS = ("etcnet", "ifupdown2", NO_NETWORK)
 
 
 @click.command("runtime")
@@ -116,7 +115,7 @@ def _list_optional_module_names(script: RenderedScript) -> set[str]:
 def _print_chapters(renderer: Renderer, manager: str, names: list[str]) -> int:
     """Prints chapters. The name runtime-MANAGER stands for the runtime of that network manager."""
     texts = {chapter.name: chapter.text for chapter in renderer.get_runtime(manager).chapters}
-    texts |= {f"runtime-{one}": renderer.get_runtime(one).text for one in _MANAGERS if f"runtime-{one}" in names}
+    texts |= {f"runtime-{one}": renderer.get_runtime(one).text for one in MANAGERS if f"runtime-{one}" in names}
     if unknown := [name for name in names if name not in texts]:
         hint = catalogue.format_suggestion(unknown[0], sorted(texts))
         print(catalogue.format_message("build", "no_chapter", name=unknown[0], hint=hint), file=sys.stderr)

@@ -69,7 +69,7 @@ def render_masquerade_hook(node: NodeView, interface: Interface) -> list[str]:
         return []
     lines = [
         "#!/bin/sh",
-        # A stored marker, not wording: snippets/awk/probe/etcnet.awk recognizes the hook by this line.
+        # A stored marker, not wording: snippets/probe/etcnet.awk recognizes the hook by this line.
         f"# Guests on {interface.name} reach the world under the node's own address.",
         "PATH=/usr/sbin:/sbin:/usr/bin:/bin",
     ]

@@ -1,6 +1,6 @@
 """Renders a node's network as stanzas for ifupdown2, classic ifupdown and the Proxmox VE web interface.
 
-The format is that of interfaces(5). snippets/awk/README.md explains how a script merges them into the node's file.
+The format is that of interfaces(5). snippets/network/README.md explains how a script merges them into the node's file.
 """
 
 from __future__ import annotations

@@ -308,13 +308,13 @@ print_options() {
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 {
-    awk_common={{ awk("common/words", "common/addresses", "common/commands", "common/ip_commands") }}
-    awk_model={{ awk("interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports") }}
-    awk_queries={{ awk("interfaces/queries") }}
+    awk_common={{ awk("shared/words", "shared/addresses", "network/commands", "network/ip_commands") }}
+    awk_model={{ awk("network/interfaces/model", "network/interfaces/options", "network/interfaces/parse", "network/interfaces/ports") }}
+    awk_queries={{ awk("network/interfaces/queries") }}
     awk_probe={{ awk("probe/routes", "probe/guest_routing") }}
     awk_ifupdown={{ awk("probe/interfaces") }}
-    awk_etcnet={{ awk("etcnet/model", "etcnet/parse", "probe/etcnet") }}
-    awk_options={{ awk("common/harmless", "probe/options") }}
+    awk_etcnet={{ awk("network/etcnet/model", "network/etcnet/parse", "probe/etcnet") }}
+    awk_options={{ awk("shared/harmless", "probe/options") }}
     harmless_options={{ harmless_options }}
     awk_zfs_vdevs={{ awk("disks/vdevs") }}
 }

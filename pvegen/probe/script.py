@@ -20,7 +20,7 @@ _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
 def build_probe_script(host_tables: Collection[str] = ()) -> str:
     """Return the text of probe.sh, the read-only script that collects a node's configuration.
 
-    Each `{{ awk("NAME", ...) }}` in its template is replaced by the named files of snippets/awk. The
+    Each `{{ awk("NAME", ...) }}` in its template is replaced by the named files of snippets/. The
     other placeholders come from the tables and from pve/harmless.toml. `host_tables` are the
     names of the optional probes that it also runs.
     """

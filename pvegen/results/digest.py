@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 
-# Sixteen characters that are hard to confuse. snippets/runtime/inspect/17-receipt.sh uses the same.
+# Sixteen characters that are hard to confuse. snippets/engine/output/receipt.runtime.sh uses the same.
 ALPHABET = "2345679ACFHJKPRX"
 _DIGITS = 20
 

@@ -6,7 +6,7 @@ from functools import cache
 
 from pvegen.shell.steps import Risk, load_step_metadata
 
-# The risks that several steps have. Any other one is declared by its step, in snippets/steps/NAME.toml.
+# The risks that several steps have. Any other one is declared by its step, in NAME.step.toml.
 _GENERAL_RISKS = {
     "none": Risk(0, "grey"),
     "harmless": Risk(10, "green"),

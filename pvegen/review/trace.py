@@ -21,8 +21,8 @@ from pvegen.messages import catalogue
 from pvegen.review import variants as vary
 from pvegen.review.variants import Leaf
 from pvegen.shell import library
+from pvegen.shell.layout import get_kind, is_shared_snippet
 from pvegen.shell.render import Renderer
-from pvegen.shell.runtime import is_shared_snippet
 from pvegen.shell.snippets import SnippetError
 from pvegen.shell.source_marks import SourceLine, match_lines_to_template_positions
 from pvegen.targets import Target, Targets
@@ -92,14 +92,14 @@ class Tracer:
         number = self.list_steps().index(name) if name in self.list_steps() else -1
         if number < 0:
             raise KeyError(name)
-        starts = [i for i, (_, snippet) in enumerate(self.script.origins) if snippet.startswith("steps/")]
+        starts = [i for i, (_, snippet) in enumerate(self.script.origins) if get_kind(snippet) == "step"]
         here = starts[number]
         return self.script.origins[here][0], self.script.origins[here + 1][0] - 1
 
     def trace_lines(self, first: int, last: int) -> Trace:
         """Returns the origin of the lines from `first` to `last`, which must come from one snippet."""
         snippet = self.script.find_snippet_for_line(first)
-        step = self._find_step_at_line(first) if snippet.startswith("steps/") else ""
+        step = self._find_step_at_line(first) if get_kind(snippet) == "step" else ""
         title, why = self._renderer.describe_step(self._plan, step) if step else ("", "")
         printed_by, number = self._find_source_line(snippet, first) if first == last else (snippet, 0)
         return Trace(
@@ -142,7 +142,7 @@ class Tracer:
         The file may be one that another template includes. The line number is 0 if unknown. All lines of a multi-line
         value are attributed to the template line that inserts the value.
         """
-        if snippet in library.list_library_files():
+        if get_kind(snippet) == "library":
             return snippet, library.find_source_line(snippet, self.lines, line - 1)
         file = snippet if is_shared_snippet(snippet) else "script.sh"
         if file not in self._printed:

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import os
 import re
 from functools import cache
 
+from pvegen.shell import layout
 from pvegen.shell.call_graph import split_functions
-from pvegen.shell.snippets import find_snippets_folder, list_snippet_files, read_normalized_bytes
+from pvegen.shell.snippets import read_builtin_file
 
-# Some functions are provided only for custom steps.
-_STEP_FOLDERS = ("steps/", "chapters/custom-steps/", "chapters/site-steps/")
+# These chapters have the functions that are provided only for custom steps.
+_CHAPTERS_FOR_SITES = "site_steps/"
 # Functions that a release has documented, and that no built-in step calls any longer.
 _RELEASED = frozenset((
     "answers", "api_answers", "expect", "get_web_address", "has_address_in", "has_root_login", "has_thin_pool",
@@ -31,12 +31,9 @@ def find_shell_command_names(snippet: str) -> list[str]:
 @cache
 def load_documented_functions() -> dict[str, str]:
     """Returns the text of each shared function that a built-in step calls, or called in a release, by name."""
-    snippets = {
-        name: read_normalized_bytes(os.path.join(find_snippets_folder(), name)).decode()
-        for name in sorted(list_snippet_files(find_snippets_folder()))
-        if name.endswith(".sh")
-    }
-    shared = [text for name, text in snippets.items() if name.startswith(("runtime/", "chapters/"))]
-    steps = [text for name, text in snippets.items() if name.startswith(_STEP_FOLDERS)]
+    snippets = {name: read_builtin_file(name).decode() for name in layout.list_files(".sh")}
+    shared = [snippets[name] for name in layout.list_shell_files("runtime", "host", "chapter")]
+    steps = [snippets[name] for name in layout.list_shell_files("step", "fragment")]
+    steps += [text for name, text in snippets.items() if name.startswith(_CHAPTERS_FOR_SITES)]
     called = _RELEASED | {word for text in steps for word in find_shell_command_names(text)}
     return {name: function for name, function in sorted(split_functions("\n".join(shared))) if name in called}

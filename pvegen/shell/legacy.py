@@ -20,9 +20,10 @@ from string import Formatter
 import jinja2
 from jinja2 import nodes
 
+from pvegen.shell import layout
 from pvegen.shell.documented_functions import find_shell_command_names
 from pvegen.shell.render import SYNTAX
-from pvegen.shell.snippets import find_snippets_folder, list_folder, list_snippet_files, read_normalized_bytes
+from pvegen.shell.snippets import list_snippet_files, read_builtin_file, read_normalized_bytes
 
 # The `pvegen` and `snippets` folders of the 0.2.0 release.
 RELEASED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "released-0.2.0.zip")
@@ -92,17 +93,15 @@ def find_names_removed_since_legacy_version() -> frozenset[str]:
     with zipfile.ZipFile(RELEASED) as archive:
         names = [name for name in archive.namelist() if name.startswith("snippets/") and not name.endswith("/")]
         released = {name.removeprefix("snippets/"): archive.read(name).decode() for name in names}
-    ours = find_snippets_folder()
-    shared = [f"shared/{name}" for name in list_folder(os.path.join(ours, "shared")) if name.endswith(".sh")]
-    current = [*list_snippet_files(ours), *shared]
-    return _collect_snippet_names(released) - _collect_snippet_names(
-        {name: read_normalized_bytes(os.path.join(ours, name)).decode() for name in current}
-    )
+    paths = {path: path for path in layout.list_shell_files("runtime", "host", "chapter", "library")}
+    paths |= {f"messages/{path}": path for path in layout.list_files("messages.toml")} | layout.map_overridable_names()
+    current = {name: read_builtin_file(path).decode() for name, path in paths.items()}
+    return _collect_snippet_names(released) - _collect_snippet_names(current)
 
 
 def _collect_snippet_names(texts: Mapping[str, str]) -> frozenset[str]:
     """Returns the names of the files, functions, messages and template values in a set of snippets."""
-    found = set(texts)
+    found = {name for name in texts if not name.startswith("messages/")}  # a message file may have any name
     for name, text in texts.items():
         if name.startswith("messages/"):
             found |= _list_message_names(text)

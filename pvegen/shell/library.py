@@ -11,11 +11,11 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import NamedTuple
 
+from pvegen.shell import layout
 from pvegen.shell.call_graph import find_mentioned_names, find_reachable_functions, split_functions
-from pvegen.shell.snippets import find_snippets_folder, list_folder, make_cache_key, read_normalized_bytes
+from pvegen.shell.snippets import make_cache_key, read_builtin_file, read_normalized_bytes
 from pvegen.support.cache import Cache
 
-FOLDER = "shared"
 # A search for a line break is several times faster than one for "^".
 _DEFINED_NAME = re.compile(r"\n(\w+(?= ?\(\))|awk_\w+(?=='$))", re.MULTILINE)
 _AWK_FRAGMENT = re.compile(r"^(awk_\w+)='$", re.MULTILINE)
@@ -30,12 +30,6 @@ class Definition(NamedTuple):
     file: str
     line: int
     text: str
-
-
-def list_library_files() -> list[str]:
-    """Returns the paths of the library's files, relative to the snippets folder and sorted."""
-    names = list_folder(os.path.join(find_snippets_folder(), FOLDER))
-    return sorted(f"{FOLDER}/{name}" for name in names if name.endswith(".sh"))
 
 
 @cache
@@ -53,11 +47,11 @@ def build_library_graph() -> dict[str, frozenset[str]]:
 @cache
 def _load_index() -> _Index:
     """Returns the library's index, from the user's cache if neither the library nor its parser has changed."""
-    folder = find_snippets_folder()
-    sources = {file: read_normalized_bytes(os.path.join(folder, file)) for file in list_library_files()}
+    sources = {file: read_builtin_file(file) for file in layout.list_shell_files("library")}
     parsers = (read_normalized_bytes(os.path.join(os.path.dirname(__file__), name)) for name in _PARSERS)
     inputs = b"\0".join([*parsers, *map(str.encode, sources), *sources.values()])
-    index: _Index = Cache().get_or_compute(make_cache_key(folder, FOLDER), inputs, lambda: _build_index(sources))
+    key = make_cache_key(layout.find_snippets_folder(), layout.LIBRARY_FOLDER)
+    index: _Index = Cache().get_or_compute(key, inputs, lambda: _build_index(sources))
     return index
 
 

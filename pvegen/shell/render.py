@@ -20,12 +20,12 @@ from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.pve.options import list_options_that_keep_volumes
 from pvegen.pve.units import NEEDED_UNITS
 from pvegen.script import NO_NETWORK
-from pvegen.shell import awk, quote, site_code, steps
+from pvegen.shell import awk, layout, quote, site_code, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
 from pvegen.shell.library import insert_library
 from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder
-from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, find_snippets_folder, make_snippet_error
+from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, locate_snippet, make_snippet_error
 from pvegen.support.bytecode import TemplateCache
 from pvegen.tables import list_undo_steps
 from pvegen.tables.site_steps import plan as site_steps
@@ -132,21 +132,20 @@ class Renderer:
         """
         self._site = os.fspath(site) if site else None
         self._language = language
-        self._folders = ([self._site] if self._site else []) + [find_snippets_folder()]
-        self.messages = Messages(self._folders, language)
-        self._environment = self._make_environment(_quote_template_value, self._folders, marked=marked)
-        self._files = self._make_environment(_validate_config_value, self._folders)
-        self._shared = self._make_environment(_quote_template_value, self._folders[-1:], marked=marked)
-        self._runtimes = RuntimeBuilder(self._folders, self.messages, self._render_shared_file)
+        self.messages = Messages(self._site, language)
+        self._environment = self._make_environment(_quote_template_value, self._site, marked=marked)
+        self._files = self._make_environment(_validate_config_value, self._site)
+        self._shared = self._make_environment(_quote_template_value, None, marked=marked)
+        self._runtimes = RuntimeBuilder(self._site, self.messages, self._render_shared_file)
 
     def _make_snippet_error(self, name: str, line: int, why: str) -> SnippetError:
         """Returns the error for a broken snippet: a user error for a custom one, otherwise an internal error."""
         of_site = self._site is not None and os.path.exists(os.path.join(self._site, name))
-        return make_snippet_error(self._site if of_site else None, name, line, why)
+        return make_snippet_error(self._site if of_site else None, locate_snippet(self._site, name), line, why)
 
-    def _make_environment(self, finalize: Any, folders: list[str], *, marked: bool = False) -> jinja2.Environment:
+    def _make_environment(self, finalize: Any, site: str | None, *, marked: bool = False) -> jinja2.Environment:
         environment = jinja2.Environment(
-            loader=SnippetLoader(folders),
+            loader=SnippetLoader(site),
             bytecode_cache=None if marked else TemplateCache(),
             extensions=["pvegen.shell.source_marks.SourceMarks"] if marked else [],
             auto_reload=False,
@@ -279,7 +278,8 @@ class Renderer:
             digest = _DIGEST.search(next(piece.text for piece in pieces if piece.name == snippet))
             digested = digest[0] if digest else NO_DIGEST
             made = marked._render_shared_file(snippet, manager, digested)
-        return parse_lines_with_source_positions(quote.remove_internal_markers(made))
+        lines = parse_lines_with_source_positions(quote.remove_internal_markers(made))
+        return [line._replace(snippet=locate_snippet(self._site, line.snippet)) for line in lines]
 
     def describe_step(self, script: Script, name: str) -> tuple[str, str]:
         """Returns the title of a step and the explanation of its purpose. Raises SnippetError."""
@@ -311,7 +311,7 @@ class Renderer:
             "undoes_files": "files" in metadata.member_undoes,
             "undoes_units": "units" in metadata.member_undoes,
             "function": function,
-            "snippet": name,
+            "snippet": locate_snippet(self._site, name),
             "text": quote.Sh(text),
             "title": self.messages.format_plain_message(title, **named),
             "title_word": self.messages.format_shell_quoted_message(title, **named),
@@ -379,7 +379,7 @@ class Renderer:
 
         Data in configuration files is not quoted here, because these files are quoted as a whole.
         """
-        environment = self._files if name.startswith("files/") else self._environment
+        environment = self._files if name.endswith(".conf") else self._environment
         try:
             return environment.get_template(name).render(values)
         except SnippetError:
@@ -405,7 +405,7 @@ class Renderer:
         import traceback
 
         frames = [(frame.filename, frame.lineno or 0) for frame in traceback.extract_tb(error.__traceback__)]
-        for folder in self._folders:
+        for folder in filter(None, (self._site, layout.find_snippets_folder())):
             start = os.path.join(folder, "")
             for path, line in reversed(frames):
                 if path.startswith(start):

@@ -18,32 +18,29 @@ from typing import Any, NamedTuple
 
 from pvegen import __version__
 from pvegen.script import NO_NETWORK
-from pvegen.shell import library
-from pvegen.shell.awk import list_awk_files
+from pvegen.shell import layout, library
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import build_call_graph, find_reachable_functions, split_functions
-from pvegen.shell.snippets import Messages, list_folder, make_cache_key, read_normalized_bytes
+from pvegen.shell.snippets import Messages, make_cache_key, read_builtin_file, read_normalized_bytes
 from pvegen.support.cache import Cache
 from pvegen.tables import list_undo_steps
 
 # The Python files that affect the rendered text. They are part of the cache key.
 _MAKERS = (
     "quote.py", "call_graph.py", "render.py", "runtime.py", "snippets.py", "steps.py",
-    "awk.py", "call_comments.py", "library.py",
+    "awk.py", "layout.py", "call_comments.py", "library.py",
     "../describe/model/description.py", "../pve/harmless.py", "../pve/harmless.toml", "../pve/units.py",
 )  # fmt: skip
-# The runtime's folders, in script order: first the state-changing functions, then the read-only ones.
-CHANGE_FOLDER, INSPECT_FOLDER = "runtime/change", "runtime/inspect"
-CHAPTERS = "chapters"
+# The runtime begins with these files, and its two sections with the other two. All others may be in any order.
+_FIRST_FILES = ("engine/header.runtime.sh", "engine/section.runtime.change.sh", "engine/section.runtime.sh")
+# The runtime files in this folder are linked only if a script manages an interface, and those in a subfolder
+# that is named after a network manager only for that manager.
+_NETWORK_FOLDER = "network"
+MANAGERS = ("etcnet", "ifupdown2", NO_NETWORK)
 # The placeholder for a checksum that has not been computed yet.
 NO_DIGEST = "0" * 64
 # The last line of every script. The runtime's checksum includes it.
 END = 'main "$@"\n'
-
-
-def is_shared_snippet(snippet: str) -> bool:
-    """Returns whether a template file belongs to the shared shell library or to one of its optional modules."""
-    return snippet.startswith(("runtime/", f"{CHAPTERS}/", f"{library.FOLDER}/"))
 
 
 class Piece(NamedTuple):
@@ -96,19 +93,20 @@ class Runtime(NamedTuple):
 class RuntimeBuilder:
     """Builds and caches the shared shell library (runtime) of node scripts, once for each network manager."""
 
-    def __init__(self, folders: list[str], messages: Messages, render: Callable[..., str]) -> None:
+    def __init__(self, site: str | None, messages: Messages, render: Callable[..., str]) -> None:
         """Stores the inputs for building the shared shell library.
 
-        - `folders`: the template folders, with the built-in one last.
+        - `site`: the custom snippets folder, if any.
         - `render`: a function that renders one template file for a network manager.
         """
-        self._folders, self._messages, self._render = folders, messages, render
+        self._folders = [*filter(None, [site]), layout.find_snippets_folder()]
+        self._messages, self._render = messages, render
         self._made: dict[str, Runtime] = {}
 
     def get_runtime(self, manager: str) -> Runtime:
         """Returns the shared shell library (runtime) for a network manager, from the cache if possible."""
         if manager not in self._made:
-            source = b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs(manager)])
+            source = b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs()])
             cached = Cache().get_or_compute(
                 make_cache_key(*self._folders, manager), source, lambda: self._build_shell_library(manager)
             )
@@ -120,33 +118,12 @@ class RuntimeBuilder:
             self._made[manager] = made
         return self._made[manager]
 
-    def _list_shell_library_files(self, manager: str) -> Iterator[str]:
-        """Yields the template files of the shared shell library, in the order in which they appear in a script."""
-        variants = [manager] if manager == NO_NETWORK else ["network", manager]
-        places = ["runtime"]
-        for folder in (CHANGE_FOLDER, INSPECT_FOLDER):
-            places += [folder, *(f"{folder}/{variant}" for variant in variants)]
-        for place in places:
-            names = sorted(list_folder(os.path.join(self._folders[-1], place)))
-            yield from (f"{place}/{name}" for name in names if name.endswith(".sh"))
-
-    def _list_optional_module_files(self) -> Iterator[str]:
-        """Yields the template files of all optional shell modules (chapters)."""
-        for name in sorted(list_folder(os.path.join(self._folders[-1], CHAPTERS))):
-            place = f"{CHAPTERS}/{name}"
-            yield from (f"{place}/{file}" for file in sorted(list_folder(os.path.join(self._folders[-1], place))))
-
-    def _read_cache_inputs(self, manager: str) -> Iterator[bytes]:
+    def _read_cache_inputs(self) -> Iterator[bytes]:
         package = os.path.dirname(os.path.abspath(__file__))
         yield from (read_normalized_bytes(os.path.join(package, name)) for name in _MAKERS)
         yield " ".join(list_undo_steps()).encode()
-        for name in (
-            *self._list_shell_library_files(manager),
-            *self._list_optional_module_files(),
-            *library.list_library_files(),
-            *list_awk_files(),
-        ):
-            yield name.encode() + b"\0" + read_normalized_bytes(os.path.join(self._folders[-1], name))
+        for name in (*layout.list_shell_files("runtime", "host", "chapter", "library"), *layout.list_files(".awk")):
+            yield name.encode() + b"\0" + read_builtin_file(name)
 
     def _build_shell_library(self, manager: str) -> dict[str, Any]:
         """Renders the shared shell library and its optional modules, and indexes their functions.
@@ -154,10 +131,9 @@ class RuntimeBuilder:
         The result consists of plain data types, so that it can be cached.
         """
         pieces = [
-            _make_rendered_file_record(name, self._render(name, manager))
-            for name in self._list_shell_library_files(manager)
+            _make_rendered_file_record(name, self._render(name, manager)) for name in _list_runtime_files(manager)
         ]
-        changing = [piece for piece in pieces if piece.name.startswith(CHANGE_FOLDER)]
+        changing = [piece for piece in pieces if layout.is_changing(piece.name)]
         pieces[1 : 1 + len(changing)] = _insert_checksum(changing)[0]
         linked = library.select_definitions("".join(piece.text for piece in pieces))
         pieces, digest = _insert_checksum([*pieces, *_group_by_file(linked.values())], END)
@@ -185,13 +161,35 @@ class RuntimeBuilder:
     def _render_optional_shell_modules(self, manager: str) -> Iterator[Chapter]:
         """Renders all optional shell modules (chapters), sorted by name."""
         made: dict[str, list[Piece]] = {}
-        for name in self._list_optional_module_files():
-            made.setdefault(name.split("/")[1], []).append(
+        for name in sorted(layout.list_shell_files("chapter"), key=_rank_chapter_file):
+            made.setdefault(layout.get_stem(name), []).append(
                 _make_rendered_file_record(name, self._render(name, manager))
             )
         for name, pieces in made.items():
             pieces, _ = _insert_checksum(pieces)
             yield Chapter(name, "".join(piece.text for piece in pieces), pieces)
+
+
+def _list_runtime_files(manager: str) -> list[str]:
+    """Returns the files of a network manager's runtime: the header, the state-changing ones, the read-only ones."""
+    paths = [path for path in layout.list_shell_files("runtime", "host") if _is_linked_for_manager(path, manager)]
+    return sorted(paths, key=_rank_runtime_file)
+
+
+def _is_linked_for_manager(path: str, manager: str) -> bool:
+    subject, subfolder, *_ = path.split("/")
+    if subject != _NETWORK_FOLDER:
+        return True
+    return subfolder == manager if subfolder in MANAGERS else manager != NO_NETWORK
+
+
+def _rank_runtime_file(path: str) -> tuple[object, ...]:
+    former = layout.get_former_name(path).split("/")
+    return path != _FIRST_FILES[0], former[1], len(former), former[2:3] != ["network"], former
+
+
+def _rank_chapter_file(path: str) -> tuple[object, ...]:
+    return tuple(layout.get_former_name(path).split("/"))
 
 
 def _group_by_file(definitions: Iterable[library.Definition]) -> Iterator[Piece]:
@@ -202,7 +200,7 @@ def _group_by_file(definitions: Iterable[library.Definition]) -> Iterator[Piece]
 
 def _make_library_chapter(name: str, definition: library.Definition) -> Chapter:
     """Returns the chapter that holds one function or awk fragment of snippets/shared."""
-    chapter = f"{library.FOLDER}-{name}"
+    chapter = f"{layout.LIBRARY_FOLDER}-{name}"
     text = f"# {'-' * 75}\n# CHAPTER {chapter} {NO_DIGEST}\n\n{definition.text}"
     pieces, _ = _insert_checksum([_make_rendered_file_record(definition.file, text)])
     return Chapter(chapter, pieces[0].text, pieces)

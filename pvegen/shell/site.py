@@ -7,36 +7,34 @@ name would be ignored silently.
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
 from pvegen.messages import catalogue
-from pvegen.shell.runtime import is_shared_snippet
-from pvegen.shell.snippets import FOLDERS, find_snippets_folder
+from pvegen.shell.layout import map_overridable_names
+from pvegen.shell.snippets import FOLDERS
 from pvegen.support import textfile
 from pvegen.support.spelling import find_closest_match
 
-# Custom messages may be in a single file, whereas the built-in ones are in a folder.
-_MESSAGES = {"messages/en.toml"}
+# Messages are overridden by key, so all these files are used.
+_MESSAGE_FILE = re.compile(r"messages/en(?:/[^/]+)?\.toml")
 
 
 def find_unused_snippets(site: Path) -> list[str]:
     """Returns one message line for each unused file in a custom snippets folder."""
-    place = Path(find_snippets_folder())
-    builtin = {
-        name for name in _list_snippet_paths(place) if (place / name).is_file() and not is_shared_snippet(name)
-    } | _MESSAGES
     found = sorted(_list_snippet_paths(site))
+    usable = {*map_overridable_names(), "messages/en.toml", *filter(_MESSAGE_FILE.fullmatch, found)}
     included = _find_included_snippets(site, found)
     problems = []
     for name in found:
         path = site / name
-        if path.is_dir() and name not in builtin:
+        if path.is_dir() and name not in usable:
             continue
         if not path.is_file():
             problems.append(catalogue.format_message("build", "unused_kind", name=name))
-        elif name not in builtin and name not in included:
-            near = find_closest_match(name, sorted(builtin))
+        elif name not in usable and name not in included:
+            near = find_closest_match(name, sorted(usable))
             shown = catalogue.escape_unprintable(name)
             problems.append(catalogue.format_message("build", "unused_near", name=name, near=near) if near else shown)
     return problems

@@ -6,7 +6,7 @@ import hashlib
 import os
 import re
 import tomllib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from functools import cached_property
 from string import Formatter
 from typing import Any
@@ -16,11 +16,11 @@ from jinja2.loaders import split_template_path
 
 from pvegen.messages import catalogue
 from pvegen.messages.errors import InternalError, UserError
-from pvegen.shell import quote
+from pvegen.shell import layout, quote
 from pvegen.support import textfile
 from pvegen.support.cache import Cache
 
-# The keys of steps/NAME.toml that scripts print.
+# The keys of a step's metadata that scripts print.
 STEP_WORDS = ("title", "why")
 
 # Placeholders that only pvegen 0.1.0 filled in. Custom messages may still use them.
@@ -60,16 +60,7 @@ def make_snippet_error(site: str | None, name: str, line: int, why: str) -> Snip
     return _SiteSnippetError(catalogue.format_message("build", "site", path=site, why=text))
 
 
-def find_snippets_folder() -> str:
-    """Returns the folder of the built-in snippets: inside the installed package, or next to it in a checkout."""
-    package = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-    for folder in (os.path.join(package, "snippets"), os.path.join(os.path.dirname(package), "snippets")):
-        if os.path.exists(os.path.join(folder, "script.sh")):
-            return folder
-    raise FileNotFoundError("pvegen was installed without its snippets")
-
-
-# The subfolders that contain only snippets.
+# The subfolders of a custom snippets folder that contain only snippets. The last two are no longer overridable.
 FOLDERS = ("steps", "files", "messages", "runtime", "chapters")
 
 
@@ -79,17 +70,29 @@ def read_normalized_bytes(path: str) -> bytes:
         return textfile.normalize_text_bytes(file.read())
 
 
-class SnippetLoader(jinja2.BaseLoader):
-    """A Jinja loader that takes each snippet from the first folder that contains it."""
+def read_builtin_file(path: str) -> bytes:
+    """Reads a file by its path in the folder of the built-in snippets."""
+    return read_normalized_bytes(os.path.join(layout.find_snippets_folder(), path))
 
-    def __init__(self, folders: Sequence[str]) -> None:
-        self._folders = folders
+
+def locate_snippet(site: str | None, name: str) -> str:
+    """Returns the path of a template in the custom snippets folder `site` if it is there, else the built-in path."""
+    return name if site and os.path.isfile(os.path.join(site, name)) else layout.find_builtin_path(name)
+
+
+class SnippetLoader(jinja2.BaseLoader):
+    """A Jinja loader that takes each snippet from the custom snippets folder if it is there, else the built-in one."""
+
+    def __init__(self, site: str | None) -> None:
+        self._site = site
 
     def get_source(self, environment: jinja2.Environment, template: str) -> tuple[str, str, None]:
         """Returns a snippet's text and path. Raises jinja2.TemplateNotFound, or ValueError if it is not text."""
-        for folder in self._folders:
-            path = os.path.join(folder, *split_template_path(template))
-            if os.path.isfile(path):
+        for folder, name in (
+            (self._site, template),
+            (layout.find_snippets_folder(), layout.find_builtin_path(template)),
+        ):
+            if folder and os.path.isfile(path := os.path.join(folder, *split_template_path(name))):
                 return read_normalized_bytes(path).decode(), path, None
         raise jinja2.TemplateNotFound(template)
 
@@ -103,7 +106,7 @@ def list_folder(folder: str) -> list[str]:
 
 
 def list_snippet_files(folder: str, place: str = "") -> Iterator[str]:
-    """Yields the relative paths of all snippets in a folder. Unrelated files and subfolders are skipped."""
+    """Yields the relative paths of the custom snippets in a folder. Unrelated files and subfolders are skipped."""
     for name in list_folder(os.path.join(folder, place) if place else folder):
         if name.endswith((".sh", ".toml", ".conf")) and (place or name.endswith(".sh")):
             yield place + name
@@ -122,18 +125,17 @@ class Messages:
     `source` holds the bytes of all message files, for use in cache keys.
     """
 
-    def __init__(self, folders: Sequence[str], language: str) -> None:
-        """Loads the messages of all snippet folders; the built-in folder is the last. Raises SnippetError."""
+    def __init__(self, site: str | None = None, language: str = "en") -> None:
+        """Loads the built-in messages, then those of the custom snippets folder `site`. Raises SnippetError."""
         self._texts: dict[str, str] = {}
         self._of_site: dict[str, str] = {}
-        self._site = folders[0] if len(folders) > 1 else None
+        self._site = site
         self.source = b""
-        for folder in reversed(folders):
-            self._load_folder(
-                folder,
-                [*_list_step_metadata_files(folder), *_list_message_files(folder, language)],
-                is_site=folder != folders[-1],
-            )
+        names = [*layout.list_files(".step.toml"), *layout.list_files("messages.toml")]
+        self._load_folder(layout.find_snippets_folder(), names, is_site=False)
+        if site is not None:
+            names = [*_list_step_metadata_files(site), *_list_message_files(site, language)]
+            self._load_folder(site, names, is_site=True)
 
     def _load_folder(self, folder: str, names: list[str], *, is_site: bool) -> None:
         """Adds the messages from the named files of one snippets folder."""
@@ -229,12 +231,12 @@ class Messages:
 
 
 def _list_step_metadata_files(folder: str) -> list[str]:
-    """Returns the steps/NAME.toml files of a snippets folder, which hold the English step titles."""
+    """Returns the steps/NAME.toml files of a custom snippets folder, which hold step titles."""
     return [f"steps/{name}" for name in sorted(list_folder(os.path.join(folder, "steps"))) if name.endswith(".toml")]
 
 
 def _list_message_files(folder: str, language: str) -> list[str]:
-    """Returns a language's message files: those in messages/LANGUAGE/, then messages/LANGUAGE.toml."""
+    """Returns the custom message files: those in messages/LANGUAGE/, then messages/LANGUAGE.toml."""
     place = f"messages/{language}"
     several = [f"{place}/{name}" for name in sorted(list_folder(os.path.join(folder, place))) if name.endswith(".toml")]
     return several + ([f"{place}.toml"] if f"{language}.toml" in list_folder(os.path.join(folder, "messages")) else [])
@@ -249,9 +251,9 @@ def _parse_message_file(site: str | None, name: str, source: bytes) -> dict[str,
         found = tomllib.loads(source.decode())
     except ValueError as error:
         raise make_snippet_error(site, name, 0, str(error)) from error
-    if not name.startswith("steps/"):
+    if not (name.startswith("steps/") or name.endswith(".step.toml")):
         return found
-    step = os.path.basename(name).removesuffix(".toml")
+    step = layout.get_stem(name)
     return {f"step.{step}.{word}": found[word] for word in STEP_WORDS if word in found}
 
 

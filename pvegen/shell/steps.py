@@ -1,17 +1,17 @@
-"""Loads the metadata of each step from `snippets/steps/<snippet>.toml`.
+"""Loads the metadata of each step from its file `<snippet>.step.toml`.
 
 Scripts print `title` and `why`, as the messages step.<snippet>.<key>. The other keys are used on the workstation.
 """
 
 from __future__ import annotations
 
-import os
 import tomllib
 from functools import cache
 from typing import NamedTuple
 
 from pvegen.script import Step
-from pvegen.shell.snippets import find_snippets_folder, list_folder, make_cache_key, read_normalized_bytes
+from pvegen.shell import layout
+from pvegen.shell.snippets import make_cache_key, read_builtin_file
 from pvegen.support.cache import Cache
 from pvegen.tables import list_undo_steps
 from pvegen.tables.site_steps.model import STEP_PREFIX
@@ -77,17 +77,15 @@ def is_batched(step: Step, target: str) -> bool:
 @cache
 def load_step_metadata() -> dict[str, StepMetadata]:
     """Returns the metadata of all built-in steps, by step name."""
-    folder = os.path.join(find_snippets_folder(), "steps")
-    files = sorted(name for name in list_folder(folder) if name.endswith(".toml"))
-    sources = {file: read_normalized_bytes(os.path.join(folder, file)) for file in files}
+    sources = {file: read_builtin_file(file) for file in layout.list_files(".step.toml")}
     tables = Cache().get_or_compute(
-        make_cache_key(folder),
+        make_cache_key(layout.find_snippets_folder(), "steps"),
         b"\0".join([*map(str.encode, sources), *sources.values()]),
         lambda: {file: tomllib.loads(source.decode()) for file, source in sources.items()},
     )
     found, undo_steps = {}, list_undo_steps()
     for file, facts in tables.items():
-        snippet = file.removesuffix(".toml")
+        snippet = layout.get_stem(file)
         name = facts.get("step", snippet.replace("_", "-"))
         found[name] = StepMetadata(
             name,

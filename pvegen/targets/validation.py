@@ -22,7 +22,7 @@ _format_message, _make_error = (
 
 # The types of facts. Each is also a message name in the catalogue. A tuple in SHAPE lists the allowed values.
 TEXT, WORDS, BOOLEAN, NUMBER, DATE, OPTION = "text", "words", "boolean", "number", "date", "option"
-# A non-empty table that maps time services to their configuration files. Each needs a template in snippets/files/.
+# A non-empty table that maps time services to their configuration files. Each needs a template in snippets/node/time/.
 SERVICES = "services"
 TIME_SERVICES = {"chrony", "chronyd", "ntp", "ntpd", "ntpsec", "openntpd", "systemd-timesyncd"}
 

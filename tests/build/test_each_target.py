@@ -23,9 +23,9 @@ from pvegen.commands.targets import find_differing_os_properties
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
-from pvegen.shell import lint
+from pvegen.shell import layout, lint
 from pvegen.shell.render import RenderedScript
-from pvegen.shell.snippets import find_snippets_folder
+from pvegen.shell.snippets import read_builtin_file
 from pvegen.targets import Target
 from pvegen.targets.facts import parse_facts
 from pvegen.targets.validation import SHAPE
@@ -39,9 +39,8 @@ LINK = re.compile(r"^\[\[link\]\]\n(?:.+\n)+\n", re.MULTILINE)
 WORD = re.compile(r"[a-z_]+")
 FUNCTIONS = {
     name
-    for folder in ("runtime", "chapters")
-    for path in Path(find_snippets_folder(), folder).rglob("*.sh")
-    for name in re.findall(r"^([a-z_]+)\(\) \{$", path.read_text("utf-8"), re.MULTILINE)
+    for path in layout.list_shell_files("runtime", "host", "chapter")
+    for name in re.findall(r"^([a-z_]+)\(\) \{$", read_builtin_file(path).decode(), re.MULTILINE)
 }
 VLAN_AWARE = re.compile(r"^vlan_aware = .*\n", re.MULTILINE)
 DEBIAN_ONLY_KEYS = re.compile(r"^(?:proxmox|ceph|security) = .*\n", re.MULTILINE)

@@ -8,7 +8,7 @@ import pytest
 from helpers import workstation
 from helpers.read_only_code_support import EXPANSION, PARSER, list_command_words, walk
 
-from pvegen.shell import library
+from pvegen.shell import layout, library
 from pvegen.shell.call_graph import split_functions
 
 DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
@@ -17,8 +17,8 @@ SOURCES = {
     for folder in ("snippets", "pvegen")
     for path in sorted((workstation.ROOT / folder).rglob("*.sh"))
 }
-SHARED = "".join(text + "\n" for path, text in SOURCES.items() if path.parent.name == library.FOLDER)
-CALLERS = "".join(text + "\n" for path, text in SOURCES.items() if path.parent.name != library.FOLDER)
+SHARED = "".join(text + "\n" for path, text in SOURCES.items() if path.parent.name == layout.LIBRARY_FOLDER)
+CALLERS = "".join(text + "\n" for path, text in SOURCES.items() if path.parent.name != layout.LIBRARY_FOLDER)
 
 
 def test_a_script_gets_what_it_calls_with_the_dependencies_and_nothing_else() -> None:

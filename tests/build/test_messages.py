@@ -7,11 +7,12 @@ import tomllib
 from pathlib import Path
 
 from pvegen.review.risks import load_risks
+from pvegen.shell import layout
 from pvegen.shell.steps import StepMetadata
 
 ROOT = Path(__file__).resolve().parents[2]
 SNIPPETS = ROOT / "snippets"
-FILES = sorted((SNIPPETS / "messages" / "en").iterdir())
+FILES = sorted(SNIPPETS.rglob("*messages.toml"))
 MESSAGES = {name: text for path in FILES for name, text in tomllib.loads(path.read_text("utf-8")).items()}
 SHELL_SOURCES = "\n".join(path.read_text("utf-8") for path in sorted(SNIPPETS.rglob("*.sh")))
 ALL_SOURCES = SHELL_SOURCES + (ROOT / "pvegen/shell/render.py").read_text("utf-8")
@@ -19,7 +20,10 @@ ALL_SOURCES = SHELL_SOURCES + (ROOT / "pvegen/shell/render.py").read_text("utf-8
 COMPUTED_KEYS = re.compile(r"usage\..*|cluster\.ports_\d")
 # Message keys that only released translations have.
 RETIRED_KEYS = {"firewall.let_in", "firewall.port", "firewall.group", "firewall.extra_rule"}
-STEPS = {path.stem: tomllib.loads(path.read_text("utf-8")) for path in (SNIPPETS / "steps").glob("*.toml")}
+STEPS = {
+    layout.get_stem(path): tomllib.loads((SNIPPETS / path).read_text("utf-8"))
+    for path in layout.list_files(".step.toml")
+}
 
 
 def test_every_message_is_used() -> None:
@@ -35,7 +39,7 @@ def test_every_used_message_is_in_the_catalogue() -> None:
 
 
 def test_every_step_has_complete_and_valid_metadata() -> None:
-    assert STEPS.keys() == {path.stem for path in (SNIPPETS / "steps").glob("*.sh")}
+    assert STEPS.keys() == {layout.get_stem(path) for path in layout.list_shell_files("step")}
     for name, facts in STEPS.items():
         assert {"title", "why", "does", "risk"} <= facts.keys() <= {*StepMetadata._fields, "step", "title", "why"}, name
         assert facts["risk"] in load_risks(), name

@@ -8,6 +8,7 @@ import pytest
 from helpers import workstation
 
 OUTPUT_VARIABLES = "tap|shown|top|bad|points|points_bad|points_todo|subtest"
+OUTPUT_FILES = ("engine/output/", "engine/main.", "engine/arguments.", "engine/exit.")
 SNIPPETS = workstation.ROOT / "snippets"
 
 
@@ -17,7 +18,7 @@ def test_only_the_output_functions_assign_the_output_variables() -> None:
     found = []
     for path in sorted(SNIPPETS.rglob("*.sh")):
         name = path.relative_to(SNIPPETS).as_posix()
-        if name.startswith("runtime/inspect/1"):
+        if name.startswith(OUTPUT_FILES):
             continue
         text = re.sub(r"\{\{.*?\}\}", "", path.read_text("utf-8"), flags=re.DOTALL)
         found += [

@@ -42,8 +42,8 @@ def list_strings(value: Any) -> Iterator[str]:
 
 def list_messages() -> Iterator[str]:
     """Yields the catalogues' messages, and the reports and runbooks in which their placeholders are filled in."""
-    for folder in ("pvegen/messages/en", "snippets/messages/en", "pvegen/pve"):
-        for path in sorted((ROOT / folder).glob("*.toml")):
+    for pattern in ("pvegen/messages/en/*.toml", "snippets/**/*messages.toml", "pvegen/pve/*.toml"):
+        for path in sorted(ROOT.glob(pattern)):
             yield from list_strings(tomllib.loads(path.read_text("utf-8")))
     for path in [*sorted(ROOT.glob("tests/errors/*.txt")), *sorted(ROOT.glob("dist/*/RUNBOOK.md"))]:
         yield from (line for line in path.read_text("utf-8").split("\n") if not re.match(r" *\d+ \|", line))
@@ -61,7 +61,7 @@ def list_options(words: list[str]) -> list[str]:
 @cache
 def list_node_script_words() -> set[str]:
     """Returns the commands and options of node scripts: the patterns of read_call, and those that chapters add."""
-    parser = (ROOT / "snippets/runtime/inspect/12-arguments.sh").read_text("utf-8").partition("call_typed=")[0]
+    parser = (ROOT / "snippets/engine/arguments.runtime.sh").read_text("utf-8").partition("call_typed=")[0]
     words = {word for patterns in re.findall(r"(?m)^ {12}(\S[^)]*)\)", parser) for word in patterns.split(" | ")}
     for path in ROOT.glob("snippets/**/*.sh"):
         for kind, name in re.findall(r"(?m)^(call|option)_(\w+)\(\)", path.read_text("utf-8")):

@@ -8,8 +8,8 @@ from helpers.read_only_code_support import (
     find_modifications,
 )
 
+from pvegen.shell import layout
 from pvegen.shell.call_graph import split_functions
-from pvegen.shell.runtime import CHANGE_FOLDER, INSPECT_FOLDER
 
 
 @pytest.mark.parametrize(
@@ -36,17 +36,15 @@ def test_modifying_commands_are_detected(shell: str, is_change: bool) -> None:
 @pytest.mark.not_quick
 @pytest.mark.parametrize("example", ["local", "office"])
 def test_only_state_changing_functions_modify_the_node(example: str) -> None:
-    """Code that modifies a node is in snippets/runtime/change/ or a chapter's *-change.sh. Other code only requests
-    changes.
-    """
+    """Code that modifies a node is in the files *.change.sh. Other code only requests changes."""
     script = workstation.render_scripts(workstation.load_view(workstation.ROOT / f"examples/{example}.toml"))[0]
     runtime = script.runtime
     texts = {"steps": "\n".join(text for name, text in split_functions(script.head) if name.startswith("step_"))}
-    texts |= {piece.name: piece.text for piece in runtime.pieces if piece.name.startswith(INSPECT_FOLDER)}
+    texts |= {piece.name: piece.text for piece in runtime.pieces if not layout.is_changing(piece.name)}
     pieces = [piece for chapter in runtime.chapters for piece in chapter.pieces]
-    texts |= {piece.name: piece.text for piece in pieces if not piece.name.endswith("-change.sh")}
+    texts |= {piece.name: piece.text for piece in pieces if not layout.is_changing(piece.name)}
     found = {
         (name, function): what for name, shell in texts.items() for function, what in find_modifications(shell).items()
     }
     assert found == {}
-    assert any(find_modifications(piece.text) for piece in runtime.pieces if piece.name.startswith(CHANGE_FOLDER))
+    assert any(find_modifications(piece.text) for piece in runtime.pieces if layout.is_changing(piece.name))

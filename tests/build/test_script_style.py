@@ -9,6 +9,7 @@ import pytest
 from helpers import workstation
 from helpers.read_only_code_support import EXPANSION, PARSER, get_text, list_command_words, walk
 
+from pvegen.shell import layout
 from pvegen.shell.call_graph import split_functions
 from pvegen.shell.lint_input import scan_identifiers
 
@@ -125,10 +126,7 @@ def test_state_changing_functions_use_if_instead_of_or_lists(manager: str) -> No
     runtime = workstation.get_renderer().get_runtime(manager)
     pieces = [*runtime.pieces, *(piece for chapter in runtime.chapters for piece in chapter.pieces)]
     functions = [
-        function
-        for piece in pieces
-        if re.search(r"/change/|/\d+-change\.sh", piece.name)
-        for _, function in split_functions(piece.text)
+        function for piece in pieces if layout.is_changing(piece.name) for _, function in split_functions(piece.text)
     ]
     assert len(functions) > 30
     assert [found for function in functions for found in find_or_conditionals(function)] == []

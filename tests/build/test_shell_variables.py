@@ -9,9 +9,12 @@ import pytest
 from helpers.shell_variables import TOP_LEVEL, Overwrite, find_overwrites
 from helpers.workstation import ROOT
 
+from pvegen.shell import layout
+
 SHARED = tomllib.loads((ROOT / "snippets/variables.toml").read_text("utf-8"))
+NODE_FILES = ("script.sh", *layout.list_shell_files("step", "fragment", "runtime", "host", "chapter"))
 SCRIPT_FILES = {
-    "node": ["snippets/script.sh", *(f"snippets/{folder}/**/*.sh" for folder in ("steps", "runtime", "chapters"))],
+    "node": [f"snippets/{path}" for path in NODE_FILES],
     "update": ["snippets/update.sh", "snippets/update/**/*.sh"],
     "change": ["pvegen/runbook/change/shell/*.sh"],
     "dead_cluster": ["snippets/dead_cluster.sh"],

@@ -24,7 +24,7 @@ def test_the_encoding_of_a_custom_snippet_does_not_affect_the_scripts(
 ) -> None:
     """The scripts equal those built from a plain UTF-8 file, and have Unix line endings."""
     text = (
-        (workstation.ROOT / "snippets" / "steps" / "time.sh")
+        (workstation.ROOT / "snippets/node/time/time.step.sh")
         .read_text("utf-8")
         .replace("step_time() {", "step_time() {\n    : ours")
     )

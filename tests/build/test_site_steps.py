@@ -15,7 +15,7 @@ from pvegen.describe.load import load_description
 from pvegen.messages.errors import UserError
 from pvegen.review.compare import compare_clusters
 from pvegen.shell.render import RenderedScript, Renderer
-from pvegen.shell.snippets import find_snippets_folder
+from pvegen.shell.snippets import read_builtin_file
 from pvegen.shell.steps import load_step_metadata
 from pvegen.tables.site_steps.model import SHELL_PREFIX, STEP_PREFIX
 from pvegen.targets import get_builtin_targets
@@ -137,7 +137,7 @@ def test_a_build_without_the_previous_snippets_names_them(
 ) -> None:
     view, site = load_view(tmp_path, "true\n"), tmp_path / "site"
     (site / "steps").mkdir(parents=True)
-    (site / "steps/manager.sh").write_bytes(Path(find_snippets_folder(), "steps/manager.sh").read_bytes())
+    (site / "steps/manager.sh").write_bytes(read_builtin_file("node/manager.step.sh"))
     for snippets, is_check, is_named in ((site, False, False), (site, check, False), (None, check, True)):
         build_clusters([view], tmp_path / "dist", check=is_check, lint=False, snippets=snippets)
         assert ("steps/manager.sh" in capsys.readouterr().err) == is_named

@@ -15,10 +15,11 @@ from scripts.acme_support import ACCOUNT, BY_HTTP, EXAMPLE_CA
 
 from pvegen.build import build_clusters
 from pvegen.describe.derivation.views import View
+from pvegen.shell import layout
 from pvegen.shell.documented_functions import find_shell_command_names, load_documented_functions
 from pvegen.shell.legacy import find_legacy_snippets
 from pvegen.shell.site import find_unused_snippets
-from pvegen.shell.snippets import Messages, find_snippets_folder
+from pvegen.shell.snippets import Messages, read_builtin_file
 
 pytestmark = pytest.mark.not_quick
 
@@ -71,6 +72,7 @@ def copy_snippets(release: Path, site: Path, folders: Iterable[str] = OVERRIDABL
 
 
 def list_shared_functions(snippets: Path) -> set[str]:
+    """Returns the shared functions of a release up to 0.6.0, whose snippets were sorted by kind."""
     paths = [path for folder in ("runtime", "chapters", "shared") for path in (snippets / folder).rglob("*.sh")]
     return {name for path in paths for name in FUNCTION.findall(path.read_text("utf-8"))}
 
@@ -82,7 +84,10 @@ def test_no_released_file_is_unused_or_needs_the_fallback(release: Path, tmp_pat
 
 
 def test_functions_that_released_steps_call_still_exist(release: Path) -> None:
-    removed = list_shared_functions(release / "snippets") - list_shared_functions(Path(find_snippets_folder()))
+    shared = "\n".join(
+        read_builtin_file(path).decode() for path in layout.list_files(".sh") if layout.is_shared_snippet(path)
+    )
+    removed = list_shared_functions(release / "snippets") - {*FUNCTION.findall(shared)}
     steps = {path.name: path.read_text("utf-8") for path in (release / "snippets/steps").glob("*.sh")}
     assert len(steps) > 20
     assert {name: calls for name, text in steps.items() if (calls := removed & {*find_shell_command_names(text)})} == {}
@@ -98,7 +103,7 @@ def test_released_message_keys_still_exist(release: Path) -> None:
     paths = (release / "snippets/messages").rglob("*.toml")
     keys = {key for path in paths for key in tomllib.loads(path.read_text("utf-8"))}
     assert len(keys) > 100
-    assert keys - Messages([find_snippets_folder()], "en").fields.keys() == set()
+    assert keys - Messages().fields.keys() == set()
 
 
 @pytest.mark.parametrize("folders", [("steps", "files"), ("messages",)], ids="+".join)

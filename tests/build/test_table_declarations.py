@@ -88,7 +88,7 @@ def test_the_steps_of_an_undone_key_are_undo_steps(deletion: Deletion) -> None:
 def test_a_script_without_tables_has_every_undo_function() -> None:
     script = build_script(describe_node([]))
     functions = [f"undo_{step.replace('-', '_')}()" for step in list_undo_steps()]
-    assert [name for name in functions if f"\n{name} " not in script] == [], "add them to snippets/runtime/inspect/"
+    assert [name for name in functions if f"\n{name} " not in script] == [], "add them to the table's undo.host.sh"
 
 
 @each_undone_key

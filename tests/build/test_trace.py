@@ -15,8 +15,8 @@ from pvegen.commands.trace import split_file_and_position
 from pvegen.describe.derivation.views import View
 from pvegen.review import variants as vary
 from pvegen.review.trace import Tracer
+from pvegen.shell.layout import get_kind, is_shared_snippet
 from pvegen.shell.render import Renderer
-from pvegen.shell.runtime import is_shared_snippet
 
 pytestmark = pytest.mark.not_quick
 
@@ -83,9 +83,9 @@ def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: 
     """
     one = create_tracer(example, index)
     printing: dict[str, list[str]] = {}
-    own = next(first for first, snippet in one.script.origins if snippet.startswith("runtime/"))
+    own = next(first for first, snippet in one.script.origins if get_kind(snippet) == "runtime")
     for line in range(1, len(one.lines) if (example, index) in (("local", 0), ("mypve", 1)) else own):
-        of_steps = one.script.find_snippet_for_line(line).startswith("steps/")
+        of_steps = get_kind(one.script.find_snippet_for_line(line)) == "step"
         traced = one.trace_lines(line, line)
         text = one.lines[line - 1]
         if not traced.snippet_line and traced.snippet.startswith("shared/"):
@@ -189,7 +189,7 @@ def test_trace_reports_the_source_file_and_line(project: Path) -> None:
     stated = (project / "cluster.toml").read_text("utf-8").split("\n").index('address = "10.0.0.252/24"') + 1
     assert (done.returncode, done.stderr) == (0, "")
     assert f'cluster.toml:{stated}:11: node[pve2].address = "10.0.0.252/24"' in done.stdout
-    assert "step      bridge: " in done.stdout and "snippets/steps/bridge_etcnet.sh:" in done.stdout
+    assert "step      bridge: " in done.stdout and "snippets/network/bridge_etcnet.step.sh:" in done.stdout
     assert "targets/alt-p8.toml:" in done.stdout
     data = json.loads(
         workstation.run_pvegen("trace", f"dist/mypve/pve2.sh:{line}", "--format", "json", cwd=project).stdout
@@ -270,7 +270,7 @@ def test_a_shellcheck_finding_names_the_key(project: Path) -> None:
     """Uses a custom snippet with a ShellCheck finding on a line that contains the time zone."""
     mine = project / "mine" / "steps"
     mine.mkdir(parents=True)
-    text = (workstation.ROOT / "snippets/steps/time.sh").read_text("utf-8")
+    text = (workstation.ROOT / "snippets/node/time/time.step.sh").read_text("utf-8")
     (mine / "time.sh").write_text(
         text.replace("step_time() {\n", "step_time() {\n    echo $zone {{ timezone }}\n"), "utf-8"
     )

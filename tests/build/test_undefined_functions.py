@@ -8,6 +8,7 @@ import pytest
 from helpers import workstation
 from helpers.read_only_code_support import EXPANSION, PARSER, list_command_words, walk
 
+from pvegen.shell import layout
 from pvegen.shell.call_graph import split_functions
 
 pytestmark = pytest.mark.not_quick
@@ -29,7 +30,7 @@ def find_called_commands(code: str) -> set[str]:
 
 def assert_calls_are_defined(code: str, chapters: str = "") -> None:
     """Functions are recognized by the "_" in their names, which system commands do not have."""
-    own = [SNIPPETS / "script.sh", *(SNIPPETS / "steps").rglob("*.sh")]
+    own = [SNIPPETS / "script.sh", *(SNIPPETS / path for path in layout.list_shell_files("step", "fragment"))]
     defined = {*DEFINED.findall("\n".join([code, chapters, *(path.read_text("utf-8") for path in own)]))}
     functions = {name for name in find_called_commands(code) if re.fullmatch(r"[a-z]+(_[a-z0-9]+)+", name)}
     assert len(functions) > 200 and functions - defined == set()

@@ -1,4 +1,4 @@
-"""Runs the programs of snippets/awk with each awk that is installed."""
+"""Runs the awk programs of snippets/ with each awk that is installed."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pvegen.shell.awk import read_awk_program
 # PVEGEN_AWKS adds further programs, such as mawk 1.3.3 of Proxmox VE 6, separated by colons.
 _CANDIDATES = ["mawk", "gawk", "original-awk", "busybox", *os.environ.get("PVEGEN_AWKS", "").split(":")]
 AWKS = [name for name in _CANDIDATES if name and shutil.which(name)] or ["awk"]
-COMMON = ("common/words", "common/addresses", "common/commands", "common/ip_commands")
+COMMON = ("shared/words", "shared/addresses", "network/commands", "network/ip_commands")
 
 
 def get_awk_command(awk: str) -> list[str]:
@@ -29,7 +29,7 @@ def run_awk(
     variables: Mapping[str, str] | None = None,
     operands: Sequence[str] = (),
 ) -> str:
-    """Run the files of snippets/awk, followed by the awk text `main`, and return the output. Any error fails the test."""
+    """Run the awk files of snippets/, followed by the awk text `main`, and return the output. Any error fails the test."""
     options = [word for name, value in (variables or {}).items() for word in ("-v", f"{name}={value}")]
     done = subprocess.run(
         [*get_awk_command(awk), *options, read_awk_program(*files) + main, *operands],

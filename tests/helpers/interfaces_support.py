@@ -10,9 +10,20 @@ from helpers import workstation
 from helpers.awk_support import AWKS, COMMON, run_awk
 from pvegen import network
 
-_MODEL = (*COMMON, "interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports")
+_MODEL = (
+    *COMMON,
+    "network/interfaces/model",
+    "network/interfaces/options",
+    "network/interfaces/parse",
+    "network/interfaces/ports",
+)
 _EDITS = ("moves", "hooks", "addresses", "routes", "ports", "mtu", "lines")
-MERGE_PROGRAM = (*_MODEL, "interfaces/merge", "interfaces/edit", *(f"interfaces/edit_{name}" for name in _EDITS))
+MERGE_PROGRAM = (
+    *_MODEL,
+    "network/interfaces/merge",
+    "network/interfaces/edit",
+    *(f"network/interfaces/edit_{name}" for name in _EDITS),
+)
 _DESCRIPTION = """\
 format = 1
 [cluster]
@@ -51,7 +62,9 @@ def merge(
 
 def query(name: str, text: str, *, classic: bool = False, awk: str = AWKS[0]) -> str:
     """Answer a query of queries.awk about the file `text`."""
-    return _run_on_text((*_MODEL, "interfaces/queries"), text, "", {"Query": name, "Classic": "yes" * classic}, awk)
+    return _run_on_text(
+        (*_MODEL, "network/interfaces/queries"), text, "", {"Query": name, "Classic": "yes" * classic}, awk
+    )
 
 
 def _run_on_text(files: tuple[str, ...], text: str, stdin: str, variables: dict[str, str], awk: str) -> str:

@@ -11,7 +11,6 @@ from tree_sitter import Language, Node, Parser
 
 from helpers import workstation
 from pvegen.shell.call_graph import split_functions
-from pvegen.shell.runtime import CHANGE_FOLDER, CHAPTERS
 
 PARSER = Parser(Language(tree_sitter_bash.language()))
 # Commands that change something, regardless of their arguments.
@@ -132,10 +131,7 @@ def list_command_words(command: Node) -> list[str]:
 @cache
 def list_state_changing_functions() -> frozenset[str]:
     """Returns the names of the functions that modify a node."""
-    files = [
-        *(workstation.ROOT / "snippets" / CHANGE_FOLDER).rglob("*.sh"),
-        *(workstation.ROOT / "snippets" / CHAPTERS).glob("*/*-change.sh"),
-    ]
+    files = (workstation.ROOT / "snippets").rglob("*.change.sh")
     return frozenset(name for path in files for name, _ in split_functions(path.read_text("utf-8")) if name)
 
 

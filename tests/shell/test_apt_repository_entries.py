@@ -20,7 +20,7 @@ DEBIAN = [
     for name in targets.list_builtin_target_names()
     if targets.load_builtin_target(name).packages["form"] in ("list", "sources")
 ]
-CHAPTER = (workstation.ROOT / "snippets/chapters/packages/10-sources.sh").read_text("utf-8")
+CHAPTER = (workstation.ROOT / "snippets/packages/packages.sh").read_text("utf-8")
 READER = (workstation.ROOT / "snippets/shared/apt_sources.sh").read_text("utf-8")
 
 

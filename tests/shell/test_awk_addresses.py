@@ -1,4 +1,4 @@
-"""The IP address functions of snippets/awk, compared with Python's ipaddress on seeded input."""
+"""The IP address functions of snippets/shared/addresses.awk, compared with Python's ipaddress on seeded input."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Static checks of snippets/awk, for the errors that awk itself reports late or never."""
+"""Static checks of the awk files in snippets/, for the errors that awk itself reports late or never."""
 
 from __future__ import annotations
 
@@ -11,64 +11,82 @@ import pytest
 from helpers import workstation
 from helpers.awk_support import AWKS, COMMON, get_awk_command
 
-from pvegen.shell.awk import list_awk_files, quote_awk_program, read_awk_program
+from pvegen.shell import layout
+from pvegen.shell.awk import quote_awk_program, read_awk_program
 
-MODEL = ("interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports")
+MODEL = (
+    "network/interfaces/model",
+    "network/interfaces/options",
+    "network/interfaces/parse",
+    "network/interfaces/ports",
+)
 EDITS = ("edit", "edit_lines", "edit_moves", "edit_hooks", "edit_addresses", "edit_routes", "edit_ports", "edit_mtu")
-STATE = (*COMMON, "running/state_lines")
-HEIRS, MENTIONS = "running/heirs", "running/mentions"
-ETCNET_MODEL = ("etcnet/model", "etcnet/parse")
+STATE = (*COMMON, "network/running/state_lines")
+HEIRS, MENTIONS = "network/running/heirs", "network/running/mentions"
+ETCNET_MODEL = ("network/etcnet/model", "network/etcnet/parse")
 ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "edit_comments", "print", "main")
-FIREWALL_CHAINS = ("common/words", "common/addresses", "pve_firewall/model", "pve_firewall/chains")
+FIREWALL_CHAINS = ("shared/words", "shared/addresses", "firewall/model", "firewall/chains")
 REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
     "kernel-cmdline": ("kernel/cmdline",),
     "file-lines": ("files/lines",),
-    "grub-entries": ("kernel/grub_entries",),
-    "entry-faults": ("kernel/entry_faults",),
-    "text-options": ("kernel/text_options",),
+    "grub-entries": ("guard/grub_entries",),
+    "entry-faults": ("guard/entry_faults",),
+    "text-options": ("guard/text_options",),
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter"),
-    "removals": ("common/harmless", *(f"removal/{name}" for name in REMOVAL)),
+    "removals": ("shared/harmless", *(f"exclusive/{name}" for name in REMOVAL)),
     "unsafe-packages": ("packages/unsafe",),
     "lacking-components": ("packages/components",),
     "pve-firewall": (
-        "common/words",
-        "common/addresses",
-        "pve_firewall/model",
-        "pve_firewall/merge",
-        "pve_firewall/effects",
+        "shared/words",
+        "shared/addresses",
+        "firewall/model",
+        "firewall/merge",
+        "firewall/effects",
     ),
-    "firewall-flows": ("pve_firewall/flows", *FIREWALL_CHAINS),
-    "firewall-access": (*FIREWALL_CHAINS, "pve_firewall/access"),
-    "firewall-overlays": ("common/words", "common/addresses", "pve_firewall/overlays"),
-    "firewall-loaded": ("pve_firewall/loaded",),
+    "firewall-flows": ("firewall/flows", *FIREWALL_CHAINS),
+    "firewall-access": (*FIREWALL_CHAINS, "firewall/access"),
+    "firewall-overlays": ("shared/words", "shared/addresses", "firewall/overlays"),
+    "firewall-loaded": ("firewall/loaded",),
     "zpool-vdevs": ("disks/vdevs",),
-    "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"etcnet/{name}" for name in ETCNET_EDITS)),
-    "etcnet-queries": (*COMMON, *ETCNET_MODEL, "etcnet/queries"),
+    "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"network/etcnet/{name}" for name in ETCNET_EDITS)),
+    "etcnet-queries": (*COMMON, *ETCNET_MODEL, "network/etcnet/queries"),
     "probe-interfaces": (*COMMON, *MODEL, "probe/routes", "probe/guest_routing", "probe/interfaces"),
     "probe-etcnet": (*COMMON, *ETCNET_MODEL, "probe/routes", "probe/guest_routing", "probe/etcnet"),
-    "present-values": ("common/harmless", "secrets/present_values"),
-    "probe-options": ("common/harmless", "probe/options"),
-    "read-ip-output": ("running/read_ip_output",),
-    "read-settings": ("running/read_settings",),
-    "missing": (*STATE, "running/missing"),
-    "floating": (*STATE, MENTIONS, "running/floating"),
-    "carry-over": (*STATE, HEIRS, MENTIONS, "running/carry_over", "running/carry_routes", "running/carry_links"),
-    "conflicts": (*STATE, HEIRS, "running/conflicts"),
-    "joined-networks": (*STATE, HEIRS, "running/joined_networks"),
-    "unreachable-routes": (*STATE, "running/unreachable_routes"),
-    "unconfigured": (*STATE, MENTIONS, "running/unconfigured"),
-    "dependents": (*COMMON, "running/dependents"),
-    "references": (*COMMON, "firewall/rules", "running/references"),
-    "without-duplicates": ("firewall/without_duplicates",),
-    "restore-lost": (*STATE, "firewall/rules", "firewall/restore_lost"),
-    "interfaces-queries": (*COMMON, *MODEL, "interfaces/queries"),
-    "interfaces-compare": (*COMMON, *MODEL, "interfaces/compare"),
-    "interfaces-merge": (*COMMON, *MODEL, *(f"interfaces/{name}" for name in EDITS), "interfaces/merge"),
+    "present-values": ("shared/harmless", "objects/present_values"),
+    "probe-options": ("shared/harmless", "probe/options"),
+    "read-ip-output": ("network/running/read_ip_output",),
+    "read-settings": ("network/running/read_settings",),
+    "missing": (*STATE, "network/running/missing"),
+    "floating": (*STATE, MENTIONS, "network/running/floating"),
+    "carry-over": (
+        *STATE,
+        HEIRS,
+        MENTIONS,
+        "network/running/carry_over",
+        "network/running/carry_routes",
+        "network/running/carry_links",
+    ),
+    "conflicts": (*STATE, HEIRS, "network/running/conflicts"),
+    "joined-networks": (*STATE, HEIRS, "network/running/joined_networks"),
+    "unreachable-routes": (*STATE, "network/running/unreachable_routes"),
+    "unconfigured": (*STATE, MENTIONS, "network/running/unconfigured"),
+    "dependents": (*COMMON, "network/running/dependents"),
+    "references": (*COMMON, "network/rules/rules", "network/running/references"),
+    "without-duplicates": ("network/rules/without_duplicates",),
+    "restore-lost": (*STATE, "network/rules/rules", "network/rules/restore_lost"),
+    "interfaces-queries": (*COMMON, *MODEL, "network/interfaces/queries"),
+    "interfaces-compare": (*COMMON, *MODEL, "network/interfaces/compare"),
+    "interfaces-merge": (
+        *COMMON,
+        *MODEL,
+        *(f"network/interfaces/{name}" for name in EDITS),
+        "network/interfaces/merge",
+    ),
 }
 
-FILES = [path.removeprefix("awk/").removesuffix(".awk") for path in list_awk_files()]
+FILES = [path.removesuffix(".awk") for path in layout.list_files(".awk") if not path.startswith("update/")]
 # Linux limits one argument of a command to 128 KiB (MAX_ARG_STRLEN), and a program is passed as one.
 LONGEST_ARGUMENT = 128 * 1024
 KEYWORDS = set(

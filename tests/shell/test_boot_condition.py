@@ -55,7 +55,7 @@ NEWEST, OLDER = "linux /vmlinuz-2,/initrd.img-2 simple", "linux /vmlinuz-1,/init
 
 
 def read_grub_entries(text: str, awk: str = AWKS[0]) -> list[str]:
-    found = run_awk(["kernel/grub_entries"], 'BEGIN { ENVIRON["saved"] = "1>1" }', text, awk=awk)
+    found = run_awk(["guard/grub_entries"], 'BEGIN { ENVIRON["saved"] = "1>1" }', text, awk=awk)
     return [line.strip() for line in found.splitlines()]
 
 

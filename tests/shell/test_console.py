@@ -14,6 +14,7 @@ from helpers import workstation
 from helpers.run_support import run_on_terminal
 
 from pvegen.remote.node_printer import NodePrinter
+from pvegen.shell import layout
 from pvegen.shell.library import link_library
 from pvegen.shell.runtime import split_functions
 
@@ -64,11 +65,11 @@ UNWRAPPED_MESSAGES = {
 
 def test_no_message_bypasses_line_wrapping() -> None:
     printed = [
-        (path.name, message)
-        for folder in ("runtime", "chapters")
-        for path in sorted((workstation.ROOT / "snippets" / folder).rglob("*.sh"))
+        (path, message)
+        for path in layout.list_shell_files("runtime", "host", "chapter")
         for message in re.findall(
-            r"""\b(?:printf '(?!TAP|# )[^']*\\n'|echo) \{\{ m\("([\w.]+)""", path.read_text("utf-8")
+            r"""\b(?:printf '(?!TAP|# )[^']*\\n'|echo) \{\{ m\("([\w.]+)""",
+            (workstation.ROOT / "snippets" / path).read_text("utf-8"),
         )
     ]
     assert [(name, message) for name, message in printed if message not in UNWRAPPED_MESSAGES] == []

@@ -17,7 +17,7 @@ SNIPPETS = Path(__file__).resolve().parents[2] / "snippets"
 SOURCES = {path.relative_to(SNIPPETS).as_posix(): path.read_text("utf-8") for path in SNIPPETS.rglob("*.sh")}
 MESSAGES = {
     name: text
-    for path in (SNIPPETS / "messages" / "en").iterdir()
+    for path in SNIPPETS.rglob("*messages.toml")
     for name, text in tomllib.loads(path.read_text("utf-8")).items()
 }
 SETUP = """

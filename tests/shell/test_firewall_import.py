@@ -11,7 +11,7 @@ from helpers.workstation import load_view_from_text
 
 from pvegen.tables.firewall.plan import plan_firewall_step
 
-PROGRAM = ("common/words", "common/addresses", "pve_firewall/model", "pve_firewall/merge", "pve_firewall/effects")
+PROGRAM = ("shared/words", "shared/addresses", "firewall/model", "firewall/merge", "firewall/effects")
 OBJECTS = ["[OPTIONS]", "enable: 1", "[ALIASES]", "lan 192.168.7.1/24", "[IPSET management]", "10.0.0.0/24"]
 # The model refuses the last three.
 MATCHES = [

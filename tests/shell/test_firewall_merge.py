@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from helpers.awk_support import AWKS, run_awk
 
-PROGRAM = ("common/words", "common/addresses", "pve_firewall/model", "pve_firewall/merge", "pve_firewall/effects")
+PROGRAM = ("shared/words", "shared/addresses", "firewall/model", "firewall/merge", "firewall/effects")
 OWN = "[group pvegen];IN ACCEPT -p tcp -dport 9100"
 WEB, TELNET, OTHER = "IN ACCEPT -p tcp -dport 80", "IN DROP -p tcp -dport 23", "IN ACCEPT -source 10.9.0.1"
 

@@ -172,7 +172,7 @@ def test_a_change_without_a_trial_is_refused_only_if_it_closes_what_was_open(tmp
 def test_the_verdict_on_a_network_agrees_with_that_on_each_of_its_addresses() -> None:
     chance = random.Random(1)
     subnets = [net for size in range(28, 33) for net in ipaddress.ip_network("10.0.0.0/28").subnets(new_prefix=size)]
-    program = ("pve_firewall/flows", "common/words", "common/addresses", "pve_firewall/model", "pve_firewall/chains")
+    program = ("firewall/flows", "shared/words", "shared/addresses", "firewall/model", "firewall/chains")
     for _ in range(25):
         members = {net: chance.random() < 0.6 for net in chance.sample(subnets, 4)}
         rules = [(chance.choice(["ACCEPT", "DROP"]), chance.choice([None, *subnets[:8]])) for _ in range(3)]

@@ -344,7 +344,9 @@ def test_every_option_of_ifupdown2_has_a_scope() -> None:
     """Otherwise a move is refused. That is intended for devices that we know nothing about."""
     sources = "".join(path.read_text("utf-8") for path in Path("/usr/share/ifupdown2/addons").glob("*.py"))
     options = set(re.findall(r"""["']([a-z0-9-]+)["']\s*:\s*\{\s*["']help["']""", sources))
-    unknown = run_awk((*COMMON, "interfaces/options"), 'get_option_scope($0) == "unknown"', "\n".join(options)).split()
+    unknown = run_awk(
+        (*COMMON, "network/interfaces/options"), 'get_option_scope($0) == "unknown"', "\n".join(options)
+    ).split()
     assert len(options) > 100
     hooks = {"pre-up", "up", "post-up", "pre-down", "down", "post-down"}
     assert {name for name in unknown if not name.startswith("ovs-")} - hooks == {"ppp-physdev", "provider", "vrf-table"}
@@ -357,7 +359,7 @@ def test_every_alias_of_ifupdown2_is_known() -> None:
     options = dict(re.findall(r"""["']([a-z-]+)["']\s*:\s*\{[^{}]*?["']aliases["']\s*:\s*\[["']([a-z-]+)""", sources))
     assert {"bond-slaves", "bridge-vids"} <= options.keys()
     program = "{ print normalize_key($0), get_option_scope(normalize_key($0)) }"
-    found = run_awk((*COMMON, "interfaces/options"), program, "\n".join(options.values())).splitlines()
+    found = run_awk((*COMMON, "network/interfaces/options"), program, "\n".join(options.values())).splitlines()
     # Nothing compares the values of tunnel options, so their scope is enough.
     for option, (key, scope) in zip(options, map(str.split, found), strict=True):
         assert scope == "link" and (key == option or option.startswith("tunnel-")), option

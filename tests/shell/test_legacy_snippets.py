@@ -11,7 +11,7 @@ import pytest
 from helpers import workstation
 
 from pvegen.messages.errors import EXIT_FAILURE
-from pvegen.shell import legacy
+from pvegen.shell import layout, legacy
 from pvegen.shell.legacy import RELEASED, find_legacy_snippets
 
 LOCAL = workstation.ROOT / "examples/local.toml"
@@ -76,7 +76,8 @@ def test_a_copied_step_needs_the_legacy_version_unless_it_equals_the_current_ste
     copied = []
     with zipfile.ZipFile(RELEASED) as archive:
         for name in archive.namelist():
-            step, today = name.removeprefix("snippets/"), workstation.ROOT / name
+            step = name.removeprefix("snippets/")
+            today = workstation.ROOT / "snippets" / layout.find_builtin_path(step)
             if not (step.startswith("steps/") and step.endswith(".sh")):
                 continue
             # A check without a failure text still works.
@@ -97,10 +98,14 @@ def test_the_legacy_version_imports_nothing_from_the_working_directory(
 
 
 @pytest.mark.not_quick
-def test_current_snippets_do_not_need_the_legacy_version() -> None:
+def test_current_snippets_do_not_need_the_legacy_version(tmp_path: Path) -> None:
     """A site can therefore use them as a new starting point."""
-    needing = find_legacy_snippets(str(workstation.ROOT / "snippets"))
-    assert [name for name in needing if name.startswith(("steps/", "files/", "messages/"))] == []
+    copies = {name: path for name, path in layout.map_overridable_names().items() if "/" in name}
+    copies |= {f"messages/en/{path.replace('/', '-')}": path for path in layout.list_files("messages.toml")}
+    for name, path in copies.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_bytes((workstation.ROOT / "snippets" / path).read_bytes())
+    assert len(copies) > 100 and find_legacy_snippets(str(tmp_path)) == []
 
 
 @pytest.mark.not_quick

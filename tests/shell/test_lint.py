@@ -17,7 +17,7 @@ from helpers import workstation
 
 from pvegen.describe.model.description import Limits
 from pvegen.messages.errors import EXIT_BUG, EXIT_FAILURE
-from pvegen.shell import lint, quote, snippets
+from pvegen.shell import layout, lint, quote, snippets
 from pvegen.shell.lint_input import build_lint_input, build_stub_function, scan_identifiers
 from pvegen.shell.render import RenderedScript
 from pvegen.shell.runtime import END, Runtime
@@ -58,7 +58,7 @@ def test_each_shape_is_checked_once(tmp_path: Path, monkeypatch: pytest.MonkeyPa
 
 def shared_part(script: RenderedScript) -> str:
     """Returns all chapters and the runtime, with a stub function in place of all steps."""
-    steps = [path.read_text("utf-8") for path in sorted((workstation.ROOT / "snippets/steps").rglob("*.sh"))]
+    steps = [snippets.read_builtin_file(path).decode() for path in layout.list_shell_files("step", "fragment")]
     assigned, read, _ = scan_identifiers(
         "\n".join([script.head, (workstation.ROOT / "snippets/script.sh").read_text("utf-8"), *steps])
     )
@@ -145,7 +145,7 @@ def test_no_shellcheck_directive_covers_more_than_one_command() -> None:
 @pytest.mark.core
 @pytest.mark.slow
 def test_a_fault_in_one_node_of_sixteen_is_found(tmp_path: Path) -> None:
-    ours = Path(snippets.find_snippets_folder(), "steps", "services.sh").read_text("utf-8")
+    ours = snippets.read_builtin_file("node/services.step.sh").decode()
     fault = '{% if node == "node07" %}\n    printf %s $1\n{% endif %}\n}\n'
     site = _write_custom_snippet(tmp_path, "steps/services.sh", ours.rstrip().removesuffix("}") + fault)
     found = lint.lint_scripts(workstation.render_scripts(workstation.load_view(SIXTEEN_NODES), site))
@@ -348,9 +348,9 @@ def test_a_line_is_traced_to_its_snippet() -> None:
     script = workstation.render_scripts(workstation.load_view(workstation.ROOT / "examples/mypve.toml"))[0]
     lines = script.text.split("\n")
     where = {name: lines.index(text) + 1 for name, text in [
-        ("script.sh", "#!/bin/sh"), ("steps/host.sh", "step_host() {"), ("steps/manager.sh", "    need_root"),
-        ("runtime/inspect/11-main.sh", "main() {"), ("steps/create.sh", "step_create() {"),
-    ] if name != "steps/manager.sh"}  # fmt: skip
+        ("script.sh", "#!/bin/sh"), ("node/host.step.sh", "step_host() {"), ("node/manager.step.sh", "    need_root"),
+        ("engine/main.runtime.sh", "main() {"), ("membership/create.step.sh", "step_create() {"),
+    ] if name != "node/manager.step.sh"}  # fmt: skip
     assert {name: script.find_snippet_for_line(line) for name, line in where.items()} == {name: name for name in where}
     assert script.find_snippet_for_line(len(lines) - 1) == "script.sh"
     assert script.find_snippet_for_line(lines.index("each_step() {") + 1) == "script.sh"

@@ -123,7 +123,7 @@ def test_every_script_names_its_node_and_records_the_origin_of_its_lines(data: d
     for script, node in zip(_build(data, scratch), data["node"], strict=True):
         assert script.node == node["name"]
         assert f"\nnode='{node['name']}'\n" in script.text
-        assert {name for _, name in script.origins} >= {"script.sh", "steps/host.sh", "runtime/inspect/11-main.sh"}
+        assert {name for _, name in script.origins} >= {"script.sh", "node/host.step.sh", "engine/main.runtime.sh"}
         assert [line for line, _ in script.origins] == sorted(line for line, _ in script.origins)
 
 

@@ -69,7 +69,7 @@ def copy_pvegen_with_edit(folder: Path, function: str) -> Path:
     for name in ("pvegen", "snippets"):
         shutil.copytree(workstation.ROOT / name, folder / name)
     start = f"\n{function}() {{\n"
-    [path] = [path for path in (folder / "snippets/runtime").rglob("*.sh") if start in path.read_text("utf-8")]
+    [path] = [path for path in (folder / "snippets").rglob("*.runtime*.sh") if start in path.read_text("utf-8")]
     path.write_text(path.read_text("utf-8").replace(start, f"{start}{ADDED_LINE}\n"), "utf-8")
     return folder
 

@@ -15,6 +15,7 @@ from scripts.acme_support import ACCOUNT, BY_DNS, EXAMPLE_CA, PLUGIN
 from scripts.disks_support import format_pool_table
 
 from pvegen import __version__
+from pvegen.shell import layout
 from pvegen.shell.call_graph import split_functions
 
 # The commands for computing the digests, as the script documents them.
@@ -154,7 +155,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
                 assert called <= {*DEFINED.findall(script.shared), *re.findall(r"(?m)^(awk_\w+)=", script.shared)}
     assert {len(found) for found in texts.values()} == {1}
     written = {name for name in texts if not name.startswith("shared-")}
-    assert written == {path.name for path in (workstation.ROOT / "snippets/chapters").iterdir()} - {FOR_SITES}
+    assert written == {layout.get_stem(path) for path in layout.list_shell_files("chapter")} - {FOR_SITES}
 
 
 def test_split_functions_finds_every_runtime_function() -> None:
@@ -180,16 +181,15 @@ def test_every_runtime_function_is_called_somewhere() -> None:
     words = Counter(re.findall(r"\w+", code))
     defined = Counter(
         name
-        for folder in ("runtime", "chapters")
-        for path in (workstation.ROOT / "snippets" / folder).rglob("*.sh")
-        if path.parent.name != FOR_SITES
-        for name in DEFINED.findall(path.read_text("utf-8"))
+        for path in layout.list_shell_files("runtime", "host", "chapter")
+        if layout.get_stem(path) != FOR_SITES
+        for name in DEFINED.findall((workstation.ROOT / "snippets" / path).read_text("utf-8"))
     )
     # format_change calls describe_FUNCTION for the state-changing FUNCTION.
     words.update(f"describe_{name}" for name in defined)
     words.update(["want_state"])  # for the script of a [[step]]
     # undo_whole_step calls undo_STEP.
-    words.update(f"undo_{path.stem}" for path in (workstation.ROOT / "snippets/steps").glob("*.sh"))
+    words.update(f"undo_{layout.get_stem(path)}" for path in layout.list_shell_files("step"))
     # The guard calls the functions of each condition by its name.
     for condition in re.findall(r"(?m)^condition_names='(.*)'", code)[0].split():
         words.update(form.format(condition) for form in CONDITION_FUNCTIONS)

@@ -133,7 +133,7 @@ def test_free_text_is_hidden_without_misleading(text: str, shown: str) -> None:
 
 
 def test_the_filter_changes_no_message_of_the_catalogue() -> None:
-    paths = sorted((workstation.ROOT / "snippets/messages/en").glob("*.toml"))
+    paths = sorted(workstation.ROOT.glob("snippets/**/*messages.toml"))
     messages = "\n".join(text for path in paths for text in tomllib.loads(path.read_text("utf-8")).values())
     assert run(pipe(messages, "hide_secrets text")).splitlines() == messages.splitlines()
 

@@ -15,7 +15,7 @@ from pvegen import targets
 from pvegen.commands.targets import collect_capabilities, find_differing_os_properties, format_value_change
 from pvegen.main import run
 from pvegen.messages import errors
-from pvegen.shell.snippets import find_snippets_folder
+from pvegen.shell import layout
 from pvegen.targets import Targets, validation
 from pvegen.targets.facts import CONFIDENCES, Fact, format_os_property_value, parse_facts
 
@@ -109,7 +109,9 @@ def test_values_are_shown_as_toml(name: str) -> None:
 
 
 def test_allowed_time_services_match_the_snippets() -> None:
-    assert {path.stem for path in Path(find_snippets_folder(), "files").iterdir()} == validation.TIME_SERVICES
+    assert {
+        layout.get_stem(name) for name in layout.map_overridable_names() if name.startswith("files/")
+    } == validation.TIME_SERVICES
 
 
 # --------------------------------------------------------------- the command

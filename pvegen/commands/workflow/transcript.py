@@ -1,4 +1,4 @@
-"""Reads the TAP output of a node script while it arrives. snippets/runtime/inspect/14-tap.sh writes that output."""
+"""Reads the TAP output of a node script while it arrives. snippets/engine/output/tap.runtime.sh writes that output."""
 
 from __future__ import annotations
 

@@ -98,7 +98,7 @@ def is_excepted(one: ClusterObject, description: Description) -> bool:
 def is_from_directory(one: ClusterObject, description: Description) -> bool:
     """Return whether the object is a user or group of a realm that manages them itself, by a sync or at login.
 
-    The node applies the same rule in snippets/awk/removal/undescribed.awk.
+    The node applies the same rule in snippets/exclusive/undescribed.awk.
     """
     separator = {"user": "@", "group": "-"}.get(one.kind.name)
     realms = [

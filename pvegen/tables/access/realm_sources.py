@@ -9,7 +9,7 @@ from pvegen.probe.sections import parse_config_sections
 
 
 class RealmSource(NamedTuple):
-    """What one realm maintains. The rules are those of snippets/awk/removal/undescribed.awk.
+    """What one realm maintains. The rules are those of snippets/exclusive/undescribed.awk.
 
     - `is_ldap`: it is an LDAP or Active Directory realm, which can also be synced manually.
     - `is_synced`: it has a sync job, or defaults for a manual sync.

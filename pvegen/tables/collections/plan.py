@@ -39,7 +39,7 @@ def plan_cluster_object_steps(view: View, target: Target, node: NodeView) -> Ite
 
 
 def plan_object_group(name: str, view: View, target: Target) -> dict[str, Any]:
-    """Return the values of `steps/collection/things.sh` for one group of collections, such as "ha"."""
+    """Return the values of `objects.fragment.sh` for one group of collections, such as "ha"."""
     group = list_object_kinds_with_prefix(name)
     found = [(one, table) for one in group for table in list_described_objects(view.description, one.name)]
     return {

@@ -1,6 +1,6 @@
 """Template values for the `exclusive` step, which finds undescribed objects and removes them with a plan.
 
-The values are the rules that `snippets/awk/removal/model.awk` reads. The node makes all decisions, because only it
+The values are the rules that `snippets/exclusive/model.awk` reads. The node makes all decisions, because only it
 knows the cluster's objects.
 """
 

@@ -89,7 +89,7 @@ def _list_validated_files(planned: list[dict[str, Any]], program: str) -> list[d
 
 
 def _list_record_keys(file: File) -> list[str]:
-    """Return the keys under which a node's store records the entry; see snippets/runtime/inspect/35-undo-files.sh."""
+    """Return the keys under which a node's store records the entry; see snippets/files/undo.host.sh."""
     keys = [f"{file.path}|lines" if file.lines else file.path]
     return [*keys, f"{file.path}|due", f"{file.path}|run"] if file.run else keys
 

@@ -1,6 +1,6 @@
 """Formats the described firewall as lines of cluster.fw and host.fw (save_clusterfw_conf in PVE::Firewall).
 
-snippets/awk/pve_firewall/model.awk reads them, and explains the lines that start with "@".
+snippets/firewall/model.awk reads them, and explains the lines that start with "@".
 """
 
 from __future__ import annotations

@@ -24,7 +24,7 @@ class FirewallObject(NamedTuple):
 
 
 def list_firewall_objects(description: Description, owners: Description) -> Iterator[FirewallObject]:
-    """Yield the firewall objects of a description, named as in snippets/awk/pve_firewall/merge.awk.
+    """Yield the firewall objects of a description, named as in snippets/firewall/merge.awk.
 
     The rules of a group or node that `owners` lacks are not listed: they go, or stay, with it.
     """

@@ -183,11 +183,11 @@ report_etcnet_file() {
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_interfaces_model={{ awk("common/words", "common/addresses", "common/commands", "common/ip_commands",
-    "interfaces/model", "interfaces/options", "interfaces/parse", "interfaces/ports") }}
+awk_interfaces_model={{ awk("shared/words", "shared/addresses", "network/commands", "network/ip_commands",
+    "network/interfaces/model", "network/interfaces/options", "network/interfaces/parse", "network/interfaces/ports") }}
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_interfaces_queries={{ awk("interfaces/queries") }}
+awk_interfaces_queries={{ awk("network/interfaces/queries") }}
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_interfaces_compare={{ awk("interfaces/compare") }}
+awk_interfaces_compare={{ awk("network/interfaces/compare") }}

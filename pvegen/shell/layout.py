@@ -1,0 +1,106 @@
+"""Finds the built-in snippets by their file names. snippets/README.md explains the naming rules."""
+
+from __future__ import annotations
+
+import json
+import os
+import tomllib
+from collections.abc import Iterator
+from functools import cache
+from typing import Literal
+
+Kind = Literal["script", "step", "fragment", "runtime", "host", "chapter", "library"]
+
+LIBRARY_FOLDER = "shared"
+# The folder of the files that update.sh includes.
+_UPDATE_FOLDER = "update"
+# The kinds that a file states in its name, as in NAME.step.sh.
+_NAMED_KINDS: tuple[Kind, ...] = ("step", "fragment", "runtime", "host")
+_RELEASED_NAMES = "released-names.toml"
+
+
+def find_snippets_folder() -> str:
+    """Returns the folder of the built-in snippets: inside the installed package, or next to it in a checkout."""
+    package = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+    for folder in (os.path.join(package, "snippets"), os.path.join(os.path.dirname(package), "snippets")):
+        if os.path.exists(os.path.join(folder, "script.sh")):
+            return folder
+    raise FileNotFoundError("pvegen was installed without its snippets")
+
+
+@cache
+def list_files(suffix: str = "") -> tuple[str, ...]:
+    """Returns the sorted paths of the built-in files that end with `suffix`, relative to the snippets folder."""
+    if suffix:
+        return tuple(path for path in list_files() if path.endswith(suffix))
+    return tuple(sorted(_walk_folder(find_snippets_folder(), ""), key=get_former_name))
+
+
+@cache
+def _load_former_names() -> dict[str, str]:
+    with open(os.path.join(find_snippets_folder(), "former_names.json"), "rb") as file:
+        return dict(json.load(file))
+
+
+def get_former_name(path: str) -> str:
+    """Returns the path that a file had before the move, which still determines the order and names in built files."""
+    return _load_former_names().get(path, path)
+
+
+def _walk_folder(root: str, place: str) -> Iterator[str]:
+    for entry in os.scandir(os.path.join(root, place)):
+        if entry.name.startswith("."):  # such as an editor's lock file
+            continue
+        if entry.is_dir():
+            yield from _walk_folder(root, f"{place}{entry.name}/")
+        else:
+            yield place + entry.name
+
+
+@cache
+def get_kind(path: str) -> Kind:
+    """Returns what a shell file is. The path is that of a built-in file, or the name of a custom snippet."""
+    folder, _, rest = path.partition("/")
+    if not rest or folder == _UPDATE_FOLDER:
+        return "script"
+    if folder == LIBRARY_FOLDER:
+        return "library"
+    if folder == "steps":
+        return "step"
+    words = os.path.basename(path).split(".")[1:]
+    return next((kind for kind in _NAMED_KINDS if kind in words), "chapter")
+
+
+def list_shell_files(*kinds: Kind) -> list[str]:
+    """Returns the sorted paths of the built-in shell files of these kinds."""
+    return [path for path in list_files(".sh") if get_kind(path) in kinds]
+
+
+def get_stem(path: str) -> str:
+    """Returns a file's name up to the first dot: the name of its step or chapter."""
+    return os.path.basename(path).partition(".")[0]
+
+
+def is_changing(path: str) -> bool:
+    """Returns whether a file of the runtime or of a chapter has state-changing functions."""
+    return path.endswith(".change.sh")
+
+
+def is_shared_snippet(path: str) -> bool:
+    """Returns whether a shell file belongs to the code that node scripts share."""
+    return get_kind(path) in ("runtime", "host", "chapter", "library")
+
+
+@cache
+def map_overridable_names() -> dict[str, str]:
+    """Maps each name by which a custom snippet replaces a built-in file to the path of that file."""
+    with open(os.path.join(find_snippets_folder(), _RELEASED_NAMES), "rb") as file:
+        names: dict[str, str] = tomllib.load(file)
+    for extension in ("sh", "toml"):
+        names |= {f"steps/{get_stem(path)}.{extension}": path for path in list_files(f".step.{extension}")}
+    return names | {path: path for path in list_files(".sh") if "/" not in path}
+
+
+def find_builtin_path(name: str) -> str:
+    """Returns the path of the built-in file for a template name, which is an overridable name or already a path."""
+    return map_overridable_names().get(name, name)

@@ -1,0 +1,131 @@
+# --- The list of undescribed objects. The step sets $exclusive_rules, and $exclusive_sources for cluster_values
+
+# shellcheck disable=SC1003,SC2016 # awk text
+awk_removals={{ awk("shared/harmless", "exclusive/model", "exclusive/undescribed", "exclusive/verdicts", "exclusive/storages", "exclusive/grants", "exclusive/print") }}
+
+# find_removals: sets $removals to the records of print.awk above. If anything cannot be read, it reports that and
+# fails.
+find_removals() {
+    is_applying=''
+    if [ "$phase $call" = 'want apply' ]; then is_applying=1; fi
+    if removals=$(list_removal_facts | declared=$harmless_options awk -v IsApplying="$is_applying" "$awk_removals"); then
+        return 0
+    fi
+    failed {{ fault("exclusive.unreadable") }} found "$removals" help {{ m("exclusive.unreadable_do") }}
+    removals=''
+    return 1
+}
+
+# list_removal_facts: prints the input of model.awk above. The last line is missing if anything cannot be read.
+list_removal_facts() {
+    printf '%s\n' "$exclusive_rules"
+    if [ -n "$plan_from" ]; then printf '%s\n' "${approved_plan:-}" | sed -n 's/^change exclusive removal /planned /p'; fi
+    # While /etc/pve is not mounted, every file seems to be missing.
+    pmxcfs_is_up || return 1
+    for removal_source in $exclusive_sources; do
+        cluster_values "$removal_source" || return 1
+    done
+    list_guest_references && list_acme_references && list_backup_defaults && list_storage_keys &&
+        pmxcfs_is_up && echo complete
+}
+
+# list_guest_references: prints "used OBJECT guest/VMID" for the storages, mappings and VNets of all guests. Their
+# snapshots and pending changes count too. It also lists the guests, and the paths that they use.
+list_guest_references() {
+    printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf |
+        sed -n 's|.*/\([0-9]*\)[.]conf$|guest \1|p'
+    guest_texts=$(print_guest_lines /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf) || return 1
+    printf '%s\n' "$guest_texts" | awk "$awk_properties$awk_guests"'
+        Key ~ /^net[0-9]+$/ { print "used", "sdn/vnets.cfg/" get_property($0, "bridge"), "guest/" GuestId }
+        Key == "vmstatestorage" { print "used", "storage/" $0, "guest/" GuestId }
+        Key ~ /^virtiofs[0-9]+$/ { print "used", "mapping/directory.cfg/" get_source($0), "guest/" GuestId }' ||
+        return 1
+    printf '%s\n' "$guest_texts" | parse_guest_disks | awk '
+        function print_use(name) { print "used", name, "guest/" $3 }
+        $6 ~ /^mapping=/ { print_use("mapping/" ($5 ~ /^usb/ ? "usb" : "pci") ".cfg/" substr($6, 9)) }
+        $6 ~ /^\// { print "used-path", "guest/" $3, substr($0, index($0, " /") + 1) }
+        match($6, /^[^\/:]+:/) { print_use("storage/" substr($6, 1, RLENGTH - 1)) }'
+}
+
+# list_acme_references: prints "used OBJECT node/NAME" for the ACME plugins of all nodes.
+list_acme_references() {
+    for node_config in /etc/pve/nodes/*/config; do
+        if [ ! -e "$node_config" ]; then continue; fi
+        config_owner=${node_config%/config}
+        sed -n "s|^acmedomain.*plugin=\([^,[:space:]]*\).*|used priv/acme/plugins.cfg/\1 node/${config_owner##*/}|p" \
+            "$node_config" || return 1
+    done
+}
+
+# list_backup_defaults: prints "used OBJECT FILE" for the storages that this node's backups use by default, and
+# their paths (read_vzdump_defaults in PVE::VZDump).
+list_backup_defaults() {
+    if [ ! -e /etc/vzdump.conf ]; then return 0; fi
+    awk -F '[: \t\r]+' "$awk_properties"'
+        $1 == "storage" { print "used", "storage/" $2, FILENAME }
+        $1 ~ /^(dumpdir|tmpdir|script)$/ && index($0, "/") { print "used-path", FILENAME, substr($0, index($0, "/")) }
+        $1 == "fleecing" { print "used", "storage/" get_property($2, "storage"), FILENAME }' /etc/vzdump.conf
+}
+
+# list_storage_keys: prints "irreplaceable OBJECT PATH" for the files that "pvesm remove" deletes, and that no server can
+# issue again (on_delete_hook in PVE::Storage::PBSPlugin and RBDPlugin).
+list_storage_keys() {
+    for storage_key in /etc/pve/priv/storage/*.enc /etc/pve/priv/storage/*.master.pem /etc/pve/priv/ceph/*.conf; do
+        key_owner=${storage_key##*/}
+        case $key_owner in *.master.pem) key_owner=${key_owner%.pem} ;; esac
+        if [ -e "$storage_key" ]; then printf 'irreplaceable storage/%s %s\n' "${key_owner%.*}" "$storage_key"; fi
+    done
+}
+
+# list_removals VERDICT: prints the names of the objects with this verdict.
+list_removals() {
+    printf '%s\n' "$removals" | sed -n "s/^object $1 \([^ ]*\).*/\1/p"
+}
+
+# list_remaining_objects: prints the names of all undescribed objects, except those that Proxmox VE is removing.
+list_remaining_objects() {
+    printf '%s\n' "$removals" | awk '$1 == "object" && $2 != "leaving" { print $3 }'
+}
+
+# for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
+for_each_removal() {
+    removal_options='' removal_effects='' removal_commands='' removal_replica=''
+    while read -r removal_field removal_text; do
+        case $removal_field in
+            option) removal_options=$removal_options-$removal_text$line_break ;;
+            with) removal_effects="${removal_effects}with $removal_text$line_break" ;;
+            replica)
+                removal_replica={{ m("exclusive.replica_stays", guest=v("${removal_text% *}"), target=v("${removal_text#* }")) }}
+                ;;
+            gains | unblocks) with_words "$removal_text" add_grant "$removal_field" ;;
+            run) removal_commands=${removal_commands:+$removal_commands$line_break}$removal_text ;;
+            object)
+                with_words "$removal_text" set_current_removal
+                "$1" </dev/null
+                removal_options='' removal_effects='' removal_commands='' removal_replica=''
+                ;;
+        esac
+    done <<END
+$removals
+END
+}
+
+# add_grant gains|unblocks SUBJECT PATH [ROLE...]: adds the access that a removal grants to $removal_effects.
+add_grant() {
+    grant_subject=$2 grant_path=$3
+    if [ "$1" = unblocks ]; then
+        set -- {{ m("exclusive.unblocks", subject=v("$grant_subject"), path=v("$grant_path")) }}
+    else
+        shift 3
+        set -- {{ m("exclusive.gains", subject=v("$grant_subject"), path=v("$grant_path"), roles=v("$*")) }}
+    fi
+    removal_effects="${removal_effects}grants $1$line_break"
+}
+
+# set_current_removal VERDICT NAME [CAUSE...]: sets the variables for an object's last line.
+set_current_removal() {
+    removal_verdict=$1 removal_name=$2
+    shift 2
+    removal_cause=$*
+    case $removal_options in *%*) removal_options=$(decode_escapes "$removal_options")$line_break ;; esac
+}

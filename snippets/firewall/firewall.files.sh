@@ -1,0 +1,107 @@
+# --- Reading the firewall's files, and merging the described lines into them
+
+# shellcheck disable=SC2016 # awk text
+awk_firewall_addresses={{ awk("shared/words", "shared/addresses") }}
+# shellcheck disable=SC2016 # awk text
+awk_firewall_model={{ awk("firewall/model") }}
+# shellcheck disable=SC2016 # awk text
+awk_firewall_merge={{ awk("firewall/merge", "firewall/effects") }}
+
+# read_firewall_state: sets $enabled to the cluster's option "enable", or to nothing if the option is unset.
+read_firewall_state() {
+    enabled=$(get_firewall_option cluster enable)
+}
+
+# get_firewall_option FILE OPTION: prints the present value of an option, in capitals.
+get_firewall_option() {
+    print_section "$(get_firewall_path "$1")" '[OPTIONS]' |
+        awk -v option="$2" 'sub("^" option ": *", "") { value = toupper($0) } END { if (value != "") print value }'
+}
+
+# get_firewall_path cluster|node/NAME|guest/VMID: prints the path of that file, relative to /etc/pve.
+get_firewall_path() {
+    case $1 in
+        node/*) echo "nodes/${1#node/}/host.fw" ;;
+        *) echo "firewall/${1#guest/}.fw" ;;
+    esac
+}
+
+# merge_firewall: sets $firewall_records to the output of awk/pve_firewall/merge.awk, and $firewall_checksum to that of
+# the files that it has read.
+merge_firewall() {
+    firewall_checksum=$(print_firewall_checksum)
+    vital_ports="22 8006 $(print_login_connection | cut -d ' ' -f 4)"
+    if [ -s /etc/pve/ceph.conf ]; then vital_ports="$vital_ports 3300 6789 6800"; fi
+    firewall_records=$(print_firewall_input |
+        awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" "$awk_firewall_addresses$awk_firewall_model$awk_firewall_merge") ||
+        stop {{ m("firewall.unreadable") }}
+}
+
+# print_firewall_checksum: prints a checksum of the present files of the cluster and all nodes.
+print_firewall_checksum() {
+    sha256sum /etc/pve/firewall/cluster.fw /etc/pve/nodes/*/host.fw 2>/dev/null | sha256sum
+}
+
+# print_firewall_input: prints the described and the present lines. It runs in a subshell.
+print_firewall_input() {
+    printf '%s' "$firewall_lines"
+    if [ -n "$new_enable" ]; then printf '%s\n' '@file cluster' '[OPTIONS]' "enable: $new_enable"; fi
+    look_member
+    case $firewall_lines in *'[IPSET pvegen]'*)
+        printf '%s\n' '@file cluster' '[IPSET pvegen]'
+        print_corosync_addresses
+        ;;
+    esac
+    print_firewall_files present
+    managed_files=$(list_managed_firewall_files)
+    case $firewall_lines in *@exclusive*) ;; *) return 0 ;; esac
+    for other_file in /etc/pve/firewall/[0-9]*.fw /etc/pve/sdn/firewall/*.fw /etc/pve/nodes/*/host.fw; do
+        managed_file=${other_file%/host.fw}
+        if is_word "node/${managed_file##*/}" "$managed_files"; then continue; fi
+        awk '{ print "?" $0 }' "$(existing "$other_file")"
+    done
+}
+
+# list_managed_firewall_files: prints the files that this script merges, on one line. It must run in a subshell.
+list_managed_firewall_files() {
+    look_member
+    printf '%s' cluster ${firewall_lines:+" node/$node"}
+    for other in ${firewall_lines:+${makes:+$other_nodes}}; do
+        if is_word "${other%%=*}" "$member_nodes"; then printf ' %s' "node/${other%%=*}"; fi
+    done
+}
+
+# print_firewall_files present|merged: prints that version of the managed files, for awk/pve_firewall/model.awk.
+print_firewall_files() {
+    for printed_file in $(list_managed_firewall_files); do
+        printf '%s\n' "@manage $printed_file" "@file $printed_file"
+        if [ "$1" = merged ]; then
+            list_firewall_records "text $printed_file" | sed 's/^/>/'
+        else
+            awk '{ print ">" $0 }' "$(existing "/etc/pve/$(get_firewall_path "$printed_file")")"
+        fi
+    done
+}
+
+# print_corosync_addresses: prints the addresses in corosync.conf. They count as the cluster's even if the description
+# lacks them, as it does while a node or link is being removed.
+print_corosync_addresses() {
+    printf '%s' "$corosync_links" | while read -r _ _ link_address; do
+        case $link_address in
+            *:*) echo "$link_address" ;;
+            *[!0-9.]*) getent ahosts "$link_address" | awk '$2 == "STREAM" { print $1 }' ;;
+            *) echo "$link_address" ;;
+        esac
+    done
+}
+
+# list_firewall_records KIND: prints the records of that kind, without it.
+list_firewall_records() {
+    case $line_break$firewall_records in *"$line_break$1 "*) ;; *) return 0 ;; esac
+    printf '%s\n' "$firewall_records" | sed -n "s|^$1 ||p"
+}
+
+# list_changed_firewall_files: prints the files that differ, the cluster's first.
+list_changed_firewall_files() {
+    list_firewall_records change | cut -d ' ' -f 1 | sort -u
+}

@@ -1,0 +1,146 @@
+# --- Which connections the firewall lets pass. A trial tests only logins: established connections continue, and routes
+# expire after it has ended
+
+# shellcheck disable=SC2016 # awk text
+awk_firewall_chains={{ awk("firewall/chains") }}
+# shellcheck disable=SC2016 # awk text
+awk_firewall_flows={{ awk("firewall/flows") }}
+# shellcheck disable=SC2016 # awk text
+awk_firewall_overlays={{ awk("firewall/overlays") }}
+# shellcheck disable=SC2016 # awk text
+awk_firewall_access={{ awk("firewall/access") }}
+
+# need_ceph_not_blocked [unless-off]: requires that the firewall cannot block a Ceph on these nodes.
+need_ceph_not_blocked() {
+    need {{ check("firewall.ceph") }} {{ m("firewall.ceph_do") }} keeps_no_ceph "$@"
+}
+
+# keeps_no_ceph [unless-off]: returns whether the lines described so far cannot block a Ceph on these nodes.
+keeps_no_ceph() {
+    keeps_flows_open "$(list_ceph_flows)" "${1:-}"
+}
+
+# need_overlays_not_blocked DESCRIBED [unless-off]: requires that the firewall cannot block VXLAN or a routing protocol.
+need_overlays_not_blocked() {
+    need {{ check("firewall.overlay") }} {{ m("firewall.overlay_do") }} keeps_overlays_open "$@"
+}
+
+# keeps_overlays_open DESCRIBED [unless-off]: returns whether the lines described so far cannot block VXLAN or a routing
+# protocol. DESCRIBED lists the SDN objects whose peers are described, as "zones/ID" or "controllers/ID".
+keeps_overlays_open() {
+    keeps_flows_open "$(list_overlay_flows "$1")" "${2:-}"
+}
+
+# keeps_flows_open FLOWS [unless-off]: returns whether the change lets the flows pass, and sets $actual to the missing
+# rules. A change that needs no trial only must not make matters worse.
+keeps_flows_open() {
+    if [ -z "$1" ]; then return 0; fi
+    new_enable='' is_removing=''
+    if will_enable_firewall 1 "${2:-}"; then
+        new_enable=1
+    elif [ "$call" = verify ] || [ "$enabled" != 1 ]; then
+        return 0
+    fi
+    if may_remove_firewall_objects; then is_removing=1; fi
+    merge_firewall
+    actual=$(judge_flows merged "$1")
+    if [ -n "$actual" ] && ! needs_firewall_trial; then
+        known_verdicts=$(judge_flows present "$1" | sed 'p; s/^blocked/limited/')
+        actual=$(printf '%s\n' "$actual" | grep -v -x -F -e "$known_verdicts")
+    fi
+    actual=$(printf '%s\n' "$actual" | cut -d ' ' -f 2- | sort -u)
+    [ -z "$actual" ]
+}
+
+# will_enable_firewall 0|1 [unless-off]: returns whether this script will enable the firewall. See want_firewall.
+will_enable_firewall() {
+    read_firewall_state
+    [ "$makes-$1" = yes-1 ] && [ "$enabled" != 1 ] && [ "${2:-}$enabled" != unless-off0 ]
+}
+
+# verify_open_traffic: fails if Ceph's daemons could not connect again. Blocked overlay traffic is only named: it may
+# be unused, or work because this node opens the connection.
+verify_open_traffic() {
+    look_member
+    missing_rules=$(judge_flows present "$(list_ceph_flows)" | sed -n 's/^blocked //p')
+    if [ -n "$missing_rules" ] && has_ceph_monitor && [ "$(echo "$member_nodes" | wc -w)" -gt 1 ]; then
+        failed {{ fault("firewall.blocks_ceph") }} found "$missing_rules" help {{ m("firewall.ceph_do") }}
+    fi
+    missing_rules=$(judge_flows present "$(list_overlay_flows '')" | sed -n 's/^blocked //p' | paste -s -d ';' -)
+    if [ -n "$missing_rules" ]; then note "also: "{{ m("firewall.blocks_overlay", rules=v("$missing_rules")) }}; fi
+}
+
+# judge_flows present|merged FLOWS: prints the output of awk/pve_firewall/flows.awk for that version of the files.
+judge_flows() {
+    if [ -z "$2" ]; then return 0; fi
+    {
+        printf '%s\n' "$2" | sed 's/^/@flow /'
+        ip -o address show | awk '{ print "@address", $2, $4 }'
+        print_firewall_files "$1"
+    } | awk -v OwnFile="node/$node" -v LocalNetwork="$(get_detected_network)" \
+        "$awk_firewall_flows$awk_firewall_addresses$awk_firewall_model$awk_firewall_chains" ||
+        echo "limited "{{ m("firewall.unreadable") }}
+}
+
+# list_ceph_flows: prints the connections of the Ceph in ceph.conf, in the format of awk/pve_firewall/overlays.awk.
+list_ceph_flows() {
+    if [ ! -s /etc/pve/ceph.conf ]; then return 0; fi
+    read_ceph_conf | awk '
+        function print_flows(peer, ports) { print "IN * *", peer, "tcp", ports "\nOUT * *", peer, "tcp", ports }
+        function print_public_flows(peer) {
+            print_flows(peer, 3300)
+            print_flows(peer, 6789)
+            print_flows(peer, "6800:7300")
+            is_known = 1
+        }
+        $2 == "public_network" || $2 == "cluster_network" {
+            gsub(/[,;]/, " ")
+            for (i = 3; i <= NF; i++)
+                if ($2 == "cluster_network") print_flows($i, "6800:7300")
+                else print_public_flows($i)
+        }
+        END { if (!is_known) print_public_flows("*") }'
+}
+
+# list_overlay_flows DESCRIBED: prints the output of awk/pve_firewall/overlays.awk.
+list_overlay_flows() {
+    {
+        for sdn_kind in zones controllers fabrics; do
+            read_sections "/etc/pve/sdn/$sdn_kind.cfg" | sed "s/^/$sdn_kind /"
+        done
+        read_json /etc/pve/sdn/.running-config
+        ip -d -o link show type vxlan | sed 's/^/link /'
+        bridge fdb show | sed -n '/ dst /s/^/fdb /p'
+        ss -n -t state established '( sport = :179 or dport = :179 )' | sed 's/^/socket /'
+        sed 's/^/raw /' /proc/net/raw /proc/net/raw6
+    } 2>/dev/null | awk -v Node="$node" -v Described="$1" "$awk_firewall_addresses$awk_firewall_overlays" | sort -u
+}
+
+# get_detected_network: prints the subnet that Proxmox VE trusts unless the alias local_network exists.
+get_detected_network() {
+    pve-firewall localnet 2>/dev/null </dev/null | sed -n 's/^network auto detect: //p'
+}
+
+# print_management_access present|merged: prints who can reach SSH and the web interface with that version of the files.
+print_management_access() {
+    has_nftables=''
+    if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then has_nftables=1; fi
+    print_firewall_files "$1" | subnet_label={{ m("firewall.subnet") }} awk -v OwnFile="node/$node" \
+        -v HasNftables="$has_nftables" -v LocalNetwork="$(get_detected_network)" \
+        "$awk_firewall_addresses$awk_firewall_model$awk_firewall_chains$awk_firewall_access" |
+        while read -r open_ports open_sources; do
+            printf '%s\n' {{ m("firewall.access", ports=v("$open_ports"), sources=v("$open_sources")) }}
+        done
+}
+
+# print_dormant_guests: names the guests whose own firewall takes effect with the cluster's: those that enable it and
+# have a NIC with firewall=1 (compile_iptables_filter in PVE::Firewall).
+print_dormant_guests() {
+    dormant_guests=$(print_guest_lines /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf |
+        awk "$awk_properties$awk_guests"'
+            Section == "-" && Key ~ /^net[0-9]+$/ && is_true(get_property($0, "firewall")) { print GuestId }' |
+        sort -n -u | while read -r dormant_guest; do
+        if [ "$(get_firewall_option "guest/$dormant_guest" enable)" = 1 ]; then printf ' %s' "$dormant_guest"; fi
+    done)
+    if [ -n "$dormant_guests" ]; then printf '%s\n' {{ m("firewall.guests", guests=v("${dormant_guests# }")) }}; fi
+}

@@ -1,0 +1,45 @@
+# --- The present values of an object, and which of them may be shown
+
+# Each line is "FILE OPTION,OPTION... [FORM]". Any other option, or a value of another form, may hold a credential.
+harmless_options={{ harmless_options | lines }}
+
+# shellcheck disable=SC2016 # awk text
+awk_present_values={{ awk("shared/harmless", "objects/present_values") }}
+
+# list_present_values OBJECT: prints "shown|hidden KEY VALUE" for each option of the object. Only a value that is marked
+# as shown may appear in output, a log or a plan.
+list_present_values() {
+    case $1 in
+        storage/*) set -- "$1" storage.cfg ;;
+        realm/*) set -- "$1" domains.cfg ;;
+        job/* | sync/* | cron/*) set -- "$1" jobs.cfg ;;
+        options) set -- "$1" datacenter.cfg ;;
+        *.cfg/*) set -- "$1" "${1%%.cfg/*}.cfg" ;;
+        *) set -- "$1" user.cfg ;;
+    esac
+    cluster_values "$1" | declared=$harmless_options awk -v File="$2" "$awk_present_values"
+}
+
+# list_default_values OBJECT: prints "default KEY VALUE" for each option that a built-in object has while it is missing
+# from its file. Proxmox VE writes them there with the next change of any object in that file. They follow parse_config
+# in PVE::Storage::Plugin and PVE::Auth::Plugin, and DEFAULT_CONFIG of the crate proxmox-notify.
+list_default_values() {
+    case $1 in
+        storage/local)
+            case ${pve_version:-} in
+                4.* | 5.[0-3]*) set -- images,iso,rootdir,vztmpl ;;
+                [56].*) set -- images,iso,rootdir,snippets,vztmpl ;;
+                *) set -- backup,images,iso,rootdir,snippets,vztmpl ;;
+            esac
+            set -- "content $1" 'path /var/lib/vz' 'prune-backups keep-all=1' 'maxfiles 0'
+            ;;
+        realm/pam) set -- 'comment Linux PAM standard authentication' ;;
+        realm/pve) set -- 'comment Proxmox VE authentication server' ;;
+        notifications.cfg/mail-to-root) set -- "comment Send mails to root@pam's email address" 'mailto-user root@pam' ;;
+        notifications.cfg/default-matcher)
+            set -- 'comment Route all notifications to mail-to-root' 'mode all' 'target mail-to-root'
+            ;;
+        *) return 0 ;;
+    esac
+    printf 'default %s\n' "$@"
+}

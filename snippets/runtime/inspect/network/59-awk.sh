@@ -1,4 +1,0 @@
-# --- Functions for the awk programs that read network configuration
-
-# shellcheck disable=SC1003,SC1004,SC2016,SC2034 # awk text; used by the files that follow
-awk_common={{ awk("common/words", "common/addresses", "common/commands", "common/ip_commands") }}
