@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d8d1fe39519c07a5f3cb2320a3aac2a692130716bae5b3138a6c6edf282d97f9'
+digest='606189ee83172312b2001ef47067f849cf8030b021e04d00d5148a8670dc3877'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1335,7 +1335,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 3c698e9370a642d1a82a053052de49a3da6b86721ec0ece98f2d1d9b3cceec7e
+# RUNTIME 0.7.0 etcnet 424e190f51204a714a585802f03ea68c5da049bf48613e8110fe5856a0a0819f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1343,7 +1343,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 923b541b51be5507d38fb7c1c78daffa1a3079827447bdc097b847f0b49b9d90
+# HANDS bbcae7b5d471f49a3c291e8b11fe246783e56ab1e019b8c1d9ead816bd9872ae
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1362,253 +1362,6 @@ parse_storages() {
 #   unit_...  the state that look_at_unit read last
 # Functions that are not defined here are read-only and follow below; "refuse" and "stop" also end the run. The two
 # exceptions are end_admission and keep_firewall, which are in the chapters above. line_break is a newline.
-
-# --- The lock, log, commands and receipt of a run
-
-# take_lock [SECONDS]: prevents other runs from changing this node. With SECONDS, it waits that long for the lock. The
-# lock is released when the run exits. If the run is killed, the command that it was running holds the lock until that
-# command ends.
-take_lock() {
-    command -v flock >/dev/null || refuse 'the flock command is missing: install the util-linux package'
-    private_directories /run/pvegen
-    # Test the file first: a failing exec would exit the shell without our message.
-    true >>/run/pvegen/lock || refuse 'cannot create a lock under /run/pvegen'
-    exec 9>>/run/pvegen/lock
-    trap 'flock -u 9' EXIT
-    if flock -n 9; then return 0; fi
-    lock_held='another pvegen script is running on this node; wait until it finishes'$(print_lock_holder)
-    if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
-    announce_progress "waiting up to $1 s: $lock_held"
-    flock -w "$1" 9 || refuse "$lock_held"
-}
-
-# private_directories PATH...: creates the missing ones, and refuses any that users other than root can write to.
-private_directories() {
-    (umask 077 && mkdir -p "$@") || refuse "cannot create $*: is a disk full or read-only? See: df -h; df -i; findmnt"
-    if [ -n "$(others_write "$@")" ]; then refuse "one of these paths is not a directory, or is writable by users other than root: $*. Inspect it, then move it away."; fi
-}
-
-# begin_changes: opens the log and the store. From here on the node may be changed, and all output is logged.
-begin_changes() {
-    stop_exporting_tmpdir
-    private_directories /var/log/pvegen
-    log_file=/var/log/pvegen/$cluster.log
-    { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse 'cannot write the log under /var/log/pvegen'
-    private_directories /var/lib/pvegen
-    log=$log_file
-    exec 8>>"$log"
-    printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
-    begin_network_run
-    open_store
-    forget_receipts
-    guard_killed_step
-    if [ "$call" = apply ]; then record_build; fi
-}
-
-# restore_output: reopens the log and the run's standard output in a signal handler, which inherits the redirections of
-# the function that it interrupts. The shell has saved the standard output under another descriptor. A copy of our own
-# would be inherited by every command, and one that hangs would then keep the reader waiting.
-restore_output() {
-    if [ -n "$log" ]; then { command exec 8>>"$log"; } 2>/dev/null; fi
-    if [ "$(readlink "/proc/$$/fd/1")" = "$first_output" ]; then return 0; fi
-    # Opening a named pipe would block if its reader is gone.
-    if [ -p "$first_output" ]; then return 0; fi
-    for descriptor in "/proc/$$/fd/"*; do
-        if [ "$(readlink "$descriptor")" != "$first_output" ]; then continue; fi
-        # A terminal may be gone, and a socket cannot be reopened.
-        if (true >>"$descriptor") 2>/dev/null; then exec >>"$descriptor"; fi
-        return 0
-    done
-}
-
-# run WHAT COMMAND...: runs the command and returns its exit status. The output is logged, and its last lines are in
-# $run_output.
-run() {
-    guard_before_command
-    run_what=$1
-    shift
-    # A command outside "differs" is invisible to check, and therefore in no plan.
-    if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
-        stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
-    fi
-    case $step-$allows_commands in
-        site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
-    esac
-    stop_exporting_tmpdir
-    # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
-    run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
-    log_command "$run_file" "$@"
-    "$@" </dev/null >"$run_file" 2>&1 8>&-
-    run_status=$?
-    forget_answers
-    run_output=''
-    if [ -s "$run_file" ]; then run_output=$(tail -n 5 "$run_file"); fi
-    if [ -n "$run_output" ]; then out "$(margin '    #   ' "$(cat "$run_file")")" lines; fi
-    if [ "$run_file" != /dev/null ]; then rm -f "$run_file"; fi
-    if [ "$run_status" != 0 ]; then note "$run_what: exit status $run_status"; fi
-    return "$run_status"
-}
-
-# forget_receipts [verify]: removes earlier receipts (or only those of verify), so that a killed run does not leave an
-# outdated "ok".
-forget_receipts() {
-    rm -f "/var/log/pvegen/$cluster.${1:-}"*receipt* 2>/dev/null
-}
-
-# write_receipt STATUS: writes the receipt to $receipt_to and prints its digest. It runs in a subshell.
-write_receipt() {
-    umask 077
-    # Remove control characters and trailing spaces, which may get lost when the text is copied.
-    receipt_text=$(receipt_lines "$1" | tr -d '\000-\011\013-\037\177' | sed 's/ *$//')
-    receipt_sum=$(printf '%s\n' "$receipt_text" | sha256sum | short_digest)
-    if [ -z "$receipt_sum" ]; then return 1; fi
-    mkdir -p "${receipt_to%/*}/" || return 1
-    if [ -n "$(others_write "${receipt_to%/*}/.")" ]; then return 1; fi
-    receipt_new=$receipt_to.new.$$ # verify takes no lock, so several runs may write at once
-    trap 'rm -f "$receipt_new"' EXIT
-    printf '%s\n' "$receipt_text" "digest $receipt_sum" >"$receipt_new" || return 1
-    replace "$receipt_new" "$receipt_to" && printf '%s\n' "$receipt_sum"
-}
-
-# --- Saving a plan
-
-# save_plan: writes the plan to $plan_to, and prints its code.
-save_plan() {
-    filter_recorded_changes || refuse "Cannot write the plan to $plan_to. Check that the directory exists, is writable and has free space."
-    plan_text=$(print_plan && printf x) || plan_text=''
-    plan_code=$(printf '%s' "${plan_text%x}" | sha256sum | short_digest)
-    new_plan=$plan_to.new.$$
-    # "set -C" creates a new file and follows no link, so the directory may be a shared one such as /tmp.
-    if ! {
-        [ -n "$plan_text" ] &&
-            (umask 077 && set -C && printf '%scode %s\n' "${plan_text%x}" "$plan_code" >"$new_plan") &&
-            replace "$new_plan" "$plan_to"
-    } 2>/dev/null; then
-        rm -f "$new_plan" 2>/dev/null
-        refuse "Cannot write the plan to $plan_to. Check that the directory exists, is writable and has free space."
-    fi
-    warn_of_dropped_objects
-    remark "Saved the plan to $plan_to. Its code: $plan_code"
-    repeated_options="$repeated_options${overwrite:+ --overwrite} --plan $(as_typed "$plan_to")"
-}
-
-# --- The store, $state_dir: it records the node's original state, and is flushed to disk before each change
-#   first/PATH       the original file; absent if there was none
-#   written/PATH     the content that we wrote last, unless it is a secret
-#   lines/PATH       the original and the written text of the single lines that we have set
-#   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
-#   paths-before.new a backup of "paths", while a network change is in progress
-#   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
-#   entries          one line for each change that only its step can undo: STEP KEY DATA
-#   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
-#   links            the interfaces that were down before the first network change, and all MTUs
-#   journal/         the state before the host step that is running, or that was killed
-#   STEP/end         a script that a rollback runs to stop what the step has started
-#   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
-
-# open_store: creates the store, or upgrades the store of an earlier version.
-open_store() {
-    # Without the list of paths, the files that we wrote would be mistaken for originals.
-    if [ -n "$(ls -A "$state_dir/first" 2>/dev/null)" ] && ! has_list paths && ! has_list index; then
-        stop "$state_dir/paths, the index of the original files, is damaged" "The original files are in $state_dir/first: restore them manually, or restore $state_dir from a backup. To continue without them: mv $state_dir $state_dir.old"
-    fi
-    if [ -e "$state_dir/admitted" ]; then refuse "an earlier script has enabled root password login on this node; disable it first: sh $state_dir/close.sh close"; fi
-    (umask 077 && mkdir -p "$state_dir/first" "$state_dir/written" "$state_dir/pending") || cannot_write
-    touch "$state_dir/units" || cannot_write
-    # Convert an old index. In a new store this writes only the heading.
-    if has_list index || ! has_list paths; then save "$state_dir/paths" "$(convert_old_index)$line_break"; fi
-    # Scripts up to 0.2.0 stop at an index without a heading, so they cannot damage the store.
-    save "$state_dir/index" "see paths$line_break"
-    tidy
-}
-
-# tidy: removes the temporary files of this run, or of a killed one.
-tidy() {
-    # Before the log is open they may belong to another run. During a network change paths-before.new is still needed.
-    if [ -z "$log" ] || [ "$undo" = end_network_change ]; then return 0; fi
-    while read -r _ _ _ listed; do
-        left=$(beside "$listed")
-        rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file
-    done <"$(existing "$state_dir/paths")"
-    rm -f "$state_dir"/*.new "$state_dir"/sed*
-}
-
-# keep PATH CONTENT [edited]: backs up the original file to first/ (only once), and records CONTENT as about to be
-# written. An "edited" file is shared with other programs or users. Fails if they have changed our lines in it: the
-# caller still writes CONTENT, but it is not recorded, and a rollback leaves the file alone.
-keep() {
-    keep_original "$1"
-    if [ -n "${3:-}" ]; then merge_into_first "$1" edited || return 1; fi
-    record_content "$1" "$2"
-}
-
-# keep_original PATH: backs up the file unless the store lists it, and marks the service of on_change as pending.
-keep_original() {
-    guard_path "$1"
-    mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
-    if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
-        # An unlisted backup was left by a run that was killed before it changed the file.
-        rm -f "$state_dir/first$1" 2>/dev/null
-        # PATH may once have been a directory with files of ours.
-        if [ -d "$state_dir/written$1" ]; then
-            find "$state_dir/first$1" "$state_dir/written$1" -type d -empty -delete 2>/dev/null
-        fi
-        if is_there "$1"; then
-            { copy_whole "$1" "$state_dir/first$1" && flush "$state_dir/first$1"; } || cannot_write
-        fi
-    fi
-    case $on_change in
-        '' | network) ;; # the network change reloads these files itself
-        *) true >"$state_dir/pending/$on_change" || cannot_write ;;
-    esac
-}
-
-# record_content PATH CONTENT: adds the SHA-256 of CONTENT to "paths". A file with that checksum counts as written by
-# us.
-record_content() {
-    record_checksum "$1" "$(printf '%s' "$2" | sha256sum | cut -c -64)"
-}
-
-# record_checksum PATH SHA-256: works like record_content, given the checksum.
-record_checksum() {
-    add_line paths "$step ${on_change:--} $2 $1"
-}
-
-# take_over PATH CONTENT: records a file as ours after an administrator has given it the described content manually.
-take_over() {
-    record_content "$1" "$2"
-    save "$state_dir/written$1" "$2"
-}
-
-# keep_unit UNIT VERB: records the state that look_at_unit has just read, before "systemctl VERB" changes it.
-keep_unit() {
-    was_active=$unit_active
-    if [ "$unit_state" = busy ]; then was_active=active; fi # systemd is about to start it anyway
-    add_line units "$1 $unit_file $was_active $step $2"
-}
-
-# add_line LIST LINE: appends LINE unless LIST already has it. LIST is replaced atomically, because a full disk could
-# leave a partial line.
-add_line() {
-    if grep -q -F -x -e "$2" "$state_dir/$1"; then return 0; fi
-    # "awk 1" works like cat, but adds a missing final newline.
-    { awk 1 "$state_dir/$1" && printf '%s\n' "$2"; } >"$state_dir/list.new" || cannot_write
-    replace "$state_dir/list.new" "$state_dir/$1" || cannot_write
-}
-
-# save FILE TEXT: writes a file of the store atomically.
-save() {
-    { printf '%s' "$2" >"$state_dir/save.new" && replace "$state_dir/save.new" "$1"; } || cannot_write
-}
-
-# --- New directories, which the store lists so that a rollback removes them
-
-# make_directory PATH: creates the directory and any missing parents.
-make_directory() {
-    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
-    keep "$1" ''
-    mkdir "$1" || cannot_write "$1"
-}
 
 # --- Atomic file replacement, which preserves owner, mode and attributes
 
@@ -1681,361 +1434,35 @@ record_build() {
     save "$state_dir/builds" "$builds$line_break"
 }
 
-# --- The records from which a step is undone. Each is written before the change, and removed after it is reverted
+# --- New directories, which the store lists so that a rollback removes them
 
-# record_entry KEY [DATA]: records that the step is about to change KEY. An earlier record stays, so DATA can be the
-# state before our first change.
-record_entry() {
-    if has_entry "$1"; then return 0; fi
-    touch "$state_dir/entries" || cannot_write
-    add_line entries "$step $1 ${2:-}"
+# make_directory PATH: creates the directory and any missing parents.
+make_directory() {
+    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
+    keep "$1" ''
+    mkdir "$1" || cannot_write "$1"
 }
 
-# write_record WHAT FUNCTION...: calls the function that records WHAT; see report_takeover.
-write_record() {
-    shift
-    "$@"
-}
+# --- Saving a plan
 
-# take_over_path PATH FUNCTION: records a file that already has the content that "FUNCTION PATH" prints. The file is its
-# own original, unless only pvegen writes such a file. No service has to load it.
-take_over_path() {
-    set -- "$1" "$2" "$on_change"
-    on_change ''
-    keep_original "$1"
-    on_change "$3"
-    { "$2" "$1" >"$state_dir/save.new" && replace "$state_dir/save.new" "$state_dir/written$1"; } || cannot_write
-    record_checksum "$1" "$(sum_of "$state_dir/written$1")"
-    if is_generated_file "$1"; then rm -f "$state_dir/first$1"; fi
-}
-
-# forget_entry KEY: removes the step's record of KEY, if the run is making changes.
-forget_entry() {
-    if is_changing; then remove_lines entries "$step $1 "; fi
-}
-
-# release_path PATH: removes the step's records of PATH, if the run is making changes. The file stays as it is.
-release_path() {
-    if ! is_changing; then return 0; fi
-    if is_written_by_other_step "$1" "$step"; then
-        remove_lines paths "$step " " $1"
-    else
-        forget_path "$1"
+# save_plan: writes the plan to $plan_to, and prints its code.
+save_plan() {
+    filter_recorded_changes || refuse "Cannot write the plan to $plan_to. Check that the directory exists, is writable and has free space."
+    plan_text=$(print_plan && printf x) || plan_text=''
+    plan_code=$(printf '%s' "${plan_text%x}" | sha256sum | short_digest)
+    new_plan=$plan_to.new.$$
+    # "set -C" creates a new file and follows no link, so the directory may be a shared one such as /tmp.
+    if ! {
+        [ -n "$plan_text" ] &&
+            (umask 077 && set -C && printf '%scode %s\n' "${plan_text%x}" "$plan_code" >"$new_plan") &&
+            replace "$new_plan" "$plan_to"
+    } 2>/dev/null; then
+        rm -f "$new_plan" 2>/dev/null
+        refuse "Cannot write the plan to $plan_to. Check that the directory exists, is writable and has free space."
     fi
-}
-
-# remove_lines LIST START [END]: atomically removes the lines with this start and end from a list of the store.
-remove_lines() {
-    print_other_lines "$@" >"$state_dir/list.new" || cannot_write
-    replace "$state_dir/list.new" "$state_dir/$1" || cannot_write
-}
-
-# restore_path PATH SERVICE: puts the original file back, and leaves SERVICE to be settled.
-restore_path() {
-    mark_pending "$2"
-    restore_original "$1" || return 1
-    forget_path "$1"
-}
-
-# finish_restoring PATH SERVICE: forgets a file that is already restored, or removes a directory of ours if it is empty.
-finish_restoring() {
-    if [ -e "$state_dir/pending/$2" ]; then mark_pending "$2"; fi
-    if is_created_directory "$1"; then rmdir "$1" 2>/dev/null; fi
-    forget_path "$1"
-}
-
-# mark_pending SERVICE: records that the step has to settle SERVICE. This outlasts the step's other records.
-mark_pending() {
-    if [ "$1" != - ]; then save "$state_dir/pending/$1" "$step$line_break"; fi
-}
-
-# forget_pending SERVICE: records that SERVICE needs no reload, if the run is making changes.
-forget_pending() {
-    if is_changing; then rm -f "$state_dir/pending/$1"; fi
-}
-
-# roll_back_edited_path PATH SERVICE: takes our lines out of a file that someone has edited, if that is possible.
-roll_back_edited_path() {
-    mark_pending "$2"
-    put_back "$1"
-}
-
-# roll_back_by_undo STEP: rolls back one of $undo_steps, which no cluster needs.
-roll_back_by_undo() {
-    if is_word "$1" "$recorded_steps"; then
-        subtest "$1"
-        touched='' on_change=''
-        undo_whole_step
-    fi
-    sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write
-}
-
-# close_account NAME: expires the account, which ends all logins (a locked password would still allow keys), and takes
-# its sudo rule, sudo groups, lingering and keys. The caller reports keys that cannot be removed.
-close_account() {
-    save_expiry "$1"
-    run "account/$1" usermod -e 1 "$1" || return 1
-    rm -f "$(get_sudo_file "$1")" || return 1
-    for left_group in $(list_sudo_groups "$1"); do
-        run "account/$1" gpasswd -d "$1" "$left_group" || return 1
-    done
-    if is_lingering "$1"; then end_lingering "$1" || return 1; fi
-    list_own_key_files "$1" | while read -r emptied_file; do remove_keys_of "$1" all "$emptied_file"; done
-    within 15 is_user_manager_settled "$1"
-    return 0
-}
-
-# save_expiry NAME: keeps the expiry date of an account that we did not create, until the account is described again.
-save_expiry() {
-    set -- "$1" "$(get_account_field shadow "$1" 8)"
-    if [ "$2" = 1 ]; then return 0; fi
-    forget_expiry "$1"
-    case $(read_entry "$1") in '' | found) add_line expiries "$1 $2" ;; esac
-}
-
-# forget_expiry NAME: removes the account from the store's list "expiries", whose lines are "NAME [DAY]".
-forget_expiry() {
-    remove_lines expiries "$1 "
-}
-
-# end_lingering NAME: turns lingering off. If logind does not run, its file is removed directly
-# (method_set_user_linger in systemd's logind-dbus.c).
-end_lingering() {
-    run "account/$1" timeout 30 loginctl disable-linger "$1" || rm -f "/var/lib/systemd/linger/$1"
-}
-
-# adopt_entry KEY [DATA]: records the state before a change that the run is about to make, or has to leave out.
-adopt_entry() {
-    if is_changing; then record_entry "$@"; fi
-}
-
-# --- State-changing functions for undoing [[file]]
-
-# set_attributes PATH MODE OWNER: sets those that are not empty. Without the leading zeros, chmod would keep the setgid
-# bit of a directory.
-set_attributes() {
-    if [ -n "$3" ]; then chown "$3" "$1" || return 1; fi
-    if [ -n "$2" ]; then chmod "0000$2" "$1" || return 1; fi
-}
-
-# set_directory_attributes PATH MODE OWNER: works like set_attributes, but fails if a user has put a link into PATH.
-set_directory_attributes() {
-    guard_path "$1"
-    (cd -P "$1" && { [ "$PWD" = "$1" ] || [ "$PWD" = "/usr$1" ]; } && set_attributes . "$2" "$3")
-}
-
-# remove_empty_directory PATH: removes the directory, unless it has contents or is a mount point.
-remove_empty_directory() {
-    rmdir "$1" 2>/dev/null || true
-}
-
-# load_unit_files NAME [UNIT]: makes systemd read the unit files, restarts UNIT if it runs, and marks NAME as done.
-load_unit_files() {
-    run systemd systemctl daemon-reload || return 1
-    if [ -n "${2:-}" ]; then
-        look_at_unit "$2"
-        if [ "$unit_load" = loaded ]; then run "$2" systemctl try-restart "$2" || return 1; fi
-    fi
-    forget_pending "$1"
-}
-
-# --- The kernel command line, the boot entries and the initramfs
-
-# note_running_kernel MODULES: notes the settings that the running kernel has, before they change; see
-# list_reboot_reasons. This covers MODULES, and those that the last script configured.
-note_running_kernel() {
-    if ! grep -q -s -e '^parameters' /run/pvegen/kernel; then
-        add_kernel_note "parameters $(get_described_parameters)"
-        if is_outdated initramfs || is_outdated boot-entries; then add_kernel_note interrupted; fi
-    fi
-    for noted_module in $1 $(read_modprobe_settings | awk '$1 ~ /\/zz-pvegen[.]conf$/ { print $2 }'); do
-        if grep -q -e "^module $noted_module " /run/pvegen/kernel; then continue; fi
-        if grep -q -s -e "^$noted_module " /proc/modules; then
-            add_kernel_note "module $noted_module $(get_module_settings "$noted_module")"
-        fi
-    done
-}
-
-# add_kernel_note LINE: appends a line to the notes on the running kernel, which a reboot removes.
-add_kernel_note() {
-    printf '%s\n' "$1" >>/run/pvegen/kernel || cannot_write /run/pvegen/kernel
-}
-
-# edit_kernel_cmdline PATH SELECTORS PARAMETERS: merges the parameters into the file, and records what they replace.
-edit_kernel_cmdline() {
-    for_each_line record_replaced_words "$(merge_kernel_cmdline replaced "$2" "$3")"
-    cmdline_text=$(merge_kernel_cmdline text "$2" "$3") || return 1
-    cmdline_first=$(cat "$(existing "$state_dir/first$1")")
-    # Replaced words come back at the end of the line. The original has them in their places.
-    if [ -z "$3$(list_missing_words "$cmdline_text" "$cmdline_first")" ] &&
-        [ -z "$(list_missing_words "$cmdline_first" "$cmdline_text")" ]; then
-        mark_pending boot-entries
-        restore_original "$1"
-    else
-        write_file "$1" "$cmdline_text$line_break"
-    fi
-}
-
-# record_replaced_words 'SELECTOR WORD...': records the words that a described parameter replaces.
-record_replaced_words() {
-    record_entry "${1%% *}" "${1#* }"
-}
-
-# update_boot_files initramfs|boot-entries COMMAND...: runs the command. Until it has succeeded, each apply repeats it.
-update_boot_files() {
-    mark_pending "$1"
-    note_default_entry
-    run "$@" || return 1
-    # These programs leave their files in the page cache.
-    sync -f /boot/. 2>/dev/null || flush /boot/.
-    note_default_entry
-    if [ "$1" = boot-entries ]; then add_kernel_note updated; else add_kernel_note initramfs; fi
-    forget_pending "$1"
-}
-
-# note_default_entry: notes the checksum of the default boot entry.
-note_default_entry() {
-    add_kernel_note "entry $(print_entry_checksum)"
-}
-
-# note_boot_changes CHECKSUMS: notes how the boot files differ from this earlier output of print_boot_checksums.
-note_boot_changes() {
-    set -- "$1" "$(print_boot_checksums)"
-    if [ "${1%% *}" != "${2%% *}" ]; then add_kernel_note "entry ${1%% *}${line_break}entry ${2%% *}"; fi
-    if [ "${1#* }" != "${2#* }" ]; then add_kernel_note initramfs; fi
-}
-
-# make_all_initrds: rebuilds the initramfs of each kernel on ALT Linux, where make-initrd takes one at a time.
-make_all_initrds() {
-    for initrd_kernel in /lib/modules/*; do
-        if [ -e "/boot/vmlinuz-${initrd_kernel##*/}" ]; then make-initrd -k "${initrd_kernel##*/}" || return 1; fi
-    done
-}
-
-# --- State-changing functions for single lines of a file
-
-# restore_lines PATH SERVICE: puts the original lines back, and leaves SERVICE to be settled.
-restore_lines() {
-    prepare_lines "$1" true || return 1
-    mark_pending "$2"
-    install_prepared_lines "$1"
-}
-
-# prepare_lines PATH FUNCTION: writes the edited file to file.new in the store. It reads a copy, unedited.new, because
-# the directory may belong to a user who could put a link in the file's place.
-prepare_lines() {
-    set -- "$1" "$2" "$state_dir/unedited.new"
-    rm -rf "$3"
-    copy_whole "$1" "$3" && [ ! -L "$3" ] && [ -f "$3" ] && copy_whole "$3" "$state_dir/file.new" &&
-        print_line_edit content "$@" >"$state_dir/file.new"
-}
-
-# install_prepared_lines PATH: replaces the file by the one that prepare_lines has written.
-install_prepared_lines() {
-    guard_path "$1"
-    new_file=$(beside "$1")
-    copy_whole "$state_dir/file.new" "$new_file" && replace "$new_file" "$1"
-    set -- "$?"
-    rm -f "$new_file" "$state_dir/file.new" "$state_dir/unedited.new"
-    return "$1"
-}
-
-# forget_lines PATH: removes the record of the file's lines, if the run is making changes.
-forget_lines() {
-    if ! is_changing || [ ! -f "$state_dir/lines$1" ]; then return 0; fi
-    guard_path "$1"
-    rm -f "$state_dir/lines$1" && find "$state_dir/lines" -type d -empty -delete
-}
-
-# write_password_block PATH LINES: writes the sshd configuration with these lines as the block for password logins.
-write_password_block() {
-    new_sshd_config=$(print_with_password_block "$1" "$2") || return 1
-    write_file "$1" "$new_sshd_config$line_break" '' edited
-}
-
-# --- Writing authorized_keys files
-
-# remove_keys_of OWNER FINGERPRINT|all PATH: removes each line with this key, or with any key, from the file.
-remove_keys_of() {
-    old_keys=$(print_key_file_of "$1" "$3") || return 1
-    key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys |
-        awk -v key="$2" 'key == "all" || $1 == key { print $2 "d" }')
-    if [ -z "$key_deletions" ]; then return 0; fi
-    new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
-    write_key_file_of "$1" "$new_keys" "$3"
-}
-
-# replace_key_lines OWNER FINGERPRINT LINES ENTRY: records the key's lines in the main file, and replaces them.
-replace_key_lines() {
-    old_keys=$(print_key_file_of "$1") || return 1
-    record_entry "$4" "$(encode_key_lines "$1" "$2")"
-    key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys | awk -v key="$2" '$1 == key { print $2 "d" }')
-    new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
-    write_key_file_of "$1" "${new_keys:+$new_keys$line_break}$3" "$(get_key_file "$1")"
-}
-
-# write_key_file_of OWNER TEXT PATH: replaces the file atomically. Proxmox VE does the same with the cluster's, and
-# takes no lock (ssh_merge_keys in PVE/Cluster/Setup.pm).
-write_key_file_of() {
-    if [ "$1:$3" = root:/etc/pve/priv/authorized_keys ]; then
-        if { printf '%s\n' "$2" >"$3.$node" && mv -f "$3.$node" "$3"; } 2>/dev/null; then return 0; fi
-        note '/etc/pve is read-only without quorum. See: pvecm status'
-        return 1
-    elif [ "$1" = root ] || is_controlled_by_root "$3"; then
-        new_key_file=$(beside "$3")
-        copy_whole "$3" "$new_key_file" && printf '%s\n' "$2" >"$new_key_file" && replace "$new_key_file" "$3"
-    else
-        # shellcheck disable=SC2016 # for that shell
-        printf '%s\n' "$2" | run_as_account "$1" 'umask 077 && mkdir -p "${1%/*}" && cd "${1%/*}" && rm -f .pvegen &&
-            cat >.pvegen && sync .pvegen && mv -fT .pvegen "$1"' "$3" >/dev/null
-    fi
-}
-
-# --- Settings of the running kernel
-
-# write_sysctl KEY VALUE: sets a value. Fails if the kernel rejects it.
-write_sysctl() {
-    printf '%s\n' "$2" >"$(get_sysctl_path "$1")"
-} 2>/dev/null
-
-# restore_sysctl KEY: sets the recorded value. Some settings, such as kernel.kexec_load_disabled, cannot be reverted.
-restore_sysctl() {
-    write_sysctl "$1" "$(read_entry "$1")" || differs_how='no longer set; the kernel keeps the value until a reboot'
-}
-
-# --- Changing and restoring the units of [[service]]
-
-# change_unit UNIT VERB...: runs systemctl with each VERB. Unmasking may reveal that the unit is not installed.
-# If it fails, $last_verb is the verb that failed.
-change_unit() {
-    changed_unit=$1
-    shift
-    for verb in "$@"; do
-        look_at_unit "$changed_unit"
-        case $verb-$unit_load-$unit_active in
-            enable-not-found-* | disable-not-found-* | start-not-found-* | stop-*-inactive) continue ;;
-            # systemd refuses to start a unit that has failed too often.
-            start-*-failed) systemctl reset-failed "$changed_unit" >/dev/null 2>&1 ;;
-        esac
-        keep_unit "$changed_unit" "$verb" # for the rollback of a script that knows no entries
-        # shellcheck disable=SC2034 # read by a chapter
-        last_verb=$verb
-        run "$changed_unit" systemctl "$verb" "$changed_unit" || return 1
-    done
-}
-
-# restore_unit UNIT VERB...: works like change_unit. A unit that no longer starts is reported once, and does not block
-# all later runs.
-restore_unit() {
-    restored_unit=$1
-    shift
-    for restore_verb in "$@"; do
-        if change_unit "$restored_unit" "$restore_verb"; then continue; fi
-        if [ "$restore_verb" != start ]; then return 1; fi
-        failed --fault "unit.start_failed|unit=$restored_unit" "$restored_unit is not running" \
-            help "To find the cause: systemctl status $restored_unit; journalctl -b -u $restored_unit"
-        differs_how=''
-    done
+    warn_of_dropped_objects
+    remark "Saved the plan to $plan_to. Its code: $plan_code"
+    repeated_options="$repeated_options${overwrite:+ --overwrite} --plan $(as_typed "$plan_to")"
 }
 
 # --- Rollback: restores every file and unit to its state before the first apply, except those that a cluster needs
@@ -2179,6 +1606,566 @@ put_back_unit() {
     changed "$1" "$2"
 }
 
+# --- The lock, log, commands and receipt of a run
+
+# take_lock [SECONDS]: prevents other runs from changing this node. With SECONDS, it waits that long for the lock. The
+# lock is released when the run exits. If the run is killed, the command that it was running holds the lock until that
+# command ends.
+take_lock() {
+    command -v flock >/dev/null || refuse 'the flock command is missing: install the util-linux package'
+    private_directories /run/pvegen
+    # Test the file first: a failing exec would exit the shell without our message.
+    true >>/run/pvegen/lock || refuse 'cannot create a lock under /run/pvegen'
+    exec 9>>/run/pvegen/lock
+    trap 'flock -u 9' EXIT
+    if flock -n 9; then return 0; fi
+    lock_held='another pvegen script is running on this node; wait until it finishes'$(print_lock_holder)
+    if [ "${1:-0}" = 0 ]; then refuse "$lock_held"; fi
+    announce_progress "waiting up to $1 s: $lock_held"
+    flock -w "$1" 9 || refuse "$lock_held"
+}
+
+# private_directories PATH...: creates the missing ones, and refuses any that users other than root can write to.
+private_directories() {
+    (umask 077 && mkdir -p "$@") || refuse "cannot create $*: is a disk full or read-only? See: df -h; df -i; findmnt"
+    if [ -n "$(others_write "$@")" ]; then refuse "one of these paths is not a directory, or is writable by users other than root: $*. Inspect it, then move it away."; fi
+}
+
+# begin_changes: opens the log and the store. From here on the node may be changed, and all output is logged.
+begin_changes() {
+    stop_exporting_tmpdir
+    private_directories /var/log/pvegen
+    log_file=/var/log/pvegen/$cluster.log
+    { [ ! -L "$log_file" ] && true >>"$log_file"; } || refuse 'cannot write the log under /var/log/pvegen'
+    private_directories /var/lib/pvegen
+    log=$log_file
+    exec 8>>"$log"
+    printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
+    begin_network_run
+    open_store
+    forget_receipts
+    guard_killed_step
+    if [ "$call" = apply ]; then record_build; fi
+}
+
+# restore_output: reopens the log and the run's standard output in a signal handler, which inherits the redirections of
+# the function that it interrupts. The shell has saved the standard output under another descriptor. A copy of our own
+# would be inherited by every command, and one that hangs would then keep the reader waiting.
+restore_output() {
+    if [ -n "$log" ]; then { command exec 8>>"$log"; } 2>/dev/null; fi
+    if [ "$(readlink "/proc/$$/fd/1")" = "$first_output" ]; then return 0; fi
+    # Opening a named pipe would block if its reader is gone.
+    if [ -p "$first_output" ]; then return 0; fi
+    for descriptor in "/proc/$$/fd/"*; do
+        if [ "$(readlink "$descriptor")" != "$first_output" ]; then continue; fi
+        # A terminal may be gone, and a socket cannot be reopened.
+        if (true >>"$descriptor") 2>/dev/null; then exec >>"$descriptor"; fi
+        return 0
+    done
+}
+
+# run WHAT COMMAND...: runs the command and returns its exit status. The output is logged, and its last lines are in
+# $run_output.
+run() {
+    guard_before_command
+    run_what=$1
+    shift
+    # A command outside "differs" is invisible to check, and therefore in no plan.
+    if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
+        stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
+    fi
+    case $step-$allows_commands in
+        site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
+    esac
+    stop_exporting_tmpdir
+    # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
+    run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
+    log_command "$run_file" "$@"
+    "$@" </dev/null >"$run_file" 2>&1 8>&-
+    run_status=$?
+    forget_answers
+    run_output=''
+    if [ -s "$run_file" ]; then run_output=$(tail -n 5 "$run_file"); fi
+    if [ -n "$run_output" ]; then out "$(margin '    #   ' "$(cat "$run_file")")" lines; fi
+    if [ "$run_file" != /dev/null ]; then rm -f "$run_file"; fi
+    if [ "$run_status" != 0 ]; then note "$run_what: exit status $run_status"; fi
+    return "$run_status"
+}
+
+# forget_receipts [verify]: removes earlier receipts (or only those of verify), so that a killed run does not leave an
+# outdated "ok".
+forget_receipts() {
+    rm -f "/var/log/pvegen/$cluster.${1:-}"*receipt* 2>/dev/null
+}
+
+# write_receipt STATUS: writes the receipt to $receipt_to and prints its digest. It runs in a subshell.
+write_receipt() {
+    umask 077
+    # Remove control characters and trailing spaces, which may get lost when the text is copied.
+    receipt_text=$(receipt_lines "$1" | tr -d '\000-\011\013-\037\177' | sed 's/ *$//')
+    receipt_sum=$(printf '%s\n' "$receipt_text" | sha256sum | short_digest)
+    if [ -z "$receipt_sum" ]; then return 1; fi
+    mkdir -p "${receipt_to%/*}/" || return 1
+    if [ -n "$(others_write "${receipt_to%/*}/.")" ]; then return 1; fi
+    receipt_new=$receipt_to.new.$$ # verify takes no lock, so several runs may write at once
+    trap 'rm -f "$receipt_new"' EXIT
+    printf '%s\n' "$receipt_text" "digest $receipt_sum" >"$receipt_new" || return 1
+    replace "$receipt_new" "$receipt_to" && printf '%s\n' "$receipt_sum"
+}
+
+# --- The store, $state_dir: it records the node's original state, and is flushed to disk before each change
+#   first/PATH       the original file; absent if there was none
+#   written/PATH     the content that we wrote last, unless it is a secret
+#   lines/PATH       the original and the written text of the single lines that we have set
+#   paths            a heading with "#", then one line for each content written: STEP SERVICE SHA-256 PATH
+#   paths-before.new a backup of "paths", while a network change is in progress
+#   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
+#   entries          one line for each change that only its step can undo: STEP KEY DATA
+#   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
+#   links            the interfaces that were down before the first network change, and all MTUs
+#   journal/         the state before the host step that is running, or that was killed
+#   STEP/end         a script that a rollback runs to stop what the step has started
+#   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
+
+# open_store: creates the store, or upgrades the store of an earlier version.
+open_store() {
+    # Without the list of paths, the files that we wrote would be mistaken for originals.
+    if [ -n "$(ls -A "$state_dir/first" 2>/dev/null)" ] && ! has_list paths && ! has_list index; then
+        stop "$state_dir/paths, the index of the original files, is damaged" "The original files are in $state_dir/first: restore them manually, or restore $state_dir from a backup. To continue without them: mv $state_dir $state_dir.old"
+    fi
+    if [ -e "$state_dir/admitted" ]; then refuse "an earlier script has enabled root password login on this node; disable it first: sh $state_dir/close.sh close"; fi
+    (umask 077 && mkdir -p "$state_dir/first" "$state_dir/written" "$state_dir/pending") || cannot_write
+    touch "$state_dir/units" || cannot_write
+    # Convert an old index. In a new store this writes only the heading.
+    if has_list index || ! has_list paths; then save "$state_dir/paths" "$(convert_old_index)$line_break"; fi
+    # Scripts up to 0.2.0 stop at an index without a heading, so they cannot damage the store.
+    save "$state_dir/index" "see paths$line_break"
+    tidy
+}
+
+# tidy: removes the temporary files of this run, or of a killed one.
+tidy() {
+    # Before the log is open they may belong to another run. During a network change paths-before.new is still needed.
+    if [ -z "$log" ] || [ "$undo" = end_network_change ]; then return 0; fi
+    while read -r _ _ _ listed; do
+        left=$(beside "$listed")
+        rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file
+    done <"$(existing "$state_dir/paths")"
+    rm -f "$state_dir"/*.new "$state_dir"/sed*
+}
+
+# keep PATH CONTENT [edited]: backs up the original file to first/ (only once), and records CONTENT as about to be
+# written. An "edited" file is shared with other programs or users. Fails if they have changed our lines in it: the
+# caller still writes CONTENT, but it is not recorded, and a rollback leaves the file alone.
+keep() {
+    keep_original "$1"
+    if [ -n "${3:-}" ]; then merge_into_first "$1" edited || return 1; fi
+    record_content "$1" "$2"
+}
+
+# keep_original PATH: backs up the file unless the store lists it, and marks the service of on_change as pending.
+keep_original() {
+    guard_path "$1"
+    mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
+    if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
+        # An unlisted backup was left by a run that was killed before it changed the file.
+        rm -f "$state_dir/first$1" 2>/dev/null
+        # PATH may once have been a directory with files of ours.
+        if [ -d "$state_dir/written$1" ]; then
+            find "$state_dir/first$1" "$state_dir/written$1" -type d -empty -delete 2>/dev/null
+        fi
+        if is_there "$1"; then
+            { copy_whole "$1" "$state_dir/first$1" && flush "$state_dir/first$1"; } || cannot_write
+        fi
+    fi
+    case $on_change in
+        '' | network) ;; # the network change reloads these files itself
+        *) true >"$state_dir/pending/$on_change" || cannot_write ;;
+    esac
+}
+
+# record_content PATH CONTENT: adds the SHA-256 of CONTENT to "paths". A file with that checksum counts as written by
+# us.
+record_content() {
+    record_checksum "$1" "$(printf '%s' "$2" | sha256sum | cut -c -64)"
+}
+
+# record_checksum PATH SHA-256: works like record_content, given the checksum.
+record_checksum() {
+    add_line paths "$step ${on_change:--} $2 $1"
+}
+
+# take_over PATH CONTENT: records a file as ours after an administrator has given it the described content manually.
+take_over() {
+    record_content "$1" "$2"
+    save "$state_dir/written$1" "$2"
+}
+
+# keep_unit UNIT VERB: records the state that look_at_unit has just read, before "systemctl VERB" changes it.
+keep_unit() {
+    was_active=$unit_active
+    if [ "$unit_state" = busy ]; then was_active=active; fi # systemd is about to start it anyway
+    add_line units "$1 $unit_file $was_active $step $2"
+}
+
+# add_line LIST LINE: appends LINE unless LIST already has it. LIST is replaced atomically, because a full disk could
+# leave a partial line.
+add_line() {
+    if grep -q -F -x -e "$2" "$state_dir/$1"; then return 0; fi
+    # "awk 1" works like cat, but adds a missing final newline.
+    { awk 1 "$state_dir/$1" && printf '%s\n' "$2"; } >"$state_dir/list.new" || cannot_write
+    replace "$state_dir/list.new" "$state_dir/$1" || cannot_write
+}
+
+# save FILE TEXT: writes a file of the store atomically.
+save() {
+    { printf '%s' "$2" >"$state_dir/save.new" && replace "$state_dir/save.new" "$1"; } || cannot_write
+}
+
+# --- Services and the node's certificate
+
+# set_unit UNIT VERB...: runs systemctl with each VERB. After a start it waits for the unit, to see whether the start
+# succeeded.
+set_unit() {
+    changed_unit=$1
+    shift
+    look_at_unit "$changed_unit"
+    for verb in "$@"; do
+        keep_unit "$changed_unit" "$verb"
+        if [ "$verb" = start ]; then
+            # systemd refuses to start a unit that has failed too often.
+            if [ "$unit_active" = failed ]; then systemctl reset-failed "$unit_id" >/dev/null 2>&1; fi
+            run "$changed_unit" systemctl start "$unit_id"
+            wait_for_start "$changed_unit"
+        else
+            run "$changed_unit" systemctl "$verb" "$unit_id" || return 1
+        fi
+    done
+}
+
+# reload_unit UNIT COMMAND...: runs the command that makes UNIT reload its configuration. That may start the unit, so
+# its state is recorded first.
+reload_unit() {
+    changed_unit=$1
+    shift
+    look_at_unit "$changed_unit"
+    keep_unit "$changed_unit" tell
+    run "$changed_unit" "$@" || return 1
+    rm -f "$state_dir/pending/$changed_unit"
+}
+
+# make_certificate: regenerates the node's certificate, and restarts pveproxy to load it.
+make_certificate() {
+    run pvecm pvecm updatecerts --force || return 1
+    run pveproxy systemctl try-restart pveproxy
+}
+
+# --- The records from which a step is undone. Each is written before the change, and removed after it is reverted
+
+# record_entry KEY [DATA]: records that the step is about to change KEY. An earlier record stays, so DATA can be the
+# state before our first change.
+record_entry() {
+    if has_entry "$1"; then return 0; fi
+    touch "$state_dir/entries" || cannot_write
+    add_line entries "$step $1 ${2:-}"
+}
+
+# write_record WHAT FUNCTION...: calls the function that records WHAT; see report_takeover.
+write_record() {
+    shift
+    "$@"
+}
+
+# take_over_path PATH FUNCTION: records a file that already has the content that "FUNCTION PATH" prints. The file is its
+# own original, unless only pvegen writes such a file. No service has to load it.
+take_over_path() {
+    set -- "$1" "$2" "$on_change"
+    on_change ''
+    keep_original "$1"
+    on_change "$3"
+    { "$2" "$1" >"$state_dir/save.new" && replace "$state_dir/save.new" "$state_dir/written$1"; } || cannot_write
+    record_checksum "$1" "$(sum_of "$state_dir/written$1")"
+    if is_generated_file "$1"; then rm -f "$state_dir/first$1"; fi
+}
+
+# forget_entry KEY: removes the step's record of KEY, if the run is making changes.
+forget_entry() {
+    if is_changing; then remove_lines entries "$step $1 "; fi
+}
+
+# release_path PATH: removes the step's records of PATH, if the run is making changes. The file stays as it is.
+release_path() {
+    if ! is_changing; then return 0; fi
+    if is_written_by_other_step "$1" "$step"; then
+        remove_lines paths "$step " " $1"
+    else
+        forget_path "$1"
+    fi
+}
+
+# remove_lines LIST START [END]: atomically removes the lines with this start and end from a list of the store.
+remove_lines() {
+    print_other_lines "$@" >"$state_dir/list.new" || cannot_write
+    replace "$state_dir/list.new" "$state_dir/$1" || cannot_write
+}
+
+# restore_path PATH SERVICE: puts the original file back, and leaves SERVICE to be settled.
+restore_path() {
+    mark_pending "$2"
+    restore_original "$1" || return 1
+    forget_path "$1"
+}
+
+# finish_restoring PATH SERVICE: forgets a file that is already restored, or removes a directory of ours if it is empty.
+finish_restoring() {
+    if [ -e "$state_dir/pending/$2" ]; then mark_pending "$2"; fi
+    if is_created_directory "$1"; then rmdir "$1" 2>/dev/null; fi
+    forget_path "$1"
+}
+
+# mark_pending SERVICE: records that the step has to settle SERVICE. This outlasts the step's other records.
+mark_pending() {
+    if [ "$1" != - ]; then save "$state_dir/pending/$1" "$step$line_break"; fi
+}
+
+# forget_pending SERVICE: records that SERVICE needs no reload, if the run is making changes.
+forget_pending() {
+    if is_changing; then rm -f "$state_dir/pending/$1"; fi
+}
+
+# roll_back_edited_path PATH SERVICE: takes our lines out of a file that someone has edited, if that is possible.
+roll_back_edited_path() {
+    mark_pending "$2"
+    put_back "$1"
+}
+
+# roll_back_by_undo STEP: rolls back one of $undo_steps, which no cluster needs.
+roll_back_by_undo() {
+    if is_word "$1" "$recorded_steps"; then
+        subtest "$1"
+        touched='' on_change=''
+        undo_whole_step
+    fi
+    sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write
+}
+
+# --- Writing authorized_keys files
+
+# remove_keys_of OWNER FINGERPRINT|all PATH: removes each line with this key, or with any key, from the file.
+remove_keys_of() {
+    old_keys=$(print_key_file_of "$1" "$3") || return 1
+    key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys |
+        awk -v key="$2" 'key == "all" || $1 == key { print $2 "d" }')
+    if [ -z "$key_deletions" ]; then return 0; fi
+    new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
+    write_key_file_of "$1" "$new_keys" "$3"
+}
+
+# replace_key_lines OWNER FINGERPRINT LINES ENTRY: records the key's lines in the main file, and replaces them.
+replace_key_lines() {
+    old_keys=$(print_key_file_of "$1") || return 1
+    record_entry "$4" "$(encode_key_lines "$1" "$2")"
+    key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys | awk -v key="$2" '$1 == key { print $2 "d" }')
+    new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
+    write_key_file_of "$1" "${new_keys:+$new_keys$line_break}$3" "$(get_key_file "$1")"
+}
+
+# write_key_file_of OWNER TEXT PATH: replaces the file atomically. Proxmox VE does the same with the cluster's, and
+# takes no lock (ssh_merge_keys in PVE/Cluster/Setup.pm).
+write_key_file_of() {
+    if [ "$1:$3" = root:/etc/pve/priv/authorized_keys ]; then
+        if { printf '%s\n' "$2" >"$3.$node" && mv -f "$3.$node" "$3"; } 2>/dev/null; then return 0; fi
+        note '/etc/pve is read-only without quorum. See: pvecm status'
+        return 1
+    elif [ "$1" = root ] || is_controlled_by_root "$3"; then
+        new_key_file=$(beside "$3")
+        copy_whole "$3" "$new_key_file" && printf '%s\n' "$2" >"$new_key_file" && replace "$new_key_file" "$3"
+    else
+        # shellcheck disable=SC2016 # for that shell
+        printf '%s\n' "$2" | run_as_account "$1" 'umask 077 && mkdir -p "${1%/*}" && cd "${1%/*}" && rm -f .pvegen &&
+            cat >.pvegen && sync .pvegen && mv -fT .pvegen "$1"' "$3" >/dev/null
+    fi
+}
+
+# write_password_block PATH LINES: writes the sshd configuration with these lines as the block for password logins.
+write_password_block() {
+    new_sshd_config=$(print_with_password_block "$1" "$2") || return 1
+    write_file "$1" "$new_sshd_config$line_break" '' edited
+}
+
+# close_account NAME: expires the account, which ends all logins (a locked password would still allow keys), and takes
+# its sudo rule, sudo groups, lingering and keys. The caller reports keys that cannot be removed.
+close_account() {
+    save_expiry "$1"
+    run "account/$1" usermod -e 1 "$1" || return 1
+    rm -f "$(get_sudo_file "$1")" || return 1
+    for left_group in $(list_sudo_groups "$1"); do
+        run "account/$1" gpasswd -d "$1" "$left_group" || return 1
+    done
+    if is_lingering "$1"; then end_lingering "$1" || return 1; fi
+    list_own_key_files "$1" | while read -r emptied_file; do remove_keys_of "$1" all "$emptied_file"; done
+    within 15 is_user_manager_settled "$1"
+    return 0
+}
+
+# save_expiry NAME: keeps the expiry date of an account that we did not create, until the account is described again.
+save_expiry() {
+    set -- "$1" "$(get_account_field shadow "$1" 8)"
+    if [ "$2" = 1 ]; then return 0; fi
+    forget_expiry "$1"
+    case $(read_entry "$1") in '' | found) add_line expiries "$1 $2" ;; esac
+}
+
+# forget_expiry NAME: removes the account from the store's list "expiries", whose lines are "NAME [DAY]".
+forget_expiry() {
+    remove_lines expiries "$1 "
+}
+
+# end_lingering NAME: turns lingering off. If logind does not run, its file is removed directly
+# (method_set_user_linger in systemd's logind-dbus.c).
+end_lingering() {
+    run "account/$1" timeout 30 loginctl disable-linger "$1" || rm -f "/var/lib/systemd/linger/$1"
+}
+
+# adopt_entry KEY [DATA]: records the state before a change that the run is about to make, or has to leave out.
+adopt_entry() {
+    if is_changing; then record_entry "$@"; fi
+}
+
+# --- State-changing functions for single lines of a file
+
+# restore_lines PATH SERVICE: puts the original lines back, and leaves SERVICE to be settled.
+restore_lines() {
+    prepare_lines "$1" true || return 1
+    mark_pending "$2"
+    install_prepared_lines "$1"
+}
+
+# prepare_lines PATH FUNCTION: writes the edited file to file.new in the store. It reads a copy, unedited.new, because
+# the directory may belong to a user who could put a link in the file's place.
+prepare_lines() {
+    set -- "$1" "$2" "$state_dir/unedited.new"
+    rm -rf "$3"
+    copy_whole "$1" "$3" && [ ! -L "$3" ] && [ -f "$3" ] && copy_whole "$3" "$state_dir/file.new" &&
+        print_line_edit content "$@" >"$state_dir/file.new"
+}
+
+# install_prepared_lines PATH: replaces the file by the one that prepare_lines has written.
+install_prepared_lines() {
+    guard_path "$1"
+    new_file=$(beside "$1")
+    copy_whole "$state_dir/file.new" "$new_file" && replace "$new_file" "$1"
+    set -- "$?"
+    rm -f "$new_file" "$state_dir/file.new" "$state_dir/unedited.new"
+    return "$1"
+}
+
+# forget_lines PATH: removes the record of the file's lines, if the run is making changes.
+forget_lines() {
+    if ! is_changing || [ ! -f "$state_dir/lines$1" ]; then return 0; fi
+    guard_path "$1"
+    rm -f "$state_dir/lines$1" && find "$state_dir/lines" -type d -empty -delete
+}
+
+# --- State-changing functions for undoing [[file]]
+
+# set_attributes PATH MODE OWNER: sets those that are not empty. Without the leading zeros, chmod would keep the setgid
+# bit of a directory.
+set_attributes() {
+    if [ -n "$3" ]; then chown "$3" "$1" || return 1; fi
+    if [ -n "$2" ]; then chmod "0000$2" "$1" || return 1; fi
+}
+
+# set_directory_attributes PATH MODE OWNER: works like set_attributes, but fails if a user has put a link into PATH.
+set_directory_attributes() {
+    guard_path "$1"
+    (cd -P "$1" && { [ "$PWD" = "$1" ] || [ "$PWD" = "/usr$1" ]; } && set_attributes . "$2" "$3")
+}
+
+# remove_empty_directory PATH: removes the directory, unless it has contents or is a mount point.
+remove_empty_directory() {
+    rmdir "$1" 2>/dev/null || true
+}
+
+# load_unit_files NAME [UNIT]: makes systemd read the unit files, restarts UNIT if it runs, and marks NAME as done.
+load_unit_files() {
+    run systemd systemctl daemon-reload || return 1
+    if [ -n "${2:-}" ]; then
+        look_at_unit "$2"
+        if [ "$unit_load" = loaded ]; then run "$2" systemctl try-restart "$2" || return 1; fi
+    fi
+    forget_pending "$1"
+}
+
+# --- The condition "boot": the trial of update-grub, and the boot files after a step's files were put back
+
+# try_update_grub: prints the grub.cfg that update-grub would write. If update-grub fails, it prints its output and
+# returns 1; any other status means that there is no answer. update-grub executes its configuration, which may be
+# described text that nobody has approved yet. So it gets namespaces of its own, without a network or other processes.
+try_update_grub() {
+    consult timeout -s KILL 300 unshare --mount --net --ipc --uts --pid --fork --mount-proc --propagation private \
+        /bin/sh -c "$(print_grub_trial)" </dev/null 2>/dev/null 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
+    case $? in 0) ;; 3) return 1 ;; *) return 2 ;; esac
+}
+
+# print_grub_trial: prints the program that confines and runs update-grub. It exits with 3 if update-grub fails.
+print_grub_trial() {
+    cat <<'END'
+trap 'exit 2' EXIT
+set -e
+# Only grub-probe needs the disks and root's capabilities, and it only reads. It runs in a mount namespace that stays as
+# it is now. A substitute passes each call to it.
+mount -n -t tmpfs -o mode=700 pvegen /mnt
+mkfifo /mnt/arguments /mnt/status
+cat >/mnt/grub-probe <<'SUBSTITUTE'
+#!/bin/sh
+printf '%s\n' "$@" >/mnt/arguments && read -r status </mnt/status || exit 1
+cat /mnt/output && cat /mnt/errors >&2 && exit "$status"
+SUBSTITUTE
+chmod 700 /mnt/grub-probe
+if probe=$(command -v grub-probe); then
+    unshare --mount /bin/sh -c 'while echo "$?" >/mnt/status; do
+        xargs -d "\n" grub-probe </mnt/arguments >/mnt/output 2>/mnt/errors
+    done' &
+    read -r _ </mnt/status
+    mount -n --bind /mnt/grub-probe "$probe"
+fi
+# os-prober could only fail, because it mounts disks.
+if [ -e /etc/grub.d/30_os-prober ]; then mount -n --bind /dev/null /etc/grub.d/30_os-prober; fi
+# A read-only mount does not protect the sockets of services, so /run is hidden. Hidden mounts fail to remount.
+mount -n -t tmpfs -o mode=700,size=256m pvegen /run
+cut -d ' ' -f 2 /proc/self/mounts | sed '\,^/run$,d; s/\\/\\0/g' | sort -u | while read -r target; do
+    target=$(printf '%b' "$target")
+    mount -n -o remount,bind,ro,nodev "$target" || [ ! -w "$target" ] || exit 1
+done
+# grub-mkrelpath asks ZFS for its pools.
+for device in /dev/null /dev/zero /dev/urandom /dev/zfs; do
+    if [ -e "$device" ]; then mount -n --bind "$device" "$device" && mount -n -o remount,bind,ro,dev "$device"; fi
+done
+cp -R /boot/grub/. /run/grub
+mount -n --bind /run/grub /boot/grub
+trap - EXIT
+# Without PVE_EFIBOOT_UNSHARED, 000_proxmox_boot_header would refresh the ESPs. With "noroot", root has no capabilities.
+TMPDIR=/run PVE_EFIBOOT_UNSHARED=1 setpriv --securebits +noroot,+noroot_locked --no-new-privs /bin/sh -c '
+    if update-grub >/run/output 2>&1; then cat /boot/grub/grub.cfg; else cat /run/output && exit 3; fi'
+END
+}
+
+# reload_condition_boot: builds the boot files again, if the step has built them from the files that were put back.
+reload_condition_boot() {
+    if [ -n "${has_reloaded_boot_files:-}" ]; then return 0; fi
+    has_reloaded_boot_files=yes
+    if [ -n "$(find /boot/ -maxdepth 1 -name 'initr*' -newer "$state_dir/journal/step" 2>/dev/null)" ]; then
+        # shellcheck disable=SC2046 # split into words
+        run initramfs $(get_initramfs_command)
+    fi
+    if [ -n "$(print_default_loss "$(list_next_entries)" "$(list_present_entries)")" ]; then
+        # shellcheck disable=SC2046 # split into words
+        run boot-entries $(get_entries_command)
+    fi
+    sync -f /boot/. 2>/dev/null || flush /boot/.
+}
+
 # --- The journal, $state_dir/journal: the state before the current host step, which the guard can return to
 #   step, verdicts   the step's name, and the verdicts of the conditions before it
 #   files            the paths that the step has changed
@@ -2291,6 +2278,38 @@ copy_from_journal() {
     fi
 }
 
+# reload_condition_logins: makes a running sshd load the files that were put back. Its unit is sshd on ALT.
+reload_condition_logins() {
+    for login_unit in ssh sshd; do
+        if ! systemctl is-active -q "$login_unit" 2>/dev/null; then continue; fi
+        if run "$login_unit" systemctl reload "$login_unit"; then rm -f "$state_dir/pending/$login_unit"; fi
+        return 0
+    done
+}
+
+# --- The condition "nic_names": the trial of udev, and the boot files after a step's files were put back
+
+# print_udev_trace NIC COMMAND-LINE: prints what udev would do if the NIC appeared in a kernel with this command line.
+# The policy "keep" hides all later ones once a NIC is renamed. So in a private mount namespace, name_assign_type gets
+# its value at boot: 1, which is also the index of lo. Before systemd 256, "udevadm test" applies link settings and
+# renames the NIC (link_apply_config, rename_netif), so it runs as a user who can only read.
+print_udev_trace() {
+    # shellcheck disable=SC2016 # for that shell
+    consult unshare -m --propagation private /bin/sh -c '
+        if [ "$(cat "$0/name_assign_type")" = 4 ]; then
+            mount -n --bind /sys/class/net/lo/ifindex "$0/name_assign_type" || exit 1
+        fi
+        SYSTEMD_PROC_CMDLINE=$1 SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_LEVEL=debug exec timeout 30 \
+            setpriv --reuid=65534 --regid=65534 --clear-groups --inh-caps=+dac_read_search \
+            --ambient-caps=+dac_read_search udevadm test --action=add "$0"' "/sys/class/net/$1" "$2" 2>&1
+}
+
+# reload_condition_nic_names: builds the boot files again. The initramfs has its own copy of the link files, and the
+# boot entries have the parameters that select the naming scheme.
+reload_condition_nic_names() {
+    reload_condition_boot
+}
+
 # --- The preview is a temporary directory in /run that only root can read. It holds copies of the directories of the
 # candidate files, which replace the originals only in the private mount namespace of "consult"
 
@@ -2356,143 +2375,89 @@ consult() {
         done <"$0/mounts" && exec "$@"' "$preview_root" "$@"
 }
 
-# --- The condition "boot": the trial of update-grub, and the boot files after a step's files were put back
+# --- Settings of the running kernel
 
-# try_update_grub: prints the grub.cfg that update-grub would write. If update-grub fails, it prints its output and
-# returns 1; any other status means that there is no answer. update-grub executes its configuration, which may be
-# described text that nobody has approved yet. So it gets namespaces of its own, without a network or other processes.
-try_update_grub() {
-    consult timeout -s KILL 300 unshare --mount --net --ipc --uts --pid --fork --mount-proc --propagation private \
-        /bin/sh -c "$(print_grub_trial)" </dev/null 2>/dev/null 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
-    case $? in 0) ;; 3) return 1 ;; *) return 2 ;; esac
+# write_sysctl KEY VALUE: sets a value. Fails if the kernel rejects it.
+write_sysctl() {
+    printf '%s\n' "$2" >"$(get_sysctl_path "$1")"
+} 2>/dev/null
+
+# restore_sysctl KEY: sets the recorded value. Some settings, such as kernel.kexec_load_disabled, cannot be reverted.
+restore_sysctl() {
+    write_sysctl "$1" "$(read_entry "$1")" || differs_how='no longer set; the kernel keeps the value until a reboot'
 }
 
-# print_grub_trial: prints the program that confines and runs update-grub. It exits with 3 if update-grub fails.
-print_grub_trial() {
-    cat <<'END'
-trap 'exit 2' EXIT
-set -e
-# Only grub-probe needs the disks and root's capabilities, and it only reads. It runs in a mount namespace that stays as
-# it is now. A substitute passes each call to it.
-mount -n -t tmpfs -o mode=700 pvegen /mnt
-mkfifo /mnt/arguments /mnt/status
-cat >/mnt/grub-probe <<'SUBSTITUTE'
-#!/bin/sh
-printf '%s\n' "$@" >/mnt/arguments && read -r status </mnt/status || exit 1
-cat /mnt/output && cat /mnt/errors >&2 && exit "$status"
-SUBSTITUTE
-chmod 700 /mnt/grub-probe
-if probe=$(command -v grub-probe); then
-    unshare --mount /bin/sh -c 'while echo "$?" >/mnt/status; do
-        xargs -d "\n" grub-probe </mnt/arguments >/mnt/output 2>/mnt/errors
-    done' &
-    read -r _ </mnt/status
-    mount -n --bind /mnt/grub-probe "$probe"
-fi
-# os-prober could only fail, because it mounts disks.
-if [ -e /etc/grub.d/30_os-prober ]; then mount -n --bind /dev/null /etc/grub.d/30_os-prober; fi
-# A read-only mount does not protect the sockets of services, so /run is hidden. Hidden mounts fail to remount.
-mount -n -t tmpfs -o mode=700,size=256m pvegen /run
-cut -d ' ' -f 2 /proc/self/mounts | sed '\,^/run$,d; s/\\/\\0/g' | sort -u | while read -r target; do
-    target=$(printf '%b' "$target")
-    mount -n -o remount,bind,ro,nodev "$target" || [ ! -w "$target" ] || exit 1
-done
-# grub-mkrelpath asks ZFS for its pools.
-for device in /dev/null /dev/zero /dev/urandom /dev/zfs; do
-    if [ -e "$device" ]; then mount -n --bind "$device" "$device" && mount -n -o remount,bind,ro,dev "$device"; fi
-done
-cp -R /boot/grub/. /run/grub
-mount -n --bind /run/grub /boot/grub
-trap - EXIT
-# Without PVE_EFIBOOT_UNSHARED, 000_proxmox_boot_header would refresh the ESPs. With "noroot", root has no capabilities.
-TMPDIR=/run PVE_EFIBOOT_UNSHARED=1 setpriv --securebits +noroot,+noroot_locked --no-new-privs /bin/sh -c '
-    if update-grub >/run/output 2>&1; then cat /boot/grub/grub.cfg; else cat /run/output && exit 3; fi'
-END
+# --- The kernel command line, the boot entries and the initramfs
+
+# note_running_kernel MODULES: notes the settings that the running kernel has, before they change; see
+# list_reboot_reasons. This covers MODULES, and those that the last script configured.
+note_running_kernel() {
+    if ! grep -q -s -e '^parameters' /run/pvegen/kernel; then
+        add_kernel_note "parameters $(get_described_parameters)"
+        if is_outdated initramfs || is_outdated boot-entries; then add_kernel_note interrupted; fi
+    fi
+    for noted_module in $1 $(read_modprobe_settings | awk '$1 ~ /\/zz-pvegen[.]conf$/ { print $2 }'); do
+        if grep -q -e "^module $noted_module " /run/pvegen/kernel; then continue; fi
+        if grep -q -s -e "^$noted_module " /proc/modules; then
+            add_kernel_note "module $noted_module $(get_module_settings "$noted_module")"
+        fi
+    done
 }
 
-# reload_condition_boot: builds the boot files again, if the step has built them from the files that were put back.
-reload_condition_boot() {
-    if [ -n "${has_reloaded_boot_files:-}" ]; then return 0; fi
-    has_reloaded_boot_files=yes
-    if [ -n "$(find /boot/ -maxdepth 1 -name 'initr*' -newer "$state_dir/journal/step" 2>/dev/null)" ]; then
-        # shellcheck disable=SC2046 # split into words
-        run initramfs $(get_initramfs_command)
+# add_kernel_note LINE: appends a line to the notes on the running kernel, which a reboot removes.
+add_kernel_note() {
+    printf '%s\n' "$1" >>/run/pvegen/kernel || cannot_write /run/pvegen/kernel
+}
+
+# edit_kernel_cmdline PATH SELECTORS PARAMETERS: merges the parameters into the file, and records what they replace.
+edit_kernel_cmdline() {
+    for_each_line record_replaced_words "$(merge_kernel_cmdline replaced "$2" "$3")"
+    cmdline_text=$(merge_kernel_cmdline text "$2" "$3") || return 1
+    cmdline_first=$(cat "$(existing "$state_dir/first$1")")
+    # Replaced words come back at the end of the line. The original has them in their places.
+    if [ -z "$3$(list_missing_words "$cmdline_text" "$cmdline_first")" ] &&
+        [ -z "$(list_missing_words "$cmdline_first" "$cmdline_text")" ]; then
+        mark_pending boot-entries
+        restore_original "$1"
+    else
+        write_file "$1" "$cmdline_text$line_break"
     fi
-    if [ -n "$(print_default_loss "$(list_next_entries)" "$(list_present_entries)")" ]; then
-        # shellcheck disable=SC2046 # split into words
-        run boot-entries $(get_entries_command)
-    fi
+}
+
+# record_replaced_words 'SELECTOR WORD...': records the words that a described parameter replaces.
+record_replaced_words() {
+    record_entry "${1%% *}" "${1#* }"
+}
+
+# update_boot_files initramfs|boot-entries COMMAND...: runs the command. Until it has succeeded, each apply repeats it.
+update_boot_files() {
+    mark_pending "$1"
+    note_default_entry
+    run "$@" || return 1
+    # These programs leave their files in the page cache.
     sync -f /boot/. 2>/dev/null || flush /boot/.
+    note_default_entry
+    if [ "$1" = boot-entries ]; then add_kernel_note updated; else add_kernel_note initramfs; fi
+    forget_pending "$1"
 }
 
-# reload_condition_logins: makes a running sshd load the files that were put back. Its unit is sshd on ALT.
-reload_condition_logins() {
-    for login_unit in ssh sshd; do
-        if ! systemctl is-active -q "$login_unit" 2>/dev/null; then continue; fi
-        if run "$login_unit" systemctl reload "$login_unit"; then rm -f "$state_dir/pending/$login_unit"; fi
-        return 0
+# note_default_entry: notes the checksum of the default boot entry.
+note_default_entry() {
+    add_kernel_note "entry $(print_entry_checksum)"
+}
+
+# note_boot_changes CHECKSUMS: notes how the boot files differ from this earlier output of print_boot_checksums.
+note_boot_changes() {
+    set -- "$1" "$(print_boot_checksums)"
+    if [ "${1%% *}" != "${2%% *}" ]; then add_kernel_note "entry ${1%% *}${line_break}entry ${2%% *}"; fi
+    if [ "${1#* }" != "${2#* }" ]; then add_kernel_note initramfs; fi
+}
+
+# make_all_initrds: rebuilds the initramfs of each kernel on ALT Linux, where make-initrd takes one at a time.
+make_all_initrds() {
+    for initrd_kernel in /lib/modules/*; do
+        if [ -e "/boot/vmlinuz-${initrd_kernel##*/}" ]; then make-initrd -k "${initrd_kernel##*/}" || return 1; fi
     done
-}
-
-# --- The condition "nic_names": the trial of udev, and the boot files after a step's files were put back
-
-# print_udev_trace NIC COMMAND-LINE: prints what udev would do if the NIC appeared in a kernel with this command line.
-# The policy "keep" hides all later ones once a NIC is renamed. So in a private mount namespace, name_assign_type gets
-# its value at boot: 1, which is also the index of lo. Before systemd 256, "udevadm test" applies link settings and
-# renames the NIC (link_apply_config, rename_netif), so it runs as a user who can only read.
-print_udev_trace() {
-    # shellcheck disable=SC2016 # for that shell
-    consult unshare -m --propagation private /bin/sh -c '
-        if [ "$(cat "$0/name_assign_type")" = 4 ]; then
-            mount -n --bind /sys/class/net/lo/ifindex "$0/name_assign_type" || exit 1
-        fi
-        SYSTEMD_PROC_CMDLINE=$1 SYSTEMD_LOG_TARGET=console SYSTEMD_LOG_LEVEL=debug exec timeout 30 \
-            setpriv --reuid=65534 --regid=65534 --clear-groups --inh-caps=+dac_read_search \
-            --ambient-caps=+dac_read_search udevadm test --action=add "$0"' "/sys/class/net/$1" "$2" 2>&1
-}
-
-# reload_condition_nic_names: builds the boot files again. The initramfs has its own copy of the link files, and the
-# boot entries have the parameters that select the naming scheme.
-reload_condition_nic_names() {
-    reload_condition_boot
-}
-
-# --- Services and the node's certificate
-
-# set_unit UNIT VERB...: runs systemctl with each VERB. After a start it waits for the unit, to see whether the start
-# succeeded.
-set_unit() {
-    changed_unit=$1
-    shift
-    look_at_unit "$changed_unit"
-    for verb in "$@"; do
-        keep_unit "$changed_unit" "$verb"
-        if [ "$verb" = start ]; then
-            # systemd refuses to start a unit that has failed too often.
-            if [ "$unit_active" = failed ]; then systemctl reset-failed "$unit_id" >/dev/null 2>&1; fi
-            run "$changed_unit" systemctl start "$unit_id"
-            wait_for_start "$changed_unit"
-        else
-            run "$changed_unit" systemctl "$verb" "$unit_id" || return 1
-        fi
-    done
-}
-
-# reload_unit UNIT COMMAND...: runs the command that makes UNIT reload its configuration. That may start the unit, so
-# its state is recorded first.
-reload_unit() {
-    changed_unit=$1
-    shift
-    look_at_unit "$changed_unit"
-    keep_unit "$changed_unit" tell
-    run "$changed_unit" "$@" || return 1
-    rm -f "$state_dir/pending/$changed_unit"
-}
-
-# make_certificate: regenerates the node's certificate, and restarts pveproxy to load it.
-make_certificate() {
-    run pvecm pvecm updatecerts --force || return 1
-    run pveproxy systemctl try-restart pveproxy
 }
 
 # record_cluster_build BUILD: makes it the last of at most 50 builds in the cluster's list. Without quorum the list
@@ -2505,257 +2470,35 @@ record_cluster_build() {
     fi
 }
 
-# --- Network change: the transaction
+# --- Only with etcnet: restarting the network with other files
 
-# systemd supervises the transaction. The unit pvegen-switch runs try_new_network, which brings up the new network and
-# tests it. However that ends, systemd then runs revert_network, which restores the old network unless the new one was
-# kept. After a power cut, the unit pvegen-switch-boot restores the old files before the network starts.
-
-# The directory $switch holds the whole state of the transaction:
-#   is-...       the stage: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
-#   old/ new/    the network files before and after; "paths" lists them
-#   directories  those of their directories that we create or have created; each is removed with its last file
-#   before       the running network before the change, as state lines
-#   state        the described network, as state lines; empty in a rollback
-#   carried      undescribed state lines that must still be in effect afterwards
-#   filters      the firewall rules before the change
-#   behind       routes of undescribed interfaces to a network that a described one is in too
-#   must-answer  the addresses that the new network must reach
-#   manual       exists if the administrator has to confirm the new network; "confirmed" exists once that is done
-#   missing      what the new network lacked at its last test
-#   not-back     what the old network lacked after it was restored
-switch=/etc/pvegen-switch
-
-# switch_over: changes to the described network, or in a rollback to the original one. Fails if that is not kept.
-switch_over() {
-    undo=end_network_change
-    admin=$(print_login_address)
-    test_seconds=$(print_test_seconds)
-    prepare_network_change "$admin" "$test_seconds"
-    if [ "$activate" = reboot ]; then end_until_reboot "$test_seconds"; fi # this ends the run
-    # The login may be cut off by the network change, now or later. That must not end the run.
-    trap '' HUP
-    announce_network_change "$admin" "$test_seconds"
-    await_network_change
-    report_network_change "$test_seconds" # unless the new network is kept, an apply stops here
-    switch_status=$?
-    end_network_change
-    return "$switch_status"
-}
-
-# await_network_change: starts the unit, unless it is running, and waits until the new network is kept or reverted.
-await_network_change() {
-    # If the unit ends without is-kept or is-restored, revert_network was killed. Starting it again repeats that.
-    for starts_left in 5 4 3 2 1 0; do
-        while systemctl is-active pvegen-switch | grep -q -x -E -e 'active|(de)?activating'; do sleep 0.2; done
-        if [ -e "$switch/is-kept" ] || [ -e "$switch/is-restored" ]; then return 0; fi
-        # On a disk that has become read-only the result cannot be recorded, so another start would not help.
-        if [ "$starts_left" = 0 ] || [ ! -w "$switch" ]; then break; fi
-        within "$limit_unit" systemctl start pvegen-switch 8>&- 9>&- 2>"$switch/refusal" || break
-    done
-    # systemd could not run the unit, so this process restores the old network itself.
-    if [ -w "$switch" ]; then revert_network >>"$switch/log" 2>&1; fi
-}
-
-# end_network_change: reverts a new network that is still being tested, and removes the directory and the units.
-end_network_change() {
-    undo=''
-    systemctl stop pvegen-switch 2>/dev/null
-    if [ -e "$switch/is-trying" ]; then await_network_change; fi
-    if [ -e "$switch/is-kept" ]; then
-        record_new_network
-    elif [ -e "$state_dir/paths-before.new" ]; then
-        mv "$state_dir/paths-before.new" "$state_dir/paths"
-    fi
-    # The stage marker and the units go first. If the run is killed after that, nothing acts on the remaining files.
-    rm -rf "$switch"/is-* /etc/systemd/system/pvegen-switch* /etc/systemd/system/*/pvegen-switch*
-    rm -rf "$switch"
-    systemctl daemon-reload
-    systemctl reset-failed pvegen-switch 2>/dev/null
-    tidy
-}
-
-# record_new_network: copies the files of a network that has passed its test into written/, if the store lists them.
-record_new_network() {
-    rm -f "$state_dir/paths-before.new"
-    while read -r path; do
-        if [ -e "$switch/new$path" ] && is_listed_for "$path" "$switch/new$path"; then
-            mkdir -p "$state_dir/written${path%/*}" || cannot_write # the store of version 0.1.0 may lack it
-            cp "$switch/new$path" "$state_dir/written$path" || cannot_write
+# change_network old|new: installs this set of files between a stop and a start of etcnet. The stop must come first,
+# because etcnet takes down only the interfaces that its files describe.
+change_network() {
+    control_network_service stop
+    clear_interfaces
+    put_network "$1"
+    control_network_service start
+    # The start skips interfaces with ONBOOT=no (start in network.init). Those that were up are brought up again.
+    sed -n 's/^ip link set \([^ ]*\) up$/\1/p' "$switch/before" | while read -r started; do
+        if [ -d "/etc/net/ifaces/$started" ] && ! ip link show up dev "$started" 2>/dev/null | grep -q .; then
+            in_own_unit ifup "$started" </dev/null
+            logged ip link set "$started" up # ifup skips an interface with DISABLED=yes
         fi
-    done <"$switch/paths" 2>/dev/null
-    if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
-}
-
-# end_earlier_network_change: finishes a network change that an earlier run left behind, before anything else is done.
-end_earlier_network_change() {
-    # Scripts up to 0.2.0 kept a copy of themselves here, which finishes their network change.
-    for earlier in /var/lib/pvegen/*/network/script.sh; do
-        if [ ! -e "$earlier" ]; then continue; fi
-        /bin/sh "$earlier" network-settle || refuse "a script from an earlier pvegen version is changing the network; see ${earlier%/*}/log"
     done
-    rm -f /run/pvegen/output.* # left behind if "run" was killed
-    if [ -e "$switch/is-for-reboot" ]; then
-        # It stays for now: once the requirements are met, begin_changes may cancel it.
-        if waits_for_boot; then refuse 'the new network starts at the next boot: reboot, then run apply again. To replace it with another configuration, build and apply a new script before the reboot'; fi
-    elif [ -e "$switch" ]; then
-        report_earlier_network_change
-        if [ -e "$switch/is-trying" ]; then
-            await_network_change
-            report_earlier_network_change
-        fi
-        end_network_change
-    fi
 }
 
-# begin_network_run: cancels a network change that is scheduled for the next boot, if this run has the step "bridge".
-begin_network_run() {
-    if [ -e "$switch/is-for-reboot" ] && comes_to bridge; then
-        end_network_change
-        remark 'The network change that an earlier run scheduled for the next boot is cancelled.'
-    fi
-}
-
-# confirm_switch: keeps the new network, because the administrator has logged in over it and confirmed it.
-confirm_switch() {
-    # If no network is being tested, the command may confirm a firewall instead. That ends the run.
-    if [ ! -e "$switch/is-trying" ] && command -v keep_firewall >/dev/null; then keep_firewall; fi
-    begin_call bridge
-    # The file is renamed to is-kept or is-restored, and soon removed. Held open, it still shows its last name.
-    { command exec 7<"$switch/is-trying"; } 2>/dev/null || end_call 1 'no network change is waiting for confirmation'
-    if [ -s "$switch/missing" ]; then say "$(print_revert_reason)"; fi
-    touch "$switch/confirmed" 2>/dev/null
-    while [ -e "$switch/is-trying" ] && systemctl is-active pvegen-switch >/dev/null; do sleep 0.2; done
-    case $(readlink "/proc/$$/fd/7") in
-        */is-kept*) say 'The new network is kept. The apply run that changed the network continues; if that run has ended, start it again.' ;;
-        *) end_call 1 'too late: the old network is being restored' ;;
-    esac
-}
-
-# save_resolver first|last: copies /etc/resolv.conf into the store, "first" before our change and "last" after it. The
-# programs that bring up the network replace that file, so manual entries in it would be lost.
-save_resolver() {
-    if [ ! -f /etc/resolv.conf ] || [ -L /etc/resolv.conf ]; then return 0; fi
-    # A file that is still as our last change left it is not an original.
-    if [ "$1" = first ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then return 0; fi
-    cp -a /etc/resolv.conf "$state_dir/resolv.$1" || cannot_write
-}
-
-# roll_back_network PATHS: changes to the original network files, and fails if the network stays as it is. It restores
-# all of the files or none: with only some of them, two interfaces could have the same address.
-roll_back_network() {
-    for restored_path in $1; do
-        if [ -d "$restored_path" ] || is_first "$restored_path"; then continue; fi
-        if is_blocked "$restored_path"; then return 1; fi
-        if ! merge_into_first "$restored_path"; then
-            tell_left "$restored_path"
-            return 1
-        fi
-        first_text=$(cat "$state_dir/first$restored_path" 2>/dev/null && printf x) # the x preserves trailing newlines
-        stage "$restored_path" "${first_text%x}"
+# control_network_service start|stop: starts or stops etcnet's service. An earlier start or stop that is still in
+# progress may hang, so it is killed first.
+control_network_service() {
+    for _ in 1 2 3 4 5; do
+        if ! is_word "$(systemctl is-active "$network_unit")" 'activating deactivating reloading'; then break; fi
+        systemctl kill --signal=KILL "$network_unit" 2>/dev/null
+        sleep 1
     done
-    if [ ! -e "$switch" ]; then return 0; fi # "stage" has not created it: no file differs from its original
-    can_roll_back_network || return 1
-    resolver=$(resolver_after_rollback)
-    if [ -n "$resolver" ]; then cp -a "$resolver" "$switch/resolv.first" || cannot_write "$switch"; fi
-    switch_over || return 1
-    changed 'running network' 'restored'
-}
-
-# --- Network change: preparing the transaction
-
-# prepare_network_change LOGIN-ADDRESS SECONDS: writes everything that the transaction needs later, while there is disk
-# space and the network works. The new network has SECONDS to pass its test.
-prepare_network_change() {
-    (umask 077 && mkdir -p "$switch") || cannot_write "$switch"
-    # systemd runs a copy of this script. It must be the same one that was checked at the start.
-    cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
-    [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
-        stop "$script_file was changed or removed while it was running" 'The network was not changed. Run the script again.'
-    (cd "$switch" && touch paths directories state before log) || cannot_write "$switch"
-    if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
-    save_old_network
-    if [ "$call" = apply ]; then
-        save_resolver first
-        printf '%s\n' "$network_state" >"$switch/state" || cannot_write "$switch"
-        stage_described_files # calls stage_file for each file that differs
-    fi
-    print_carried_state >"$switch/carried" || cannot_write "$switch"
-    print_test_addresses "$1" >"$switch/must-answer" || cannot_write "$switch"
-    write_units "$2" || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
-    flush_all || cannot_write "$switch"
-    touch "$switch/is-for-$activate" || cannot_write "$switch"
-    flush_all
-}
-
-# save_old_network: records the present network, so that it can be restored.
-save_old_network() {
-    network_text >"$switch/old-text" || cannot_write "$switch"
-    if [ -e /etc/resolv.conf ]; then cp -a /etc/resolv.conf "$switch" || cannot_write "$switch"; fi
-    # If the new network is not kept, the store gets this list back. The copy is renamed once it is complete.
-    cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
-    mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
-    print_restorable_state >"$switch/before" || cannot_write "$switch"
-    print_firewall_rules >"$switch/filters" || cannot_write "$switch"
-    print_shadowed_routes "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
-    # A rollback restores the state from before our first network change.
-    if is_first_network_change; then
-        sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
-        # The complete state goes to /run: like manual settings, it must not outlast the next boot.
-        cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
-    fi
-    # A boot brings up only what the files configure, so there is nothing to carry over or restore.
-    if [ "$activate" = reboot ]; then true >"$switch/before"; fi
-}
-
-# stage_file PATH CONTENT [edited]: keeps the original for a rollback, and stages the new content.
-stage_file() {
-    keep "$@"
-    if [ ! -d "${1%/*}" ]; then keep "${1%/*}" ''; fi # a rollback must remove the new directory too
-    stage "$1" "$2"
-}
-
-# stage PATH CONTENT: copies the file into old/, and writes the content into new/. Empty content removes the file.
-stage() {
-    (umask 077 && mkdir -p "$switch/old${1%/*}" "$switch/new${1%/*}") || cannot_write "$switch"
-    printf '%s\n' "$1" >>"$switch/paths" || cannot_write "$switch"
-    if [ ! -d "${1%/*}" ] || is_created_directory "${1%/*}"; then
-        printf '%s\n' "${1%/*}" >>"$switch/directories" || cannot_write "$switch"
-    fi
-    if [ -e "$1" ]; then
-        { cp -a "$1" "$switch/old$1" && cp -a "$1" "$switch/new$1"; } || cannot_write "$switch"
-    fi
-    if [ -n "$2" ]; then
-        printf '%s' "$2" >"$switch/new$1" || cannot_write "$switch"
-    else
-        rm -f "$switch/new$1"
-    fi
-}
-
-# write_units SECONDS: writes the two units. The time limit is RuntimeMaxSec and not a start timeout, because up to
-# systemd 232 a failed start runs no ExecStopPost. network-back is listed twice, in case it is killed once.
-write_units() {
-    cat >/etc/systemd/system/pvegen-switch.service <<END || return 1
-[Unit]
-Description=pvegen network change
-[Service]
-ExecStart=/bin/sh $switch/script.sh network-try
-RuntimeMaxSec=$1
-ExecStopPost=-/bin/sh $switch/script.sh network-back
-ExecStopPost=/bin/sh $switch/script.sh network-back
-TimeoutStopSec=300
-END
-    cat >/etc/systemd/system/pvegen-switch-boot.service <<END || return 1
-[Unit]
-Description=Pending or interrupted pvegen network change
-DefaultDependencies=no
-After=local-fs.target
-Before=network.service networking.service ifupdown2.networking.service
-[Service]
-Type=oneshot
-ExecStart=/bin/sh $switch/script.sh network-boot
-END
-    ln -sf ../pvegen-switch-boot.service /etc/systemd/system/multi-user.target.wants/ && systemctl daemon-reload
+    # This resets the counter of systemd's start rate limit.
+    systemctl reset-failed "$network_unit" >/dev/null 2>&1
+    logged timeout -k 5 60 systemctl "$1" "$network_unit"
 }
 
 # --- Network change: the part that systemd runs, which outlives the run, its terminal and the login
@@ -2922,41 +2665,995 @@ in_own_unit() {
     logged timeout -k 5 60 systemd-run --quiet --scope "$@"
 }
 
-# --- Only with etcnet: restarting the network with other files
+# --- Network change: preparing the transaction
 
-# change_network old|new: installs this set of files between a stop and a start of etcnet. The stop must come first,
-# because etcnet takes down only the interfaces that its files describe.
-change_network() {
-    control_network_service stop
-    clear_interfaces
-    put_network "$1"
-    control_network_service start
-    # The start skips interfaces with ONBOOT=no (start in network.init). Those that were up are brought up again.
-    sed -n 's/^ip link set \([^ ]*\) up$/\1/p' "$switch/before" | while read -r started; do
-        if [ -d "/etc/net/ifaces/$started" ] && ! ip link show up dev "$started" 2>/dev/null | grep -q .; then
-            in_own_unit ifup "$started" </dev/null
-            logged ip link set "$started" up # ifup skips an interface with DISABLED=yes
+# prepare_network_change LOGIN-ADDRESS SECONDS: writes everything that the transaction needs later, while there is disk
+# space and the network works. The new network has SECONDS to pass its test.
+prepare_network_change() {
+    (umask 077 && mkdir -p "$switch") || cannot_write "$switch"
+    # systemd runs a copy of this script. It must be the same one that was checked at the start.
+    cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
+    [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
+        stop "$script_file was changed or removed while it was running" 'The network was not changed. Run the script again.'
+    (cd "$switch" && touch paths directories state before log) || cannot_write "$switch"
+    if [ "$confirm" = manual ]; then touch "$switch/manual" || cannot_write "$switch"; fi
+    save_old_network
+    if [ "$call" = apply ]; then
+        save_resolver first
+        printf '%s\n' "$network_state" >"$switch/state" || cannot_write "$switch"
+        stage_described_files # calls stage_file for each file that differs
+    fi
+    print_carried_state >"$switch/carried" || cannot_write "$switch"
+    print_test_addresses "$1" >"$switch/must-answer" || cannot_write "$switch"
+    write_units "$2" || stop 'cannot enable the unit that would restore the old network at the next boot' 'The network was not changed. See: systemctl status; df -h /etc /run /var/lib'
+    flush_all || cannot_write "$switch"
+    touch "$switch/is-for-$activate" || cannot_write "$switch"
+    flush_all
+}
+
+# save_old_network: records the present network, so that it can be restored.
+save_old_network() {
+    network_text >"$switch/old-text" || cannot_write "$switch"
+    if [ -e /etc/resolv.conf ]; then cp -a /etc/resolv.conf "$switch" || cannot_write "$switch"; fi
+    # If the new network is not kept, the store gets this list back. The copy is renamed once it is complete.
+    cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
+    mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
+    print_restorable_state >"$switch/before" || cannot_write "$switch"
+    print_firewall_rules >"$switch/filters" || cannot_write "$switch"
+    print_shadowed_routes "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
+    # A rollback restores the state from before our first network change.
+    if is_first_network_change; then
+        sed -n -E 's/^ip link set ([^ ]* (down|mtu .*))$/\1/p' "$switch/before" >"$state_dir/links" || cannot_write
+        # The complete state goes to /run: like manual settings, it must not outlast the next boot.
+        cp "$switch/before" "/run/pvegen/$cluster.ran" || cannot_write /run/pvegen
+    fi
+    # A boot brings up only what the files configure, so there is nothing to carry over or restore.
+    if [ "$activate" = reboot ]; then true >"$switch/before"; fi
+}
+
+# stage_file PATH CONTENT [edited]: keeps the original for a rollback, and stages the new content.
+stage_file() {
+    keep "$@"
+    if [ ! -d "${1%/*}" ]; then keep "${1%/*}" ''; fi # a rollback must remove the new directory too
+    stage "$1" "$2"
+}
+
+# stage PATH CONTENT: copies the file into old/, and writes the content into new/. Empty content removes the file.
+stage() {
+    (umask 077 && mkdir -p "$switch/old${1%/*}" "$switch/new${1%/*}") || cannot_write "$switch"
+    printf '%s\n' "$1" >>"$switch/paths" || cannot_write "$switch"
+    if [ ! -d "${1%/*}" ] || is_created_directory "${1%/*}"; then
+        printf '%s\n' "${1%/*}" >>"$switch/directories" || cannot_write "$switch"
+    fi
+    if [ -e "$1" ]; then
+        { cp -a "$1" "$switch/old$1" && cp -a "$1" "$switch/new$1"; } || cannot_write "$switch"
+    fi
+    if [ -n "$2" ]; then
+        printf '%s' "$2" >"$switch/new$1" || cannot_write "$switch"
+    else
+        rm -f "$switch/new$1"
+    fi
+}
+
+# write_units SECONDS: writes the two units. The time limit is RuntimeMaxSec and not a start timeout, because up to
+# systemd 232 a failed start runs no ExecStopPost. network-back is listed twice, in case it is killed once.
+write_units() {
+    cat >/etc/systemd/system/pvegen-switch.service <<END || return 1
+[Unit]
+Description=pvegen network change
+[Service]
+ExecStart=/bin/sh $switch/script.sh network-try
+RuntimeMaxSec=$1
+ExecStopPost=-/bin/sh $switch/script.sh network-back
+ExecStopPost=/bin/sh $switch/script.sh network-back
+TimeoutStopSec=300
+END
+    cat >/etc/systemd/system/pvegen-switch-boot.service <<END || return 1
+[Unit]
+Description=Pending or interrupted pvegen network change
+DefaultDependencies=no
+After=local-fs.target
+Before=network.service networking.service ifupdown2.networking.service
+[Service]
+Type=oneshot
+ExecStart=/bin/sh $switch/script.sh network-boot
+END
+    ln -sf ../pvegen-switch-boot.service /etc/systemd/system/multi-user.target.wants/ && systemctl daemon-reload
+}
+
+# --- Network change: the transaction
+
+# systemd supervises the transaction. The unit pvegen-switch runs try_new_network, which brings up the new network and
+# tests it. However that ends, systemd then runs revert_network, which restores the old network unless the new one was
+# kept. After a power cut, the unit pvegen-switch-boot restores the old files before the network starts.
+
+# The directory $switch holds the whole state of the transaction:
+#   is-...       the stage: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
+#   old/ new/    the network files before and after; "paths" lists them
+#   directories  those of their directories that we create or have created; each is removed with its last file
+#   before       the running network before the change, as state lines
+#   state        the described network, as state lines; empty in a rollback
+#   carried      undescribed state lines that must still be in effect afterwards
+#   filters      the firewall rules before the change
+#   behind       routes of undescribed interfaces to a network that a described one is in too
+#   must-answer  the addresses that the new network must reach
+#   manual       exists if the administrator has to confirm the new network; "confirmed" exists once that is done
+#   missing      what the new network lacked at its last test
+#   not-back     what the old network lacked after it was restored
+switch=/etc/pvegen-switch
+
+# switch_over: changes to the described network, or in a rollback to the original one. Fails if that is not kept.
+switch_over() {
+    undo=end_network_change
+    admin=$(print_login_address)
+    test_seconds=$(print_test_seconds)
+    prepare_network_change "$admin" "$test_seconds"
+    if [ "$activate" = reboot ]; then end_until_reboot "$test_seconds"; fi # this ends the run
+    # The login may be cut off by the network change, now or later. That must not end the run.
+    trap '' HUP
+    announce_network_change "$admin" "$test_seconds"
+    await_network_change
+    report_network_change "$test_seconds" # unless the new network is kept, an apply stops here
+    switch_status=$?
+    end_network_change
+    return "$switch_status"
+}
+
+# await_network_change: starts the unit, unless it is running, and waits until the new network is kept or reverted.
+await_network_change() {
+    # If the unit ends without is-kept or is-restored, revert_network was killed. Starting it again repeats that.
+    for starts_left in 5 4 3 2 1 0; do
+        while systemctl is-active pvegen-switch | grep -q -x -E -e 'active|(de)?activating'; do sleep 0.2; done
+        if [ -e "$switch/is-kept" ] || [ -e "$switch/is-restored" ]; then return 0; fi
+        # On a disk that has become read-only the result cannot be recorded, so another start would not help.
+        if [ "$starts_left" = 0 ] || [ ! -w "$switch" ]; then break; fi
+        within "$limit_unit" systemctl start pvegen-switch 8>&- 9>&- 2>"$switch/refusal" || break
+    done
+    # systemd could not run the unit, so this process restores the old network itself.
+    if [ -w "$switch" ]; then revert_network >>"$switch/log" 2>&1; fi
+}
+
+# end_network_change: reverts a new network that is still being tested, and removes the directory and the units.
+end_network_change() {
+    undo=''
+    systemctl stop pvegen-switch 2>/dev/null
+    if [ -e "$switch/is-trying" ]; then await_network_change; fi
+    if [ -e "$switch/is-kept" ]; then
+        record_new_network
+    elif [ -e "$state_dir/paths-before.new" ]; then
+        mv "$state_dir/paths-before.new" "$state_dir/paths"
+    fi
+    # The stage marker and the units go first. If the run is killed after that, nothing acts on the remaining files.
+    rm -rf "$switch"/is-* /etc/systemd/system/pvegen-switch* /etc/systemd/system/*/pvegen-switch*
+    rm -rf "$switch"
+    systemctl daemon-reload
+    systemctl reset-failed pvegen-switch 2>/dev/null
+    tidy
+}
+
+# record_new_network: copies the files of a network that has passed its test into written/, if the store lists them.
+record_new_network() {
+    rm -f "$state_dir/paths-before.new"
+    while read -r path; do
+        if [ -e "$switch/new$path" ] && is_listed_for "$path" "$switch/new$path"; then
+            mkdir -p "$state_dir/written${path%/*}" || cannot_write # the store of version 0.1.0 may lack it
+            cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
+    done <"$switch/paths" 2>/dev/null
+    if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
+}
+
+# end_earlier_network_change: finishes a network change that an earlier run left behind, before anything else is done.
+end_earlier_network_change() {
+    # Scripts up to 0.2.0 kept a copy of themselves here, which finishes their network change.
+    for earlier in /var/lib/pvegen/*/network/script.sh; do
+        if [ ! -e "$earlier" ]; then continue; fi
+        /bin/sh "$earlier" network-settle || refuse "a script from an earlier pvegen version is changing the network; see ${earlier%/*}/log"
+    done
+    rm -f /run/pvegen/output.* # left behind if "run" was killed
+    if [ -e "$switch/is-for-reboot" ]; then
+        # It stays for now: once the requirements are met, begin_changes may cancel it.
+        if waits_for_boot; then refuse 'the new network starts at the next boot: reboot, then run apply again. To replace it with another configuration, build and apply a new script before the reboot'; fi
+    elif [ -e "$switch" ]; then
+        report_earlier_network_change
+        if [ -e "$switch/is-trying" ]; then
+            await_network_change
+            report_earlier_network_change
+        fi
+        end_network_change
+    fi
+}
+
+# begin_network_run: cancels a network change that is scheduled for the next boot, if this run has the step "bridge".
+begin_network_run() {
+    if [ -e "$switch/is-for-reboot" ] && comes_to bridge; then
+        end_network_change
+        remark 'The network change that an earlier run scheduled for the next boot is cancelled.'
+    fi
+}
+
+# confirm_switch: keeps the new network, because the administrator has logged in over it and confirmed it.
+confirm_switch() {
+    # If no network is being tested, the command may confirm a firewall instead. That ends the run.
+    if [ ! -e "$switch/is-trying" ] && command -v keep_firewall >/dev/null; then keep_firewall; fi
+    begin_call bridge
+    # The file is renamed to is-kept or is-restored, and soon removed. Held open, it still shows its last name.
+    { command exec 7<"$switch/is-trying"; } 2>/dev/null || end_call 1 'no network change is waiting for confirmation'
+    if [ -s "$switch/missing" ]; then say "$(print_revert_reason)"; fi
+    touch "$switch/confirmed" 2>/dev/null
+    while [ -e "$switch/is-trying" ] && systemctl is-active pvegen-switch >/dev/null; do sleep 0.2; done
+    case $(readlink "/proc/$$/fd/7") in
+        */is-kept*) say 'The new network is kept. The apply run that changed the network continues; if that run has ended, start it again.' ;;
+        *) end_call 1 'too late: the old network is being restored' ;;
+    esac
+}
+
+# save_resolver first|last: copies /etc/resolv.conf into the store, "first" before our change and "last" after it. The
+# programs that bring up the network replace that file, so manual entries in it would be lost.
+save_resolver() {
+    if [ ! -f /etc/resolv.conf ] || [ -L /etc/resolv.conf ]; then return 0; fi
+    # A file that is still as our last change left it is not an original.
+    if [ "$1" = first ] && cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then return 0; fi
+    cp -a /etc/resolv.conf "$state_dir/resolv.$1" || cannot_write
+}
+
+# roll_back_network PATHS: changes to the original network files, and fails if the network stays as it is. It restores
+# all of the files or none: with only some of them, two interfaces could have the same address.
+roll_back_network() {
+    for restored_path in $1; do
+        if [ -d "$restored_path" ] || is_first "$restored_path"; then continue; fi
+        if is_blocked "$restored_path"; then return 1; fi
+        if ! merge_into_first "$restored_path"; then
+            tell_left "$restored_path"
+            return 1
+        fi
+        first_text=$(cat "$state_dir/first$restored_path" 2>/dev/null && printf x) # the x preserves trailing newlines
+        stage "$restored_path" "${first_text%x}"
+    done
+    if [ ! -e "$switch" ]; then return 0; fi # "stage" has not created it: no file differs from its original
+    can_roll_back_network || return 1
+    resolver=$(resolver_after_rollback)
+    if [ -n "$resolver" ]; then cp -a "$resolver" "$switch/resolv.first" || cannot_write "$switch"; fi
+    switch_over || return 1
+    changed 'running network' 'restored'
+}
+
+# --- Changing and restoring the units of [[service]]
+
+# change_unit UNIT VERB...: runs systemctl with each VERB. Unmasking may reveal that the unit is not installed.
+# If it fails, $last_verb is the verb that failed.
+change_unit() {
+    changed_unit=$1
+    shift
+    for verb in "$@"; do
+        look_at_unit "$changed_unit"
+        case $verb-$unit_load-$unit_active in
+            enable-not-found-* | disable-not-found-* | start-not-found-* | stop-*-inactive) continue ;;
+            # systemd refuses to start a unit that has failed too often.
+            start-*-failed) systemctl reset-failed "$changed_unit" >/dev/null 2>&1 ;;
+        esac
+        keep_unit "$changed_unit" "$verb" # for the rollback of a script that knows no entries
+        # shellcheck disable=SC2034 # read by a chapter
+        last_verb=$verb
+        run "$changed_unit" systemctl "$verb" "$changed_unit" || return 1
     done
 }
 
-# control_network_service start|stop: starts or stops etcnet's service. An earlier start or stop that is still in
-# progress may hang, so it is killed first.
-control_network_service() {
-    for _ in 1 2 3 4 5; do
-        if ! is_word "$(systemctl is-active "$network_unit")" 'activating deactivating reloading'; then break; fi
-        systemctl kill --signal=KILL "$network_unit" 2>/dev/null
-        sleep 1
+# restore_unit UNIT VERB...: works like change_unit. A unit that no longer starts is reported once, and does not block
+# all later runs.
+restore_unit() {
+    restored_unit=$1
+    shift
+    for restore_verb in "$@"; do
+        if change_unit "$restored_unit" "$restore_verb"; then continue; fi
+        if [ "$restore_verb" != start ]; then return 1; fi
+        failed --fault "unit.start_failed|unit=$restored_unit" "$restored_unit is not running" \
+            help "To find the cause: systemctl status $restored_unit; journalctl -b -u $restored_unit"
+        differs_how=''
     done
-    # This resets the counter of systemd's start rate limit.
-    systemctl reset-failed "$network_unit" >/dev/null 2>&1
-    logged timeout -k 5 60 systemctl "$1" "$network_unit"
 }
 
 # ---------------------------------------------------------------------------
 # The read-only functions gather state, compare it and print the results. They write no files themselves: every change
 # is delegated to a state-changing function.
 # INSPECT
+
+# --- Asking each question once. A reader keeps its answer in a variable, and reuses it until the node may have changed:
+# after each change, before each step of apply, and between the tries of a wait. A subshell loses what it has read.
+
+# remember_answer NAME: marks the answer of this name as current.
+remember_answer() {
+    current_answers="${current_answers:-} $1"
+}
+
+# has_answer NAME: returns whether the answer of this name is current.
+has_answer() {
+    is_word "$1" "${current_answers:-}"
+}
+
+# ask_once COMMAND...: runs a test or a reader that many entries need, unless it has already succeeded with these
+# arguments. A failure is never remembered. While changes are made, the command always runs.
+ask_once() {
+    case ${phase:-}:${call:-} in
+        need:* | *:check | *:verify) ;;
+        *) "$@"; return ;;
+    esac
+    case ${answered_commands:-} in *"<$*>"*) return 0 ;; esac
+    "$@" || return
+    answered_commands="${answered_commands:-}<$*>"
+}
+
+# forget_answers: makes every reader ask again.
+forget_answers() {
+    current_answers='' answered_commands=''
+}
+
+# --- Command line
+
+# read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
+# call_admit and option_fingerprint.
+read_call() {
+    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
+    overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
+    if [ -t 1 ]; then text=screen; fi
+    while [ "$#" -gt 0 ]; do
+        value=${2:-}
+        if [ "$1" = watch ] && ! command -v call_watch >/dev/null; then wrong_call 'Drift detection is not configured for this node. Add a [watch] table to the description, build again, and run apply.'; fi
+        case $1 in
+            -h | --help) call=help && return 0 ;;
+            --quiet) quiet=yes ;;
+            --text) text=all ;;
+            --tap) text='' ;;
+            --overwrite) overwrite=yes ;;
+            --take-back) take_back=yes ;;
+            --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
+            --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
+            --from) [ -z "$only$from" ] && accept_step_name "$1" "$value" '' && from=$value && shift ;;
+            --confirm) accept_value "$1" "$value" manual && confirm=manual && shift ;;
+            --activate) accept_value "$1" "$value" reboot && activate=reboot && shift ;;
+            --confirm-within)
+                # systemd treats an overlong time limit as none, and would never roll back.
+                case $value in '' | 0* | *[!0-9]* | ???????*) wrong_call '--confirm-within takes a number of seconds, at most 999999 (eleven days)' ;; esac
+                confirm_within=$value && shift
+                ;;
+            --receipt)
+                case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
+                case $value in '' | -* | */) false ;; *) shift ;; esac
+                ;;
+            --plan) [ -z "$plan_from" ] && read_plan_path "$@" && plan_from=$plan_path && shift ;;
+            plan) [ -z "$call" ] && read_plan_path "$@" && call=plan plan_to=$plan_path && shift ;;
+            --* | secret)
+                option=option_$(printf '%s' "${1#--}" | tr - _)
+                command -v "$option" >/dev/null && "$option" "$value" && shift
+                ;;
+            check | apply | verify | rollback | confirm | steps | help | network-*) [ -z "$call" ] && call=$1 ;;
+            *)
+                case $call in
+                    '') command -v "call_$1" >/dev/null && call=$1 ;;
+                    watch) parse_watch_argument "$1" ;;
+                    *) false ;;
+                esac
+                ;;
+        esac || reject_argument "$1"
+        shift
+    done
+    call_typed=${call:-check}
+    call=$call_typed
+    if [ -n "$plan_to" ]; then call_typed="plan $(as_typed "$plan_to")"; fi
+    # The options that a suggested follow-up command must repeat.
+    repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
+    if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
+    if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
+    # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
+    # --activate.
+    case $call${plan_from:+ --plan} in
+        check | apply | verify | plan | 'check --plan' | 'apply --plan') ;;
+        *--plan) false ;;
+        rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
+        secret) [ -z "$only$from$overwrite$take_back" ] ;;
+        watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
+        *) [ "$words" -le 1 ] ;;
+    esac || wrong_call "the command $call does not accept one of the given options"
+}
+
+# accept_step_name OPTION VALUE FURTHER-STEPS: exits with a usage error unless VALUE names a step.
+accept_step_name() {
+    if is_word "$2" "$step_names $3"; then return 0; fi
+    case $2 in '' | -*) wrong_call "$1 needs the name of a step: $step_names" ;; esac
+    wrong_call "This script has no step $2. Its steps: $step_names"
+}
+
+# accept_value OPTION VALUE VALID: exits with a usage error unless VALUE is the valid one.
+accept_value() {
+    [ "$2" = "$3" ] || wrong_call "$1 accepts only the value $3."
+}
+
+# reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.
+reject_argument() {
+    case $1 in
+        --check | --dry-run | --dryrun | --noop | --test | -n | -C) equivalent=check ;;
+        --diff | -D) equivalent='check --text' ;;
+        --apply | --verify | --rollback | --steps) equivalent=${1#--} ;;
+        --list-tasks | --list-tags) equivalent=steps ;;
+        *) wrong_call "Unknown, repeated or invalid argument: $1" ;;
+    esac
+    wrong_call "Unknown option: $1. Did you mean: sh $again $equivalent"
+}
+
+# read_plan_path plan|--plan FILE: sets $plan_path to the absolute path of FILE.
+read_plan_path() {
+    case ${2:-} in
+        '' | -* | */) wrong_call "$1 needs a file name, for example: $1 $node.plan" ;;
+        /*) plan_path=$2 ;;
+        *) plan_path=$PWD/${2#./} ;;
+    esac
+}
+
+# wrong_call WHY: prints a usage error and a pointer to the help, and exits.
+wrong_call() {
+    end_call 64 "$1$line_break""All commands and options: sh $again help; all steps: sh $again steps"
+}
+
+# is_word WORD LIST: returns whether the space-separated LIST contains WORD.
+is_word() {
+    case $1 in '' | *' '*) return 1 ;; esac
+    case " $2 " in *" $1 "*) ;; *) return 1 ;; esac
+}
+
+# as_typed WORD...: prints the words as a shell command, quoted where necessary.
+as_typed() {
+    for typed_word in "$@"; do
+        shift
+        case $typed_word in
+            *\'* | *[[:cntrl:]]*) typed_word="'$(printf '%s\n' "$typed_word" | sed "s/'/'\\\\''/g")'" ;;
+            '' | *[!A-Za-z0-9_./:@%+,=-]*) typed_word="'$typed_word'" ;;
+        esac
+        set -- "$@" "$typed_word"
+    done
+    printf '%s\n' "$*"
+}
+
+# --- Shared files: we manage a marked block in them, and preserve all other lines
+
+# want_block PATH TAG first|last|end [COMMAND...] <<END: ensures that the file has these lines between our two markers.
+# A cluster member that was set up manually needs no block if COMMAND succeeds, which tests for an equivalent setting.
+want_block() {
+    block_path=$1 block_tag=$2 block_place=$3
+    shift 3
+    if [ "$#" -gt 0 ] && is_member && ! with_planned_file "$block_path" has_setup_blocks && "$@"; then
+        if [ "$phase" = want ]; then same "$block_path"; fi
+        return 0
+    fi
+    block_content=$(with_planned_file "$block_path" print_with_block "$block_tag" "$block_place" && printf x) ||
+        block_content=''
+    want_content "$block_path" "$block_content" '' edited
+}
+
+# has_setup_blocks PATH: returns whether the file has blocks from the setup of a node. The one for password logins is
+# also added to members that were set up manually.
+has_setup_blocks() {
+    awk '/^# BEGIN pvegen / && !/: password login$/ { is_found = 1 } END { exit !is_found }' "$1"
+}
+
+# want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added.
+want_no_block() {
+    if grep -q -s -F -x -e "# BEGIN pvegen $cluster: $2" "$1"; then want_block "$1" "$2" last </dev/null; fi
+}
+
+# print_with_block TAG first|last|end PATH <<END: prints the file with the given lines as our block. "last" appends a
+# new block and leaves an existing one in place, "first" puts it before all lines except comments and our other blocks,
+# and "end" moves it to the end. Fails if the block lacks its END line.
+print_with_block() {
+    awk -v tag="pvegen $cluster: $1" -v where="$2" '
+        part == "want" { want = want $0 "\n"; next }
+        $0 == "# BEGIN " tag {
+            inside = 1
+            stays = where == "last" || where == "first" && !theirs
+            if (stays) { before = rest; rest = "" }
+        }
+        inside { inside = $0 != "# END " tag; next }
+        /^# (BEGIN|END) pvegen / { is_ours = $2 == "BEGIN" }
+        !is_ours && NF && !/^[ \t]*#/ { theirs = 1 }
+        { rest = rest $0 "\n" }
+        END {
+            if (inside) exit 3
+            if (want != "") want = "# BEGIN " tag "\n" want "# END " tag "\n"
+            printf "%s", where != "first" && !stays ? rest want : before want rest
+        }
+    ' part=want - part=have "$3"
+}
+
+# print_without_blocks PATH [SED]: prints the file without our blocks, filtered by SED and with a final newline. Fails
+# if a block is incomplete.
+print_without_blocks() {
+    block_begins="^# BEGIN pvegen $cluster: " block_ends="^# END pvegen $cluster: "
+    if [ "$(grep -c -e "$block_begins" "$1")" != "$(grep -c -e "$block_ends" "$1")" ]; then return 1; fi
+    sed -e "/$block_begins/,/$block_ends/d" -e "${2:-}" -e "\$a\\" "$1"
+}
+
+# --- The history of applied scripts, which keeps an older script from reverting the changes of a newer one
+
+# need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
+# only corrects drift.
+need_newest() {
+    if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
+        failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
+    fi
+    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! is_superseded; then return 0; fi
+    if [ -n "$take_back" ]; then
+        if [ "$call" = apply ] && [ -n "$only$from" ] && may_revert_other_steps; then
+            is_partly_taken_back=yes
+            note "also: ""This script still counts as older, because its other steps may revert further changes. To revert those too: sh $again apply --take-back"
+        fi
+        return 0
+    fi
+    if [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
+    reverted_changes=$(print_check_output 2>/dev/null |
+        list_reverted_changes ${only:+--only "$only"} ${from:+--from "$from"} |
+        awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $0 }')
+    if [ -z "$reverted_changes" ]; then return 0; fi
+    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+}
+
+# list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the
+# newest one would not make with these options.
+list_reverted_changes() {
+    {
+        # There is no copy if the newest script was read from a pipe.
+        /bin/sh "$state_dir/newest.sh" check --tap "$@" </dev/null 8>&- 9>&-
+        echo 'THIS SCRIPT'
+        cat
+    } 2>/dev/null | awk "$awk_tap"'
+        /^THIS SCRIPT/ { is_own = 1 }
+        # A change consists of its result line and the details below it.
+        !/^      / { change = "" }
+        TapKind == "point" && TapDirective == "TODO" && TapReason !~ /^by hand/ {
+            change = TapStep ": " TapText
+            $0 = TapResult
+        }
+        change == "" { next }
+        !is_own { newer[change, $0]; next }
+        !((change, $0) in newer) && !seen[change]++ { print change }'
+}
+
+# may_revert_other_steps: returns whether this script would revert a change in a step that --only or --from leave out,
+# or whether its check cannot show that.
+may_revert_other_steps() {
+    if [ ! -f "$script_file" ]; then return 0; fi
+    full_check=$(/bin/sh "$script_file" check --tap --take-back </dev/null 2>/dev/null 8>&- 9>&-)
+    case $? in 0 | 2) ;; *) return 0 ;; esac
+    for reverting_step in $(printf '%s\n' "$full_check" | list_reverted_changes | cut -d : -f 1 | uniq); do
+        comes_to "$reverting_step" || return 0
+    done
+    return 1
+}
+
+# is_superseded: returns whether the node has applied this script, and another one since.
+is_superseded() {
+    grep -q -s -x -e "$digest" "$state_dir/builds" && ! is_last_applied
+}
+
+# is_last_applied: returns whether this script is the last one in the node's history.
+is_last_applied() {
+    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+}
+
+# stays_older: returns whether this run leaves the script superseded. Only a --take-back that covers all its reverts
+# makes it the newest again: a run that reverts nothing today does not show that the newer description is withdrawn.
+stays_older() {
+    is_superseded && { [ -z "$take_back" ] || [ -n "${is_partly_taken_back:-}" ]; }
+}
+
+# print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's
+# variables.
+print_check_output() {
+    call=check phase=want tap='' text='' quiet='' subtest=''
+    run_steps
+    subtest_end
+}
+
+# --- Files: comparing their content, showing the difference and testing whether they can be replaced
+
+# want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
+# protects its final newlines; an empty CONTENT means that generating it failed. An "edited" file also contains lines
+# that we do not manage.
+want_content() {
+    if [ -z "$2" ]; then stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a'; fi
+    set -- "$1" "${2%x}" "${3:-}" "${4:-}"
+    # check changes nothing, so a file that matched in the first phase still matches.
+    case $call-$phase-${matching_files:-} in
+        check-want-*"$1>$2<$1"*) if ! will_provide content "$1"; then same "$1" && return 0; fi ;;
+    esac
+    if has_content "$1" "$2" "$3"; then
+        if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
+        # A manual edit has since been added to the description.
+        if [ "$phase-$call-$4$stage" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
+        return 0
+    fi
+    if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
+        need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
+            "$(print_manual_edits "$1" "$3")"
+    fi
+    if [ -e "$1" ] || will_provide content "$1"; then content_how='change'; else content_how='create'; fi
+    content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
+    path_differs "$1" "$content_how" "$content_change" write_file "$@"
+    if [ "$call $phase" = 'check want' ]; then provide_content "$1" "$2"; fi
+}
+
+# has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
+has_content() {
+    if will_provide content "$1"; then
+        [ "$(read_planned_file "$1" && printf x)" = "${2}x" ]
+        return
+    fi
+    if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
+    if [ -n "$3" ] && [ -z "$(find "$1" -prune -perm "$3")" ]; then return 1; fi
+    [ "$(cat "$1")$line_break" = "$2" ] || printf '%s' "$2" | cmp -s - "$1"
+} 2>/dev/null
+
+# path_differs WHAT HOW DIFFERENCE FUNCTION PATH [CONTENT [MODE [edited]]]: works like "differs" for a path. In the
+# first phase it tests whether PATH can be replaced, and during a network change it stages the file.
+path_differs() {
+    if [ -z "$stage" ]; then touched="$touched $on_change"; fi
+    case $phase$stage in
+        need)
+            need_safe "$5"
+            case $4:${7:-} in
+                write_file:link) ;;
+                write_file:*) remember_candidate "$5" printf %s "$6" ;;
+                remove_file:*) remember_candidate "$5" ;;
+            esac
+            ;;
+        want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
+        *)
+            require_planned "$@"
+            # A new directory comes with its first file.
+            if [ "$4" = make_directory ]; then
+                staged_directories="${staged_directories:-} $1"
+            else
+                stage_file "$5" "${6:-}" "${8:-}"
+            fi
+            ;;
+    esac
+}
+
+# report_path_fault WHAT HOW DIFF FUNCTION PATH [CONTENT [MODE]]: fails verify on a difference; see path_differs.
+report_path_fault() {
+    if has_watched_secrets "$3"; then set -- "$1" "$2" "$(add_checksum "$3" "$(sum_of "$5")")" "$4" "$5"; fi
+    if [ "$4" = remove_file ]; then
+        failed --fault "file.unwanted|path=$1" "$1 exists, but should be absent" diff "$3"
+    elif [ "${7:-}" = link ]; then
+        failed --fault "file.wrong_link|path=$5|target=$6" "$5 is not a link to $6"
+    elif [ -e "$5" ]; then
+        failed --fault "file.differs|path=$1" "$1 differs from the description" diff "$3"
+    else
+        failed --fault "file.missing|path=$1" "$1 is missing" diff "$3"
+    fi
+}
+
+# want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file.
+want_link() {
+    if [ ! -L "$1" ] || { [ "$phase" = want ] && ! cmp -s "$1" "$2" 2>/dev/null; }; then
+        path_differs "$1 -> $2" 'link' '' write_file "$1" "$2" link
+    elif [ "$phase" = want ]; then
+        same "$1 -> $2"
+    fi
+}
+
+# is_there PATH: returns whether PATH exists, even as a dangling link.
+is_there() {
+    [ -e "$1" ] || [ -L "$1" ]
+}
+
+# existing PATH: prints PATH if it is a file, and /dev/null otherwise.
+existing() {
+    if [ -f "$1" ]; then printf '%s\n' "$1"; else printf '/dev/null\n'; fi
+}
+
+# beside PATH: prints the name of the temporary file that will replace PATH.
+beside() {
+    printf '%s\n' "${1%/*}/.${1##*/}.pvegen"
+}
+
+# difference OLD NEW [PATH [OWN-SIGNS]]: prints a unified diff without its two header lines, and without secrets. The
+# files are versions of PATH, which defaults to NEW. See hide_secrets.
+difference() {
+    diff -a -u "$(existing "$1")" "$(existing "$2")" | tail -n +3 | hide_secrets diff "${3:-$2}" "${4:-}"
+}
+
+# print_manual_edits PATH MODE: prints the diff from the content that we wrote last to the present one.
+print_manual_edits() {
+    if is_merged_file "$@" || is_private_file "$@"; then set -- "$1" ''; else set -- "$1" '- '; fi
+    difference "$state_dir/written$1" "$1" "$1" "$2"
+}
+
+# sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
+sum_of() {
+    if [ -L "$1" ]; then
+        printf '%s' "$(readlink "$1")" | sha256sum | cut -c -64
+    elif [ -f "$1" ]; then
+        sha256sum <"$1" | cut -c -64
+    fi
+}
+
+# is_first PATH: returns whether PATH is as it was before our first change.
+is_first() {
+    [ "$(sum_of "$1")" = "$(sum_of "$state_dir/first$1")" ]
+}
+
+# print_path_pattern PATH: prints a regular expression that matches the lines for PATH in the store's lists.
+print_path_pattern() {
+    printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
+}
+
+# is_listed_for PATH FILE: returns whether FILE contains the original of PATH, or a content that the store records for
+# PATH.
+is_listed_for() {
+    cmp -s "$2" "$state_dir/first$1" || grep -q -e " $(sum_of "$2")$(print_path_pattern "$1")" "$state_dir/paths"
+}
+
+# is_ours PATH: returns whether PATH contains the original or something that we wrote, and nobody has edited it since.
+is_ours() {
+    if ! is_there "$1"; then return 0; fi
+    # Scripts up to 0.2.0 used the file "index".
+    our_lines=$(grep -s -h -e "$(print_path_pattern "$1")" "$state_dir/paths" "$state_dir/index")
+    if [ -z "$our_lines" ]; then return 0; fi
+    if [ -n "$(find "$1" -prune -type f -newer "$state_dir/written$1" 2>/dev/null)" ]; then
+        # If it was modified after our last write, even an earlier content of ours is a deliberate edit.
+        cmp -s "$1" "$state_dir/written$1" || return 1
+    fi
+    case $our_lines in *"$(sum_of "$1")"*) ;; *) is_first "$1" ;; esac
+}
+
+# need_safe PATH: requires that the file can be replaced without losing anything.
+need_safe() {
+    if ! need_replaceable "$1" || ! is_there "$1"; then
+        return 0
+    elif [ -L "$1" ] || [ ! -f "$1" ]; then
+        kind=$(stat -c %F "$1")
+        need_failed --fault "file.not_plain|path=$1|kind=$kind" "$1 is a $kind, not a regular file" 'The script replaces files and does not follow links. Put a regular file there, or move the link away.'
+    elif [ -z "$overwrite" ] && [ -n "$(find "$1" -prune -type f -links +1)" ]; then
+        need_failed --fault "file.hard_links|path=$1" "$1 has hard links" "The script replaces the file, so its other links would keep the old content. To find them: find / -xdev -samefile $1. If that is acceptable, as for a backup: sh $again apply --overwrite"
+    fi
+}
+
+# need_replaceable PATH: requires that the file system allows replacing PATH, and returns whether it does.
+need_replaceable() {
+    place=${1%/*}
+    until [ -d "$place/" ]; do place=${place%/*}; done
+    # A [[file]] may be directly in a user's directory, because write_host_file follows no link there.
+    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then tested_part=parents; else tested_part=all; fi
+    if is_in_mount_table "$1"; then
+        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
+    elif ! ask_once is_closed_to_users "$place" "$tested_part"; then
+        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If it is a user's directory, such as a home, describe another path. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
+    elif ! ask_once is_unprotected "$place" || ! is_unprotected "$1"; then
+        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
+    elif [ -z "${full:-}" ] && ! ask_once is_writable_directory "$place"; then # otherwise need_space has reported it
+        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
+    else
+        return 0
+    fi
+    return 1
+}
+
+# is_in_mount_table PATH: returns whether the kernel's list of mounts names PATH.
+is_in_mount_table() {
+    ask_once read_mount_table
+    case $mount_table in *" $1 "*) ;; *) return 1 ;; esac
+}
+
+# read_mount_table: sets $mount_table.
+read_mount_table() {
+    mount_table=$(cat /proc/self/mounts)
+}
+
+# is_closed_to_users DIRECTORY all|parents: returns whether only root can write to the directory and its parents, or to
+# the parents alone. A user who can write to one can replace the directories below it. Sets $open_place to that one.
+is_closed_to_users() {
+    above=/
+    directory=$(cd -P "$1/" && pwd -P)
+    if [ "$2" = parents ]; then directory=${directory%/*}; fi
+    while [ -n "${directory%/}" ]; do
+        above="$above $directory"
+        directory=${directory%/*}
+    done
+    # shellcheck disable=SC2086 # split into words
+    open_place=$(others_write $above | head -n 1)
+    [ -z "$open_place" ]
+}
+
+# is_unprotected PATH: returns whether PATH is neither immutable nor append-only. Otherwise it sets $protected.
+is_unprotected() {
+    if ! is_there "$1"; then return 0; fi
+    protected=$(lsattr -d "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
+    [ -z "$protected" ]
+}
+
+# is_writable_directory DIRECTORY: returns whether root can write to it, which it cannot on a read-only file system.
+is_writable_directory() {
+    [ -z "$(find "$1/" -prune ! -writable)" ]
+}
+
+# passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock
+# everyone out.
+passes_sshd_test() {
+    [ "$2" != "$sshd_config" ] || sshd_accepts "$1"
+}
+
+# others_write DIRECTORY...: prints the arguments that are not directories, or that users other than root can write to.
+others_write() {
+    find "$@" -prune ! '(' -type d -user 0 ! -perm -020 ! -perm -002 ')'
+}
+
+# --- The end of a run: finished, refused, stopped part way or interrupted
+
+# finish: prints the summary and exits, after all steps have run.
+finish() {
+    end_if_access_remains
+    if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end 1 "Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
+    if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
+        end 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
+    fi
+    case $call-$changes-$changes_left-$others_changes in
+        check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
+        check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: check --text" ;;
+        check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
+        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
+        apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
+        apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
+        *) end 0 'The node is as described and healthy.' ;;
+    esac
+}
+
+# end STATUS REMARK [MARK]: prints the last line, writes the receipt and exits.
+end() {
+    out "${3:-#} $2"
+    show
+    trap '' HUP INT TERM
+    if [ "$1" = 78 ]; then receipt_to=$receipt_file; fi # the node is unchanged, so its receipt is kept
+    if [ -z "$receipt_to" ]; then exit "$1"; fi
+    # In a subshell, an error cannot end the run and a hanging command does not hold the lock.
+    if ! receipt_sum=$(exec 8>&- 9>&- && write_receipt "$1" 2>/dev/null); then
+        remark "No receipt: $receipt_to could not be written. The result shown above is still valid."
+    elif [ -z "$quiet" ] || [ -n "$receipt_file" ]; then
+        remark "Receipt: $receipt_to, digest $receipt_sum"
+    fi
+    exit "$1"
+}
+
+# end_call STATUS WHY: prints an error and exits, in a command that does not run the steps.
+end_call() {
+    say "$2" >&2
+    exit "$1"
+}
+
+# refuse WHY: ends a run that has changed nothing.
+refuse() {
+    if [ "$call" = verify ]; then end 1 "$1" 'Bail out!'; fi
+    end 78 "$1" 'Bail out!'
+}
+
+# stop WHY [WHAT-TO-DO [FOUND]]: ends an apply part way. Any other run is refused.
+stop() {
+    if [ "$phase" != want ] || [ "$call" = check ]; then
+        if [ -n "$subtest" ]; then need_failed "$1" "${2:-}"; fi
+        subtest_end
+        refuse "$1${2:+; $2}"
+    fi
+    stage='' # nothing is reported while files are being staged
+    failed "$1" found "${3:-}" help "${2:-}"
+    subtest_end
+    abort_run 1 "STOPPED in step $step: $1"
+}
+
+# interrupted STATUS: ends a run that has received a signal.
+interrupted() {
+    trap '' HUP INT TERM
+    restore_output
+    tidy
+    # The rollback may take a while, so report it right after Ctrl+C.
+    if [ "$undo" = end_network_change ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi
+    abort_run "$1" "INTERRUPTED in step $step; no file is partly written"
+}
+
+# abort_run STATUS WHY: undoes the operation that must not stay half done, if any, and exits. Completed changes remain.
+abort_run() {
+    if [ -n "$undo" ]; then "$undo"; fi
+    end_guard
+    out "Bail out! $2"
+    if [ -n "$log" ] && [ "$changes" -gt 0 ] && [ "$call" = apply ]; then
+        remark "Changes already made: $changes. Full log: $log; to undo them: sh $again rollback"
+    fi
+    end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
+}
+
+# --- The login that started this run
+
+# print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
+# parent process still has SSH_CONNECTION.
+print_login_connection() {
+    login=$$
+    while [ "${login:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\(..*\)/\1/p'
+        login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
+    done 2>/dev/null | head -n 1
+}
+
+# print_login_address: prints the client address of that login.
+print_login_address() {
+    print_login_connection | sed -n 's/^\([0-9A-Fa-f:.]*\) .*/\1/p'
+}
+
+# list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.
+# A detached run has lost its parents, but logind still knows its session.
+list_login_traces() {
+    traced=$$
+    while [ "${traced:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
+        sed -n 's/^Name:./Program=/p; s/^Uid:.\([0-9]*\).*/User=\1/p' "/proc/$traced/status"
+        traced=$(awk '$1 == "PPid:" { print $2 }' "/proc/$traced/status")
+    done
+    timeout 5 loginctl show-session "$(cat /proc/self/sessionid)" -p User -p Service
+} 2>/dev/null
+
+# print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
+# "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
+# key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
+# tmux and screen, whose environment may be that of an earlier login.
+print_login() {
+    login_traces=$(list_login_traces)
+    login_accounts=$(printf '%s\n' "$login_traces" User=0 | sed -n 's/^\(SUDO_UID\|User\)=\([0-9][0-9]*\)$/\2/p' |
+        sort -u | while read -r login_uid; do get_account_field passwd "$login_uid" 1; done)
+    margin 'account ' "$login_accounts"
+    case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
+    login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
+    case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
+    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
+        $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
+            for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
+            if ($2 == "publickey" && keys == "") exit
+            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
+            print "account " $4 "\nssh", $4, $2 keys
+            is_found = 1
+            exit
+        }
+        END { exit !is_found }'; then return 0; fi
+    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+}
+
+# read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
+read_sshd_log() {
+    timeout 20 journalctl -b -r -q -o cat _UID=0 SYSLOG_IDENTIFIER=sshd SYSLOG_IDENTIFIER=sshd-session 2>/dev/null
+}
+
+# is_login_account NAME: returns whether the administrator of this run depends on the account. verify changes nothing,
+# so it has nobody to protect.
+is_login_account() {
+    [ "$call" != verify ] && print_login | grep -q -x -F -e "account $1"
+} 2>/dev/null
+
+# is_login_key NAME FINGERPRINT: returns whether the administrator of this run may depend on this key of the account.
+is_login_key() {
+    [ "$call" != verify ] && print_login | awk -v name="$1" -v key="$2" '
+        $1 == "ssh" && $2 == name && ($3 ~ /^(unknown|relayed)$/ || index($0 " ", " " key " ")) { is_used = 1 }
+        END { exit !is_used }'
+}
+
+# leave_access --fault ID TEXT ADVICE: reports a change of access that this run must not, or cannot, make. It fails, so
+# that an undo keeps its record.
+leave_access() {
+    case $call in
+        check | apply) point 'not ok' "$3" "TODO by hand: $4" ;;
+        *) failed "$1" "$2" "$3" help "$4" ;;
+    esac
+    return 1
+}
+
+# spare_login_account NAME CHANGE: reports that the change is left out, because it could lock out the administrator.
+spare_login_account() {
+    leave_access --fault "login.account|name=$1|change=$2" "account $1 started this run, so this change is left out: $2" 'repeat this from a login of root or of another account'
+}
 
 # --- Entry point and main loop
 
@@ -3085,211 +3782,120 @@ stop_exporting_tmpdir() {
     TMPDIR=/run
 }
 
-# --- Command line
+# --- Merging the changes that others have made to a file since we wrote it
 
-# read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
-# call_admit and option_fingerprint.
-read_call() {
-    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
-    if [ -t 1 ]; then text=screen; fi
-    while [ "$#" -gt 0 ]; do
-        value=${2:-}
-        if [ "$1" = watch ] && ! command -v call_watch >/dev/null; then wrong_call 'Drift detection is not configured for this node. Add a [watch] table to the description, build again, and run apply.'; fi
-        case $1 in
-            -h | --help) call=help && return 0 ;;
-            --quiet) quiet=yes ;;
-            --text) text=all ;;
-            --tap) text='' ;;
-            --overwrite) overwrite=yes ;;
-            --take-back) take_back=yes ;;
-            --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
-            --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
-            --from) [ -z "$only$from" ] && accept_step_name "$1" "$value" '' && from=$value && shift ;;
-            --confirm) accept_value "$1" "$value" manual && confirm=manual && shift ;;
-            --activate) accept_value "$1" "$value" reboot && activate=reboot && shift ;;
-            --confirm-within)
-                # systemd treats an overlong time limit as none, and would never roll back.
-                case $value in '' | 0* | *[!0-9]* | ???????*) wrong_call '--confirm-within takes a number of seconds, at most 999999 (eleven days)' ;; esac
-                confirm_within=$value && shift
-                ;;
-            --receipt)
-                case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
-                case $value in '' | -* | */) false ;; *) shift ;; esac
-                ;;
-            --plan) [ -z "$plan_from" ] && read_plan_path "$@" && plan_from=$plan_path && shift ;;
-            plan) [ -z "$call" ] && read_plan_path "$@" && call=plan plan_to=$plan_path && shift ;;
-            --* | secret)
-                option=option_$(printf '%s' "${1#--}" | tr - _)
-                command -v "$option" >/dev/null && "$option" "$value" && shift
-                ;;
-            check | apply | verify | rollback | confirm | steps | help | network-*) [ -z "$call" ] && call=$1 ;;
-            *)
-                case $call in
-                    '') command -v "call_$1" >/dev/null && call=$1 ;;
-                    watch) parse_watch_argument "$1" ;;
-                    *) false ;;
-                esac
-                ;;
-        esac || reject_argument "$1"
-        shift
+# find_last_written PATH [edited]: prints the path of our copy of the file as last written. Scripts up to 0.2.0 kept no
+# copy of a file with marked blocks, so the original is used instead. In that case it fails if the file has lost lines
+# of the original, because such a script may have removed them.
+find_last_written() {
+    if [ -e "$state_dir/written$1" ]; then
+        printf '%s\n' "$state_dir/written$1"
+    else
+        existing "$state_dir/first$1"
+        [ -n "$2" ] || ! grep -q -s -v -x -F -f "$1" "$state_dir/first$1"
+    fi
+}
+
+# print_foreign_text PATH LAST: prints the file without our blocks. In the sshd configuration it also reverts pvecm's
+# edit to the state in LAST: pvecm sets the first PermitRootLogin line to "yes" or adds one, unless there already is
+# such a line (PVE/Cluster/Setup.pm: setup_sshd_config).
+print_foreign_text() {
+    undo_pvecm=''
+    if [ "$1" = "$sshd_config" ] && ! grep -q -x 'PermitRootLogin yes' "$2"; then
+        root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$2")
+        undo_pvecm="/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}"
+    fi
+    print_without_blocks "$1" "$undo_pvecm"
+}
+
+# merge_texts THEIRS LAST FIRST: prints FIRST with the changes from LAST to THEIRS applied. If both sides have added
+# lines, all are kept. Fails if both have changed the same line.
+merge_texts() {
+    # diff3 exits with 1 if it has marked a conflict.
+    { awk 1 "$3" | diff3 -m -L theirs -L last -L first "$1" "$2" - || [ "$?" = 1 ] || echo '>>>>>>> failed'; } | awk '
+        # Someone has already restored the original lines.
+        /^<<<<<<< last$/ { part = "ours"; next }
+        /^<<<<<<< theirs$/ { part = "theirs"; next }
+        part != "" && /^[|][|][|][|][|][|][|] last$/ { part = "last"; next }
+        part != "" && /^=======$/ { part = "first"; next }
+        part != "" && /^>>>>>>> first$/ { part = ""; next }
+        part == "last" || />>>>>>> failed$/ { exit 1 }
+        part != "ours" { print }'
+}
+
+# --- The receipt: the results of a run, for the workstation. It contains no diffs and no command output
+
+# receipt_begin: makes the run write a receipt however it ends from here on. check writes one only with --receipt.
+receipt_begin() {
+    if [ -n "$receipt_file" ]; then
+        # Another user could plant a file or link in such a directory.
+        unsafe_paths=$(others_write "${receipt_file%/*}/." 2>&1)$(find "$receipt_file" -prune ! -type f 2>/dev/null)
+        if [ -n "$unsafe_paths" ]; then
+            receipt_place=$receipt_file
+            receipt_file='' # do not write this refusal there either
+            refuse "cannot write a receipt to $receipt_place: the directory must exist and be writable only by root, and $receipt_place must not be a link. Nothing was changed. Choose another file, such as /root/pve.receipt"
+        fi
+    fi
+    receipt_to=$receipt_file
+    case $call-$receipt_file in apply- | verify-) receipt_to=/var/log/pvegen/$cluster.$call.receipt ;; esac
+    if [ -n "$receipt_to" ]; then receipt_began=$(date -u '+%s %Y-%m-%dT%H:%M:%SZ'); fi
+    # A killed verify must not leave an earlier receipt that reports success.
+    if [ "$call-$receipt_file" = verify- ]; then forget_receipts verify; fi
+}
+
+# short_digest: reads a SHA-256 and prints its first 80 bits for typing, in characters that are hard to confuse,
+# followed by a Luhn check digit.
+short_digest() {
+    awk '{
+        for (i = 20; i > 0; i--) {
+            digit = index("0123456789abcdef", substr($1, i, 1)) - 1
+            value = digit * (2 - i % 2)
+            sum += int(value / 16) + value % 16
+            text = substr("2345679ACFHJKPRX", digit + 1, 1) (i % 5 ? "" : "-") text
+        }
+        print text substr("2345679ACFHJKPRX", (16 - sum % 16) % 16 + 1, 1)
+    }'
+}
+
+# receipt_lines STATUS: prints the receipt without its final digest line.
+receipt_lines() {
+    printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
+        "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
+        'pvegen 0.7.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
+    printf '%s' "$tap" | awk "$awk_tap"'
+        TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
+        TapKind == "note" && TapText ~ /^request: / && ++secrets <= 100 { print "secret", substr(TapText, 10, 300) }
+        TapKind !~ /^(point|summary|bail)$/ { next }
+        TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
+        # The values after the key may be long, and the ID of a custom check is free text.
+        TapId ~ /^[a-z_]+[.][a-z0-9_]+([|]|$)/ { sub(/[|].*/, "", TapId); $0 = "id " TapId "\n" $0 }
+        TapKind == "summary" { $0 = "step " TapStep " " (TapIsOk ? "ok" : TapDirective == "TODO" ? "waits" : "failed") }
+        TapKind == "bail" { $0 = "bail " TapText }
+        (bytes += length($0) + 1) > 60000 { print "cut"; exit }
+        { print }'
+    if [ "$1" -ge 128 ]; then return 0; fi # after a signal, do not contact other nodes
+    if [ -r /etc/pve/.members ]; then printf 'members %s\n' "$(members | cut -c 1-20000)"; fi
+    for other in "$node=" $other_nodes; do
+        probe_node "${other%%=*}" "${other#*=}" &
     done
-    call_typed=${call:-check}
-    call=$call_typed
-    if [ -n "$plan_to" ]; then call_typed="plan $(as_typed "$plan_to")"; fi
-    # The options that a suggested follow-up command must repeat.
-    repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
-    if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
-    if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
-    # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
-    # --activate.
-    case $call${plan_from:+ --plan} in
-        check | apply | verify | plan | 'check --plan' | 'apply --plan') ;;
-        *--plan) false ;;
-        rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
-        secret) [ -z "$only$from$overwrite$take_back" ] ;;
-        watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
-        *) [ "$words" -le 1 ] ;;
-    esac || wrong_call "the command $call does not accept one of the given options"
+    wait
 }
 
-# accept_step_name OPTION VALUE FURTHER-STEPS: exits with a usage error unless VALUE names a step.
-accept_step_name() {
-    if is_word "$2" "$step_names $3"; then return 0; fi
-    case $2 in '' | -*) wrong_call "$1 needs the name of a step: $step_names" ;; esac
-    wrong_call "This script has no step $2. Its steps: $step_names"
-}
-
-# accept_value OPTION VALUE VALID: exits with a usage error unless VALUE is the valid one.
-accept_value() {
-    [ "$2" = "$3" ] || wrong_call "$1 accepts only the value $3."
-}
-
-# reject_argument WORD: exits with a usage error. For an option of other tools it names the equivalent command.
-reject_argument() {
-    case $1 in
-        --check | --dry-run | --dryrun | --noop | --test | -n | -C) equivalent=check ;;
-        --diff | -D) equivalent='check --text' ;;
-        --apply | --verify | --rollback | --steps) equivalent=${1#--} ;;
-        --list-tasks | --list-tags) equivalent=steps ;;
-        *) wrong_call "Unknown, repeated or invalid argument: $1" ;;
-    esac
-    wrong_call "Unknown option: $1. Did you mean: sh $again $equivalent"
-}
-
-# read_plan_path plan|--plan FILE: sets $plan_path to the absolute path of FILE.
-read_plan_path() {
-    case ${2:-} in
-        '' | -* | */) wrong_call "$1 needs a file name, for example: $1 $node.plan" ;;
-        /*) plan_path=$2 ;;
-        *) plan_path=$PWD/${2#./} ;;
-    esac
-}
-
-# wrong_call WHY: prints a usage error and a pointer to the help, and exits.
-wrong_call() {
-    end_call 64 "$1$line_break""All commands and options: sh $again help; all steps: sh $again steps"
-}
-
-# is_word WORD LIST: returns whether the space-separated LIST contains WORD.
-is_word() {
-    case $1 in '' | *' '*) return 1 ;; esac
-    case " $2 " in *" $1 "*) ;; *) return 1 ;; esac
-}
-
-# as_typed WORD...: prints the words as a shell command, quoted where necessary.
-as_typed() {
-    for typed_word in "$@"; do
-        shift
-        case $typed_word in
-            *\'* | *[[:cntrl:]]*) typed_word="'$(printf '%s\n' "$typed_word" | sed "s/'/'\\\\''/g")'" ;;
-            '' | *[!A-Za-z0-9_./:@%+,=-]*) typed_word="'$typed_word'" ;;
-        esac
-        set -- "$@" "$typed_word"
-    done
-    printf '%s\n' "$*"
-}
-
-# --- The end of a run: finished, refused, stopped part way or interrupted
-
-# finish: prints the summary and exits, after all steps have run.
-finish() {
-    end_if_access_remains
-    if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end 1 "Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
-    if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
-        end 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
+# probe_node NODE [ADDRESS]: prints how this node resolves NODE, whether NODE answers, and how far its clock is ahead.
+probe_node() {
+    # "getent hosts" would query DNS for IPv6 even if /etc/hosts has the name, and wait for an unreachable server.
+    timeout 5 getent ahosts "$1" | awk -v name="$1" 'NR == 1 { print "name", $1, $3 ($3 == name ? "" : " " name) }'
+    if [ -z "$2" ]; then return 0; fi
+    reach=answers
+    # Some firewalls drop IP timestamps (RFC 791), and IPv6 has none.
+    if ! stamps=$(ping -c 1 -W 1 -T tsonly "$2" 2>/dev/null) && ! ping -c 1 -W 2 "$2" >/dev/null 2>&1; then
+        reach=silent
     fi
-    case $call-$changes-$changes_left-$others_changes in
-        check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
-        check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: check --text" ;;
-        check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
-        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
-        apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
-        apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
-        *) end 0 'The node is as described and healthy.' ;;
-    esac
-}
-
-# end STATUS REMARK [MARK]: prints the last line, writes the receipt and exits.
-end() {
-    out "${3:-#} $2"
-    show
-    trap '' HUP INT TERM
-    if [ "$1" = 78 ]; then receipt_to=$receipt_file; fi # the node is unchanged, so its receipt is kept
-    if [ -z "$receipt_to" ]; then exit "$1"; fi
-    # In a subshell, an error cannot end the run and a hanging command does not hold the lock.
-    if ! receipt_sum=$(exec 8>&- 9>&- && write_receipt "$1" 2>/dev/null); then
-        remark "No receipt: $receipt_to could not be written. The result shown above is still valid."
-    elif [ -z "$quiet" ] || [ -n "$receipt_file" ]; then
-        remark "Receipt: $receipt_to, digest $receipt_sum"
-    fi
-    exit "$1"
-}
-
-# end_call STATUS WHY: prints an error and exits, in a command that does not run the steps.
-end_call() {
-    say "$2" >&2
-    exit "$1"
-}
-
-# refuse WHY: ends a run that has changed nothing.
-refuse() {
-    if [ "$call" = verify ]; then end 1 "$1" 'Bail out!'; fi
-    end 78 "$1" 'Bail out!'
-}
-
-# stop WHY [WHAT-TO-DO [FOUND]]: ends an apply part way. Any other run is refused.
-stop() {
-    if [ "$phase" != want ] || [ "$call" = check ]; then
-        if [ -n "$subtest" ]; then need_failed "$1" "${2:-}"; fi
-        subtest_end
-        refuse "$1${2:+; $2}"
-    fi
-    stage='' # nothing is reported while files are being staged
-    failed "$1" found "${3:-}" help "${2:-}"
-    subtest_end
-    abort_run 1 "STOPPED in step $step: $1"
-}
-
-# interrupted STATUS: ends a run that has received a signal.
-interrupted() {
-    trap '' HUP INT TERM
-    restore_output
-    tidy
-    # The rollback may take a while, so report it right after Ctrl+C.
-    if [ "$undo" = end_network_change ] && [ -e "$switch/is-trying" ]; then announce 'the old network is being restored; please wait'; fi
-    abort_run "$1" "INTERRUPTED in step $step; no file is partly written"
-}
-
-# abort_run STATUS WHY: undoes the operation that must not stay half done, if any, and exits. Completed changes remain.
-abort_run() {
-    if [ -n "$undo" ]; then "$undo"; fi
-    end_guard
-    out "Bail out! $2"
-    if [ -n "$log" ] && [ "$changes" -gt 0 ] && [ "$call" = apply ]; then
-        remark "Changes already made: $changes. Full log: $log; to undo them: sh $again rollback"
-    fi
-    end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
+    printf 'reach %s %s %s\n' "$1" "$2" "$reach"
+    # Timestamps count milliseconds since midnight, and midnight may fall between the two.
+    printf '%s\n' "$stamps" | awk -v name="$1" '/^TS:.* absolute$/ && getline && /^[ \t]*-?[0-9]+$/ {
+        print "clock", name, ($1 + 129600000) % 86400000 - 43200000 }'
 }
 
 # --- Output as TAP version 14, for programs, the log and the receipt. The function "convert_tap_to_text" converts it to
@@ -3710,699 +4316,6 @@ print_lock_holder() {
     printf '%s\n' ". It is process $lock_pid, since $lock_since: $lock_command"
 }
 
-# --- The receipt: the results of a run, for the workstation. It contains no diffs and no command output
-
-# receipt_begin: makes the run write a receipt however it ends from here on. check writes one only with --receipt.
-receipt_begin() {
-    if [ -n "$receipt_file" ]; then
-        # Another user could plant a file or link in such a directory.
-        unsafe_paths=$(others_write "${receipt_file%/*}/." 2>&1)$(find "$receipt_file" -prune ! -type f 2>/dev/null)
-        if [ -n "$unsafe_paths" ]; then
-            receipt_place=$receipt_file
-            receipt_file='' # do not write this refusal there either
-            refuse "cannot write a receipt to $receipt_place: the directory must exist and be writable only by root, and $receipt_place must not be a link. Nothing was changed. Choose another file, such as /root/pve.receipt"
-        fi
-    fi
-    receipt_to=$receipt_file
-    case $call-$receipt_file in apply- | verify-) receipt_to=/var/log/pvegen/$cluster.$call.receipt ;; esac
-    if [ -n "$receipt_to" ]; then receipt_began=$(date -u '+%s %Y-%m-%dT%H:%M:%SZ'); fi
-    # A killed verify must not leave an earlier receipt that reports success.
-    if [ "$call-$receipt_file" = verify- ]; then forget_receipts verify; fi
-}
-
-# short_digest: reads a SHA-256 and prints its first 80 bits for typing, in characters that are hard to confuse,
-# followed by a Luhn check digit.
-short_digest() {
-    awk '{
-        for (i = 20; i > 0; i--) {
-            digit = index("0123456789abcdef", substr($1, i, 1)) - 1
-            value = digit * (2 - i % 2)
-            sum += int(value / 16) + value % 16
-            text = substr("2345679ACFHJKPRX", digit + 1, 1) (i % 5 ? "" : "-") text
-        }
-        print text substr("2345679ACFHJKPRX", (16 - sum % 16) % 16 + 1, 1)
-    }'
-}
-
-# receipt_lines STATUS: prints the receipt without its final digest line.
-receipt_lines() {
-    printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
-        "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.7.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
-        "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
-    printf '%s' "$tap" | awk "$awk_tap"'
-        TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
-        TapKind == "note" && TapText ~ /^request: / && ++secrets <= 100 { print "secret", substr(TapText, 10, 300) }
-        TapKind !~ /^(point|summary|bail)$/ { next }
-        TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
-        # The values after the key may be long, and the ID of a custom check is free text.
-        TapId ~ /^[a-z_]+[.][a-z0-9_]+([|]|$)/ { sub(/[|].*/, "", TapId); $0 = "id " TapId "\n" $0 }
-        TapKind == "summary" { $0 = "step " TapStep " " (TapIsOk ? "ok" : TapDirective == "TODO" ? "waits" : "failed") }
-        TapKind == "bail" { $0 = "bail " TapText }
-        (bytes += length($0) + 1) > 60000 { print "cut"; exit }
-        { print }'
-    if [ "$1" -ge 128 ]; then return 0; fi # after a signal, do not contact other nodes
-    if [ -r /etc/pve/.members ]; then printf 'members %s\n' "$(members | cut -c 1-20000)"; fi
-    for other in "$node=" $other_nodes; do
-        probe_node "${other%%=*}" "${other#*=}" &
-    done
-    wait
-}
-
-# probe_node NODE [ADDRESS]: prints how this node resolves NODE, whether NODE answers, and how far its clock is ahead.
-probe_node() {
-    # "getent hosts" would query DNS for IPv6 even if /etc/hosts has the name, and wait for an unreachable server.
-    timeout 5 getent ahosts "$1" | awk -v name="$1" 'NR == 1 { print "name", $1, $3 ($3 == name ? "" : " " name) }'
-    if [ -z "$2" ]; then return 0; fi
-    reach=answers
-    # Some firewalls drop IP timestamps (RFC 791), and IPv6 has none.
-    if ! stamps=$(ping -c 1 -W 1 -T tsonly "$2" 2>/dev/null) && ! ping -c 1 -W 2 "$2" >/dev/null 2>&1; then
-        reach=silent
-    fi
-    printf 'reach %s %s %s\n' "$1" "$2" "$reach"
-    # Timestamps count milliseconds since midnight, and midnight may fall between the two.
-    printf '%s\n' "$stamps" | awk -v name="$1" '/^TS:.* absolute$/ && getline && /^[ \t]*-?[0-9]+$/ {
-        print "clock", name, ($1 + 129600000) % 86400000 - 43200000 }'
-}
-
-# --- The history of applied scripts, which keeps an older script from reverting the changes of a newer one
-
-# need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
-# only corrects drift.
-need_newest() {
-    if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
-        failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
-    fi
-    if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! is_superseded; then return 0; fi
-    if [ -n "$take_back" ]; then
-        if [ "$call" = apply ] && [ -n "$only$from" ] && may_revert_other_steps; then
-            is_partly_taken_back=yes
-            note "also: ""This script still counts as older, because its other steps may revert further changes. To revert those too: sh $again apply --take-back"
-        fi
-        return 0
-    fi
-    if [ -e "$state_dir/watch" ]; then note "also: ""This script is older than the last one applied, which still counts for drift detection. To change that: sh $again apply --take-back"; fi
-    reverted_changes=$(print_check_output 2>/dev/null |
-        list_reverted_changes ${only:+--only "$only"} ${from:+--from "$from"} |
-        awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $0 }')
-    if [ -z "$reverted_changes" ]; then return 0; fi
-    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
-}
-
-# list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the
-# newest one would not make with these options.
-list_reverted_changes() {
-    {
-        # There is no copy if the newest script was read from a pipe.
-        /bin/sh "$state_dir/newest.sh" check --tap "$@" </dev/null 8>&- 9>&-
-        echo 'THIS SCRIPT'
-        cat
-    } 2>/dev/null | awk "$awk_tap"'
-        /^THIS SCRIPT/ { is_own = 1 }
-        # A change consists of its result line and the details below it.
-        !/^      / { change = "" }
-        TapKind == "point" && TapDirective == "TODO" && TapReason !~ /^by hand/ {
-            change = TapStep ": " TapText
-            $0 = TapResult
-        }
-        change == "" { next }
-        !is_own { newer[change, $0]; next }
-        !((change, $0) in newer) && !seen[change]++ { print change }'
-}
-
-# may_revert_other_steps: returns whether this script would revert a change in a step that --only or --from leave out,
-# or whether its check cannot show that.
-may_revert_other_steps() {
-    if [ ! -f "$script_file" ]; then return 0; fi
-    full_check=$(/bin/sh "$script_file" check --tap --take-back </dev/null 2>/dev/null 8>&- 9>&-)
-    case $? in 0 | 2) ;; *) return 0 ;; esac
-    for reverting_step in $(printf '%s\n' "$full_check" | list_reverted_changes | cut -d : -f 1 | uniq); do
-        comes_to "$reverting_step" || return 0
-    done
-    return 1
-}
-
-# is_superseded: returns whether the node has applied this script, and another one since.
-is_superseded() {
-    grep -q -s -x -e "$digest" "$state_dir/builds" && ! is_last_applied
-}
-
-# is_last_applied: returns whether this script is the last one in the node's history.
-is_last_applied() {
-    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
-}
-
-# stays_older: returns whether this run leaves the script superseded. Only a --take-back that covers all its reverts
-# makes it the newest again: a run that reverts nothing today does not show that the newer description is withdrawn.
-stays_older() {
-    is_superseded && { [ -z "$take_back" ] || [ -n "${is_partly_taken_back:-}" ]; }
-}
-
-# print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's
-# variables.
-print_check_output() {
-    call=check phase=want tap='' text='' quiet='' subtest=''
-    run_steps
-    subtest_end
-}
-
-# --- The store of a node whose cluster has been renamed
-
-# need_own_store: requires that no store under another cluster name has records that this script would miss.
-need_own_store() {
-    if [ -e "$state_dir" ]; then return 0; fi
-    for other_store in "${state_dir%/*}"/*; do
-        if [ -L "$other_store" ] || ! has_undo_records "$other_store"; then continue; fi
-        move_command=$(print_store_move "$other_store")
-        need_failed --fault "store.renamed|other=${other_store##*/}" "this node has records under the cluster name ${other_store##*/}. Without them, deleted entries such as accounts are not undone" \
-            "Keep the name ${other_store##*/} in [cluster], or move the records to the new name: $move_command"
-    done
-}
-
-# has_undo_records STORE: returns whether that store has records of one of $undo_steps.
-has_undo_records() {
-    awk -v steps=" $undo_steps " 'index(steps, " " $1 " ") { is_found = 1 } END { exit !is_found }' \
-        "$(existing "$1/paths")" "$(existing "$1/entries")"
-}
-
-# print_store_move STORE: prints the command that gives the store, and our blocks in shared files, this cluster's name.
-# The link keeps the earlier scripts and their timer working.
-print_store_move() {
-    {
-        printf '%s\n' "$1/written"
-        sed -n 's|^[^#][^/]* /|/|p' "$(existing "$1/paths")" | sort -u
-    } | while read -r marked_path; do
-        if [ -f "$marked_path" ] || [ "$marked_path" = "$1/written" ]; then
-            grep -r -l -s -F -e "# BEGIN pvegen ${1##*/}: " "$marked_path"
-        fi
-    done | awk -v old="${1##*/}" -v new="$cluster" '
-        NR == 1 { printf "sed -i \"s/ pvegen %s: / pvegen %s: /\"", old, new }
-        { printf " %s", $0 }
-        END { if (NR) printf " && " }'
-    printf '%s\n' "mv $1 $state_dir && ln -s $cluster $1"
-}
-
-# --- The filter that keeps secrets on the node. All output passes it, and a line of a node's file is shown only if it
-# is known to be harmless
-
-# shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_secrets='
-# --- awk/secrets/text.awk
-# Hides secrets in free text, such as messages, commands and their output. Free text has no list of harmless forms, so a
-# secret is recognized by the name before it. A name hides one value, and never a part of another argument or line.
-#
-# The shell function may_need_filter must accept every text that these functions change.
-
-BEGIN {
-    SecretName = "(passwd|password|passphrase|pwd|psk|secret|token|bearer|community|headers?"
-    SecretName = SecretName "|(api|auth|private|shared)key|[^a-z](key|pass|pin))[0-9]?"
-}
-
-function hide_in_text(text,    at) {
-    # An encrypted key has headers and an empty line before its content (RFC 1421).
-    if (IsInPrivateKey && text ~ /^[-+ #]*((Proc-Type|DEK-Info): [-A-Z0-9,]+)?$/) return text
-    if (IsInPrivateKey && text ~ /^[-+ #]*[A-Za-z0-9+\/=]+$/ && match(text, /^( *#)?[-+ ] */))
-        return substr(text, 1, RLENGTH) "(hidden)"
-    IsInPrivateKey = text ~ /^[-+ #]*-----BEGIN [A-Z ]*PRIVATE KEY-----$/
-    if (text ~ /^    # id: /) return hide_in_failure_id(text)
-    # A TAP directive is not a part of the description before it.
-    at = text ~ /^ *(not )?ok / ? index(text, " # ") : 0
-    return at ? hide_in_words(substr(text, 1, at)) hide_in_words(substr(text, at + 1)) : hide_in_words(text)
-}
-
-# An ID is "KEY|NAME=VALUE|...". Each NAME is a placeholder of a message, and says nothing about its value.
-function hide_in_failure_id(text,    parts, count, i, at) {
-    count = split(text, parts, "[|]")
-    text = hide_in_words(parts[1])
-    for (i = 2; i <= count; i++) {
-        at = match(parts[i], /^[a-z_]+=/) ? RLENGTH : 0
-        text = text "|" substr(parts[i], 1, at) hide_in_words(substr(parts[i], at + 1))
-    }
-    return text
-}
-
-function hide_in_words(text,    done, word, before) {
-    done = before = ""
-    while (match(text, /[^ \t]/)) {
-        done = done substr(text, 1, RSTART - 1)
-        text = substr(text, RSTART)
-        word = get_first_word(text)
-        text = substr(text, length(word) + 1)
-        done = done (is_secret_argument(before, word) ? "(hidden)" : hide_in_word(word))
-        before = word
-    }
-    return done text
-}
-
-# Returns one shell word. A quote counts only at its start, or at the start of an assigned value.
-function get_first_word(text) {
-    if (!match(text, /^([^ \t'\'']*=)?'\''[^'\'']*('\''\\'\'''\''[^'\'']*)*'\''[^ \t]*/) &&
-        !match(text, /^[^ \t"'\'']*="[^"]*"[^ \t]*/)) match(text, /^[^ \t]+/)
-    return substr(text, 1, RLENGTH)
-}
-
-function is_secret_argument(option, word) {
-    if (word ~ /^(--[a-z][a-z0-9_-]*$|[(]hidden)/) return 0
-    if (option == "--encryption-key" && word ~ /^\/root\/[^\/]+[.]enc$/) return 0    # a file that our advice names
-    if (option == "-u" || option == "--user") return word ~ /:./
-    return option == "Bearer" || option ~ /^-[-A-Za-z0-9_]*$/ && tolower(option) ~ (SecretName "$")
-}
-
-function hide_in_word(word,    at) {
-    if (word ~ /^'\''.*'\''/) {
-        at = match(word, /'\''[^'\'']*$/)
-        return "'\''" hide_in_words(substr(word, 2, at - 2)) "'\''" hide_in_word(substr(word, at + 1))
-    }
-    # A password may contain "/" and "@". If the "@" could also be in a path, the text after it is not the host.
-    sub(/:\/\/[^\/:@]*(:[0-9]*)?\/.*@.*/, "://(hidden)", word)
-    sub(/:\/\/.*@/, "://(hidden)@", word)
-    sub(/^--user=.*:.+/, "--user=(hidden)", word)
-    if (!match(" " tolower(word), SecretName "=")) return word
-    at = RSTART + RLENGTH - 1
-    return at > length(word) || substr(word, at, 7) == "(hidden" ? word : substr(word, 1, at - 1) "(hidden)"
-}
-
-# In a configuration file, a value extends to the end of its line.
-function hide_named_setting(text,    lower) {
-    lower = " " tolower(text)
-    gsub(/nopasswd:/, "_________", lower)    # a tag in sudoers
-    if (!match(lower, SecretName "[\"'\'']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
-        return text
-    return substr(text, 1, RSTART + RLENGTH - 2) "(hidden)"
-}
-
-# --- awk/secrets/keywords.awk
-# What is known to be harmless in a node'\''s files. To show another setting in diffs, add its keyword here.
-
-# Returns a regular expression for the harmless keywords of a file, in lower case and with "-" for "_". The keyword of
-# a line that starts with an IP address is "0".
-function get_harmless_keywords(path) {
-    if (path ~ /^\/etc\/network\//)
-        return "0|auto|allow-[a-z0-9]+|iface|source|source-directory|address|netmask|broadcast|network|gateway|metric" \
-            "|pointopoint|scope|hwaddress|mtu|accept-ra|autoconf|privext|dad-[a-z]+|ip6?-forward|slaves|vrf|vrf-table" \
-            "|(bridge|bond|vlan|vxlan|link|dns|mstpctl|offload|address)-[a-z0-9-]+|ovs-(type|bridge|ports|bonds|mtu)"
-    if (path ~ /^\/etc\/net\//)
-        return "0|type|host|bootproto|onboot|disabled|vid|vids|vlan-aware|bondmode|bondoptions|bridge-options" \
-            "|(config|nm|systemd)-[a-z0-9]+|systemd-bootproto|requires|address|mtu|stp|setfd|default|to|from|iif|oif" \
-            "|add|append|replace|blackhole|unreachable|nameserver|search|domain|net([.][a-z0-9.-]+)?"
-    if (path ~ /^\/etc\/apt\//) return "(deb|rpm)(-src)?|types|uris|suites|components|enabled|signed-by|architectures"
-    if (path ~ /\/sshd?_config/)
-        return "port|listenaddress|addressfamily|include|match|host|permitrootlogin|[a-z]+authentication|usepam" \
-            "|acceptenv|sendenv|(allow|deny)(users|groups)|x11forwarding|printmotd|subsystem|hashknownhosts"
-    if (path ~ /\/authorized_keys$/) return "ssh-(rsa|ed25519)|ecdsa-sha2-nistp[0-9]+"
-    if (path ~ /^\/etc\/.*(chrony|ntp|timesyncd)/)
-        return "servers?|pool|peer|(fallback)?ntp|allow|restrict|driftfile|makestep|rtcsync|(log|conf|source)dir" \
-            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile"
-    if (path ~ /^\/etc\/(sysconfig|default)\//)
-        return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]" \
-            "|pvegen-parameters"
-    if (path ~ /^\/etc\/systemd\//)
-        return "type|oncalendar|randomizeddelaysec|persistent|wantedby|after|before|originalname|macaddresspolicy"
-    if (path ~ /\/corosync[.]conf$/)
-        return "totem|nodelist|node|quorum|logging|interface|name|nodeid|ring[0-7]-addr|quorum-votes|cluster-name" \
-            "|(config-|ip-)?version|linknumber|link-mode|provider|secauth|crypto-(cipher|hash)|debug|to-[a-z]+"
-    if (path == "/etc/hosts") return "0"
-    if (path == "/etc/resolv.conf") return "nameserver|search|domain|options"
-    if (path == "/etc/timezone")
-        return "utc|gmt|etc|us|africa|america|antarctica|arctic|asia|atlantic|australia|europe|indian|pacific"
-    if (path ~ /^\/etc\/(sysctl[.]d\/zz-|modules-load[.]d\/)pvegen[.]conf$/) return "[a-z0-9.-]+"
-    if (path ~ /^\/etc\/modprobe[.]d\//) return "options|blacklist"
-    return path ~ /^\/etc\/sysctl[.]/ ? "net[.][a-z0-9.-]+" : ""
-}
-
-# Returns whether TEXT starts with a command that takes no credentials. "ip xfrm" and "ip macsec" do.
-function is_harmless_command(text) {
-    sub(/^(\/usr)?\/s?bin\//, "", text)
-    text = text " "
-    return text ~ /^ip( +-[a-z0-9]+)* +(a|addr|address|r|ro|route|ru|rule|l|link|n|neigh|neighbou?r|nexthop) / ||
-        text ~ /^((ip6?|eb|arp)tables|bridge|brctl|ethtool|tc|sysctl|route|ifconfig|ifup|ifdown|sleep|true) / ||
-        text ~ /^echo +[0-9]+ *>/
-}
-
-# Some APT repositories have an access token in their path.
-function is_harmless_url_directory(name) {
-    return tolower(name) ~ /^(debian(-security)?|security|pve|pbs(-client)?|ceph-[a-z]+|mirrors?|proxmox|packages)$/ ||
-        tolower(name) ~ /^(pub|linux|distributions|alt|altlinux|[pc][0-9][0-9.f]*|branch)$/
-}
-
-# --- awk/secrets/lines.awk
-# Hides whatever is not known to be harmless (keywords.awk) in a line of a node'\''s file. No line affects another one.
-#
-# IsQuotation: the line is quoted in a refusal, and must be recognizable without its neighbours. Its first word and its
-# IPv4 addresses are then shown too.
-
-function hide_in_line(path, text,    lead) {
-    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+(: [a-z ]+)?|#!\/bin\/(ba)?sh)$/) return text
-    match(text, /^[ \t]*(#+[ \t]*)?/)
-    lead = substr(text, 1, RLENGTH)
-    text = substr(text, RLENGTH + 1)
-    if (text ~ /^([{}]|\[[A-Z][a-z]+\])?[ \t?]*$/) return lead text
-    # A comment is free text, unless it is a disabled APT repository or a disabled setting with one value.
-    if (lead !~ /#/ || text ~ /^(deb|rpm)(-src)? .*:\//) return lead hide_in_setting(path, text)
-    return lead (text ~ /^[^ \t]+[ \t=]+[^ \t]+$/ && hide_in_setting(path, text) == text ? text : "(hidden)")
-}
-
-function hide_in_setting(path, text,    keyword, size, keywords) {
-    if (path ~ /^\/etc\/network\// && match(text, /^((pre|post)-)?(up|down)[ \t]+/)) {
-        size = RLENGTH
-        return substr(text, 1, size) hide_in_commands(substr(text, size + 1))
-    }
-    if (is_harmless_command(text) || text ~ /^\/(usr|etc|s?bin|opt|root|srv)\//) return hide_in_commands(text)
-    if (path ~ /^\/etc\/.*iptables/ && text ~ /^-[A-Za-z] /) return hide_in_values(text)    # a firewall rule
-    size = match(text, /^[A-Za-z][A-Za-z0-9_.-]*/) ? RLENGTH : 0
-    keyword = tolower(substr(text, 1, size))
-    gsub(/_/, "-", keyword)
-    if (text ~ /^([0-9]+[.][0-9]+[.][0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)([ \t\/]|$)/) keyword = "0"
-    keywords = get_harmless_keywords(path)
-    if (keywords != "" && keyword ~ ("^(" keywords ")$")) return hide_in_values(text)
-    # The first word may be the secret itself, so it is shown only if it is shaped like the name of a setting.
-    if (match(text, /^([a-z]+([-_][a-z]+)+[0-9]?[ \t]+|[A-Z][A-Z_]*=)[^=]/) ||
-        IsQuotation && match(text, /^[A-Za-z][A-Za-z_-]*[ \t=]+[^=]/)) size = RLENGTH - 1
-    else size = 0
-    return substr(text, 1, size) hide_rest(substr(text, size + 1))
-}
-
-# Shows the commands of a shell line up to the first one that is not known to be harmless, and the name of that one.
-function hide_in_commands(text,    done, size, shown) {
-    for (done = ""; is_harmless_command(text); text = substr(text, size + 1)) {
-        if (!match(text, /(;|&&|[|][|]?)[ \t]*/)) return done hide_in_values(text)
-        size = RSTART + RLENGTH - 1
-        shown = substr(text, 1, RSTART - 1)
-        if (hide_in_values(shown) != shown) return done hide_in_values(text)
-        done = done substr(text, 1, size)
-    }
-    size = match(text, /^[a-z\/][A-Za-z0-9_.\/-]*([ \t]+|$)/) ? RLENGTH : 0
-    return done substr(text, 1, size) hide_rest(substr(text, size + 1))
-}
-
-# Shows the words up to the first one that may start a comment, a command or free text.
-function hide_in_values(text,    done, word, plain) {
-    done = ""
-    while (match(text, /[^ \t]+/)) {
-        done = done substr(text, 1, RSTART - 1)
-        word = plain = substr(text, RSTART, RLENGTH)
-        text = substr(text, RSTART + RLENGTH)
-        gsub(/[$][{]?[A-Za-z0-9_]|^[0-9]?>>?(&[0-9])?|[][{}\\]/, "", plain)
-        if (word ~ /^[a-z+]+:\/\// && word !~ /^file:/) word = hide_in_url(word)
-        else if (plain ~ /[^A-Za-z0-9_.:,\/@%+*=!?"'\''-]/ || word ~ /^(key|--comment|--(hex-)?string)$/)
-            return done hide_rest(word text)
-        done = done word
-    }
-    return done text
-}
-
-function hide_in_url(url,    parts, count, i) {
-    sub(/:\/\/.*@/, "://(hidden)@", url)
-    count = split(url, parts, "/")
-    url = parts[1] "//" (parts[3] ~ /[?#]/ ? "(hidden)" : parts[3])
-    for (i = 4; i <= count; i++)
-        url = url "/" (parts[i] == "" || is_harmless_url_directory(parts[i]) ? parts[i] : "(hidden)")
-    return url
-}
-
-function hide_rest(text,    done) {
-    if (text == "") return ""
-    done = "(hidden)"
-    while (IsQuotation && match(text, /[0-9]+[.][0-9]+[.][0-9]+[.][0-9]+([:\/][0-9]+)?/)) {
-        done = done " " substr(text, RSTART, RLENGTH)
-        text = substr(text, RSTART + RLENGTH)
-    }
-    return done
-}
-
-# --- awk/secrets/places.awk
-# Finds the file and line of a quotation, so that the reader can look up what is hidden.
-#
-# A quotation is not a copy: it may be one command of a line, without quotes, and with the name of an interface in place
-# of $IFACE. Its line is the one that has most of its text, and the fewest other words.
-
-# Returns " at FILE:LINE", with each place if several are equally good. TEXT is as for the form "quote" of filter.awk.
-function format_places(text,    path, at, files, count, i) {
-    path = Path
-    if (path == "") {
-        at = index(text, ": ")
-        path = substr(text, 1, at - 1)
-        text = substr(text, at + 2)
-        if (path !~ /^(\/|a command of )/) return ""
-    }
-    Places = ""
-    BestScore = 0
-    if (path ~ /^\//) search_file(path, text)
-    count = split(ENVIRON["files"], files, "\n")
-    for (i = 1; i <= count; i++)
-        if (files[i] != path && files[i] != "") search_file(files[i], text)
-    return Places == "" ? "" : " at " substr(Places, 3)
-}
-
-# A line that ends in a backslash is also compared together with its continuation.
-function search_file(path, text,    line, number, joined, first) {
-    joined = ""
-    while ((getline line <path) > 0) {
-        number++
-        if (joined == "") first = number
-        compare_line(path ":" number, line, text)
-        joined = joined " " line
-        if (line ~ /\\[ \t\r]*$/) continue
-        if (first != number) compare_line(path ":" first, joined, text)
-        joined = ""
-    }
-    close(path)
-}
-
-function compare_line(place, line, text,    words, has, i, total, score) {
-    total = split_into_words(line, words)
-    for (i = 1; i <= total; i++) has[words[i]] = 1
-    for (i = split_into_words(text, words); i > 0; i--)
-        if (words[i] in has) score += length(words[i])
-    if (!score) return
-    score -= total / (total + 1)
-    if (score > BestScore) Places = ""
-    if (score < BestScore) return
-    BestScore = score
-    Places = Places ", " place
-}
-
-function split_into_words(text, words) {
-    gsub(/["'\'']/, "", text)
-    gsub(/[\001-\037?;&|\\]/, " ", text)
-    return split(text, words, " ")
-}
-
-# --- awk/secrets/filter.awk
-# The filter for everything that leaves a script. Form is one of:
-#   text       messages, commands and TAP
-#   plan       lines of a plan, which also lose their trailing spaces. OwnSigns lists the first words of the lines that
-#              come from the description, with "+" for new values
-#   quote      lines "PLACE: LINE", or lines of the file $path. Such a line may also be in one of the $files
-#   diff       the hunks of a unified diff of the file $path
-#   plan-diff  like diff, but own lines and those of the file $files are shown in full, and the others are limited
-#
-# OwnSigns has the first characters of those diff lines that come from the script and not from the node. So does an
-# added line that is a part of $described. A line that has only been moved or disabled still comes from the node.
-
-BEGIN {
-    Path = ENVIRON["path"]
-    IsQuotation = Form == "quote"
-    Count = 0
-}
-
-Form == "text" { print hide_in_text($0) }
-Form == "plan" { print strip_trailing_spaces(is_safe_in_plan() ? $0 : hide_in_text($0)) }
-Form == "quote" { print_quotation($0) }
-Form ~ /diff$/ {
-    DiffLine[++Count] = $0
-    if (/^-/) IsRemoved[strip_comment_sign(substr($0, 2))] = 1
-}
-
-END { if (Form == "plan-diff") print_plan_difference(); else print_difference() }
-
-# The diff of a file has already passed this filter.
-function is_safe_in_plan() {
-    if (/^change /) {
-        Kind = $3
-        IsInDiff = IsInPrivateKey = 0    # a change must look the same alone and among others
-        return 1
-    }
-    if (Kind == "file" && /^[+][+][+] /) IsInDiff = 1
-    return IsInDiff || NF && index(" " OwnSigns " ", " " (/^[+]/ ? "+" : $1) " ")
-}
-
-function print_difference(    i) {
-    for (i = 1; i <= Count; i++) print hide_in_diff_line(substr(DiffLine[i], 1, 1), substr(DiffLine[i], 2))
-}
-
-# The limits are those of the shell function shorten_diff.
-function print_plan_difference(    earlier, i, sign, text, others) {
-    while (ENVIRON["files"] != "" && (getline text <ENVIRON["files"]) > 0) {
-        gsub(/[\001-\010\013-\037\177]/, "?", text)
-        earlier[text] = 1
-    }
-    for (i = 1; i <= Count; i++) {
-        sign = substr(DiffLine[i], 1, 1)
-        text = substr(DiffLine[i], 2)
-        if (sign !~ /[-+ ]/ || index(OwnSigns, sign) || (text in earlier)) {
-            print sign text
-        } else if (++others <= 500) {
-            text = hide_in_diff_line(sign, text)
-            print (length(text) > 1000 ? substr(text, 1, 1000) "..." : text)
-        }
-    }
-    if (others > 500) print "\\", ENVIRON["more"], others - 500
-}
-
-function hide_in_diff_line(sign, text) {
-    if (is_described_line(sign, text)) return sign text
-    if (sign ~ /[-+ ]/) text = is_own_line(sign, text) ? hide_named_setting(text) : hide_in_line(Path, text)
-    return hide_in_text(sign text)
-}
-
-function is_own_line(sign, text) {
-    return index(OwnSigns, sign) && (OwnSigns != "+" || !(strip_comment_sign(text) in IsRemoved))
-}
-
-function is_described_line(sign, text) {
-    sub(/^[ \t]+/, "", text)
-    return sign == "+" && text != "" && index(ENVIRON["described"], text)
-}
-
-function strip_comment_sign(text) {
-    sub(/^[# \t]+/, "", text)
-    return text
-}
-
-function print_quotation(text,    shown) {
-    shown = hide_in_text(hide_in_quotation(text))
-    print shown (shown == text ? "" : format_places(text))
-}
-
-# A place that is neither a file nor a hook describes the running system (running/references.awk).
-function hide_in_quotation(text,    at) {
-    if (Path != "") return hide_in_line(Path, text)
-    at = index(text, ": ")
-    if (text ~ /^a command of [^:]*: ((pre|post)-)?(up|down)[ \t]/)
-        return substr(text, 1, at + 1) hide_in_line("/etc/network/interfaces", substr(text, at + 2))
-    if (text ~ /^a command of [^:]*: IFACE=[^ ]* \/[^ ]*$/) return text    # a script, without arguments
-    if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
-    if (text !~ /^\//) return text
-    return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))
-}
-
-# The regular expression / +$/ would take quadratic time for a long run of spaces inside a line.
-function strip_trailing_spaces(text,    size) {
-    for (size = length(text); size > 0 && substr(text, size, 1) ~ /[ \t]/; size--) continue
-    return substr(text, 1, size)
-}
-'
-
-# hide_secrets text|plan|quote|diff|plan-diff [PATH [OWN-SIGNS [FILES]]] <TEXT: hides secrets, and replaces control
-# characters by "?". The arguments are explained in filter.awk above.
-hide_secrets() {
-    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} files=${4:-} \
-        more='further lines:' awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
-}
-
-# hide_in_plan_diff PATH SIGNS <DIFF: filters a diff for a plan. The lines with these signs come from a description, and
-# are neither hidden nor cut. Nor are the lines that an earlier description has given the file.
-hide_in_plan_diff() {
-    hide_secrets plan-diff "$1" "$2" "$(print_described_copy "$1")"
-}
-
-# print_described_copy PATH: prints the name of the store's copy of the file, if all of that copy comes from a
-# description. Other copies can also have lines of the node.
-print_described_copy() {
-    if [ ! -f "$state_dir/written$1" ]; then return 0; fi
-    copy_record=" $(sum_of "$state_dir/written$1")$(print_path_pattern "$1")"
-    if is_generated_path "$1"; then copy_step='[a-z]*'; else copy_step='\(apt-\)\{0,1\}files'; fi
-    if grep -q -s -e "^$copy_step [^ ]*$copy_record" "$state_dir/paths"; then
-        printf '%s\n' "$state_dir/written$1"
-    fi
-}
-
-# may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
-# of output need none.
-may_need_filter() {
-    case $1 in *[[:cntrl:]]*) is_short_plain_text "$1" || return 0 ;; esac
-    case $1 in
-        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;;
-        *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;;
-        *) return 1 ;;
-    esac
-    has_secret_name "$1"
-}
-
-# has_secret_name TEXT: returns whether TEXT has a word that may name a secret (SecretName in text.awk above).
-has_secret_name() {
-    case $1 in
-        *[Pp][Aa][Ss][Ss]* | *[Pp][Ww][Dd]* | *[Pp][Ss][Kk]* | *[Pp][Ii][Nn]* | *[Kk][Ee][Yy]*) ;;
-        *[Ss][Ee][Cc][Rr][Ee][Tt]* | *[Tt][Oo][Kk][Ee][Nn]* | *[Bb][Ee][Aa][Rr][Ee][Rr]*) ;;
-        *[Hh][Ee][Aa][Dd][Ee][Rr]* | *[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy]*) ;;
-        *) return 1 ;;
-    esac
-}
-
-# hide_in_change PATH [MODE [edited]] <DIFF: filters the diff from the file to the content that the script wants.
-hide_in_change() {
-    if is_merged_file "$@"; then
-        hide_secrets diff "$1"
-    elif is_generated_file "$1"; then
-        hide_secrets diff "$1" '-+ '
-    elif [ -n "${3:-}" ]; then
-        hide_secrets diff "$1" +
-    elif is_private_file "$@"; then
-        hide_secrets diff "$1"
-    else
-        hide_secrets diff "$1" '+ '
-    fi
-}
-
-# is_generated_file PATH: returns whether all of the file comes from a description, whose plan has shown it.
-# Other files that the store lists can also have lines of the node.
-is_generated_file() {
-    is_generated_path "$1" && [ -f "$1" ] && ! is_private_file "$1" &&
-        grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
-}
-
-# is_generated_path PATH: returns whether this is one of the files of [kernel] and [sysctl].
-is_generated_path() {
-    case $1 in
-        /etc/default/grub.d/zz-pvegen.cfg | /etc/modprobe.d/zz-pvegen.conf) ;;
-        /etc/modules-load.d/pvegen.conf | /etc/sysctl.d/zz-pvegen.conf) ;;
-        *) return 1 ;;
-    esac
-}
-
-# is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
-# when a hook moves to the bridge.
-is_merged_file() {
-    case $1:${2:-}:${3:-} in
-        /etc/hosts:*:edited | /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;;
-        *) return 1 ;;
-    esac
-}
-
-# is_private_file PATH [MODE]: returns whether the file is not world-readable, now or with this mode.
-is_private_file() {
-    case ${2:-} in *[0-3]) return 0 ;; esac
-    [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]
-}
-
-# has_watched_secrets DIFF: returns whether a scheduled check must add a checksum to the diff. It identifies a finding
-# by its diff, and would miss a change of a hidden part.
-has_watched_secrets() {
-    case ${watching:-}$1 in yes*'(hidden)'*) ;; *) return 1 ;; esac
-}
-
-# add_checksum DIFF TEXT: prints the diff, and the salted checksum of the text from which it was made.
-add_checksum() {
-    printf '%s\n\\ checksum %s\n' "$1" "$(print_salted_checksum "$2")"
-}
-
-# clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
-# trailing spaces and control characters.
-clean_plan_text() {
-    hide_secrets plan '' "${described_details:-}"
-}
-
 # --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
 # and compares it with the given plan in apply. A change is a line "change STEP KIND OBJECT", followed by its details.
 
@@ -4598,6 +4511,79 @@ describe_content() {
     content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines" |
         if is_generated_path "$1"; then hide_in_plan_diff "$1" '+ '; else hide_in_change "$1" "${3:-}" "${4:-}"; fi)
     if [ -n "$content_difference" ]; then printf '%s\n' "--- $shown_path" "+++ $shown_path" "$content_difference"; fi
+}
+
+# --- Salted checksums bind a plan to what it must not show: the machine's identity and hidden values
+
+# has_machine_id: returns whether the machine has an ID (machine-id(5)), without which a checksum would have no salt.
+has_machine_id() {
+    grep -q -s -x -E -e '[0-9a-f]{32}' /etc/machine-id
+}
+
+# print_salt: prints a text that only this machine knows. The firmware's UUID differs between clones with one machine
+# ID. Its case depends on the kernel.
+print_salt() {
+    if has_answer salt; then
+        printf '%s' "${known_salt%x}"
+    else
+        cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
+    fi
+}
+
+# read_salt: keeps that text for the next calls of print_salt.
+read_salt() {
+    known_salt=$(print_salt && printf x) && remember_answer salt
+}
+
+# print_salted_checksum TEXT: prints a checksum for which a reader of the plan cannot test guesses.
+print_salted_checksum() {
+    printf '%.32s\n' "$({ print_salt && printf 'pvegen plan\n%s' "$1"; } | sha256sum)"
+}
+
+# print_value_checksums <LINES: prints a detail of a change for each line. The plan is stale if a line differs later.
+print_value_checksums() {
+    while IFS= read -r checked_value; do
+        printf 'before value %s\n' "$(print_salted_checksum "$checked_value")"
+    done
+}
+
+# filter_changes CHANGES: prints the changes without their secrets, and with a checksum for each compared line that has
+# lost a part. It must run in a subshell.
+filter_changes() {
+    shown_changes=$(printf '%s' "$1" | clean_plan_text | hide_machine_id)
+    if [ -z "$shown_changes" ]; then return 1; fi
+    if [ "$shown_changes$line_break" = "$1" ]; then
+        printf '%s' "$1"
+        return
+    fi
+    {
+        list_hidden_lines "$shown_changes" "$1" | while IFS= read -r hidden_line; do
+            printf '%s ' "${hidden_line%% *}"
+            printf '%s\n' "${hidden_line#* }" | print_value_checksums
+        done
+        printf '%s\n' pending "$shown_changes"
+    } | awk '
+        $0 == "pending" { is_change = 1; next }
+        !is_change { checksums[$1] = checksums[$1] substr($0, length($1) + 2) "\n"; next }
+        /^change / { printf "%s", checksums[number++] }
+        { print }
+        END { printf "%s", checksums[number] }'
+}
+
+# list_hidden_lines SHOWN FULL: prints "NUMBER LINE" for each line of these changes that needs a checksum, where NUMBER
+# counts the changes. The checksums of a file cover its diff, and the values of an object cover its command.
+list_hidden_lines() {
+    printf '%s\n' "$1" pending "$2" | awk '
+        $0 == "pending" { is_full = 1; number = 0; next }
+        /^change / { number++; kind = $3 }
+        !is_full { is_shown[number, $0]; next }
+        (number, $0) in is_shown || kind == "file" || kind == "network" { next }
+        /^([-+]|(change|call|disk|member) )/ || /^run / && kind != "object" { print number, $0 }'
+}
+
+# hide_machine_id <TEXT: hides the salt of the checksums, which a file or a command may contain.
+hide_machine_id() {
+    if has_machine_id; then sed "s/$(head -c 32 /etc/machine-id)/(hidden)/g"; else cat; fi
 }
 
 # --- Plan files: "plan FILE" saves one, and --plan FILE limits a run to the changes in it
@@ -4832,128 +4818,6 @@ with_commands_allowed() {
     return "$1"
 }
 
-# --- Salted checksums bind a plan to what it must not show: the machine's identity and hidden values
-
-# has_machine_id: returns whether the machine has an ID (machine-id(5)), without which a checksum would have no salt.
-has_machine_id() {
-    grep -q -s -x -E -e '[0-9a-f]{32}' /etc/machine-id
-}
-
-# print_salt: prints a text that only this machine knows. The firmware's UUID differs between clones with one machine
-# ID. Its case depends on the kernel.
-print_salt() {
-    if has_answer salt; then
-        printf '%s' "${known_salt%x}"
-    else
-        cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null | tr A-F a-f
-    fi
-}
-
-# read_salt: keeps that text for the next calls of print_salt.
-read_salt() {
-    known_salt=$(print_salt && printf x) && remember_answer salt
-}
-
-# print_salted_checksum TEXT: prints a checksum for which a reader of the plan cannot test guesses.
-print_salted_checksum() {
-    printf '%.32s\n' "$({ print_salt && printf 'pvegen plan\n%s' "$1"; } | sha256sum)"
-}
-
-# print_value_checksums <LINES: prints a detail of a change for each line. The plan is stale if a line differs later.
-print_value_checksums() {
-    while IFS= read -r checked_value; do
-        printf 'before value %s\n' "$(print_salted_checksum "$checked_value")"
-    done
-}
-
-# filter_changes CHANGES: prints the changes without their secrets, and with a checksum for each compared line that has
-# lost a part. It must run in a subshell.
-filter_changes() {
-    shown_changes=$(printf '%s' "$1" | clean_plan_text | hide_machine_id)
-    if [ -z "$shown_changes" ]; then return 1; fi
-    if [ "$shown_changes$line_break" = "$1" ]; then
-        printf '%s' "$1"
-        return
-    fi
-    {
-        list_hidden_lines "$shown_changes" "$1" | while IFS= read -r hidden_line; do
-            printf '%s ' "${hidden_line%% *}"
-            printf '%s\n' "${hidden_line#* }" | print_value_checksums
-        done
-        printf '%s\n' pending "$shown_changes"
-    } | awk '
-        $0 == "pending" { is_change = 1; next }
-        !is_change { checksums[$1] = checksums[$1] substr($0, length($1) + 2) "\n"; next }
-        /^change / { printf "%s", checksums[number++] }
-        { print }
-        END { printf "%s", checksums[number] }'
-}
-
-# list_hidden_lines SHOWN FULL: prints "NUMBER LINE" for each line of these changes that needs a checksum, where NUMBER
-# counts the changes. The checksums of a file cover its diff, and the values of an object cover its command.
-list_hidden_lines() {
-    printf '%s\n' "$1" pending "$2" | awk '
-        $0 == "pending" { is_full = 1; number = 0; next }
-        /^change / { number++; kind = $3 }
-        !is_full { is_shown[number, $0]; next }
-        (number, $0) in is_shown || kind == "file" || kind == "network" { next }
-        /^([-+]|(change|call|disk|member) )/ || /^run / && kind != "object" { print number, $0 }'
-}
-
-# hide_machine_id <TEXT: hides the salt of the checksums, which a file or a command may contain.
-hide_machine_id() {
-    if has_machine_id; then sed "s/$(head -c 32 /etc/machine-id)/(hidden)/g"; else cat; fi
-}
-
-# --- Objects that the last applied script has described, and this one does not. "git revert" also reverts the built
-# scripts, so only the node knows them
-
-# set_described_objects <<END: reads the names of this script's cluster-wide objects. A line "all PREFIX" says that
-# apply removes the other objects with this prefix.
-set_described_objects() {
-    if [ -n "$plan_to" ]; then described_objects=$(cat); fi
-}
-
-# list_dropped_objects: prints the name of each object that is no longer described, and that $planned_changes does not
-# remove. Only the first node's script has objects.
-list_dropped_objects() {
-    if [ -z "${described_objects+set}" ]; then return 0; fi
-    {
-        printf '%s\n' "$described_objects"
-        printf '%s\n' "$planned_changes" | sed -n 's/^change [^ ]* removal /with /; s,/|,/,; /^with /p'
-    } | awk '
-        function has_covered_prefix(name,    prefix) {
-            for (prefix in is_covered) if (index(name, prefix) == 1) return 1
-            return 0
-        }
-        # An object stands for its parts, such as the rules of a firewall group, or the groups of a user.
-        part == "" && $1 == "with" {
-            is_handled[$2]
-            is_covered[$2 "/"]
-        }
-        part == "" && $1 == "all" { is_covered[$2] }
-        part == "" { is_handled[$0]; next }
-        /^    set_described_objects <</ { is_inside = 1; next }
-        is_inside && /^END$/ { exit }
-        is_inside && $1 != "all" && !($0 in is_handled) && !has_covered_prefix($0) {
-            print
-            is_covered[$0 "/"]    # the names are sorted, so its parts follow
-        }
-    ' - part=last "$(existing "$state_dir/newest.sh")"
-}
-
-# explain_dropped_objects: prints a warning for each line of list_dropped_objects.
-explain_dropped_objects() {
-    list_dropped_objects | while read -r dropped_name; do
-        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
-    done
-}
-
-# warn_of_dropped_objects: outputs those warnings after a plan has been saved. With --quiet, only the plan has them.
-warn_of_dropped_objects() {
-    if [ -z "$quiet" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
-}
-
 # --- What this run will provide. A step that only tests or plans changes nothing, but later steps must be judged as if
 # it had run. So it adds its results to $provided, one line "KIND NAME|" for each. The kinds are:
 #   package   APT will install it. Any program, unit, account, group, module or file may come with it
@@ -5027,296 +4891,450 @@ diff_to_input() {
     diff -a -U "$1" "$2" - | tail -n +3
 }
 
-# --- Files: comparing their content, showing the difference and testing whether they can be replaced
+# --- Access that the description has withdrawn, but that remains on this node
 
-# want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
-# protects its final newlines; an empty CONTENT means that generating it failed. An "edited" file also contains lines
-# that we do not manage.
-want_content() {
-    if [ -z "$2" ]; then stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a'; fi
-    set -- "$1" "${2%x}" "${3:-}" "${4:-}"
-    # check changes nothing, so a file that matched in the first phase still matches.
-    case $call-$phase-${matching_files:-} in
-        check-want-*"$1>$2<$1"*) if ! will_provide content "$1"; then same "$1" && return 0; fi ;;
-    esac
-    if has_content "$1" "$2" "$3"; then
-        if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
-        # A manual edit has since been added to the description.
-        if [ "$phase-$call-$4$stage" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
-        return 0
-    fi
-    if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
-        need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
-            "$(print_manual_edits "$1" "$3")"
-    fi
-    if [ -e "$1" ] || will_provide content "$1"; then content_how='change'; else content_how='create'; fi
-    content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
-    path_differs "$1" "$content_how" "$content_change" write_file "$@"
-    if [ "$call $phase" = 'check want' ]; then provide_content "$1" "$2"; fi
+# note_access NAME: marks the next result as remaining access. "pvegen run" and the last line read these marks.
+note_access() {
+    note "access: $1"
 }
 
-# has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
-has_content() {
-    if will_provide content "$1"; then
-        [ "$(read_planned_file "$1" && printf x)" = "${2}x" ]
-        return
-    fi
-    if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
-    if [ -n "$3" ] && [ -z "$(find "$1" -prune -perm "$3")" ]; then return 1; fi
-    [ "$(cat "$1")$line_break" = "$2" ] || printf '%s' "$2" | cmp -s - "$1"
-} 2>/dev/null
-
-# path_differs WHAT HOW DIFFERENCE FUNCTION PATH [CONTENT [MODE [edited]]]: works like "differs" for a path. In the
-# first phase it tests whether PATH can be replaced, and during a network change it stages the file.
-path_differs() {
-    if [ -z "$stage" ]; then touched="$touched $on_change"; fi
-    case $phase$stage in
-        need)
-            need_safe "$5"
-            case $4:${7:-} in
-                write_file:link) ;;
-                write_file:*) remember_candidate "$5" printf %s "$6" ;;
-                remove_file:*) remember_candidate "$5" ;;
-            esac
-            ;;
-        want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
-        *)
-            require_planned "$@"
-            # A new directory comes with its first file.
-            if [ "$4" = make_directory ]; then
-                staged_directories="${staged_directories:-} $1"
-            else
-                stage_file "$5" "${6:-}" "${8:-}"
-            fi
-            ;;
-    esac
+# note_unrevoked NAME: does that in verify, for a revocation that apply has yet to make.
+note_unrevoked() {
+    if [ "$call" = verify ]; then note_access "$1"; fi
 }
 
-# report_path_fault WHAT HOW DIFF FUNCTION PATH [CONTENT [MODE]]: fails verify on a difference; see path_differs.
-report_path_fault() {
-    if has_watched_secrets "$3"; then set -- "$1" "$2" "$(add_checksum "$3" "$(sum_of "$5")")" "$4" "$5"; fi
-    if [ "$4" = remove_file ]; then
-        failed --fault "file.unwanted|path=$1" "$1 exists, but should be absent" diff "$3"
-    elif [ "${7:-}" = link ]; then
-        failed --fault "file.wrong_link|path=$5|target=$6" "$5 is not a link to $6"
-    elif [ -e "$5" ]; then
-        failed --fault "file.differs|path=$1" "$1 differs from the description" diff "$3"
+# leave_revocation NAME --fault ID TEXT ADVICE: reports a revocation that this run must not, or cannot, make, and fails.
+leave_revocation() {
+    note_access "$1"
+    shift
+    leave_access "$@"
+}
+
+# end_if_access_remains: ends an apply or verify with a last line that names the remaining access, if there is any.
+end_if_access_remains() {
+    if [ "$call" = check ]; then return 0; fi
+    case $tap in *"# access: "*) ;; *) return 0 ;; esac
+    set -- "$(printf '%s' "$tap" | awk "$awk_tap"'
+        TapKind == "note" && sub(/^access: /, "", TapText) && !seen[TapText]++ { names = names ", " TapText }
+        END { print substr(names, 3) }')"
+    if [ -z "$1" ]; then return 0; fi
+    set -- "Access remains on $node for: $1."
+    if [ "$bad" -gt 0 ]; then end 1 "$1 ""Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
+    end 2 "$1 ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+}
+
+# note_unseen_keys OWNER: names the sources of the user's keys that no script can read, each once in a run.
+note_unseen_keys() {
+    for_each_line note_unseen_source "$(list_key_sources "$1" | sed -n 's/^unseen //p')"
+}
+
+# note_unseen_source SETTING: names one such source.
+note_unseen_source() {
+    set -- "sshd may accept keys that this script cannot see or revoke: $1"
+    case $tap in *"$1"*) ;; *) note "also: $1" ;; esac
+}
+
+# --- Requirements
+
+# read_fault [--fault ID TEXT] CONDITION...: sets $fault_id and $fault_text from the first arguments of a check, and
+# $fault_words to the number of arguments to shift. Without --fault, the text says that the condition is not true.
+read_fault() {
+    if [ "$1" = --fault ]; then
+        fault_id=$2 fault_text=$3 fault_words=3
     else
-        failed --fault "file.missing|path=$1" "$1 is missing" diff "$3"
+        fault_id=$1 fault_text="not true: $1" fault_words=0
     fi
 }
 
-# want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file.
-want_link() {
-    if [ ! -L "$1" ] || { [ "$phase" = want ] && ! cmp -s "$1" "$2" 2>/dev/null; }; then
-        path_differs "$1 -> $2" 'link' '' write_file "$1" "$2" link
-    elif [ "$phase" = want ]; then
-        same "$1 -> $2"
+# need_failed [--fault ID] TEXT [ADVICE [DIFF [FOUND]]]: reports a failed requirement of the current step.
+need_failed() {
+    if [ -z "$subtest" ]; then subtest requirements; fi
+    if [ "$1" = --fault ]; then
+        note "id: $2"
+        shift 2
     fi
+    failed "$step: $1" found "${4:-}" help "${2:-}" diff "${3:-}"
 }
 
-# is_there PATH: returns whether PATH exists, even as a dangling link.
-is_there() {
-    [ -e "$1" ] || [ -L "$1" ]
-}
-
-# existing PATH: prints PATH if it is a file, and /dev/null otherwise.
-existing() {
-    if [ -f "$1" ]; then printf '%s\n' "$1"; else printf '/dev/null\n'; fi
-}
-
-# beside PATH: prints the name of the temporary file that will replace PATH.
-beside() {
-    printf '%s\n' "${1%/*}/.${1##*/}.pvegen"
-}
-
-# difference OLD NEW [PATH [OWN-SIGNS]]: prints a unified diff without its two header lines, and without secrets. The
-# files are versions of PATH, which defaults to NEW. See hide_secrets.
-difference() {
-    diff -a -u "$(existing "$1")" "$(existing "$2")" | tail -n +3 | hide_secrets diff "${3:-$2}" "${4:-}"
-}
-
-# print_manual_edits PATH MODE: prints the diff from the content that we wrote last to the present one.
-print_manual_edits() {
-    if is_merged_file "$@" || is_private_file "$@"; then set -- "$1" ''; else set -- "$1" '- '; fi
-    difference "$state_dir/written$1" "$1" "$1" "$2"
-}
-
-# sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
-sum_of() {
-    if [ -L "$1" ]; then
-        printf '%s' "$(readlink "$1")" | sha256sum | cut -c -64
-    elif [ -f "$1" ]; then
-        sha256sum <"$1" | cut -c -64
-    fi
-}
-
-# is_first PATH: returns whether PATH is as it was before our first change.
-is_first() {
-    [ "$(sum_of "$1")" = "$(sum_of "$state_dir/first$1")" ]
-}
-
-# print_path_pattern PATH: prints a regular expression that matches the lines for PATH in the store's lists.
-print_path_pattern() {
-    printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
-}
-
-# is_listed_for PATH FILE: returns whether FILE contains the original of PATH, or a content that the store records for
-# PATH.
-is_listed_for() {
-    cmp -s "$2" "$state_dir/first$1" || grep -q -e " $(sum_of "$2")$(print_path_pattern "$1")" "$state_dir/paths"
-}
-
-# is_ours PATH: returns whether PATH contains the original or something that we wrote, and nobody has edited it since.
-is_ours() {
-    if ! is_there "$1"; then return 0; fi
-    # Scripts up to 0.2.0 used the file "index".
-    our_lines=$(grep -s -h -e "$(print_path_pattern "$1")" "$state_dir/paths" "$state_dir/index")
-    if [ -z "$our_lines" ]; then return 0; fi
-    if [ -n "$(find "$1" -prune -type f -newer "$state_dir/written$1" 2>/dev/null)" ]; then
-        # If it was modified after our last write, even an earlier content of ours is a deliberate edit.
-        cmp -s "$1" "$state_dir/written$1" || return 1
-    fi
-    case $our_lines in *"$(sum_of "$1")"*) ;; *) is_first "$1" ;; esac
-}
-
-# need_safe PATH: requires that the file can be replaced without losing anything.
-need_safe() {
-    if ! need_replaceable "$1" || ! is_there "$1"; then
-        return 0
-    elif [ -L "$1" ] || [ ! -f "$1" ]; then
-        kind=$(stat -c %F "$1")
-        need_failed --fault "file.not_plain|path=$1|kind=$kind" "$1 is a $kind, not a regular file" 'The script replaces files and does not follow links. Put a regular file there, or move the link away.'
-    elif [ -z "$overwrite" ] && [ -n "$(find "$1" -prune -type f -links +1)" ]; then
-        need_failed --fault "file.hard_links|path=$1" "$1 has hard links" "The script replaces the file, so its other links would keep the old content. To find them: find / -xdev -samefile $1. If that is acceptable, as for a backup: sh $again apply --overwrite"
-    fi
-}
-
-# need_replaceable PATH: requires that the file system allows replacing PATH, and returns whether it does.
-need_replaceable() {
-    place=${1%/*}
-    until [ -d "$place/" ]; do place=${place%/*}; done
-    # A [[file]] may be directly in a user's directory, because write_host_file follows no link there.
-    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then tested_part=parents; else tested_part=all; fi
-    if is_in_mount_table "$1"; then
-        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
-    elif ! ask_once is_closed_to_users "$place" "$tested_part"; then
-        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If it is a user's directory, such as a home, describe another path. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
-    elif ! ask_once is_unprotected "$place" || ! is_unprotected "$1"; then
-        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
-    elif [ -z "${full:-}" ] && ! ask_once is_writable_directory "$place"; then # otherwise need_space has reported it
-        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
+# need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds. It may set $actual to what
+# it found.
+need() {
+    if [ "$phase" != need ]; then return 0; fi
+    read_fault "$@"
+    shift "$fault_words"
+    need_what=$1 need_do=$2 actual=''
+    shift 2
+    if "$@"; then
+        point ok "$step: $need_what"
     else
-        return 0
+        need_failed --fault "$fault_id" "$fault_text" "$need_do" '' "$actual"
     fi
-    return 1
 }
 
-# is_in_mount_table PATH: returns whether the kernel's list of mounts names PATH.
-is_in_mount_table() {
-    ask_once read_mount_table
-    case $mount_table in *" $1 "*) ;; *) return 1 ;; esac
-}
-
-# read_mount_table: sets $mount_table.
-read_mount_table() {
-    mount_table=$(cat /proc/self/mounts)
-}
-
-# is_closed_to_users DIRECTORY all|parents: returns whether only root can write to the directory and its parents, or to
-# the parents alone. A user who can write to one can replace the directories below it. Sets $open_place to that one.
-is_closed_to_users() {
-    above=/
-    directory=$(cd -P "$1/" && pwd -P)
-    if [ "$2" = parents ]; then directory=${directory%/*}; fi
-    while [ -n "${directory%/}" ]; do
-        above="$above $directory"
-        directory=${directory%/*}
-    done
-    # shellcheck disable=SC2086 # split into words
-    open_place=$(others_write $above | head -n 1)
-    [ -z "$open_place" ]
-}
-
-# is_unprotected PATH: returns whether PATH is neither immutable nor append-only. Otherwise it sets $protected.
-is_unprotected() {
-    if ! is_there "$1"; then return 0; fi
-    protected=$(lsattr -d "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
-    [ -z "$protected" ]
-}
-
-# is_writable_directory DIRECTORY: returns whether root can write to it, which it cannot on a read-only file system.
-is_writable_directory() {
-    [ -z "$(find "$1/" -prune ! -writable)" ]
-}
-
-# passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock
-# everyone out.
-passes_sshd_test() {
-    [ "$2" != "$sshd_config" ] || sshd_accepts "$1"
-}
-
-# others_write DIRECTORY...: prints the arguments that are not directories, or that users other than root can write to.
-others_write() {
-    find "$@" -prune ! '(' -type d -user 0 ! -perm -020 ! -perm -002 ')'
-}
-
-# --- Shared files: we manage a marked block in them, and preserve all other lines
-
-# want_block PATH TAG first|last|end [COMMAND...] <<END: ensures that the file has these lines between our two markers.
-# A cluster member that was set up manually needs no block if COMMAND succeeds, which tests for an equivalent setting.
-want_block() {
-    block_path=$1 block_tag=$2 block_place=$3
+# leave_to_people [--fault ID TEXT] CONDITION TASK ADVICE COMMAND...: reports a manual task unless the command succeeds.
+# Only verify fails on it.
+leave_to_people() {
+    read_fault "$@"
+    shift "$fault_words"
+    task_condition=$1 task_title=$2 task_advice=$3
     shift 3
-    if [ "$#" -gt 0 ] && is_member && ! with_planned_file "$block_path" has_setup_blocks && "$@"; then
-        if [ "$phase" = want ]; then same "$block_path"; fi
+    if "$@"; then
+        same "$task_condition"
         return 0
     fi
-    block_content=$(with_planned_file "$block_path" print_with_block "$block_tag" "$block_place" && printf x) ||
-        block_content=''
-    want_content "$block_path" "$block_content" '' edited
+    case $call in
+        check) point 'not ok' "$fault_text" "TODO by hand: $task_title" ;;
+        apply) point 'not ok' "$fault_text" "TODO $task_title" ;;
+        *) failed --fault "$fault_id" "$fault_text" ;;
+    esac
+    detail found "$actual" help "$task_advice"
 }
 
-# has_setup_blocks PATH: returns whether the file has blocks from the setup of a node. The one for password logins is
-# also added to members that were set up manually.
-has_setup_blocks() {
-    awk '/^# BEGIN pvegen / && !/: password login$/ { is_found = 1 } END { exit !is_found }' "$1"
+# request_secret NAME ARGUMENT...: reports a manual task that "secret NAME" resolves, and marks it for pvegen.
+request_secret() {
+    requested_secret=$1 tasks_before=$points_todo
+    shift
+    leave_to_people "$@"
+    if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
 }
 
-# want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added.
-want_no_block() {
-    if grep -q -s -F -x -e "# BEGIN pvegen $cluster: $2" "$1"; then want_block "$1" "$2" last </dev/null; fi
+# --- Determining what a rollback undoes and what it keeps
+
+# On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
+# of these steps, which an earlier script may have had.
+earlier_file_steps='mirror packages rrdcached time time-service watch web'
+earlier_unit_steps='time time-service watch'
+
+# has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
+has_list() {
+    grep -q -s '^#' "$state_dir/$1"
 }
 
-# print_with_block TAG first|last|end PATH <<END: prints the file with the given lines as our block. "last" appends a
-# new block and leaves an existing one in place, "first" puts it before all lines except comments and our other blocks,
-# and "end" moves it to the end. Fails if the block lacks its END line.
-print_with_block() {
-    awk -v tag="pvegen $cluster: $1" -v where="$2" '
-        part == "want" { want = want $0 "\n"; next }
-        $0 == "# BEGIN " tag {
-            inside = 1
-            stays = where == "last" || where == "first" && !theirs
-            if (stays) { before = rest; rest = "" }
-        }
-        inside { inside = $0 != "# END " tag; next }
-        /^# (BEGIN|END) pvegen / { is_ours = $2 == "BEGIN" }
-        !is_ours && NF && !/^[ \t]*#/ { theirs = 1 }
-        { rest = rest $0 "\n" }
-        END {
-            if (inside) exit 3
-            if (want != "") want = "# BEGIN " tag "\n" want "# END " tag "\n"
-            printf "%s", where != "first" && !stays ? rest want : before want rest
-        }
-    ' part=want - part=have "$3"
+# convert_old_index: converts the index of scripts up to 0.2.0, if there is one, to the format of "paths". An index line
+# is: STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH, with "-" for an empty
+# field.
+convert_old_index() {
+    awk '
+        BEGIN { print "# STEP SERVICE SHA-256 PATH" }
+        !/^#/ && / \// {
+            path = substr($0, index($0, " /"))
+            sum = $8 == "-" ? $7 : "-"
+            gsub(/:[^,]*/, "", $1)
+            for (i = split($1, step, ","); i; i--) print step[i], $2, sum path
+        }' "$(existing "$state_dir/index")"
 }
 
-# print_without_blocks PATH [SED]: prints the file without our blocks, filtered by SED and with a final newline. Fails
-# if a block is incomplete.
-print_without_blocks() {
-    block_begins="^# BEGIN pvegen $cluster: " block_ends="^# END pvegen $cluster: "
-    if [ "$(grep -c -e "$block_begins" "$1")" != "$(grep -c -e "$block_ends" "$1")" ]; then return 1; fi
-    sed -e "/$block_begins/,/$block_ends/d" -e "${2:-}" -e "\$a\\" "$1"
+# list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. The steps
+# with an undo function come first. "bridge" comes before "names", because /etc/hosts must match the network that the
+# node ends up with.
+list_rollback_steps() {
+    {
+        awk '!/^#/ { print (FILENAME ~ /units$/ ? $4 : $1) }' "$state_dir/paths" "$state_dir/units"
+        printf '%s\n' "$step_names" | tr ' ' '\n'
+        for recorded_step in $recorded_steps; do printf '%s\n' "$recorded_step"; done | tac
+    } | tac | awk '
+        seen[$0]++ { next }
+        $0 != "names" { print }
+        $0 == "bridge" { print "names" }
+        END { if (("names" in seen) && !("bridge" in seen)) print "names" }'
+}
+
+# list_unit_undos STEP: prints UNIT:VERB for each systemctl command that undoes the step's changes to units, or reloads
+# restored files.
+list_unit_undos() {
+    {
+        cat "$state_dir/units"
+        # That list lacks services that a killed run did not reload, and those whose file an earlier rollback had to
+        # keep.
+        awk '!/^#/ && $2 != "-" && $2 != "network" { print $2, "- active", $1, "tell" }' "$state_dir/paths"
+    } | awk -v step="$1" '
+        # Only the state before our first change matters.
+        !($1 in file) { file[$1] = $2; active[$1] = $3 }
+        $4 != step { next }
+        $5 == "tell" && active[$1] == "active" { undo("reload-or-try-restart") }
+        $5 ~ /^(start|tell)$/ && active[$1] !~ /^(active|reloading)$/ { undo("stop") }
+        $5 == "stop" && active[$1] ~ /^(active|reloading|activating)$/ { undo("start") }
+        $5 == "enable" && file[$1] !~ /^enabled/ { undo("disable") }
+        $5 == "disable" && file[$1] == "enabled" { undo("enable") }
+        $5 == "mask" && file[$1] !~ /^masked/ { undo("unmask") }
+        function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
+}
+
+# list_for_rollback STEP paths|units|kept: prints the step's paths to restore (a directory after its contents), its unit
+# commands, or the paths and units that are kept because the cluster needs them. A kept unit may still reload restored
+# files.
+list_for_rollback() {
+    path_is=paths unit_is=units reload_is=units
+    # A corosync key without a cluster was left by an interrupted create or join.
+    if ! is_word "$1" "$undo_steps" && { is_member || [ -e /etc/corosync/authkey ]; }; then
+        if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then unit_is=kept; fi
+        if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then path_is=kept reload_is=nothing; fi
+    fi
+    if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
+    list_unit_undos "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'
+}
+
+# for_each_line FUNCTION TEXT: calls FUNCTION with each line of TEXT. Lines may contain spaces.
+for_each_line() {
+    IFS=$line_break
+    for each_line in $2; do
+        unset IFS
+        "$1" "$each_line"
+    done
+    unset IFS
+}
+
+# find_blocked_paths STEPS: reports the paths of these steps that cannot be restored, and lists them in $blocked.
+find_blocked_paths() {
+    phase=need blocked=$line_break steps_kept=0
+    for step in $1; do for_each_line need_restorable "$(list_for_rollback "$step" paths)"; done
+    subtest_end
+}
+
+# need_restorable PATH: requires that the original of PATH can be restored.
+need_restorable() {
+    if is_blocked "$1" || is_first "$1"; then return 0; fi
+    if passes_sshd_test "$state_dir/first$1" "$1"; then
+        if need_replaceable "$1"; then return 0; fi
+    else
+        need_failed --fault "file.rejected|path=$1" "the program that reads $1 rejects the new content; the file was not changed" 'Fix the file first: the error is shown above.'
+    fi
+    blocked=$blocked$1$line_break
+}
+
+# is_blocked PATH: returns whether the rollback has already reported that it leaves PATH unchanged.
+is_blocked() {
+    case $blocked in *"$line_break$1$line_break"*) ;; *) return 1 ;; esac
+}
+
+# keep_etc_hosts: excludes /etc/hosts from the rollback, because the network is not rolled back either.
+keep_etc_hosts() {
+    blocked=$blocked/etc/hosts$line_break
+    point ok /etc/hosts 'SKIP kept: it belongs to the network configuration, which was not rolled back'
+}
+
+# is_created_directory PATH: returns whether we created PATH as a directory: the store lists it, but not as a file.
+is_created_directory() {
+    if [ -f "$state_dir/first$1" ] || [ -L "$state_dir/first$1" ] || [ -f "$state_dir/written$1" ]; then return 1; fi
+    grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"
+}
+
+# is_written_by_other_step PATH STEP: returns whether any step other than STEP has also written PATH.
+is_written_by_other_step() {
+    sed "/^$2 /d" "$state_dir/paths" | grep -q -e "$(print_path_pattern "$1")"
+}
+
+# is_needed_by_guests STEP: returns whether this node's guests need the step's services, and reports that as a failure.
+is_needed_by_guests() {
+    guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
+    if [ -z "$guests" ] || ! is_word "$1" 'services create join manager'; then return 1; fi
+    failed --fault "rollback.guests|guests=$guests" "the services were not stopped, because this node has guests: $guests" help 'Migrate or remove the guests of this node, then run rollback again.'
+}
+
+# report_kept LINES: reports the paths and units of a step that are kept for the cluster, if any.
+report_kept() {
+    if [ -z "$1" ]; then return 0; fi
+    steps_kept=$((steps_kept + 1))
+    point ok "$(printf '%s\n' "$1" | awk '{ sub(/:[a-z-]*$/, "") } !names[$0]++')" 'SKIP the cluster needs it'
+}
+
+# tell_left PATH: reports that PATH is not restored because others have changed it, and shows how it differs from the
+# original.
+tell_left() {
+    failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" diff "$(difference "$state_dir/first$1" "$1")" \
+        help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
+}
+
+# finish_rollback: prints the summary of a rollback, including what was kept, and exits.
+finish_rollback() {
+    out "1..$top"
+    if [ "$steps_kept" -gt 0 ]; then
+        look_member
+        remark "Kept for the cluster: $steps_kept. rollback never removes a node from cluster $cluster. To remove it manually, run on another member: pvecm delnode $node; clean up this node as the Proxmox VE manual describes; then run rollback here again."
+        if [ "$member_nodes" = "$node" ]; then
+            remark 'This node is the only member. These commands dissolve the cluster, and keep the guests and /etc/pve.'
+            out "$(printf '# %s\n' 'systemctl stop pve-cluster corosync' 'pmxcfs -l' 'rm /etc/pve/corosync.conf' \
+                'rm /etc/corosync/corosync.conf /etc/corosync/authkey' 'killall pmxcfs' \
+                'systemctl start pve-cluster')" lines
+        fi
+    fi
+    if [ "$bad" -gt 0 ]; then end 1 "Not restored: $bad; see above. The original files are in $state_dir/first."; fi
+    if [ "$top$only" = 0 ]; then end 0 'Nothing to restore: no script of this cluster has changed this node.'; fi
+    end 0 "Done. Restored: $changes."
+}
+
+# --- The store of a node whose cluster has been renamed
+
+# need_own_store: requires that no store under another cluster name has records that this script would miss.
+need_own_store() {
+    if [ -e "$state_dir" ]; then return 0; fi
+    for other_store in "${state_dir%/*}"/*; do
+        if [ -L "$other_store" ] || ! has_undo_records "$other_store"; then continue; fi
+        move_command=$(print_store_move "$other_store")
+        need_failed --fault "store.renamed|other=${other_store##*/}" "this node has records under the cluster name ${other_store##*/}. Without them, deleted entries such as accounts are not undone" \
+            "Keep the name ${other_store##*/} in [cluster], or move the records to the new name: $move_command"
+    done
+}
+
+# has_undo_records STORE: returns whether that store has records of one of $undo_steps.
+has_undo_records() {
+    awk -v steps=" $undo_steps " 'index(steps, " " $1 " ") { is_found = 1 } END { exit !is_found }' \
+        "$(existing "$1/paths")" "$(existing "$1/entries")"
+}
+
+# print_store_move STORE: prints the command that gives the store, and our blocks in shared files, this cluster's name.
+# The link keeps the earlier scripts and their timer working.
+print_store_move() {
+    {
+        printf '%s\n' "$1/written"
+        sed -n 's|^[^#][^/]* /|/|p' "$(existing "$1/paths")" | sort -u
+    } | while read -r marked_path; do
+        if [ -f "$marked_path" ] || [ "$marked_path" = "$1/written" ]; then
+            grep -r -l -s -F -e "# BEGIN pvegen ${1##*/}: " "$marked_path"
+        fi
+    done | awk -v old="${1##*/}" -v new="$cluster" '
+        NR == 1 { printf "sed -i \"s/ pvegen %s: / pvegen %s: /\"", old, new }
+        { printf " %s", $0 }
+        END { if (NR) printf " && " }'
+    printf '%s\n' "mv $1 $state_dir && ln -s $cluster $1"
+}
+
+# --- systemd units
+
+# look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and $unit_file.
+# $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
+look_at_unit() {
+    unit=$1
+    # check and verify change nothing, so they query all units at once and reuse the result.
+    if [ "$call" != check ] && [ "$call" != verify ]; then
+        seen_units=$(query_units "$1")
+    elif ! has_answer units; then
+        # shellcheck disable=SC2086 # split into words
+        seen_units=$(query_units "$1" $unit_names)
+        remember_answer units
+    elif ! is_word "$1" "$seen_units"; then
+        seen_units=$seen_units$(query_units "$1")
+    fi
+    # shellcheck disable=SC2086 # split into words, because dash is slow at cutting long strings
+    set -- $seen_units
+    while [ "$#" -gt 6 ] && [ "$1" != "$unit" ] && [ "$2" != "$unit" ]; do shift 6; done
+    unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
+}
+
+# query_units UNIT...: prints "UNIT ID LOAD ACTIVE STATE FILE" for each unit, all on one line.
+query_units() {
+    unit_facts=Id,LoadState,ActiveState,UnitFileState,ConditionResult,ConditionTimestampMonotonic,Job
+    systemctl show -p "$unit_facts" -- "$@" 2>/dev/null | asked=$* awk '
+        BEGIN { RS = ""; FS = "[=\n]"; ORS = " "; split(ENVIRON["asked"], unit, " ") }
+        {
+            split("", is)
+            for (i = 1; i < NF; i += 2) is[$i] = $(i + 1)
+            # For a unit generated from a SysV script, only is-enabled has the answer.
+            if (is["LoadState"] == "loaded" && is["UnitFileState"] ~ /^(generated|bad)?$/) {
+                is_off = system("systemctl is-enabled \047" is["Id"] "\047 >/dev/null 2>&1")
+                is["UnitFileState"] = is_off ? "disabled" : "enabled"
+            }
+            state = is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] > 0 ? "unmet" : "-"
+            if (is["Job"] > 0 || is["ActiveState"] ~ /activating$/) state = "busy"
+            sub(/reloading/, "active", is["ActiveState"])
+            sub(/^$/, "-", is["UnitFileState"])
+            print unit[NR], is["Id"], is["LoadState"], is["ActiveState"], state, is["UnitFileState"]
+        }'
+}
+
+# want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+# needed; "present" skips missing units. It also skips masked ones, and disabled ones on systems whose packages enable
+# their units.
+want_units() {
+    units_rule=$1 units_what=$2
+    shift 2
+    if [ "$phase-$units_rule" = need-present ]; then return 0; fi
+    for unit in "$@"; do
+        # Right after a boot, systemd may still be starting the unit. apply does not wait, but starts it.
+        if ! find_unit_verbs && [ "$phase-$call" = want-verify ]; then
+            wait_for "$unit" "$limit_unit" find_unit_verbs
+        fi
+        if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
+        if [ "$unit_load" = not-found ] && will_provide unit "$unit"; then
+            unit_load=loaded unit_verbs=enable
+            if [ "$units_what" = run ]; then unit_verbs='enable start'; fi
+        fi
+        case $phase-$unit_load in
+            want-loaded) want_unit ;;
+            want-disabled) point ok "$unit" 'SKIP disabled: left unchanged' ;;
+            want-masked) point ok "$unit" 'SKIP masked: left unchanged' ;;
+            want-*) point ok "$unit" 'SKIP not installed on this system' ;;
+            *-loaded) ;;
+            *-masked) need_failed --fault "unit.masked|unit=$unit" "$unit is masked" "If the unit no longer needs to be masked: systemctl unmask $unit" ;;
+            *) need_failed --fault "unit.missing|unit=$unit" "unit $unit does not exist" "Install the package that provides $unit. If it is installed, check that its version fits this target." ;;
+        esac
+    done
+}
+
+# want_unit: corrects or reports the unit that find_unit_verbs has just examined.
+want_unit() {
+    if [ -n "$unit_verbs" ]; then
+        case $unit_verbs in
+            start) set -- --fault "unit.start_failed|unit=$unit" "$unit is not running" ;;
+            enable) set -- --fault "unit.not_enabled|unit=$unit" "$unit is not enabled" ;;
+            *) set -- --fault "unit.off|unit=$unit" "$unit is not enabled and not running" ;;
+        esac
+        # shellcheck disable=SC2086 # split into words
+        differs "$@" "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
+        # A unit that runs but is not enabled is stopped after a reboot.
+        if [ "$units_what $unit_verbs" = 'run enable' ]; then
+            conditionally differs "$unit" start '' set_unit "$unit" start
+        fi
+        if [ "$call" != apply ]; then return 0; fi
+        find_unit_verbs
+    fi
+    case $unit_verbs-$unit_active-$unit_state in
+        -active-*) same "$unit is enabled and running" ;;
+        -*-unmet) point ok "$unit" 'SKIP the unit'\''s start condition is not met on this node' ;;
+        -*) same "$unit is enabled" ;;
+        *)
+            unit_wrong="$unit is not running"
+            unit_do="To find the cause: systemctl status $unit_id; journalctl -b -u $unit_id"
+            if [ "$units_rule-$call" = required-apply ]; then stop "$unit_wrong" "$unit_do"; fi
+            failed "$unit_wrong" help "$unit_do"
+            ;;
+    esac
+}
+
+# wait_for_start UNIT: waits until systemd has finished starting the unit. If it is not running then, "differs" must not
+# report a change.
+wait_for_start() {
+    wait_for "$1" "$limit_unit" find_unit_verbs
+    if [ -n "$unit_verbs" ]; then differs_how=''; fi
+}
+
+# find_unit_verbs: sets $unit_verbs to the systemctl commands that $unit needs. Fails while systemd is still working on
+# the unit.
+find_unit_verbs() {
+    look_at_unit "$unit"
+    unit_verbs=''
+    case $unit_file in disabled | linked* | *-runtime) unit_verbs=enable ;; esac
+    case $units_what-$unit_active-$units_rule-$unit_state in
+        boot-* | run-active-* | run-*-present-unmet) ;;
+        *) unit_verbs="${unit_verbs:+$unit_verbs }start" ;;
+    esac
+    [ -z "$unit_verbs" ] || [ "$unit_state" != busy ]
+}
+
+# on_change UNIT: names the service to reload if one of the following files changes.
+on_change() {
+    on_change=$1
+}
+
+# settle UNIT COMMAND...: runs the command if the unit's files have changed. That includes changes by an earlier run
+# that was killed.
+settle() {
+    if [ "$phase" != want ]; then return 0; fi
+    if ! is_word "$1" "$touched" && [ ! -e "$state_dir/pending/$1" ]; then return 0; fi
+    settled=$1
+    shift
+    differs --fault "unit.outdated|unit=$settled|command=$*" "$settled has not loaded its changed configuration; to fix: $*" \
+        "$settled" "run $*" '' reload_unit "$settled" "$@"
 }
 
 # --- Undoing what has left the description. Each of these steps has a function undo_STEP [KEPT...], which reverts all
@@ -5609,49 +5627,6 @@ expect_still_running() {
     esac
 }
 
-# --- Access that the description has withdrawn, but that remains on this node
-
-# note_access NAME: marks the next result as remaining access. "pvegen run" and the last line read these marks.
-note_access() {
-    note "access: $1"
-}
-
-# note_unrevoked NAME: does that in verify, for a revocation that apply has yet to make.
-note_unrevoked() {
-    if [ "$call" = verify ]; then note_access "$1"; fi
-}
-
-# leave_revocation NAME --fault ID TEXT ADVICE: reports a revocation that this run must not, or cannot, make, and fails.
-leave_revocation() {
-    note_access "$1"
-    shift
-    leave_access "$@"
-}
-
-# end_if_access_remains: ends an apply or verify with a last line that names the remaining access, if there is any.
-end_if_access_remains() {
-    if [ "$call" = check ]; then return 0; fi
-    case $tap in *"# access: "*) ;; *) return 0 ;; esac
-    set -- "$(printf '%s' "$tap" | awk "$awk_tap"'
-        TapKind == "note" && sub(/^access: /, "", TapText) && !seen[TapText]++ { names = names ", " TapText }
-        END { print substr(names, 3) }')"
-    if [ -z "$1" ]; then return 0; fi
-    set -- "Access remains on $node for: $1."
-    if [ "$bad" -gt 0 ]; then end 1 "$1 ""Failed checks: $bad; see above. To see what apply would change: sh $again check"; fi
-    end 2 "$1 ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
-}
-
-# note_unseen_keys OWNER: names the sources of the user's keys that no script can read, each once in a run.
-note_unseen_keys() {
-    for_each_line note_unseen_source "$(list_key_sources "$1" | sed -n 's/^unseen //p')"
-}
-
-# note_unseen_source SETTING: names one such source.
-note_unseen_source() {
-    set -- "sshd may accept keys that this script cannot see or revoke: $1"
-    case $tap in *"$1"*) ;; *) note "also: $1" ;; esac
-}
-
 # --- The authorized_keys files of an OWNER, which is root or an account
 
 # can_edit_key_file OWNER PATH: returns whether the file can be read and replaced. An account's user controls that, and
@@ -5784,6 +5759,181 @@ want_key_lines() {
 # describe_replace_key_lines OWNER FINGERPRINT LINES ENTRY: describes the change of a key's options, for a plan.
 describe_replace_key_lines() {
     describe_key_file "$1"
+}
+
+# --- Revoking SSH keys. The OWNER of a key is an account, or root, whose keys belong to the cluster. An entry's data is
+# "added", or "found" if the key was there before. Both are revoked when they leave the description, but a rollback
+# revokes only an added key. A key that was described with options also has an entry with the suffix ":options", whose
+# data is the key's earlier lines in base64.
+
+# undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
+undo_root_keys() {
+    undo_entries undo_root_key "$@" "$(printf '%s:options ' "$@")"
+}
+
+# undo_key_options OWNER ENTRY DATA: in a rollback, restores the options of a key that stays. Otherwise the key is about
+# to be revoked, and keeps its restrictions until then.
+undo_key_options() {
+    if [ "$call $(read_entry "${2%:options}")" != 'rollback found' ] || [ -z "$3" ]; then return 0; fi
+    restored_key=${2#"$1/key/"}
+    set -- "$1" "${restored_key%:options}" "$3" "$2"
+    case $(encode_key_lines "$1" "$2") in '' | "$3") return 0 ;; esac
+    want_key_lines "$1" "$2" "$(printf '%s' "$3" | base64 -d)" "$4"
+}
+
+# undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it. Each node revokes it
+# in its own files. A node that joins changes the cluster's file only if it has added the key, or with --only.
+undo_root_key() {
+    case $1 in *:options)
+        undo_key_options root "$@"
+        return
+        ;;
+    esac
+    if [ "$call $2" = 'rollback found' ]; then return 0; fi
+    if [ -n "$(list_files_with_key root "$1")" ]; then
+        case $(judge_root_key "$1" "$(list_node_keys)") in
+            node) return 0 ;;
+            unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
+        esac
+    fi
+    if [ "$2" = found ] && [ "$only" != "$step" ] && is_word join "$step_names"; then
+        revoke_key_of root "$1" later
+    else
+        revoke_key_of root "$1"
+    fi
+}
+
+# list_node_keys: prints "key FINGERPRINT" for root's own keys on this node and on the other members, and "unasked NODE"
+# for each member that does not answer. A key's comment proves nothing, so the members are asked.
+list_node_keys() {
+    # shellcheck disable=SC2016 # for that shell
+    own_keys='for key in /root/.ssh/*.pub; do [ ! -e "${key%.pub}" ] || awk 1 "$key"; done'
+    look_member
+    for key_node in ${member_nodes:-$node}; do
+        if [ "$key_node" = "$node" ]; then
+            node_keys=$(/bin/sh -c "$own_keys")
+        else
+            node_keys=$(ssh_to "$key_node=$(get_member_address "$key_node")" "sh -c '$own_keys'" 2>/dev/null)
+        fi
+        printf '%s\n' "$node_keys" | read_authorized_keys | awk -v node="$key_node" '
+            { print "key", $1 }
+            END { if (!NR) print "unasked", node }'
+    done
+}
+
+# judge_root_key FINGERPRINT NODE-KEYS: prints "node" for a node's key, "unsure" if a member that did not answer may own
+# it, and otherwise "other". Proxmox VE creates RSA keys with the comment root@NODE (setup_rootsshconfig in
+# PVE/Cluster/Setup.pm). That comment counts for nodes that cannot be asked, like the one of "pvegen run" for a join.
+judge_root_key() {
+    look_member
+    { printf '%s\n' "$2" && print_all_key_files_of root | parse_authorized_keys .; } |
+        awk -v key="$1" -v members=" $member_nodes " -v nodes=" $other_nodes" '
+        $1 == "key" && $2 == key { is_node = 1 }
+        $1 == "unasked" { is_unasked[$2]; has_unasked = 1 }
+        $1 != key { next }
+        $4 == "ssh-rsa" && has_unasked { is_unsure = 1 }
+        / pvegen [0-9a-f]+ on [^ ]+ [^ ]+ joins$/ { is_node = 1 }
+        NF == 6 && sub(/^root@/, "", $6) {
+            sub(/[.].*/, "", $6)
+            if (($6 in is_unasked) || index(nodes, " " $6 "=") && !index(members, " " $6 " ")) is_node = 1
+        }
+        END { print is_node ? "node" : is_unsure ? "unsure" : "other" }'
+}
+
+# spare_possible_node_key FINGERPRINT: reports that the key stays, because it may be a node's.
+spare_possible_node_key() {
+    leave_revocation "root-key/$1" --fault "key.unsure|fingerprint=$1" "root's SSH key $1 is not described, but is kept because it may belong to a node that does not answer" 'repeat this when root can log in to all members over SSH'
+}
+
+# spare_login_key OWNER FINGERPRINT: reports that the key stays, because the administrator may depend on it.
+spare_login_key() {
+    leave_revocation "$(name_key "$1" "$2")" --fault "login.key|name=$1|fingerprint=$2" "the SSH key $2 of $1 is not described, but is kept because this login may depend on it" 'repeat this on the console, or log in directly with a key that stays, outside tmux and screen'
+}
+
+# leave_shared_key OWNER FINGERPRINT PATH: reports that the key stays in a file that others depend on too.
+leave_shared_key() {
+    leave_revocation "$(name_key "$1" "$2")" --fault "key.shared|name=$1|fingerprint=$2|path=$3" "the SSH key $2 is not described for $1, but is in $3, which others use too" "the script never edits a shared file. Delete the key from $3"
+}
+
+# leave_key_file NAME OWNER PATH: reports that the access NAME may remain, because the file cannot be read or replaced.
+leave_key_file() {
+    if [ "$3" = "$(get_key_file "$2")" ] && [ "$2" != root ]; then
+        leave_revocation "$1" --fault "key.file|name=$2" "the SSH keys of $2 cannot be changed" "make ~$2/.ssh a directory, and authorized_keys in it a regular file, that $2 can read and write"
+    else
+        leave_revocation "$1" --fault "key.other_file|name=$2|path=$3" "the SSH keys of $2 in $3 cannot be read or changed" "delete $3, or make it a regular file that its user can read and replace"
+    fi
+}
+
+# revoke_key_of OWNER FINGERPRINT [later]: ensures that none of the owner's files has the key. With "later", another
+# node removes it from the cluster's file. Fails if it stays in any.
+revoke_key_of() {
+    note_unseen_keys "$1"
+    files_with_key=$(list_files_with_key "$1" "$2")
+    if [ -z "$files_with_key" ]; then return 0; fi
+    if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
+    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} is_key_left=''
+    for_each_line revoke_key_in "$files_with_key"
+    [ -z "$is_key_left" ]
+}
+
+# revoke_key_in 'KIND PATH': revokes $revoked_key in one file, or sets $is_key_left.
+revoke_key_in() {
+    set -- "$revoked_owner" "$revoked_key" "${1#* }" "${1%% *}"
+    if [ "$4" = shared ]; then
+        leave_shared_key "$1" "$2" "$3"
+    elif [ "$4 $revoked_when" = 'cluster later' ] && [ "$call" != verify ]; then
+        leave_to_first_node "$2"
+    elif ! can_edit_key_file "$1" "$3"; then
+        leave_key_file "$(name_key "$1" "$2")" "$1" "$3"
+    else
+        note_unrevoked "$(name_key "$1" "$2")"
+        differs --fault "key.undescribed|name=$1|fingerprint=$2" "$1 still has the SSH key $2, which is no longer described" "$(name_key "$1" "$2" "$3")" 'remove: no longer described' \
+            "$(print_key_removals "$1" "$2" "$3")" remove_keys_of "$1" "$2" "$3"
+    fi || is_key_left=yes
+}
+
+# leave_to_first_node FINGERPRINT: reports that the first node has yet to revoke one of root's keys, and fails.
+leave_to_first_node() {
+    if [ "$call" = check ]; then
+        point ok "root-key/$1" "SKIP ""the first node's script revokes it. If that node is down, run here: sh $again apply --only root-keys"
+        others_changes=$((others_changes + 1))
+        return 1
+    fi
+    leave_revocation "root-key/$1" --fault "key.undescribed|name=root|fingerprint=$1" "root still has the SSH key $1, which is no longer described" "the first node's script revokes it. If that node is down, run here: sh $again apply --only root-keys"
+}
+
+# --- The block that disables password logins. Other steps and pvecm change the sshd configuration earlier in the same
+# run, so a plan has only the lines of this block, and an undo leaves the rest of the file as it is.
+
+# undo_password_login: removes the block.
+undo_password_login() {
+    want_password_block "$(read_entry unit)" '' || return 0
+    release_path "$sshd_config"
+    forget_entry unit
+}
+
+# want_password_block UNIT LINES: ensures that the block has these lines, or is absent, and that sshd has loaded it.
+want_password_block() {
+    on_change "$1"
+    if ! print_with_password_block "$sshd_config" "$2" | cmp -s - "$sshd_config"; then
+        block_diff=$(print_with_password_block "$sshd_config" "$2" | diff_to_input 0 "$sshd_config" |
+            hide_secrets diff "$sshd_config" | grep -e '^[-+]')
+        path_differs "$sshd_config" 'change' "$block_diff" write_password_block "$sshd_config" "$2" || return 1
+    elif [ "$phase" = want ]; then
+        same "$sshd_config"
+    fi
+    settle "$1" systemctl reload-or-restart "$1"
+}
+
+# print_with_password_block PATH LINES: prints the file with these lines as the block. sshd uses the first value.
+print_with_password_block() {
+    printf '%s' "$2" | print_with_block 'password login' first "$1"
+}
+
+# describe_write_password_block PATH LINES: describes the change of the block, for a plan.
+describe_write_password_block() {
+    printf 'file %s\n' "$1"
+    print_change_difference
 }
 
 # --- Undoing accounts. No account or home directory is ever deleted. The entries and their data are:
@@ -5996,6 +6146,236 @@ print_account_field() {
     if [ "$2" = -s ]; then get_account_field passwd "$1" 7; else get_account_field passwd "$1" 5; fi
 }
 
+# --- Single lines of a file. Setting and restoring them is one edit: FUNCTION prints the described lines, and "true"
+# stands for none. The store's lines/PATH has "service NAME", followed by the record that lines.awk explains
+
+# shellcheck disable=SC2016 # awk text
+awk_lines='
+# --- files/lines.awk
+# Sets single lines of a file, and restores those that are no longer described. It reads three parts:
+#   wanted   "start TEXT" and "line TEXT" for each described line
+#   record   "start TEXT" for each line that we have set, "first TEXT" unless we appended it, and "written TEXT" for
+#            each text that we may have given it
+#   file     the file
+# Output is one of:
+#   content  the new file
+#   diff     "-OLD" and "+NEW" for each line that changes
+#   record   the record for the new file
+#   both     a record that is right for the present file and for the new one
+# If several lines match one start, it prints only such starts, and exits with 3.
+
+Part == "file" { Old[++Count] = $0 ""; next }
+{ Text = substr($0, length($1) + 2) }
+$1 == "start" {
+    Start = Text
+    if (!(Start in History)) Starts[++StartCount] = Start
+    History[Start] = History[Start] ""
+    if (Part == "record") IsRecorded[Start] = 1
+}
+$1 == "line" { Wanted[Start] = Text }
+$1 == "first" { First[Start] = Text }
+$1 == "written" {
+    IsWritten[Start, Text] = 1
+    History[Start] = History[Start] $0 "\n"
+}
+
+END { edit_file() }
+
+function edit_file(    i) {
+    for (i = 1; i <= Count; i++) New[i] = Old[i]
+    for (i = 1; i <= StartCount; i++) if (!(Starts[i] in Wanted)) restore_line(Starts[i])
+    for (i = 1; i <= StartCount; i++) if (Starts[i] in Wanted) set_line(Starts[i])
+    if (IsAmbiguous) exit 3
+    if (Output == "content") {
+        for (i = 1; i <= Count; i++) if (i in New) print New[i]
+    } else if (Output == "diff") {
+        for (i = 1; i <= Count; i++) print_change(i)
+    } else {
+        for (i = 1; i <= StartCount; i++) print_record(Starts[i])
+    }
+}
+
+# A line that someone else has changed is no longer ours, and stays.
+function restore_line(start,    i) {
+    for (i = 1; i <= Count; i++) {
+        if (!(i in New) || !((start, New[i]) in IsWritten)) continue
+        if (start in First) New[i] = First[start]
+        else delete New[i]
+    }
+}
+
+# If a package has replaced the file (IsPackaged), its line becomes the original one.
+function set_line(start,    i, at, matches) {
+    for (i = 1; i <= Count; i++) {
+        if (!(i in New)) continue
+        if (index(New[i], start) != 1 && New[i] != Wanted[start] && !((start, New[i]) in IsWritten)) continue
+        at = i
+        matches++
+    }
+    if (matches > 1) {
+        print start
+        IsAmbiguous = 1
+    }
+    if (!(start in IsRecorded) || IsPackaged && !(at && (start, New[at]) in IsWritten)) {
+        if (at) First[start] = New[at]
+        else delete First[start]
+    }
+    if (!at) at = ++Count
+    New[at] = Wanted[start]
+}
+
+function print_change(i) {
+    if ((i in Old) && (i in New) && Old[i] == New[i]) return
+    if (i in Old) print "-" Old[i]
+    if (i in New) print "+" New[i]
+}
+
+function print_record(start) {
+    if (Output == "record" && !(start in Wanted)) return
+    print "start " start
+    if (start in First) print "first " First[start]
+    if (Output == "both") printf "%s", History[start]
+    if (start in Wanted) print "written " Wanted[start]
+}
+'
+
+# print_line_edit content|diff|record|both PATH FUNCTION [COPY [IS-PACKAGED]]: prints the result of the edit for the
+# file, or for a copy of it.
+print_line_edit() {
+    case $1 in record | both) printf 'service %s\n' "${on_change:--}" ;; esac
+    "$3" | awk -v Output="$1" -v IsPackaged="${5:-}" "$awk_lines" \
+        Part=wanted - Part=record "$(existing "$state_dir/lines$2")" Part=file "$(existing "${4:-$2}")"
+}
+
+# hide_in_line_diff PATH FUNCTION <DIFF: filters the diff of the edit. It shows the lines that a description has given.
+hide_in_line_diff() {
+    hide_secrets plan-diff "$1" '' /proc/self/fd/5 5<<END
+$({ "$2" && cat "$(existing "$state_dir/lines$1")"; } | sed -n 's/^line //p; s/^written //p')
+END
+}
+
+# undo_lines PATH: restores the original lines of the file, as far as it still has ours.
+undo_lines() {
+    restored_lines=''
+    if [ -f "$1" ] && [ ! -L "$1" ]; then restored_lines=$(print_line_edit diff "$1" true) || stop_for_records; fi
+    if [ -z "$restored_lines" ]; then
+        if [ "$phase" = want ]; then same "$1 is no longer described, and has no lines to restore"; fi
+    elif [ "$phase" = need ]; then
+        need_replaceable "$1"
+        remember_candidate "$1" print_line_edit content "$1" true
+    else
+        set -- "$1" "$(sed -n '1s/^service //p' "$state_dir/lines$1")"
+        touched="$touched $2"
+        differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'restore the original lines: no longer described' \
+            "$(printf '%s\n' "$restored_lines" | hide_in_line_diff "$1" true)" restore_lines "$1" "$2" || return 1
+    fi
+    forget_lines "$1"
+}
+
+# describe_restore_lines PATH SERVICE: describes the return to the original lines, for a plan.
+describe_restore_lines() {
+    printf 'file %s\n' "$1"
+    describe_line_edit "$1" true
+}
+
+# describe_line_edit PATH FUNCTION: prints the details of the edit. They do not depend on the file's other lines.
+describe_line_edit() {
+    print_line_edit diff "$1" "$2" | sed -n '/^-/p' | print_value_checksums
+    printf '%s\n' "--- $1" "+++ $1" "$change_difference"
+}
+
+# --- Undoing a [[file]] that a package has installed or upgraded since our first write. The stored original then
+# belongs to an older version, or there is none, so restoring it would damage the installed package.
+
+# undo_packaged_file PATH: returns whether PATH is such a file, and reports it. It is forgotten once it has the content
+# of the package, or the original one.
+undo_packaged_file() {
+    if [ "${step#apt-}" != files ] || [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
+    if is_managed_by_dpkg; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi || return 1
+    is_original_outdated "$1" || return 1
+    if has_packaged_content "$1"; then
+        if [ "$phase" = want ]; then same "$1 is no longer described, and has the content of package $file_package"; fi
+        release_path "$1"
+        return 0
+    fi
+    if [ -z "$overwrite" ] && ! is_ours "$1"; then return 1; fi
+    for packaged_copy in "$1.dpkg-dist" "$1.ucf-dist" "$1.rpmnew"; do
+        if has_packaged_content "$packaged_copy"; then packaged_command=$(as_typed cp "$packaged_copy" "$1"); fi
+    done
+    actual=''
+    if [ -f "$state_dir/first$1" ]; then actual="The file from before pvegen's first change is $state_dir/first$1"; fi
+    if [ "$phase" = want ]; then
+        leave_to_people --fault "packaged.outdated|path=$1|name=$file_package" "$1 is no longer described, but is kept: package $file_package has installed or upgraded it since pvegen first wrote it" "$1" \
+            "run $packaged_command" "Restore the package's version, and reload the service that uses it: $packaged_command" false
+    fi
+}
+
+# is_original_outdated PATH: returns whether the package has brought another content since the original was stored.
+is_original_outdated() {
+    if ! is_there "$state_dir/first$1"; then return 0; fi
+    if has_packaged_content "$state_dir/first$1"; then return 1; fi
+    # A modified configuration file survives upgrades. A copy beside it shows that the package's version has changed.
+    if [ -n "$is_packaged_configuration" ]; then
+        packaged_time=$(stat -c %Z "$1".dpkg-* "$1".ucf-* "$1".rpm* 2>/dev/null | sort -n | tail -n 1)
+    fi
+    [ "${packaged_time:-0}" -ge "$(stat -c %Z "$state_dir/first$1")" ]
+}
+
+# has_packaged_content FILE: returns whether the file has $packaged_checksum, which is an MD5 or a SHA-256.
+has_packaged_content() {
+    [ -f "$1" ] && is_word "$packaged_checksum" "$(md5sum <"$1") $(sha256sum <"$1")"
+}
+
+# read_dpkg_file PATH: returns whether an installed package provides the file. Sets $file_package, $packaged_checksum,
+# $is_packaged_configuration, $packaged_time (of the installation), and $packaged_command, which reinstalls it.
+read_dpkg_file() {
+    # The package's version of a diverted file is elsewhere.
+    if grep -q -s -x -F -e "$1" -e "${1#/usr}" /var/lib/dpkg/diversions; then return 1; fi
+    read -r file_package packaged_checksum is_packaged_configuration <<END
+$(find_dpkg_checksum "$1")
+END
+    if [ -z "$packaged_checksum" ]; then return 1; fi
+    packaged_version=$(awk -v name="${file_package%:*}" '
+        $1 == "Package:" { is_named = $2 == name }
+        $1 == "Status:" { is_installed = $4 !~ /^(not-installed|config-files)$/ }
+        $1 == "Version:" && is_named && is_installed { print $2; exit }' "$(existing /var/lib/dpkg/status)")
+    if [ -z "$packaged_version" ]; then return 1; fi
+    packaged_time=$(stat -c %Y "/var/lib/dpkg/info/$file_package.list" 2>/dev/null)
+    # Without the version, APT would also upgrade the package.
+    packaged_command="apt-get install --reinstall $file_package=$packaged_version"
+    packaged_command=$packaged_command${is_packaged_configuration:+ -o Dpkg::Options::=--force-confask}
+}
+
+# find_dpkg_checksum PATH: prints "PACKAGE MD5 [configuration]" from the records that "dpkg --verify" uses
+# (deb-md5sums(5), and Conffiles in the status file), or from those of ucf. Packages may list /usr/lib as /lib.
+find_dpkg_checksum() {
+    if [ -f "$1.ucf-dist" ]; then
+        printf '%s %s configuration\n' "$(ucfq -w "$1" | cut -d : -f 2)" "$(md5sum <"$1.ucf-dist" | cut -c -32)"
+    fi
+    path=$1 awk '
+        $1 == "Package:" { name = $2 }
+        /^ \// && $0 == " " ENVIRON["path"] " " $NF { print name, $NF, "configuration" }
+    ' "$(existing /var/lib/dpkg/status)"
+    grep -s -H -F -e "  ${1#/}" -e "  ${1#/usr/}" /var/lib/dpkg/info/*.md5sums | path=$1 awk '
+        { listed = "/" substr($0, index($0, "  ") + 2) }
+        listed != ENVIRON["path"] && (listed !~ /^\/(s?bin|lib)/ || "/usr" listed != ENVIRON["path"]) { next }
+        { sub(/.*\//, "", $1); sub(/[.]md5sums:/, " ", $1); print $1 }'
+}
+
+# read_rpm_file PATH: works like read_dpkg_file.
+read_rpm_file() {
+    read -r file_package packaged_time packaged_checksum is_packaged_configuration <<END
+$(rpm -q -f --qf '[%{FILENAMES}\t%{=NAME} %{=INSTALLTIME} %{FILEMD5S}\t%{FILEFLAGS:fflags}\n]' "$1" 2>/dev/null |
+        path=$1 awk -F '\t' '$1 == ENVIRON["path"] { print $2, ($3 ~ /c/ ? "configuration" : "") }')
+END
+    packaged_command="apt-get install --reinstall $file_package"
+    # rpm keeps a modified configuration file, but replaces a missing one.
+    if [ -n "$is_packaged_configuration" ]; then
+        packaged_command="$(as_typed mv "$1" "$1.old") && $packaged_command"
+    fi
+    [ "${#packaged_checksum}" -ge 32 ]
+}
+
 # --- Undoing [[file]]. The entries of these steps are:
 #   PATH created, PATH MODE OWNER   a directory
 #   PATH|lines                      single lines of the file are set
@@ -6087,12 +6467,1207 @@ describe_load_unit_files() {
     printf '%s\n' "unit ${2:-systemd}" 'run systemctl daemon-reload' ${2:+"run systemctl try-restart $2"}
 }
 
+# --- The condition "apt": APT accepts its sources and its pins. One invalid entry stops every installation and update
+
+# list_apt_inputs: prints the paths that APT's answer depends on.
+list_apt_inputs() {
+    printf '%s\n' /etc/apt
+}
+
+# judge_apt: asks APT, without a network and without writing a file. With --print-uris, DoUpdate in private-update.cc
+# only reads the sources. An error in apt.conf fails both questions.
+judge_apt() {
+    command -v apt-get >/dev/null || return 0
+    judge_apt_answer 'APT'\''s list of repositories' apt-get -o Debug::NoLocking=true --print-uris update
+    if ! is_managed_by_dpkg; then return 0; fi
+    # The pins are tested without the sources, so that a fault in one does not hide a fault in the other.
+    judge_apt_answer 'APT'\''s list of pins' apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
+        -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null \
+        -o APT::Default-Release= policy
+    if [ -n "$(consult apt-config shell release APT::Default-Release 2>/dev/null)" ] && has_all_apt_lists; then
+        judge_apt_answer 'APT'\''s default release' apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
+            -o Dir::Etc::Preferences=/dev/null -o Dir::Etc::PreferencesParts=/dev/null policy
+    fi
+}
+
+# has_all_apt_lists: returns whether APT has fetched a package list of each repository. It searches these for its
+# default release (pkgPolicy in policy.cc), so a new repository can provide that only after the next update.
+has_all_apt_lists() {
+    # shellcheck disable=SC2016 # APT's placeholders
+    consult apt-get indextargets --no-release-info --format '$(REPO_URI)$(RELEASE) $(FILENAME)' 'Created-By: Packages' |
+        while read -r apt_repository apt_list; do
+            set -- "$apt_list"*
+            if [ -e "$1" ]; then echo "$apt_repository fetched"; else echo "$apt_repository"; fi
+        done | awk '{ lists[$1] += NF - 1 } END { for (repository in lists) if (!lists[repository]) exit 1 }'
+} 2>/dev/null
+
+# judge_apt_answer SUBJECT COMMAND...: prints the verdict, with APT's first error. A failure without one is no answer.
+judge_apt_answer() {
+    if apt_errors=$(shift && consult "$@" 2>&1 >/dev/null </dev/null); then
+        printf 'works|%s\n' "$1"
+    elif apt_errors=$(printf '%s\n' "$apt_errors" | grep -m 1 -e '^E: '); then
+        printf 'broken|%s|%s\n' "$1" "${apt_errors#E: }"
+    fi
+}
+
+# print_apt_repair: prints the advice for a failure that remains, such as a source file that a package has added.
+print_apt_repair() {
+    say 'Fix or remove the entry that APT names. To find the entries of a repository: grep -r ADDRESS /etc/apt/sources.list*. If a package has added a described repository again, remove the package'\''s entry.'
+}
+
+# --- Reading the boot entries: those that the boot loader has now, and those that its next update would write. Each is
+# a line "PLACE NAME STATE FILES PARAMETERS...". PLACE is /boot, the UUID of an EFI system partition (ESP), or "next".
+# grub_entries.awk explains the other fields; STATE can also be "fails", with the error in place of the parameters
+
+# shellcheck disable=SC2016 # awk text
+awk_grub_entries='
+# --- guard/grub_entries.awk
+# Reads a grub.cfg, and prints "NAME STATE FILES PARAMETERS..." for the entry that GRUB starts by itself, whose NAME is
+# "default", and for the ordinary entry of each installed kernel, whose NAME is that of the image.
+#
+# FILES are the kernel and its initramfs, separated by commas, or "-". STATE is "linux", "waits" if the menu has no time
+# limit, "locked" if the entry needs a password, "none" if it starts nothing, or "other" if it starts something else.
+# The environment has "saved", the saved_entry of grubenv.
+
+BEGIN { Depth = 0; Choice = 0; Path[0] = "" }
+$1 == "###" && $2 == "BEGIN" { Section = $3 }
+!Depth && $1 == "set" && $2 ~ /^default=/ && !/next_entry/ { Choice = get_value($0) }
+!Depth && $1 == "set" && $2 ~ /^timeout=/ { Timeout = get_value($0) }
+!Depth && /^[ \t]*(set[ \t]+)?superusers=/ { HasSuperusers = 1 }
+!Depth && $1 == "unset" && $2 == "superusers" { HasSuperusers = 0 }
+!Depth && $1 == "export" && $2 == "superusers" { IsExported = 1 }
+!Depth && ($1 == "blscfg" || $1 == "configfile") { HasOtherEntries = 1 }
+$1 == "menuentry" || $1 == "submenu" { open_item($0) }
+Depth && $1 ~ /^linux(16|efi)?$/ { read_kernel($0) }
+Depth && $1 ~ /^initrd(16|efi)?$/ { Files[Path[Depth]] = Files[Path[Depth]] "," $NF }
+Depth && $1 ~ /^(chainloader|configfile|multiboot2?)$/ { State[Path[Depth]] = "other" }
+Depth && $1 == "}" { Depth-- }
+# A kernel outside of any entry, as in a configuration without a menu.
+!Depth && $1 ~ /^linux(16|efi)?$/ { open_item(""); read_kernel($0); Depth-- }
+END { print_entries() }
+
+function get_value(line) {
+    sub(/^[^=]*=/, "", line)
+    gsub(/["\047]/, "", line)
+    return line ~ /^[$][{]?saved_entry/ ? ENVIRON["saved"] : line
+}
+
+# Starts an entry or a submenu, whose path has its number on each level. GRUB finds it by number, title or ID.
+function open_item(line,    parent, path, part, count) {
+    parent = Path[Depth]
+    path = Path[++Depth] = parent ">" (Count[parent]++)
+    Child[parent, Count[parent] - 1] = path
+    IsRestricted[path] = line != "" && (line !~ /[ \t]--unrestricted[ \t]/ || line ~ /[ \t]--users[ \t=]/)
+    count = split(line, part, /["\047]/)
+    if (count > 2) Child[parent, part[2]] = Child[parent, part[count - 1]] = path
+    if (line !~ /gnulinux-.*-(recovery|init-[a-z]+)-/ && Section ~ /(^|\/10_linux)$/) Ordinary[++OrdinaryCount] = path
+}
+
+function read_kernel(line,    path, word) {
+    path = Path[Depth]
+    split(line, word, " ")
+    sub(/^[ \t]*[^ \t]+[ \t]+[^ \t]+[ \t]*/, "", line)
+    State[path] = "linux"
+    Files[path] = word[2]
+    Parameters[path] = line
+}
+
+# Returns the path of the default entry. GRUB takes the first item of a menu that lacks the chosen one (get_entry_number
+# and run_menu in menu.c).
+function find_default(    part, path, i) {
+    split(Choice, part, ">")
+    for (path = ""; Count[path]; path = Child[path, ((path, part[i]) in Child) ? part[i] : 0]) i++
+    return path
+}
+
+# Returns whether GRUB asks for a password on the way to an entry (grub_menu_execute_entry in menu.c). The items of a
+# submenu see the variable superusers only if it is exported (grub_env_context_open in context.c).
+function needs_password(path) {
+    for (; HasSuperusers && path != ""; sub(/>[0-9]+$/, "", path))
+        if (IsRestricted[path] && (IsExported || path ~ /^>[0-9]+$/)) return 1
+    return 0
+}
+
+function print_entries(    path, state, name, i) {
+    path = find_default()
+    state = (path in State) ? State[path] : HasOtherEntries ? "other" : "none"
+    if (needs_password(path)) state = "locked"
+    print "default", (Timeout + 0 < 0 ? "waits" : state), ((path in Files) ? Files[path] : "-"), Parameters[path]
+    for (i = 1; i <= OrdinaryCount; i++) {
+        name = Files[Ordinary[i]]
+        sub(/,.*/, "", name)
+        sub(/.*\//, "", name)
+        if (name != "" && !Seen[name]++) print name, "linux", Files[Ordinary[i]], Parameters[Ordinary[i]]
+    }
+}
+'
+
+# get_boot_loader: prints "grub" or "systemd-boot"; nothing if another loader has started the node. Only GRUB passes
+# the kernel's own path to it.
+get_boot_loader() {
+    case $(get_boot_tool):$(cat /proc/cmdline) in
+        ?*-tool:*BOOT_IMAGE=*) echo grub ;;
+        :*BOOT_IMAGE=* | :*/vmlinuz*) if command -v update-grub >/dev/null; then echo grub; fi ;;
+        :*) ;;
+        *) echo systemd-boot ;;
+    esac
+}
+
+# list_boot_partitions: prints the UUID of each ESP of proxmox-boot-tool that exists. The tool skips the missing ones,
+# and still succeeds (update_esp_func in zz-proxmox-boot).
+list_boot_partitions() {
+    cat /etc/kernel/proxmox-boot-uuids /etc/kernel/pve-efiboot-uuids 2>/dev/null | while read -r partition_id; do
+        if [ -n "$partition_id" ] && [ -e "/dev/disk/by-uuid/$partition_id" ]; then printf '%s\n' "$partition_id"; fi
+    done
+}
+
+# read_boot_place PLACE cat|ls PATH: prints a file or a directory of /boot or an ESP. An ESP is not mounted for this,
+# because that would write to it or, if read-only, make proxmox-boot-tool skip it meanwhile.
+read_boot_place() {
+    place_directory=/boot
+    case $1 in /boot | next) ;; *) place_directory=$(findmnt -n -f -o TARGET -S "/dev/disk/by-uuid/$1") ;; esac
+    if [ -n "$place_directory" ]; then
+        "$2" "$place_directory$3"
+    elif [ "$2" = ls ]; then
+        grub-fstest "/dev/disk/by-uuid/$1" ls "$3" | tr -s '/ ' '[\n*]'
+    else
+        grub-fstest "/dev/disk/by-uuid/$1" cat "$3"
+    fi
+} 2>/dev/null
+
+# list_present_entries: prints the entries that the boot loader would use now.
+list_present_entries() {
+    boot_loader=$(get_boot_loader) boot_places=/boot
+    if [ -z "$boot_loader" ]; then return 0; fi
+    if [ -n "$(get_boot_tool)" ]; then boot_places=$(list_boot_partitions); fi
+    for boot_place in $boot_places; do
+        if ! read_boot_place "$boot_place" ls / | grep -q .; then continue; fi
+        if [ "$boot_loader" = systemd-boot ]; then
+            list_systemd_boot_entries "$boot_place"
+        elif grub_config=$(read_boot_place "$boot_place" cat /grub/grub.cfg); then
+            printf '%s\n' "$grub_config" | read_grub_entries "$boot_place"
+        else
+            echo 'default other -'
+        fi | sed "s|^|$boot_place |"
+    done
+}
+
+# read_grub_entries PLACE <GRUB.CFG: prints the entries without their place.
+read_grub_entries() {
+    saved=$(read_boot_place "$1" cat /grub/grubenv </dev/null | sed -n 's/^saved_entry=//p') awk "$awk_grub_entries"
+}
+
+# list_systemd_boot_entries UUID: prints the entries without their place. The default is the newest one that matches
+# the pattern of an EFI variable or of loader.conf (config_default_entry_select in systemd's boot.c).
+list_systemd_boot_entries() {
+    entry_pattern=$(tail -q -c +5 /sys/firmware/efi/efivars/LoaderEntryDefault-* 2>/dev/null | tr -d '\0')
+    entry_pattern=${entry_pattern:-$(read_boot_place "$1" cat /loader/loader.conf | awk '$1 == "default" { print $2 }')}
+    newest_entry='other -' chosen_entry=''
+    for entry_file in $(read_boot_place "$1" ls /loader/entries | grep -e '[.]conf$' | sort -V); do
+        loader_entry=$(read_boot_place "$1" cat "/loader/entries/$entry_file" | awk '
+            $1 == "linux" { kernel = $2 }
+            $1 == "initrd" { initrd = "," $2 }
+            sub(/^[ \t]*options[ \t]+/, "") { options = options " " $0 }
+            END { print kernel == "" ? "other -" : "linux " kernel initrd options }')
+        case $entry_file in proxmox-*) newest_entry=$loader_entry && printf '%s\n' "$entry_file $loader_entry" ;; esac
+        # shellcheck disable=SC2254 # it is a pattern
+        case $entry_file in $entry_pattern | $entry_pattern.conf) chosen_entry=$loader_entry ;; esac
+    done
+    printf 'default %s\n' "${chosen_entry:-$newest_entry}"
+}
+
+# list_next_entries: prints the entries that the next update-grub or kernel update would write.
+list_next_entries() {
+    case $(get_boot_loader) in
+        systemd-boot)
+            # update_esps in zz-proxmox-boot
+            next_parameters=$(consult head -n 1 /etc/kernel/cmdline 2>/dev/null) || next_parameters=$(cat /proc/cmdline)
+            printf 'default linux - %s\n' "$next_parameters"
+            ;;
+        grub)
+            grub_config=$(try_update_grub)
+            case $?:$grub_config in
+                0:*) printf '%s\n' "$grub_config" | read_grub_entries /boot ;;
+                # The trial itself can be the cause, so this is no answer.
+                1:*'Read-only file system'* | 1:*'ermission denied'* | 1:*'not permitted'* | 1:*unreachable*) ;;
+                1:*)
+                    printf 'default fails - %s\n' "$(printf '%s\n' "$grub_config" | grep -i -m 1 -E 'error|invalid')"
+                    ;;
+            esac
+            ;;
+    esac | sed 's/^/next /'
+}
+
+# print_default_parameters <ENTRIES: prints the kernel command line of the first default entry.
+print_default_parameters() {
+    awk '$2 == "default" && $3 ~ /^(linux|waits|locked)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
+}
+
+# print_next_command_line: prints the kernel command line that the present files give the default entry, if it is known.
+print_next_command_line() {
+    list_next_entries | print_default_parameters
+}
+
+# --- The condition "boot": each boot entry starts the installed system, and each driver in use can be loaded
+
+# shellcheck disable=SC2016 # awk text
+awk_entry_faults='
+# --- guard/entry_faults.awk
+# Prints "VERDICT FAULT DETAIL" for the kernel command line on its input, or "works". The running command line is known
+# to work, so only a difference from it counts. DETAIL is never a value, which may be a secret, except that of root=.
+# The environment has:
+#   running  the running kernel'\''s command line
+#   roots    the other values of root= that name the mounted root file system
+#   drivers  the modules in use, and "needed" those that they depend on
+
+BEGIN {
+    # These stop the boot before the services start (init in initramfs-tools, parse_proc_cmdline_item in systemd).
+    Stopping = "^(single|emergency|rescue|-b|[1sS]|break(=.*)?|noinitrd|nomodule|(rd)?init=.*sh" \
+        "|systemd[.]unit=(rescue|emergency|halt|poweroff|reboot).*)$"
+    # These say how to reach the root file system, so none may be added, changed or dropped.
+    Mounting = "^(boot|rootflags|rootfstype|nfsroot|cryptopts|cryptdevice|rd[.].*)$"
+    # These decide what is started, so none may be added.
+    Starting = "^((rd)?init|fstab|systemd[.](unit|mask|run|volatile))$"
+    read_words(ENVIRON["running"], RunningWords, RunningValues)
+}
+{ Line = Line " " $0 }
+END { print find_fault() }
+
+# Fills WORDS with each word'\''s name, and VALUES with the last value of each name, which is the one that counts.
+function read_words(line, words, values,    word, count, name, i) {
+    gsub(/["\047]/, "", line)
+    count = split(line, word, " ")
+    for (i = 1; i <= count; i++) {
+        name = word[i]
+        sub(/=.*/, "", name)
+        values[name] = substr(word[i], length(name) + 2)
+        words[word[i]] = name
+    }
+}
+
+function find_fault(    words, values, root, word, name, module) {
+    read_words(Line, words, values)
+    root = values["root"]
+    if (root != RunningValues["root"] && (root == "" || !is_among(root, ENVIRON["roots"]))) {
+        return (root ~ /AUTO$|[$]/ ? "unsure" : "broken") " root root=" (root ~ /@/ ? "(hidden)" : root)
+    }
+    for (word in words) {
+        if (word in RunningWords) continue
+        if (word ~ Stopping) return "broken stops " words[word]
+        if ((module = find_blocked_module(word)) != "") return "broken blocks " module
+    }
+    for (word in words) {
+        name = words[word]
+        if (!(word in RunningWords) && (name ~ Mounting || name ~ Starting)) return "unsure untested " name
+    }
+    for (name in RunningValues) if (name ~ Mounting && !(name in values)) return "unsure dropped " name
+    return "works"
+}
+
+# Returns a module in use that the word keeps from loading. modprobe loads a dependency in spite of its own blacklist.
+function find_blocked_module(word,    modules, module, i) {
+    gsub(/-/, "_", word)
+    if (word ~ /^module_blacklist=/) modules = ENVIRON["drivers"] " " ENVIRON["needed"]
+    if (word ~ /^modprobe[.]blacklist=/) modules = ENVIRON["drivers"]
+    for (i = split(word, module, /[=,]/); i > 1; i--) if (is_among(module[i], modules)) return module[i]
+    return ""
+}
+
+function is_among(word, list) {
+    gsub(/\n/, " ", list)
+    return word != "" && index(" " list " ", " " word " ")
+}
+'
+# shellcheck disable=SC2016 # awk text
+awk_text_options='
+# --- guard/text_options.awk
+# Reads the configuration of modprobe, and prints "MODULE NAME" for each module option whose value is neither a number
+# (kstrtoull in kstrtox.c of the kernel) nor a list of numbers. The environment has:
+#   modules     the modules whose options count, between spaces
+#   parameters  kernel parameters, of which modprobe passes each MODULE.OPTION on (kmod_config_parse_kcmdline)
+#   running     the running kernel'\''s command line, whose options are known to work
+
+BEGIN {
+    Number = "[-+]?(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9][0-9]*)"
+    for (Count = split(ENVIRON["running"], Words, " "); Count; Count--) IsKnown[normalize_option(Words[Count])] = 1
+    for (Count = split(ENVIRON["parameters"], Words, " "); Count; Count--) report_option(Words[Count])
+}
+$1 == "options" { for (Count = 3; Count <= NF && $Count !~ /^#/; Count++) report_option($2 "." $Count) }
+
+# Returns "MODULE.NAME=VALUE" without quotes, and with underscores in the names.
+function normalize_option(word,    name) {
+    gsub(/"/, "", word)
+    name = word
+    sub(/=.*/, "", name)
+    gsub(/-/, "_", name)
+    return name "=" substr(word, length(name) + 2)
+}
+
+function report_option(word,    part) {
+    word = normalize_option(word)
+    if (word in IsKnown || word !~ /^[A-Za-z0-9_]+[.][A-Za-z0-9_]+=/) return
+    if (substr(word, index(word, "=") + 1) ~ "^" Number "(," Number ")*$") return
+    split(word, part, /[.=]/)
+    if (index(ENVIRON["modules"], " " part[1] " ")) print part[1], part[2]
+}
+'
+modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d /usr/lib/modprobe.d /lib/modprobe.d'
+
+# list_boot_inputs: prints the sources of the boot files, and the boot files.
+list_boot_inputs() {
+    # shellcheck disable=SC2086 # split into words
+    printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline /boot \
+        /etc/initramfs-tools/modules $modprobe_directories
+    # The ESPs have no timestamps to compare. proxmox-boot-tool creates a mount point in this directory for each visit.
+    echo /var/tmp/espmounts
+}
+
+# print_boot_repair: prints the advice for a node that would not boot.
+print_boot_repair() {
+    say 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
+}
+
+# judge_boot: prints the verdict on each boot entry and each driver in use.
+judge_boot() {
+    boot_entries=$(list_present_entries; list_next_entries)
+    printf '%s\n' "$boot_entries" | grep -e . | judge_entries | print_entry_verdicts
+    judge_drivers "$(printf '%s\n' "$boot_entries" | grep -e '^[^ ]* default ')"
+}
+
+# judge_entries <ENTRIES: prints "PLACE NAME VERDICT [FAULT DETAIL]" for each.
+judge_entries() {
+    used_drivers=$(list_used_drivers) root_names=$(list_root_names)
+    # shellcheck disable=SC2086 # split into words
+    needed_modules=$(list_needed_modules $used_drivers)
+    while read -r entry_place entry_name entry_state entry_files entry_parameters; do
+        case $entry_state in
+            linux)
+                entry_verdict=$(printf '%s\n' "$entry_parameters" | running=$(cat /proc/cmdline) roots=$root_names \
+                    drivers=$used_drivers needed=$needed_modules awk "$awk_entry_faults")
+                if [ "${entry_verdict%% *}" != broken ]; then
+                    entry_verdict=$(judge_entry_files "$entry_verdict" </dev/null)
+                fi
+                ;;
+            other) entry_verdict='unsure other' ;;
+            *) entry_verdict="broken $entry_state $entry_parameters" ;;
+        esac
+        printf '%s\n' "$entry_place $entry_name $entry_verdict"
+    done
+}
+
+# judge_entry_files VERDICT: prints the verdict, or a lower one if the entry's kernel or initramfs is missing. Only
+# packaged kernels count, because others can be on any partition. The node boots without an entry that is not the
+# default.
+judge_entry_files() {
+    case $entry_files in
+        */vmlinuz-*,*) set -- "$1" "${entry_files%%,*}" "${entry_files##*,}" ;;
+        */vmlinuz-*) set -- 'unsure missing initramfs' "$entry_files" ;;
+    esac
+    files_verdict=$1
+    shift
+    for entry_file in "$@"; do
+        case $entry_place in /boot | next) entry_file=/${entry_file##*/} ;; esac
+        if ! read_boot_place "$entry_place" ls "${entry_file%/*}/" | grep -q -x -i -F -e "${entry_file##*/}"; then
+            files_verdict="unsure missing ${entry_file##*/}"
+            if [ "$entry_name" = default ]; then files_verdict="broken ${files_verdict#* }"; fi
+        fi
+    done
+    printf '%s\n' "$files_verdict"
+}
+
+# print_entry_verdicts <JUDGED-ENTRIES: prints the output of judge_entries as verdicts with human-readable texts.
+print_entry_verdicts() {
+    while read -r entry_place entry_name entry_verdict entry_fault entry_detail; do
+        case $entry_place in
+            next) entry_place='after the next update of the boot loader' ;;
+            /boot) entry_place='in /boot/grub/grub.cfg' ;;
+            *) entry_place="on the EFI system partition $entry_place" ;;
+        esac
+        case $entry_name in
+            default) entry_name="the default boot entry $entry_place" ;;
+            *) entry_name="the boot entry $entry_name $entry_place" ;;
+        esac
+        case $entry_fault in
+            root) entry_fault="its last $entry_detail does not name the root file system" ;;
+            stops) entry_fault="the parameter $entry_detail stops the boot before the services start" ;;
+            blocks) entry_fault="a parameter blacklists the module $entry_detail, which is in use" ;;
+            untested) entry_fault="the node has not booted with this value of the parameter $entry_detail" ;;
+            dropped) entry_fault="it lacks the parameter $entry_detail, with which the node has booted" ;;
+            missing) entry_fault="its $entry_detail is missing" ;;
+            fails) entry_fault='update-grub fails'${entry_detail:+: $entry_detail} ;;
+            waits) entry_fault='the boot menu waits for a key, without a time limit' ;;
+            locked) entry_fault='GRUB waits for a password, because the entry or its submenu lacks --unrestricted' ;;
+            none | other) entry_fault='it starts no kernel of this node' ;;
+        esac
+        printf '%s\n' "$entry_verdict|$entry_name${entry_fault:+|$entry_fault}"
+    done
+}
+
+# list_root_names: prints the values of root= that name the mounted root file system.
+list_root_names() {
+    findmnt -n -v -o FSTYPE,SOURCE / | while read -r root_type root_source; do
+        if [ "$root_type" = zfs ]; then
+            printf '%s\n' "ZFS=$root_source" "zfs:$root_source"
+        elif [ -b "$root_source" ]; then
+            find -L /dev -maxdepth 3 -path /dev/fd -prune -o -samefile "$root_source" -print |
+                sed -E 'p; s,^/dev/disk/by-((part)?(uuid|label))/,\U\1=,'
+        fi
+    done
+} 2>/dev/null
+
+# list_used_drivers: prints the loadable modules of the NICs that are up, of the root file system, and of its disks.
+list_used_drivers() {
+    {
+        findmnt -n -o FSTYPE /
+        list_essential_devices | while read -r essential_device; do
+            list_device_modules "$essential_device"
+            sed -n 's/^DEVTYPE=vlan$/8021q/p; s/^DEVTYPE=bond$/bonding/p; s/^DEVTYPE=bridge$/bridge/p' \
+                "$essential_device/uevent"
+        done
+    } 2>/dev/null | sort -u | while read -r used_driver; do
+        if [ -e "/sys/module/$used_driver/initstate" ]; then printf '%s\n' "$used_driver"; fi
+    done
+}
+
+# list_needed_modules MODULE...: prints the loaded modules that these depend on.
+list_needed_modules() {
+    for holder in "$@"; do
+        for held in /sys/module/*/holders/"$holder"; do
+            if [ -L "$held" ]; then printf '%s\n' "$held"; fi
+        done
+    done | cut -d / -f 4 | sort -u
+}
+
+# list_essential_devices: prints the sysfs directory of each NIC that is up, and of each disk of the root file system.
+list_essential_devices() {
+    grep -s -l -x up /sys/class/net/*/operstate | sed 's|/operstate$||'
+    # /proc/self/mounts may call the device /dev/root.
+    findmnt -n -v -o SOURCE,FSTYPE / | while read -r root_source root_type; do
+        if [ "$root_type" = zfs ]; then
+            zpool list -H -v -L -P "${root_source%%/*}" | awk '$1 ~ /^\// { print $1 }'
+        else
+            printf '%s\n' "$root_source"
+        fi
+    done | while read -r root_device; do
+        lsblk -n -r -s -o KNAME "$root_device" 2>/dev/null | sed 's|^|/sys/class/block/|'
+    done
+}
+
+# list_device_modules DIRECTORY: prints the modules that drive a device, and the controllers that it is attached to.
+list_device_modules() {
+    device_path=$(readlink -f "$1")
+    while [ -n "$device_path" ]; do
+        readlink "$device_path/driver/module"
+        device_path=${device_path%/*}
+    done | sed 's|.*/||'
+}
+
+# judge_drivers COMMAND-LINES: prints the verdict on each driver in use, for a boot with these kernel parameters.
+judge_drivers() {
+    used_drivers=$(list_used_drivers)
+    if [ -z "$used_drivers" ]; then return 0; fi
+    modprobe_rules=$(read_modprobe_rules) || return 0
+    for used_driver in $used_drivers; do
+        driver_subject="the driver $used_driver after a reboot"
+        blocking_rule=$(printf '%s\n' "$modprobe_rules" | find_blocking_rule "$used_driver")
+        invalid_option=$(printf '%s\n' "$modprobe_rules" | find_invalid_option "$used_driver" "$1")
+        if [ -n "$invalid_option" ]; then
+            printf '%s\n' "broken|$driver_subject|""the module option $invalid_option must be a number without a unit, or the module does not load"
+        elif [ -n "$blocking_rule" ]; then
+            rule_text=${blocking_rule#* }
+            rule_files=$(list_rule_files "$rule_text")
+            printf '%s\n' "${blocking_rule%% *}|$driver_subject|""$rule_text in $rule_files keeps it from loading"
+        else
+            printf '%s\n' "works|$driver_subject"
+        fi
+    done
+}
+
+# find_invalid_option MODULE COMMAND-LINES <RULES: prints "MODULE.NAME" for an option of the module or a dependency that
+# must be a number, and is none. The kernel would not load the module (parse_args in kernel/params.c).
+find_invalid_option() {
+    modules=" $1 $(list_needed_modules "$1" | tr '\n' ' ')" parameters=$2 running=$(cat /proc/cmdline) \
+        awk "$awk_text_options" | while read -r option_module option_name; do
+        if is_numeric_option "$option_module" "$option_name"; then printf '%s\n' "$option_module.$option_name"; fi
+    done | sed -n 1p
+}
+
+# is_numeric_option MODULE NAME: returns whether the loaded module shows a number, and does not declare it as text.
+is_numeric_option() {
+    grep -q -s -x -E -e '-?[0-9]+(,-?[0-9]+)*' "/sys/module/$1/parameters/$2" &&
+        ! modinfo -F parmtype "$1" 2>/dev/null | grep -q -x -E -e "$2:(array of )?(charp|string|bint)"
+}
+
+# read_modprobe_rules: prints modprobe's configuration, without the aliases that the modules bring. Fails without an
+# answer.
+read_modprobe_rules() {
+    modprobe_rules=$(consult modprobe -n -c 2>/dev/null) || return 1
+    printf '%s\n' "$modprobe_rules" | sed '/^# End of configuration/,$d'
+}
+
+# find_blocking_rule MODULE <RULES: prints "broken|unsure KIND MODULE" for a rule that keeps the module from loading at
+# boot. An install rule replaces the loading, also of a dependency (kmod_module_probe_insert_module in libkmod). A
+# blacklist does not apply to a module that is loaded by its name, as the initramfs does with those that it lists.
+find_blocking_rule() {
+    needed=" $(list_needed_modules "$1" | tr '\n' ' ')" by_name=$(list_modules_loaded_by_name) awk -v module="$1" '
+        $1 == "install" && ($2 == module || index(ENVIRON["needed"], " " $2 " ")) && !/--ignore-install| -i |insmod/ {
+            verdict = $NF ~ /(^|\/)(true|false|:|[0-9]+)$/ ? "broken" : "unsure"
+        }
+        $1 == "alias" && $2 == module && $3 != module { verdict = "unsure" }
+        $1 == "blacklist" && $2 == module { verdict = index(ENVIRON["by_name"], "," module ",") ? "unsure" : "broken" }
+        verdict && (found == "" || verdict == "broken") { found = verdict " " $1 " " $2 }
+        { verdict = "" }
+        END { if (found != "") print found }'
+}
+
+# list_modules_loaded_by_name: prints, between commas, the modules that the initramfs lists, and those that the running
+# kernel's command line blacklists. If one of the latter is in use, something has loaded it by name.
+list_modules_loaded_by_name() {
+    printf ',%s,' "$({
+        awk '{ print $1 }' "$(existing /etc/initramfs-tools/modules)"
+        tr ' ' '\n' </proc/cmdline | sed -n 's/^modprobe[.]blacklist=//p'
+    } | tr '\n-' ',_')"
+}
+
+# list_rule_files 'KIND MODULE': prints, in one line, the files that have this rule. modprobe also takes rules from the
+# running kernel's command line.
+list_rule_files() {
+    rule_pattern=$(printf '%s' "$1" | sed 's/_/[-_]/g; s/ /[[:space:]]+/')
+    # shellcheck disable=SC2086 # split into words
+    consult grep -R -s -l -E --include='*.conf' -e "^[[:space:]]*$rule_pattern([[:space:]]|\$)" $modprobe_directories |
+        awk -F / '!seen[$NF]++ { files = files " " $0 } END { print files == "" ? "/proc/cmdline" : substr(files, 2) }'
+}
+
+# print_default_loss ENTRIES OTHER-ENTRIES: prints the cause if the default entry among the others has a worse verdict,
+# or renames a NIC. Otherwise it prints nothing.
+print_default_loss() {
+    if [ "$(rank_default_entries "$2")" -lt "$(rank_default_entries "$1")" ]; then
+        printf '%s\n' "$2" | grep -e '^[^ ]* default ' | judge_entries | print_entry_verdicts | cut -s -d '|' -f 3-
+    else
+        list_renamed_nics "$(printf '%s\n' "$1" | print_default_parameters)" \
+            "$(printf '%s\n' "$2" | print_default_parameters)"
+    fi | grep -m 1 -e .
+}
+
+# rank_default_entries ENTRIES: prints 2 if all default entries work, 1 if one is unsure, and 0 if one is broken.
+rank_default_entries() {
+    printf '%s\n' "$1" | grep -e '^[^ ]* default ' | judge_entries | awk '
+        $3 == "broken" { is_broken = 1 }
+        $3 == "unsure" { is_unsure = 1 }
+        END { print is_broken ? 0 : 2 - is_unsure }'
+}
+
+# --- The conditions that no host step may break: the node boots, keeps its NIC names, accepts logins, and has sources
+# that APT accepts. The program that consumes the configuration gives each answer. A condition NAME has these functions:
+#   list_NAME_inputs   prints the files and directories that the answer depends on
+#   judge_NAME         prints "VERDICT|SUBJECT|CAUSE" for each boot entry, NIC or login that it has an answer for. The
+#                      verdict is "works", "broken", or "unsure" if an unusual setup could make the subject work
+#   print_NAME_repair  prints the advice for a broken subject
+#   reload_condition_NAME  optional: loads the files again after they were put back
+
+condition_names='boot nic_names logins apt'
+
+# is_host_step STEP: returns whether the step comes from a host table.
+is_host_step() {
+    case $1 in packages | site-*) return 0 ;; esac
+    is_word "$1" "$undo_steps"
+}
+
+# judge_conditions: updates $verdicts, whose lines are "NAME|VERDICT|SUBJECT|CAUSE". It asks only the conditions whose
+# inputs have changed since the last call.
+judge_conditions() {
+    present_inputs=''
+    for condition in $condition_names; do
+        set -- "$condition=$(print_inputs_checksum "$condition")"
+        present_inputs="$present_inputs $1"
+        if is_word "$1" "${judged_inputs:-}"; then continue; fi
+        verdicts=$(printf '%s\n' "${verdicts:-}" | grep -v -e "^$condition|" -e '^$'
+            print_verdicts "$condition")
+    done
+    judged_inputs=$present_inputs
+}
+
+# print_verdicts NAME: asks one condition.
+print_verdicts() {
+    "judge_$1" </dev/null 2>/dev/null 8>&- 9>&- | sed "s/^/$1|/"
+}
+
+# print_inputs_checksum NAME: prints a checksum that changes with any input, or with the permissions of its directory.
+print_inputs_checksum() {
+    "list_$1_inputs" | sed 'p; s|/[^/]*$|/.|' | {
+        while read -r input; do set -- "$@" "$input"; done
+        shift
+        find -L "$@" -maxdepth 2 -name . -prune -printf '%p %m %U\n' -o -printf '%p %i %s %T@ %C@\n'
+    } | cksum | tr ' ' -
+} 2>/dev/null
+
+# list_lost_subjects BEFORE AFTER: prints "NAME|SUBJECT: CAUSE" for each subject whose verdict has become worse. A new
+# broken subject counts if all others of its condition worked.
+list_lost_subjects() {
+    printf '%s\n' "$1" = "$2" | awk -F '|' '
+        BEGIN { rank["works"] = 2; rank["unsure"] = 1; rank["broken"] = 0 }
+        $0 == "=" { is_after = 1 }
+        NF < 3 { next }
+        !is_after { before[$1, $3] = rank[$2]; subjects[$1]++; working[$1] += $2 == "works"; next }
+        !(($1, $3) in before) && working[$1] && working[$1] == subjects[$1] { before[$1, $3] = rank["unsure"] }
+        rank[$2] < before[$1, $3] + 0 { print $1 "|" $3 ": " substr($0, length($1 $2 $3) + 4) }'
+}
+
+# print_repairs SUBJECTS: prints the advice for each condition among these lines, which start with "NAME|".
+print_repairs() {
+    for repaired in $(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq); do "print_${repaired}_repair"; done
+}
+
+# print_without_names SUBJECTS: prints these lines without their leading "NAME|".
+print_without_names() {
+    printf '%s\n' "$1" | cut -d '|' -f 2-
+}
+
+# need_conditions: in verify, requires that the conditions hold. Otherwise it requires that the files of this run break
+# none of them.
+need_conditions() {
+    if [ "$call" != verify ]; then
+        if [ "$bad" = 0 ]; then need_harmless_candidates; fi
+        return 0
+    fi
+    for host_step in $step_names; do
+        if ! is_host_step "$host_step" || ! comes_to "$host_step"; then continue; fi
+        judge_conditions
+        for_each_line report_verdict "$verdicts"
+        return 0
+    done
+}
+
+# report_verdict 'NAME|VERDICT|SUBJECT|CAUSE': reports one subject in verify.
+report_verdict() {
+    IFS='|' read -r verdict_of verdict subject cause <<END
+$1
+END
+    case $verdict in
+        works) point ok "$step: ""$subject works" ;;
+        unsure) note "$subject could not be confirmed: $cause" ;;
+        broken)
+            need_failed --fault "condition.broken|subject=$subject" "$subject does not work" \
+                "$(print_repairs "$verdict_of")" '' "$cause"
+            ;;
+    esac
+}
+
+# --- The guard of the conditions: it judges them before a host step's first change, before a command can load the
+# step's files, and at the end of the step. $guarded_step is the step whose journal is open
+
+# begin_guard: records what works, before the current step changes anything.
+begin_guard() {
+    if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
+    judge_conditions
+    open_journal "$verdicts"
+    begin_foreign_code
+    guarded_step=$step
+}
+
+# guard_path PATH: lets the guard put back a file, or the attributes of a directory, that the step is about to change.
+guard_path() {
+    begin_guard
+    if [ -z "${guarded_step:-}" ]; then return 0; fi
+    add_to_journal "$1"
+    has_unjudged_files=yes
+}
+
+# guard_site_code: starts the guard for a site's step or a file's command, which can write files without the runtime's
+# knowledge.
+guard_site_code() {
+    begin_guard
+    if [ -n "${guarded_step:-}" ]; then add_trees_to_journal "$(list_restorable_inputs)"; fi
+}
+
+# list_restorable_inputs: prints the inputs of all conditions that are root's configuration files, and the files whose
+# effect only a real login shows.
+list_restorable_inputs() {
+    printf '%s\n' /etc/pam.d /etc/security /etc/hosts.allow /etc/hosts.deny
+    list_condition_inputs | grep -e '^/etc/' -e '^/usr/local/' -e '^/root/' | grep -v -E -e '^/etc/pve(/|$)'
+}
+
+# list_condition_inputs: prints the inputs of all conditions.
+list_condition_inputs() {
+    for condition in $condition_names; do "list_${condition}_inputs"; done 2>/dev/null | sort -u
+}
+
+# guard_before_command: tests the files that the step has written so far, because the next command may load them.
+guard_before_command() {
+    case ${has_unjudged_files:-}:${guarded_step:-} in yes:?* | *:site-*) guard_conditions ;; esac
+}
+
+# end_guard: tests the conditions at the end of a step, however it ends.
+end_guard() {
+    if [ -z "${guarded_step:-}" ]; then return 0; fi
+    guard_conditions
+    guarded_step=''
+    close_journal
+}
+
+# guard_killed_step: tests the conditions for a step that an earlier run did not finish.
+guard_killed_step() {
+    if [ ! -f "$state_dir/journal/verdicts" ]; then return 0; fi
+    read -r guarded_step <"$state_dir/journal/step"
+    verdicts=$(cat "$state_dir/journal/verdicts") judged_inputs=''
+    end_guard
+}
+
+# guard_conditions: ends the run, and puts the step's files back, if a subject has stopped working.
+guard_conditions() {
+    if [ -z "${guarded_step:-}" ]; then return 0; fi
+    has_unjudged_files='' earlier_verdicts=$verdicts
+    judge_conditions
+    if [ "$verdicts" = "$earlier_verdicts" ]; then return 0; fi
+    set -- "$(list_lost_subjects "$earlier_verdicts" "$verdicts")" "$earlier_verdicts"
+    if [ -n "$1" ]; then revert_guarded_step "$@"; fi
+}
+
+# revert_guarded_step LOST-SUBJECTS EARLIER-VERDICTS: puts the step's files back, reports the result, and exits.
+revert_guarded_step() {
+    trap '' HUP INT TERM
+    step=$guarded_step guarded_step='' is_reverting=yes phase=want on_change=''
+    if [ -z "$subtest" ]; then subtest "$step"; fi
+    with_commands_allowed revert_journal "$(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq)"
+    judge_conditions
+    lost_subjects=$(list_lost_subjects "$2" "$verdicts")
+    if [ -z "$lost_subjects" ]; then
+        failed --fault 'condition.reverted' 'this step broke something that worked, so its files were put back' found "$(print_without_names "$1")" help 'The node works as before. Correct the description, or the node'\''s configuration that this change depends on, and run the script again.'
+    else
+        failed --fault 'condition.lost' 'this step broke something that worked, and putting its files back has not repaired it' found "$(print_without_names "$lost_subjects")" \
+            help "$(print_repairs "$lost_subjects" && print_package_repair)"
+    fi
+    close_journal
+    subtest_end
+    lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
+    abort_run 1 "STOPPED in step $step: $lost_subjects"
+}
+
+# print_package_repair: names the packages that the step has installed or removed, if there are any.
+print_package_repair() {
+    if [ "$step" != install ] || [ -z "${changing_packages:-}" ]; then return 0; fi
+    # shellcheck disable=SC2086 # split into words
+    set -- $changing_packages
+    say "Packages are not put back. This step has installed or removed: $*. Reverse that with apt-get, and correct [packages]."
+}
+
+# list_journal_files: prints each file that the step may have changed, created or removed, before its directory.
+list_journal_files() {
+    {
+        cat "$state_dir/journal/files"
+        list_files_below <"$state_dir/journal/trees"
+        sed "s|^|$state_dir/journal/saved|" "$state_dir/journal/trees" | list_files_below |
+            sed "s|^$state_dir/journal/saved||"
+    } | sort -r -u
+}
+
+# list_files_below <PATHS: prints the files and links at and below these paths.
+list_files_below() {
+    while read -r tree; do find "$tree" -xdev '(' -type f -o -type l ')' ! -name "*$line_break*" 2>/dev/null; done
+}
+
+# is_in_journal_tree PATH: returns whether the file is at or below one of the journal's trees.
+is_in_journal_tree() {
+    while read -r tree; do
+        case $1 in "$tree" | "$tree"/*) return 0 ;; esac
+    done <"$state_dir/journal/trees"
+    return 1
+}
+
+# is_as_in_journal PATH: returns whether the file has its saved content and attributes, or is absent as it was.
+is_as_in_journal() {
+    set -- "$1" "$state_dir/journal/saved$1"
+    [ "$(sum_of "$1" && stat -c '%f %u %g' "$1")" = "$(sum_of "$2" && stat -c '%f %u %g' "$2")" ]
+} 2>/dev/null
+
+# --- The condition "logins": the administrator can log in again, and so can the other nodes, with the tunnel that
+# migration needs. sshd and the account database answer. PAM's rules and sudo are not asked
+
+# list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
+list_logins_inputs() {
+    printf '%s\n' "$ssh_dir" /usr/sbin/sshd /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/tcb /etc/nologin \
+        /root/.ssh
+    cat "$sshd_config" "$sshd_config".d/*.conf 2>/dev/null | awk 'tolower($1) ~ /^(include|authorizedkeysfile)$/ {
+        for (i = 2; i <= NF; i++) {
+            path = $i
+            sub("/[^/]*[*?%].*", "", path)
+            if (path ~ "^/.*/") print path
+        }
+    }'
+    for login_uid in $(list_login_traces | sed -n 's/^\(SUDO_UID\|User\)=\([1-9][0-9]*\)$/\2/p' | sort -u); do
+        get_account_field passwd "$login_uid" 6 | sed 's|$|/.ssh|'
+    done
+}
+
+# judge_logins: judges the login of this run, and root's login and tunnel from each other node. On the console, root's
+# key login is tested instead of the first.
+judge_logins() {
+    sshd_error=$(consult /usr/sbin/sshd -t 2>&1) && sshd_error=''
+    own_logins=$(print_login | grep -e '^ssh ' || printf 'ssh root assumed\n')
+    client_address=$(print_login_address | grep . || printf 0.0.0.0)
+    printf '%s\n' "$own_logins" | while read -r _ user method key _; do
+        subject="the SSH login of $user from $client_address"
+        if [ "$client_address" = 0.0.0.0 ]; then subject="the SSH login of $user"; fi
+        judge_own_login "$user" "$client_address" "$method" "$key" | print_login_verdict "$subject"
+    done
+    for other_node in $other_nodes; do
+        other_name=${other_node%%=*}
+        list_login_faults root "${other_node#*=}" pubkey |
+            print_login_verdict "the SSH login of root from $other_name"
+        list_tunnel_faults "${other_node#*=}" | print_login_verdict "the migration tunnel from $other_name"
+    done
+}
+
+# print_logins_repair: prints the advice for a broken login.
+print_logins_repair() {
+    say 'Keep this session open until a new login works. See: sshd -t; sshd -T -C user=NAME,addr=ADDRESS; chage -l NAME'
+}
+
+# judge_own_login USER ADDRESS METHOD [FINGERPRINT]: prints the faults of the administrator's login. If its method is
+# not known, either method will do, and no fault is certain.
+judge_own_login() {
+    case $3 in
+        publickey | relayed) list_login_faults "$1" "$2" pubkey "${4:-}" ;;
+        password) list_login_faults "$1" "$2" password ;;
+        keyboard-interactive*) list_login_faults "$1" "$2" kbdinteractive ;;
+        *)
+            if [ "$3" != assumed ] && [ -z "$(list_login_faults "$1" "$2" password)" ]; then return 0; fi
+            list_login_faults "$1" "$2" pubkey | sed 's/^broken /unsure /'
+            ;;
+    esac
+}
+
+# print_login_verdict SUBJECT <FAULTS: prints the verdict for lines "broken CAUSE" and "unsure CAUSE".
+print_login_verdict() {
+    subject=$1 awk '
+        NF > 1 { causes[$1] = causes[$1] "; " substr($0, length($1) + 2) }
+        END {
+            verdict = ("broken" in causes) ? "broken" : ("unsure" in causes) ? "unsure" : "works"
+            print verdict "|" ENVIRON["subject"] "|" substr(causes[verdict], 3)
+        }'
+}
+
+# list_login_faults USER ADDRESS pubkey|password|kbdinteractive [FINGERPRINT]: prints "broken CAUSE" for whatever blocks
+# this login, and "unsure CAUSE" for whatever may block it.
+list_login_faults() {
+    if [ -n "$sshd_error" ]; then
+        # Only a running sshd has its directory in /run.
+        case $sshd_error in *'privilege separation directory'*) printf 'unsure ' ;; *) printf 'broken ' ;; esac
+        printf '%s\n' "$sshd_error" | tr -d '\r' | head -n 1
+        return 0
+    fi
+    login_settings=$(print_sshd_settings "$1" "$2")
+    {
+        # The key files are judged by their contents. ListenAddress is judged below, and any port will do.
+        list_login_blockers "$1" "$2" "$3" | grep -v -e '^authorizedkeysfile ' -e '^listenaddress '
+        list_account_faults "$1" "$3" "$login_settings"
+    } | sed 's/^/broken /; s/^broken \(authenticationmethods .*,\)/unsure \1/' # a second factor may be at hand
+    if [ "$3" = pubkey ]; then list_key_faults "$1" "${4:-}" "$login_settings"; fi
+    printf '%s\n' "$login_settings" | list_session_blockers | sed 's/^/unsure /'
+}
+
+# list_account_faults USER METHOD SSHD-SETTINGS: prints why the account cannot get a shell by this method.
+list_account_faults() {
+    if ! getent passwd "$1" >/dev/null; then say 'the account does not exist' && return 0; fi
+    list_account_blockers "$1" "$3"
+    if is_account_expired "$1"; then say 'the account has expired'; fi
+    case $(get_account_field passwd "$1" 7) in */nologin | */false) say 'the account has no login shell' ;; esac
+    if [ "$1" != root ] && [ -e /etc/nologin ]; then say '/etc/nologin exists'; fi
+    # An account that is not in the shadow file has its password elsewhere.
+    if [ "$2" != pubkey ] && getent shadow "$1" >/dev/null && ! has_account_password "$1"; then
+        say 'the account'\''s password is locked'
+    fi
+}
+
+# list_key_faults USER FINGERPRINT SSHD-SETTINGS: prints a fault if no file that sshd trusts has the key, or any key if
+# FINGERPRINT is empty. Keys may also come from a command or a CA, and the nodes exchange theirs when they join.
+list_key_faults() {
+    if printf '%s\n' "$3" | grep -q -E -e '^(authorizedkeyscommand|trustedusercakeys) /'; then return 0; fi
+    key_patterns=$(printf '%s\n' "$3" | sed -n 's/^authorizedkeysfile //p')
+    key_verdict=unsure key_cause="the key is in none of $key_patterns"
+    if [ -n "$2" ]; then key_verdict=broken; fi
+    while read -r trusted_kind trusted_file; do
+        case $trusted_kind in '' | unseen) continue ;; esac
+        trusted_keys=$(print_key_file "$1" "$trusted_file") || key_verdict=unsure
+        printf '%s\n' "$trusted_keys" | read_authorized_keys | grep -q -e "^${2:-SHA256}" || continue
+        case $3 in *'strictmodes no'*) return 0 ;; esac
+        unsafe_path=$(find_unsafe_key_path "$1" "$trusted_file" "$(get_account_field passwd "$1" 6)")
+        if [ -z "$unsafe_path" ]; then return 0; fi
+        key_verdict=broken key_cause="sshd ignores the keys, because other users can change $unsafe_path"
+    done <<END
+$(printf '%s\n' "$3" | list_trusted_key_files "$1")
+END
+    printf '%s %s\n' "$key_verdict" "$key_cause"
+}
+
+# list_trusted_key_files USER <SSHD-SETTINGS: prints the records of list_matching_key_files for each AuthorizedKeysFile.
+list_trusted_key_files() {
+    expand_key_settings "$1" | while read -r pattern_kind key_pattern; do
+        if [ "$pattern_kind" != unseen ]; then list_matching_key_files "$1" own "$key_pattern"; fi
+    done
+}
+
+# find_unsafe_key_path USER FILE HOME: prints the first of the file and its parents, up to HOME, that others may change
+# (safe_path in OpenSSH's misc.c). Debian's sshd accepts write access for a group of only that user.
+find_unsafe_key_path() {
+    set -- "$1" "$(readlink -f "$2")" "$(readlink -f "$3")"
+    while [ -n "$2" ]; do
+        find "$2" -prune '(' ! -user 0 ! -user "$1" -o -perm -002 -o -perm -020 ! -gid "$(id -g "$1")" ')' |
+            grep . && return 0
+        if [ "$2" = "$3" ]; then return 0; fi
+        set -- "$1" "${2%/*}" "$3"
+    done
+}
+
+# list_tunnel_faults ADDRESS: prints the settings that keep root from forwarding a Unix socket, as secure migration does
+# (fork_ssh_tunnel in PVE/Tunnel.pm). The TCP settings apply to sockets too (channel_connect_to_path in OpenSSH).
+list_tunnel_faults() {
+    tunnel_verdict=broken
+    if grep -q -s -E -e '^migration:.*insecure' /etc/pve/datacenter.cfg; then tunnel_verdict=unsure; fi
+    print_sshd_settings root "$1" | awk -v verdict="$tunnel_verdict" '
+        /^allow(tcp|streamlocal)forwarding (no|remote)$/ || $0 == "disableforwarding yes" { print verdict, $0 }
+        $1 == "permitopen" && $2 != "any" { print verdict, $0 }'
+}
+
+# --- The condition "nic_names": at the next boot, each NIC that is in use has the name that its configuration needs
+
+# list_nic_names_inputs: prints the directories of udev's rules and link files, and the sources of the command line.
+list_nic_names_inputs() {
+    for udev_prefix in /etc /run /usr/local/lib /usr/lib; do
+        printf '%s\n' "$udev_prefix/systemd/network" "$udev_prefix/udev/rules.d"
+    done
+    printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline
+}
+
+# judge_nic_names: asks udev about each NIC that is in use.
+judge_nic_names() {
+    command -v udevadm >/dev/null || return 0
+    judge_nics_with "$(print_next_command_line | grep . || cat /proc/cmdline)"
+}
+
+# judge_nics_with COMMAND-LINE: prints the verdict on each NIC that is in use, for a boot with these kernel parameters.
+judge_nics_with() {
+    for nic in $(list_used_nics); do
+        print_udev_trace "$nic" "$1" | read_next_nic_name | print_nic_verdict "$nic"
+    done
+}
+
+# list_renamed_nics COMMAND-LINE OTHER-COMMAND-LINE: prints "SUBJECT: CAUSE" for each NIC that keeps its name with the
+# first one, and loses it with the other.
+list_renamed_nics() {
+    if [ -z "$1" ] || [ -z "$2" ] || [ "$1" = "$2" ]; then return 0; fi
+    list_lost_subjects "$(judge_nics_with "$1" | sed 's/^/|/')" "$(judge_nics_with "$2" | sed 's/^/|/')" | cut -c 2-
+} 2>/dev/null
+
+# print_nic_names_repair: prints the advice for a NIC that would be renamed.
+print_nic_names_repair() {
+    say 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all. If /etc/network/interfaces.new exists, it is installed at boot, and must have the same names.'
+}
+
+# list_used_nics: prints the names of the hardware NICs that are up.
+list_used_nics() {
+    for nic_path in /sys/class/net/*; do
+        if [ -e "$nic_path/device" ] && read -r nic_flags <"$nic_path/flags" && [ $((nic_flags & 1)) = 1 ]; then
+            printf '%s\n' "${nic_path##*/}"
+        fi
+    done
+}
+
+# read_next_nic_name <TRACE: prints "assigned NAME FILE" if FILE gives that name, "kernel" if nothing renames the NIC,
+# and nothing if udev gave no answer (link_get_config and link_generate_new_name in systemd's link-config.c). An empty
+# name renames nothing (rename_netif in udev-event.c); a rule of Proxmox VE gives one to each ordinary NIC.
+read_next_nic_name() {
+    awk '
+        /^ *SUBSYSTEM=net$/ { has_answer = 1 }
+        sub(/.*Config file /, "") && / is applied/ { link_file = $1 }
+        /Policy \*[a-z]*\* yields|using specified Name=/ { is_named = 1 }
+        /[.]rules:[0-9]+ NAME \047.*\047$/ { has_answer = 1; rule = $(NF - 2); name = substr($NF, 2, length($NF) - 2) }
+        END {
+            if (!has_answer) exit
+            if (name != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
+            else if (name != "" && is_named) print "assigned", name, link_file
+            else print "kernel"
+        }'
+}
+
+# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict.
+print_nic_verdict() {
+    read -r named_how next_name naming_file || return 0
+    nic_verdict=unsure nic_cause='no udev rule or .link file is known to give it this name'
+    case $named_how:$next_name in
+        *:"$1") nic_verdict=works nic_cause='' ;;
+        kernel:*) if ! is_renamed_nic "$1"; then nic_verdict=works nic_cause=''; fi ;;
+        assigned:*)
+            nic_cause="$naming_file renames it to $next_name"
+            if is_matched_by_changed_mac "$1" "$naming_file"; then nic_cause="$nic_cause. "'If a bond has changed the NIC'\''s MAC address, write PermanentMACAddress= instead of MACAddress= in each .link file'; fi
+            if is_rename_configured "$1" "$next_name"; then
+                nic_verdict=works nic_cause=''
+            elif ! may_match_other_rule "$1" "$naming_file"; then
+                nic_verdict=broken
+            fi
+            ;;
+    esac
+    printf '%s|%s|%s\n' "$nic_verdict" "the name of NIC $1 after a reboot" "$nic_cause"
+}
+
+# is_rename_configured NIC NEW-NAME: returns whether the network configuration of the next boot has the new name, and no
+# longer uses the present one. pvenetcommit.service installs interfaces.new, which Proxmox's pinning tool writes.
+# Proxmox VE adds "iface NAME inet manual" for each NIC that it sees, so that line is no use of a name.
+is_rename_configured() {
+    next_interfaces=/etc/network/interfaces.new
+    if [ ! -e "$next_interfaces" ]; then next_interfaces=/etc/network/interfaces; fi
+    cat "$next_interfaces" /etc/network/interfaces.d/* 2>/dev/null | awk -v old="$1" -v new="$2" '
+        $1 ~ /^#/ { next }
+        { is_unused = $1 == "iface" && $4 == "manual"; gsub(/[^-A-Za-z0-9_]/, " "); $0 = " " $0 " " }
+        index($0, " " new " ") { has_new = 1 }
+        index($0, " " old " ") && !is_unused { has_old = 1 }
+        END { exit !has_new || has_old }'
+}
+
+# is_matched_by_changed_mac NIC FILE: returns whether the link file matches by a MAC address, and that of the NIC was
+# replaced, as a bond does (NET_ADDR_SET in linux/netdevice.h).
+is_matched_by_changed_mac() {
+    [ "$(cat "/sys/class/net/$1/addr_assign_type" 2>/dev/null)" = 3 ] && consult grep -q -s -e '^ *MACAddress *=' "$2"
+}
+
+# may_match_other_rule NIC FILE: returns whether another rule than FILE may name the NIC at boot. udev sees the present
+# name and MAC address, so a rule for the kernel's name, or for the address that a bond has replaced, matches only then.
+may_match_other_rule() {
+    if [ "${2##*/}" = 99-default.link ] && is_renamed_nic "$1"; then return 0; fi
+    ip -o link show dev "$1" | grep -q -e ' permaddr '
+}
+
+# is_renamed_nic NIC: returns whether the NIC no longer has the kernel's name (NET_NAME_RENAMED in linux/netdevice.h).
+is_renamed_nic() {
+    [ "$(cat "/sys/class/net/$1/name_assign_type")" = 4 ]
+}
+
+# --- The preview: before anything is changed, the conditions are judged with the files that the steps would write.
+# A candidate is a line "PATH|BASE64" for a new content, or "PATH|-" for a removal. The last line for a path counts.
+
+# The status of with_preview if no preview can be made.
+no_preview=125
+
+# remember_candidate PATH [COMMAND...]: adds to $candidates that the step would give PATH the content that the command
+# prints, or would remove PATH.
+remember_candidate() {
+    if is_previewed "$1"; then candidates=${candidates:-}$(print_candidate "$@")$line_break; fi
+}
+
+# remember_restored_candidate PATH: adds to $candidates that the undo would restore the original of PATH.
+remember_restored_candidate() {
+    if is_previewed "$1"; then candidates=${candidates:-}$(print_restored_candidate "$1")$line_break; fi
+}
+
+# is_previewed PATH: returns whether candidates are being collected, and a condition depends on PATH.
+is_previewed() {
+    if [ "$phase" != need ] || [ "$call" = verify ] || ! is_host_step "$step"; then return 1; fi
+    condition_inputs=${condition_inputs:-$(list_condition_inputs)}
+    for input in $condition_inputs; do
+        case $1 in "$input" | "$input"/*) return 0 ;; esac
+    done
+    return 1
+}
+
+# print_candidate PATH [COMMAND...]: prints the candidate for the command's output, or for a removal without a command.
+print_candidate() {
+    printf '%s|' "$1"
+    shift
+    if [ "$#" -gt 0 ]; then "$@" | base64 -w 0; else printf '%s' -; fi
+    echo
+}
+
+# print_restored_candidate PATH: prints the candidate for the original of PATH, if that is a file or was absent.
+print_restored_candidate() {
+    if [ -f "$state_dir/first$1" ]; then
+        print_candidate "$1" cat "$state_dir/first$1"
+    elif ! is_there "$state_dir/first$1"; then
+        print_candidate "$1"
+    fi
+}
+
+# need_harmless_candidates: requires that these files break no subject. If no preview can be made, the guard remains.
+need_harmless_candidates() {
+    if [ -z "${candidates:-}" ]; then return 0; fi
+    judge_conditions
+    preview_losses=$(with_preview "$candidates" list_preview_losses)
+    if [ -z "$preview_losses" ]; then return 0; fi
+    candidate_paths=$(printf '%s' "$candidates" | sed -n 's/|[^|]*$//p' | sort -u | paste -s -d ' ' -)
+    need_failed --fault 'condition.foreseen' 'the changes of this run would break something that works now' "The cause is among the changes to these files: $candidate_paths. Correct the description, and build again. If a change only needs another step first, apply that step with --only." \
+        '' "$(print_without_names "$preview_losses")"
+}
+
+# list_preview_losses: prints the subjects that are worse in the preview, as list_lost_subjects does.
+list_preview_losses() {
+    list_lost_subjects "$verdicts" "$(for condition in $condition_names; do print_verdicts "$condition"; done)"
+}
+
+# --- Undoing the step "sysctl". Its entries are the described keys, each with the value that it had before.
+
+# undo_sysctl: removes the file, and restores the running values.
+undo_sysctl() {
+    undo_paths
+    undo_entries undo_sysctl_value
+}
+
+# undo_sysctl_value KEY VALUE: gives a key that is no longer described its earlier value.
+undo_sysctl_value() {
+    # The key disappears with its module or interface.
+    sysctl_found=$(read_sysctl "$1") || return 0
+    if is_set_by_network "$1" "$sysctl_found"; then
+        return 0
+    elif [ "$sysctl_found" != "$2" ]; then
+        has_changed_sysctls=yes
+        report_sysctl_undo "$1" "$2"
+    elif may_be_reset "$1"; then
+        conditionally report_sysctl_undo "$1" "$2"
+    fi
+}
+
+# may_be_reset KEY: returns whether the kernel may have overwritten the key when this run changed another one. A key
+# such as net.ipv6.conf.all.disable_ipv6 also sets those of all interfaces, and vm.dirty_bytes clears vm.dirty_ratio.
+may_be_reset() {
+    case $1 in net.*.conf.* | net.ipv4.ip_forward | vm.dirty_* | vm.overcommit_*) ;; *) return 1 ;; esac
+    [ -n "${has_changed_sysctls:-}" ]
+}
+
+# report_sysctl_undo KEY VALUE: handles a key that is no longer described, and lacks its earlier value.
+report_sysctl_undo() {
+    differs --fault "sysctl.undescribed|key=$1" "$1 is no longer described, but does not have its earlier value" "$1" 'restore the earlier value' \
+        "$(format_sysctl_change "$sysctl_found" "$2")" restore_sysctl "$1"
+}
+
+# get_sysctl_path KEY: prints the key's file. A slash in a key stands for a dot (sysctl.d(5)).
+get_sysctl_path() {
+    printf '%s\n' "$1" | tr ./ /. | sed 's|^|/proc/sys/|'
+}
+
+# read_sysctl KEY: prints the running value, with single spaces between its words. Fails if it cannot be read.
+read_sysctl() {
+    sysctl_text=$(cat "$(get_sysctl_path "$1")" 2>/dev/null) || return 1
+    printf '%s\n' "$sysctl_text" | paste -s -d ' ' - | awk '{ $1 = $1; print }'
+}
+
+# is_set_by_network KEY VALUE: returns whether the network configuration has this setting too, as it has IP forwarding
+# for guests.
+is_set_by_network() {
+    cat /etc/network/interfaces /etc/net/ifaces/*/sysctl.conf 2>/dev/null | sed 's/#.*//; s/ *= */=/' | tr / . |
+        grep -q -w -F -e "$(printf '%s\n' "$1=$2" | tr / .)"
+}
+
+# format_sysctl_change OLD NEW: prints both values for a report. Text that is not a number may be a secret.
+format_sysctl_change() {
+    case $1 in *[!0-9\ -]*) set -- '(hidden)' "$2" ;; esac
+    case $2 in *[!0-9\ -]*) set -- "$1" '(hidden)' ;; esac
+    printf '%s\n' "from $1 to $2"
+}
+
 # --- The part of the step "kernel" that also undoes it. Its entries are the selectors of the parameters that it has
 # put into /etc/kernel/cmdline, each with the words that were replaced.
 
 # shellcheck disable=SC2016 # awk text
 awk_cmdline='
-# --- awk/kernel/cmdline.awk
+# --- kernel/cmdline.awk
 # Merges parameters into /etc/kernel/cmdline, of which only the first line counts (update_esps in zz-proxmox-boot).
 #
 # A selector is a name, which stands for all words of that name, or one whole word. The environment has:
@@ -6407,2793 +7982,100 @@ report_pending_reboot() {
     esac
 }
 
-# --- Single lines of a file. Setting and restoring them is one edit: FUNCTION prints the described lines, and "true"
-# stands for none. The store's lines/PATH has "service NAME", followed by the record that lines.awk explains
+# --- The cluster's build. A node that was off during a change still has its old script, and only the cluster can tell
+# it so. The first node lists its builds in /etc/pve/pvegen-builds, one on each line, the last applied one at the end.
 
-# shellcheck disable=SC2016 # awk text
-awk_lines='
-# --- awk/files/lines.awk
-# Sets single lines of a file, and restores those that are no longer described. It reads three parts:
-#   wanted   "start TEXT" and "line TEXT" for each described line
-#   record   "start TEXT" for each line that we have set, "first TEXT" unless we appended it, and "written TEXT" for
-#            each text that we may have given it
-#   file     the file
-# Output is one of:
-#   content  the new file
-#   diff     "-OLD" and "+NEW" for each line that changes
-#   record   the record for the new file
-#   both     a record that is right for the present file and for the new one
-# If several lines match one start, it prints only such starts, and exits with 3.
-
-Part == "file" { Old[++Count] = $0 ""; next }
-{ Text = substr($0, length($1) + 2) }
-$1 == "start" {
-    Start = Text
-    if (!(Start in History)) Starts[++StartCount] = Start
-    History[Start] = History[Start] ""
-    if (Part == "record") IsRecorded[Start] = 1
-}
-$1 == "line" { Wanted[Start] = Text }
-$1 == "first" { First[Start] = Text }
-$1 == "written" {
-    IsWritten[Start, Text] = 1
-    History[Start] = History[Start] $0 "\n"
-}
-
-END { edit_file() }
-
-function edit_file(    i) {
-    for (i = 1; i <= Count; i++) New[i] = Old[i]
-    for (i = 1; i <= StartCount; i++) if (!(Starts[i] in Wanted)) restore_line(Starts[i])
-    for (i = 1; i <= StartCount; i++) if (Starts[i] in Wanted) set_line(Starts[i])
-    if (IsAmbiguous) exit 3
-    if (Output == "content") {
-        for (i = 1; i <= Count; i++) if (i in New) print New[i]
-    } else if (Output == "diff") {
-        for (i = 1; i <= Count; i++) print_change(i)
-    } else {
-        for (i = 1; i <= StartCount; i++) print_record(Starts[i])
-    }
-}
-
-# A line that someone else has changed is no longer ours, and stays.
-function restore_line(start,    i) {
-    for (i = 1; i <= Count; i++) {
-        if (!(i in New) || !((start, New[i]) in IsWritten)) continue
-        if (start in First) New[i] = First[start]
-        else delete New[i]
-    }
-}
-
-# If a package has replaced the file (IsPackaged), its line becomes the original one.
-function set_line(start,    i, at, matches) {
-    for (i = 1; i <= Count; i++) {
-        if (!(i in New)) continue
-        if (index(New[i], start) != 1 && New[i] != Wanted[start] && !((start, New[i]) in IsWritten)) continue
-        at = i
-        matches++
-    }
-    if (matches > 1) {
-        print start
-        IsAmbiguous = 1
-    }
-    if (!(start in IsRecorded) || IsPackaged && !(at && (start, New[at]) in IsWritten)) {
-        if (at) First[start] = New[at]
-        else delete First[start]
-    }
-    if (!at) at = ++Count
-    New[at] = Wanted[start]
-}
-
-function print_change(i) {
-    if ((i in Old) && (i in New) && Old[i] == New[i]) return
-    if (i in Old) print "-" Old[i]
-    if (i in New) print "+" New[i]
-}
-
-function print_record(start) {
-    if (Output == "record" && !(start in Wanted)) return
-    print "start " start
-    if (start in First) print "first " First[start]
-    if (Output == "both") printf "%s", History[start]
-    if (start in Wanted) print "written " Wanted[start]
-}
-'
-
-# print_line_edit content|diff|record|both PATH FUNCTION [COPY [IS-PACKAGED]]: prints the result of the edit for the
-# file, or for a copy of it.
-print_line_edit() {
-    case $1 in record | both) printf 'service %s\n' "${on_change:--}" ;; esac
-    "$3" | awk -v Output="$1" -v IsPackaged="${5:-}" "$awk_lines" \
-        Part=wanted - Part=record "$(existing "$state_dir/lines$2")" Part=file "$(existing "${4:-$2}")"
-}
-
-# hide_in_line_diff PATH FUNCTION <DIFF: filters the diff of the edit. It shows the lines that a description has given.
-hide_in_line_diff() {
-    hide_secrets plan-diff "$1" '' /proc/self/fd/5 5<<END
-$({ "$2" && cat "$(existing "$state_dir/lines$1")"; } | sed -n 's/^line //p; s/^written //p')
-END
-}
-
-# undo_lines PATH: restores the original lines of the file, as far as it still has ours.
-undo_lines() {
-    restored_lines=''
-    if [ -f "$1" ] && [ ! -L "$1" ]; then restored_lines=$(print_line_edit diff "$1" true) || stop_for_records; fi
-    if [ -z "$restored_lines" ]; then
-        if [ "$phase" = want ]; then same "$1 is no longer described, and has no lines to restore"; fi
-    elif [ "$phase" = need ]; then
-        need_replaceable "$1"
-        remember_candidate "$1" print_line_edit content "$1" true
-    else
-        set -- "$1" "$(sed -n '1s/^service //p' "$state_dir/lines$1")"
-        touched="$touched $2"
-        differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'restore the original lines: no longer described' \
-            "$(printf '%s\n' "$restored_lines" | hide_in_line_diff "$1" true)" restore_lines "$1" "$2" || return 1
-    fi
-    forget_lines "$1"
-}
-
-# describe_restore_lines PATH SERVICE: describes the return to the original lines, for a plan.
-describe_restore_lines() {
-    printf 'file %s\n' "$1"
-    describe_line_edit "$1" true
-}
-
-# describe_line_edit PATH FUNCTION: prints the details of the edit. They do not depend on the file's other lines.
-describe_line_edit() {
-    print_line_edit diff "$1" "$2" | sed -n '/^-/p' | print_value_checksums
-    printf '%s\n' "--- $1" "+++ $1" "$change_difference"
-}
-
-# --- Undoing a [[file]] that a package has installed or upgraded since our first write. The stored original then
-# belongs to an older version, or there is none, so restoring it would damage the installed package.
-
-# undo_packaged_file PATH: returns whether PATH is such a file, and reports it. It is forgotten once it has the content
-# of the package, or the original one.
-undo_packaged_file() {
-    if [ "${step#apt-}" != files ] || [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
-    if is_managed_by_dpkg; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi || return 1
-    is_original_outdated "$1" || return 1
-    if has_packaged_content "$1"; then
-        if [ "$phase" = want ]; then same "$1 is no longer described, and has the content of package $file_package"; fi
-        release_path "$1"
+# need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script.
+# It sets $build_to_record on the first node, and $is_other_build if the requirement fails.
+need_cluster_build() {
+    if [ "$node" = "$2" ]; then build_to_record=$1; fi
+    if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
+    if [ "$call" != verify ] && [ -n "$take_back" ]; then
+        # Reverting only some steps does not return the cluster to this build.
+        if [ -n "$only$from" ]; then build_to_record=''; fi
         return 0
     fi
-    if [ -z "$overwrite" ] && ! is_ours "$1"; then return 1; fi
-    for packaged_copy in "$1.dpkg-dist" "$1.ucf-dist" "$1.rpmnew"; do
-        if has_packaged_content "$packaged_copy"; then packaged_command=$(as_typed cp "$packaged_copy" "$1"); fi
-    done
-    actual=''
-    if [ -f "$state_dir/first$1" ]; then actual="The file from before pvegen's first change is $state_dir/first$1"; fi
-    if [ "$phase" = want ]; then
-        leave_to_people --fault "packaged.outdated|path=$1|name=$file_package" "$1 is no longer described, but is kept: package $file_package has installed or upgraded it since pvegen first wrote it" "$1" \
-            "run $packaged_command" "Restore the package's version, and reload the service that uses it: $packaged_command" false
-    fi
+    # shellcheck disable=SC2034 # read by a chapter
+    is_other_build=yes
+    need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
 }
 
-# is_original_outdated PATH: returns whether the package has brought another content since the original was stored.
-is_original_outdated() {
-    if ! is_there "$state_dir/first$1"; then return 0; fi
-    if has_packaged_content "$state_dir/first$1"; then return 1; fi
-    # A modified configuration file survives upgrades. A copy beside it shows that the package's version has changed.
-    if [ -n "$is_packaged_configuration" ]; then
-        packaged_time=$(stat -c %Z "$1".dpkg-* "$1".ucf-* "$1".rpm* 2>/dev/null | sort -n | tail -n 1)
-    fi
-    [ "${packaged_time:-0}" -ge "$(stat -c %Z "$state_dir/first$1")" ]
+# has_cluster_other_build BUILD LIST: returns whether the list ends with another build than that of this node's last
+# script. Any other script is new, or is left to need_newest. Only verify reports a node that is ahead of the cluster.
+has_cluster_other_build() {
+    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ] || ! is_last_applied; then return 1; fi
+    # During an upgrade, the nodes have the descriptions of two releases.
+    if ! is_member || is_upgrade_under_way; then return 1; fi
+    [ "$call" = verify ] || grep -q -x -e "$1" "$2"
 }
 
-# has_packaged_content FILE: returns whether the file has $packaged_checksum, which is an MD5 or a SHA-256.
-has_packaged_content() {
-    [ -f "$1" ] && is_word "$packaged_checksum" "$(md5sum <"$1") $(sha256sum <"$1")"
+# --- Cluster membership, the node's certificate and the web interface
+
+# pmxcfs_is_up: returns whether /etc/pve is mounted.
+pmxcfs_is_up() {
+    [ -L /etc/pve/local ]
 }
 
-# read_dpkg_file PATH: returns whether an installed package provides the file. Sets $file_package, $packaged_checksum,
-# $is_packaged_configuration, $packaged_time (of the installation), and $packaged_command, which reinstalls it.
-read_dpkg_file() {
-    # The package's version of a diverted file is elsewhere.
-    if grep -q -s -x -F -e "$1" -e "${1#/usr}" /var/lib/dpkg/diversions; then return 1; fi
-    read -r file_package packaged_checksum is_packaged_configuration <<END
-$(find_dpkg_checksum "$1")
-END
-    if [ -z "$packaged_checksum" ]; then return 1; fi
-    packaged_version=$(awk -v name="${file_package%:*}" '
-        $1 == "Package:" { is_named = $2 == name }
-        $1 == "Status:" { is_installed = $4 !~ /^(not-installed|config-files)$/ }
-        $1 == "Version:" && is_named && is_installed { print $2; exit }' "$(existing /var/lib/dpkg/status)")
-    if [ -z "$packaged_version" ]; then return 1; fi
-    packaged_time=$(stat -c %Y "/var/lib/dpkg/info/$file_package.list" 2>/dev/null)
-    # Without the version, APT would also upgrade the package.
-    packaged_command="apt-get install --reinstall $file_package=$packaged_version"
-    packaged_command=$packaged_command${is_packaged_configuration:+ -o Dpkg::Options::=--force-confask}
+# expect_pmxcfs: tests that /etc/pve is mounted.
+expect_pmxcfs() {
+    expect --fault 'cluster.pmxcfs' '/etc/pve is not mounted' \
+        '/etc/pve is mounted' "$limit_unit" 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster' pmxcfs_is_up
 }
 
-# find_dpkg_checksum PATH: prints "PACKAGE MD5 [configuration]" from the records that "dpkg --verify" uses
-# (deb-md5sums(5), and Conffiles in the status file), or from those of ucf. Packages may list /usr/lib as /lib.
-find_dpkg_checksum() {
-    if [ -f "$1.ucf-dist" ]; then
-        printf '%s %s configuration\n' "$(ucfq -w "$1" | cut -d : -f 2)" "$(md5sum <"$1.ucf-dist" | cut -c -32)"
-    fi
-    path=$1 awk '
-        $1 == "Package:" { name = $2 }
-        /^ \// && $0 == " " ENVIRON["path"] " " $NF { print name, $NF, "configuration" }
-    ' "$(existing /var/lib/dpkg/status)"
-    grep -s -H -F -e "  ${1#/}" -e "  ${1#/usr/}" /var/lib/dpkg/info/*.md5sums | path=$1 awk '
-        { listed = "/" substr($0, index($0, "  ") + 2) }
-        listed != ENVIRON["path"] && (listed !~ /^\/(s?bin|lib)/ || "/usr" listed != ENVIRON["path"]) { next }
-        { sub(/.*\//, "", $1); sub(/[.]md5sums:/, " ", $1); print $1 }'
-}
-
-# read_rpm_file PATH: works like read_dpkg_file.
-read_rpm_file() {
-    read -r file_package packaged_time packaged_checksum is_packaged_configuration <<END
-$(rpm -q -f --qf '[%{FILENAMES}\t%{=NAME} %{=INSTALLTIME} %{FILEMD5S}\t%{FILEFLAGS:fflags}\n]' "$1" 2>/dev/null |
-        path=$1 awk -F '\t' '$1 == ENVIRON["path"] { print $2, ($3 ~ /c/ ? "configuration" : "") }')
-END
-    packaged_command="apt-get install --reinstall $file_package"
-    # rpm keeps a modified configuration file, but replaces a missing one.
-    if [ -n "$is_packaged_configuration" ]; then
-        packaged_command="$(as_typed mv "$1" "$1.old") && $packaged_command"
-    fi
-    [ "${#packaged_checksum}" -ge 32 ]
-}
-
-# --- Undoing [packages]: further repositories and their keys are removed, but packages stay
-
-# undo_repositories [KEPT-PATH...]: removes the other source files and keys that the step has written.
-undo_repositories() {
-    undo_paths "$@"
-}
-
-# undo_install [KEPT-PACKAGE...]: reports that the other packages which the step has installed or removed stay so.
-undo_install() {
-    undo_entries report_staying_package "$@"
-}
-
-# report_staying_package NAME: reports that the package is left as it is.
-report_staying_package() {
-    if read_package "$1"; then
-        note "also: ""package $1 stays installed. To remove it, add it to [packages] remove, or run: apt-get remove $1"
-    else
-        note "also: ""package $1 stays uninstalled. To install it, add it to [packages] install, or run: apt-get install $1"
-    fi
-}
-
-# --- The block that disables password logins. Other steps and pvecm change the sshd configuration earlier in the same
-# run, so a plan has only the lines of this block, and an undo leaves the rest of the file as it is.
-
-# undo_password_login: removes the block.
-undo_password_login() {
-    want_password_block "$(read_entry unit)" '' || return 0
-    release_path "$sshd_config"
-    forget_entry unit
-}
-
-# want_password_block UNIT LINES: ensures that the block has these lines, or is absent, and that sshd has loaded it.
-want_password_block() {
-    on_change "$1"
-    if ! print_with_password_block "$sshd_config" "$2" | cmp -s - "$sshd_config"; then
-        block_diff=$(print_with_password_block "$sshd_config" "$2" | diff_to_input 0 "$sshd_config" |
-            hide_secrets diff "$sshd_config" | grep -e '^[-+]')
-        path_differs "$sshd_config" 'change' "$block_diff" write_password_block "$sshd_config" "$2" || return 1
-    elif [ "$phase" = want ]; then
-        same "$sshd_config"
-    fi
-    settle "$1" systemctl reload-or-restart "$1"
-}
-
-# print_with_password_block PATH LINES: prints the file with these lines as the block. sshd uses the first value.
-print_with_password_block() {
-    printf '%s' "$2" | print_with_block 'password login' first "$1"
-}
-
-# describe_write_password_block PATH LINES: describes the change of the block, for a plan.
-describe_write_password_block() {
-    printf 'file %s\n' "$1"
-    print_change_difference
-}
-
-# --- Revoking SSH keys. The OWNER of a key is an account, or root, whose keys belong to the cluster. An entry's data is
-# "added", or "found" if the key was there before. Both are revoked when they leave the description, but a rollback
-# revokes only an added key. A key that was described with options also has an entry with the suffix ":options", whose
-# data is the key's earlier lines in base64.
-
-# undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
-undo_root_keys() {
-    undo_entries undo_root_key "$@" "$(printf '%s:options ' "$@")"
-}
-
-# undo_key_options OWNER ENTRY DATA: in a rollback, restores the options of a key that stays. Otherwise the key is about
-# to be revoked, and keeps its restrictions until then.
-undo_key_options() {
-    if [ "$call $(read_entry "${2%:options}")" != 'rollback found' ] || [ -z "$3" ]; then return 0; fi
-    restored_key=${2#"$1/key/"}
-    set -- "$1" "${restored_key%:options}" "$3" "$2"
-    case $(encode_key_lines "$1" "$2") in '' | "$3") return 0 ;; esac
-    want_key_lines "$1" "$2" "$(printf '%s' "$3" | base64 -d)" "$4"
-}
-
-# undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it. Each node revokes it
-# in its own files. A node that joins changes the cluster's file only if it has added the key, or with --only.
-undo_root_key() {
-    case $1 in *:options)
-        undo_key_options root "$@"
-        return
-        ;;
-    esac
-    if [ "$call $2" = 'rollback found' ]; then return 0; fi
-    if [ -n "$(list_files_with_key root "$1")" ]; then
-        case $(judge_root_key "$1" "$(list_node_keys)") in
-            node) return 0 ;;
-            unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
-        esac
-    fi
-    if [ "$2" = found ] && [ "$only" != "$step" ] && is_word join "$step_names"; then
-        revoke_key_of root "$1" later
-    else
-        revoke_key_of root "$1"
-    fi
-}
-
-# list_node_keys: prints "key FINGERPRINT" for root's own keys on this node and on the other members, and "unasked NODE"
-# for each member that does not answer. A key's comment proves nothing, so the members are asked.
-list_node_keys() {
-    # shellcheck disable=SC2016 # for that shell
-    own_keys='for key in /root/.ssh/*.pub; do [ ! -e "${key%.pub}" ] || awk 1 "$key"; done'
-    look_member
-    for key_node in ${member_nodes:-$node}; do
-        if [ "$key_node" = "$node" ]; then
-            node_keys=$(/bin/sh -c "$own_keys")
-        else
-            node_keys=$(ssh_to "$key_node=$(get_member_address "$key_node")" "sh -c '$own_keys'" 2>/dev/null)
-        fi
-        printf '%s\n' "$node_keys" | read_authorized_keys | awk -v node="$key_node" '
-            { print "key", $1 }
-            END { if (!NR) print "unasked", node }'
-    done
-}
-
-# judge_root_key FINGERPRINT NODE-KEYS: prints "node" for a node's key, "unsure" if a member that did not answer may own
-# it, and otherwise "other". Proxmox VE creates RSA keys with the comment root@NODE (setup_rootsshconfig in
-# PVE/Cluster/Setup.pm). That comment counts for nodes that cannot be asked, like the one of "pvegen run" for a join.
-judge_root_key() {
-    look_member
-    { printf '%s\n' "$2" && print_all_key_files_of root | parse_authorized_keys .; } |
-        awk -v key="$1" -v members=" $member_nodes " -v nodes=" $other_nodes" '
-        $1 == "key" && $2 == key { is_node = 1 }
-        $1 == "unasked" { is_unasked[$2]; has_unasked = 1 }
-        $1 != key { next }
-        $4 == "ssh-rsa" && has_unasked { is_unsure = 1 }
-        / pvegen [0-9a-f]+ on [^ ]+ [^ ]+ joins$/ { is_node = 1 }
-        NF == 6 && sub(/^root@/, "", $6) {
-            sub(/[.].*/, "", $6)
-            if (($6 in is_unasked) || index(nodes, " " $6 "=") && !index(members, " " $6 " ")) is_node = 1
-        }
-        END { print is_node ? "node" : is_unsure ? "unsure" : "other" }'
-}
-
-# spare_possible_node_key FINGERPRINT: reports that the key stays, because it may be a node's.
-spare_possible_node_key() {
-    leave_revocation "root-key/$1" --fault "key.unsure|fingerprint=$1" "root's SSH key $1 is not described, but is kept because it may belong to a node that does not answer" 'repeat this when root can log in to all members over SSH'
-}
-
-# spare_login_key OWNER FINGERPRINT: reports that the key stays, because the administrator may depend on it.
-spare_login_key() {
-    leave_revocation "$(name_key "$1" "$2")" --fault "login.key|name=$1|fingerprint=$2" "the SSH key $2 of $1 is not described, but is kept because this login may depend on it" 'repeat this on the console, or log in directly with a key that stays, outside tmux and screen'
-}
-
-# leave_shared_key OWNER FINGERPRINT PATH: reports that the key stays in a file that others depend on too.
-leave_shared_key() {
-    leave_revocation "$(name_key "$1" "$2")" --fault "key.shared|name=$1|fingerprint=$2|path=$3" "the SSH key $2 is not described for $1, but is in $3, which others use too" "the script never edits a shared file. Delete the key from $3"
-}
-
-# leave_key_file NAME OWNER PATH: reports that the access NAME may remain, because the file cannot be read or replaced.
-leave_key_file() {
-    if [ "$3" = "$(get_key_file "$2")" ] && [ "$2" != root ]; then
-        leave_revocation "$1" --fault "key.file|name=$2" "the SSH keys of $2 cannot be changed" "make ~$2/.ssh a directory, and authorized_keys in it a regular file, that $2 can read and write"
-    else
-        leave_revocation "$1" --fault "key.other_file|name=$2|path=$3" "the SSH keys of $2 in $3 cannot be read or changed" "delete $3, or make it a regular file that its user can read and replace"
-    fi
-}
-
-# revoke_key_of OWNER FINGERPRINT [later]: ensures that none of the owner's files has the key. With "later", another
-# node removes it from the cluster's file. Fails if it stays in any.
-revoke_key_of() {
-    note_unseen_keys "$1"
-    files_with_key=$(list_files_with_key "$1" "$2")
-    if [ -z "$files_with_key" ]; then return 0; fi
-    if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi
-    revoked_owner=$1 revoked_key=$2 revoked_when=${3:-now} is_key_left=''
-    for_each_line revoke_key_in "$files_with_key"
-    [ -z "$is_key_left" ]
-}
-
-# revoke_key_in 'KIND PATH': revokes $revoked_key in one file, or sets $is_key_left.
-revoke_key_in() {
-    set -- "$revoked_owner" "$revoked_key" "${1#* }" "${1%% *}"
-    if [ "$4" = shared ]; then
-        leave_shared_key "$1" "$2" "$3"
-    elif [ "$4 $revoked_when" = 'cluster later' ] && [ "$call" != verify ]; then
-        leave_to_first_node "$2"
-    elif ! can_edit_key_file "$1" "$3"; then
-        leave_key_file "$(name_key "$1" "$2")" "$1" "$3"
-    else
-        note_unrevoked "$(name_key "$1" "$2")"
-        differs --fault "key.undescribed|name=$1|fingerprint=$2" "$1 still has the SSH key $2, which is no longer described" "$(name_key "$1" "$2" "$3")" 'remove: no longer described' \
-            "$(print_key_removals "$1" "$2" "$3")" remove_keys_of "$1" "$2" "$3"
-    fi || is_key_left=yes
-}
-
-# leave_to_first_node FINGERPRINT: reports that the first node has yet to revoke one of root's keys, and fails.
-leave_to_first_node() {
-    if [ "$call" = check ]; then
-        point ok "root-key/$1" "SKIP ""the first node's script revokes it. If that node is down, run here: sh $again apply --only root-keys"
-        others_changes=$((others_changes + 1))
-        return 1
-    fi
-    leave_revocation "root-key/$1" --fault "key.undescribed|name=root|fingerprint=$1" "root still has the SSH key $1, which is no longer described" "the first node's script revokes it. If that node is down, run here: sh $again apply --only root-keys"
-}
-
-# --- Undoing the step "sysctl". Its entries are the described keys, each with the value that it had before.
-
-# undo_sysctl: removes the file, and restores the running values.
-undo_sysctl() {
-    undo_paths
-    undo_entries undo_sysctl_value
-}
-
-# undo_sysctl_value KEY VALUE: gives a key that is no longer described its earlier value.
-undo_sysctl_value() {
-    # The key disappears with its module or interface.
-    sysctl_found=$(read_sysctl "$1") || return 0
-    if is_set_by_network "$1" "$sysctl_found"; then
-        return 0
-    elif [ "$sysctl_found" != "$2" ]; then
-        has_changed_sysctls=yes
-        report_sysctl_undo "$1" "$2"
-    elif may_be_reset "$1"; then
-        conditionally report_sysctl_undo "$1" "$2"
-    fi
-}
-
-# may_be_reset KEY: returns whether the kernel may have overwritten the key when this run changed another one. A key
-# such as net.ipv6.conf.all.disable_ipv6 also sets those of all interfaces, and vm.dirty_bytes clears vm.dirty_ratio.
-may_be_reset() {
-    case $1 in net.*.conf.* | net.ipv4.ip_forward | vm.dirty_* | vm.overcommit_*) ;; *) return 1 ;; esac
-    [ -n "${has_changed_sysctls:-}" ]
-}
-
-# report_sysctl_undo KEY VALUE: handles a key that is no longer described, and lacks its earlier value.
-report_sysctl_undo() {
-    differs --fault "sysctl.undescribed|key=$1" "$1 is no longer described, but does not have its earlier value" "$1" 'restore the earlier value' \
-        "$(format_sysctl_change "$sysctl_found" "$2")" restore_sysctl "$1"
-}
-
-# get_sysctl_path KEY: prints the key's file. A slash in a key stands for a dot (sysctl.d(5)).
-get_sysctl_path() {
-    printf '%s\n' "$1" | tr ./ /. | sed 's|^|/proc/sys/|'
-}
-
-# read_sysctl KEY: prints the running value, with single spaces between its words. Fails if it cannot be read.
-read_sysctl() {
-    sysctl_text=$(cat "$(get_sysctl_path "$1")" 2>/dev/null) || return 1
-    printf '%s\n' "$sysctl_text" | paste -s -d ' ' - | awk '{ $1 = $1; print }'
-}
-
-# is_set_by_network KEY VALUE: returns whether the network configuration has this setting too, as it has IP forwarding
-# for guests.
-is_set_by_network() {
-    cat /etc/network/interfaces /etc/net/ifaces/*/sysctl.conf 2>/dev/null | sed 's/#.*//; s/ *= */=/' | tr / . |
-        grep -q -w -F -e "$(printf '%s\n' "$1=$2" | tr / .)"
-}
-
-# format_sysctl_change OLD NEW: prints both values for a report. Text that is not a number may be a secret.
-format_sysctl_change() {
-    case $1 in *[!0-9\ -]*) set -- '(hidden)' "$2" ;; esac
-    case $2 in *[!0-9\ -]*) set -- "$1" '(hidden)' ;; esac
-    printf '%s\n' "from $1 to $2"
-}
-
-# --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change
-
-# undo_units [KEPT-UNITS...]: returns the other units that we have changed to their earlier state.
-undo_units() {
-    undo_entries undo_unit "$@"
-}
-
-# undo_unit UNIT 'FILE ACTIVE': returns the unit to this state, unless the node has come to need it.
-undo_unit() {
-    # The removal of its file undoes a unit too, and check must list that once.
-    if [ "$call" = check ]; then
-        if is_word "$1" "${undone_units:-}"; then return 0; fi
-        undone_units="${undone_units:-} $1"
-    fi
-    look_at_unit "$1"
-    case ${2% *}/$unit_file in
-        masked/masked) undo_verbs='' ;;
-        masked/*) undo_verbs=' disable mask' ;;
-        enabled/masked) undo_verbs=' unmask enable' ;;
-        disabled/masked) undo_verbs=' unmask disable' ;;
-        */masked) undo_verbs=' unmask' ;;
-        enabled/disabled) undo_verbs=' enable' ;;
-        disabled/enabled) undo_verbs=' disable' ;;
-        *) undo_verbs='' ;;
-    esac
-    case ${2#* }/$unit_active in
-        active/inactive | active/failed) if [ "$unit_load" != not-found ]; then undo_verbs="$undo_verbs start"; fi ;;
-        # An enabled unit was meant to run, even if it had failed.
-        inactive/activ*) if [ "${2% *}" != enabled ]; then undo_verbs=" stop$undo_verbs"; fi ;;
-    esac
-    if [ -z "$undo_verbs" ]; then return 0; fi
-    case $undo_verbs in *stop* | *disable*) needed_unit=$(find_needed_unit "$1") ;; *) needed_unit='' ;; esac
-    if [ -n "$needed_unit" ]; then
-        point ok "$1" "SKIP no longer described, but left as it is for $needed_unit"
-        return 0
-    fi
-    # shellcheck disable=SC2086 # split into words
-    differs --fault "service.not_undone|unit=$1" "$1 is no longer described, but has not returned to its earlier state" \
-        "$1" "${undo_verbs# }: no longer described" '' restore_unit "$1" $undo_verbs
-}
-
-# undo_units_of_file PATH: undoes the units that a unit file defines, before it is removed. Without the file, systemd
-# can neither disable them nor run their stop commands. A unit that is described as running has another file.
-undo_units_of_file() {
-    case $1 in */systemd/system/*) ;; *) return 0 ;; esac
-    # A package's file of that name remains.
-    if [ -e "/lib/systemd/system/${1##*/}" ] && [ -e "/etc/systemd/system/${1##*/}" ]; then return 0; fi
-    unit_entries=$(step=units && list_gone_entries) || stop_for_records
-    for defined_unit in $(printf '%s\n' "$unit_entries" | tr ' ' /); do
-        if ! is_file_of_unit "$1" "${defined_unit%%/*}"; then continue; fi
-        if [ "$call" != rollback ] && is_word "${defined_unit%%/*}" "${running_services:-}"; then continue; fi
-        undo_unit "${defined_unit%%/*}" "$(printf '%s' "${defined_unit#*/}" | tr / ' ')"
-    done
-}
-
-# is_file_of_unit PATH UNIT: returns whether PATH has the name of the unit's file, or of its template.
-is_file_of_unit() {
-    case $1 in */systemd/system/"$2" | */systemd/system/"$2.service") return 0 ;; esac
-    case $2 in *@*.*) set -- "$1" "${2%%@*}" "${2##*.}" ;; *@*) set -- "$1" "${2%%@*}" service ;; *) return 1 ;; esac
-    case $1 in */systemd/system/"$2@.$3" | */systemd/system/"$2@.service") ;; *) return 1 ;; esac
-}
-
-# need_unused_unit_file PATH: requires that removing PATH leaves a unit file for each service that is described as
-# running.
-need_unused_unit_file() {
-    for running_unit in ${services_without_file:-}; do
-        if ! is_file_of_unit "$1" "$running_unit" || has_other_unit_file "$1" "$running_unit"; then continue; fi
-        need_failed --fault "service.file_deleted|path=$1|unit=$running_unit" "$1 is no longer described, but is the unit file of $running_unit, which is described as running" 'Delete the [[service]] entry too, or describe the file again. If a package is to supply the unit, install that first.'
-    done
-}
-
-# has_other_unit_file PATH UNIT: returns whether a file other than PATH defines the unit (systemd.unit(5)).
-has_other_unit_file() {
-    if [ -f "/etc/init.d/$2" ]; then return 0; fi
-    other_files=$(find /etc/systemd/system/ /run/systemd/system/ /usr/local/lib/systemd/system/ \
-        /usr/lib/systemd/system/ /lib/systemd/system/ -maxdepth 1 -type f -name "${2%%[@\\]*}*" 2>/dev/null)
-    for other_file in $other_files; do
-        if is_file_of_unit "$other_file" "$2" && [ "$(readlink -f "$other_file")" != "$(readlink -f "$1")" ]; then
-            return 0
-        fi
-    done
-    return 1
-}
-
-# find_needed_unit UNIT...: prints a unit that the node needs, among these and the ones that would stop with them, or
-# that they activate (systemd.unit(5), "Mapping of unit properties to their inverses"). It must run in a subshell.
-find_needed_unit() {
-    visited_units=''
-    while [ "$#" -gt 0 ]; do
-        for dependent in "$@"; do
-            if is_needed_unit "${dependent%.service}"; then printf '%s\n' "$dependent" && return 0; fi
-        done
-        visited_units="$visited_units $*"
-        dependents=$(list_related_units Names,RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo,Triggers "$@")
-        set --
-        for dependent in $dependents; do
-            if ! is_word "$dependent" "$visited_units $*"; then set -- "$@" "$dependent"; fi
-        done
-    done
-}
-
-# list_related_units PROPERTIES UNIT...: prints the unit names in these properties. systemctl quotes a name that has a
-# backslash.
-list_related_units() {
-    related_by=$1
-    shift
-    systemctl show -p "$related_by" -- "$@" 2>/dev/null | sed 's/^[^=]*=//; s/"//g; s/\\\\/\\/g'
-}
-
-# is_needed_unit UNIT: returns whether Proxmox VE or the access to the node depends on the unit.
-is_needed_unit() {
-    case $1 in
-        ssh | sshd | ssh.socket | sshd.socket | networking | ifupdown2.networking | ifupdown2-pre | network) ;;
-        openvswitch | openvswitch-switch | network.target | network-online.target | sysinit.target) ;;
-        basic.target | local-fs.target | multi-user.target | graphical.target | default.target | dbus) ;;
-        dbus.socket | dbus-broker | systemd-journald | systemd-udevd | systemd-udev-trigger) ;;
-        systemd-remount-fs | systemd-modules-load | systemd-sysctl | systemd-tmpfiles-setup) ;;
-        systemd-user-sessions | corosync | corosync-qdevice | pve-cluster | rrdcached | watchdog-mux) ;;
-        pve-ha-crm | pve-ha-lrm | chrony | chronyd | ntp | ntpd | ntpsec | openntpd | systemd-timesyncd) ;;
-        pvedaemon | pveproxy | pvestatd | pvescheduler | pvesr.timer | spiceproxy | pve-firewall) ;;
-        pvefw-logger | pvenetcommit | pve-firewall-commit | pve-sdn-commit | pve-daily-update) ;;
-        pve-daily-update.timer | cron | crond | pve-guests | pve-manager | qmeventd) ;;
-        pve-query-machine-capabilities | pve-container@* | pve-lxc-syscalld | lxc | lxcfs | lxc-monitord) ;;
-        dnsmasq@* | pve-storage.target | etc-pve.mount | mnt-pve-*.mount | zfs.target | zfs-import*) ;;
-        zfs-mount | ceph.target | ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@*) ;;
-        var-lib-ceph-*.mount) ;;
-        NetworkManager | systemd-networkd | connman | dhcpcd) systemctl is-active --quiet "$1" ;;
-        *) return 1 ;;
-    esac
-}
-
-# describe_restore_unit UNIT VERB...: describes the systemctl commands, for a plan.
-describe_restore_unit() {
-    describe_set_unit "$@"
-}
-
-# --- Determining what a rollback undoes and what it keeps
-
-# On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
-# of these steps, which an earlier script may have had.
-earlier_file_steps='mirror packages rrdcached time time-service watch web'
-earlier_unit_steps='time time-service watch'
-
-# has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
-has_list() {
-    grep -q -s '^#' "$state_dir/$1"
-}
-
-# convert_old_index: converts the index of scripts up to 0.2.0, if there is one, to the format of "paths". An index line
-# is: STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH, with "-" for an empty
-# field.
-convert_old_index() {
-    awk '
-        BEGIN { print "# STEP SERVICE SHA-256 PATH" }
-        !/^#/ && / \// {
-            path = substr($0, index($0, " /"))
-            sum = $8 == "-" ? $7 : "-"
-            gsub(/:[^,]*/, "", $1)
-            for (i = split($1, step, ","); i; i--) print step[i], $2, sum path
-        }' "$(existing "$state_dir/index")"
-}
-
-# list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. The steps
-# with an undo function come first. "bridge" comes before "names", because /etc/hosts must match the network that the
-# node ends up with.
-list_rollback_steps() {
-    {
-        awk '!/^#/ { print (FILENAME ~ /units$/ ? $4 : $1) }' "$state_dir/paths" "$state_dir/units"
-        printf '%s\n' "$step_names" | tr ' ' '\n'
-        for recorded_step in $recorded_steps; do printf '%s\n' "$recorded_step"; done | tac
-    } | tac | awk '
-        seen[$0]++ { next }
-        $0 != "names" { print }
-        $0 == "bridge" { print "names" }
-        END { if (("names" in seen) && !("bridge" in seen)) print "names" }'
-}
-
-# list_unit_undos STEP: prints UNIT:VERB for each systemctl command that undoes the step's changes to units, or reloads
-# restored files.
-list_unit_undos() {
-    {
-        cat "$state_dir/units"
-        # That list lacks services that a killed run did not reload, and those whose file an earlier rollback had to
-        # keep.
-        awk '!/^#/ && $2 != "-" && $2 != "network" { print $2, "- active", $1, "tell" }' "$state_dir/paths"
-    } | awk -v step="$1" '
-        # Only the state before our first change matters.
-        !($1 in file) { file[$1] = $2; active[$1] = $3 }
-        $4 != step { next }
-        $5 == "tell" && active[$1] == "active" { undo("reload-or-try-restart") }
-        $5 ~ /^(start|tell)$/ && active[$1] !~ /^(active|reloading)$/ { undo("stop") }
-        $5 == "stop" && active[$1] ~ /^(active|reloading|activating)$/ { undo("start") }
-        $5 == "enable" && file[$1] !~ /^enabled/ { undo("disable") }
-        $5 == "disable" && file[$1] == "enabled" { undo("enable") }
-        $5 == "mask" && file[$1] !~ /^masked/ { undo("unmask") }
-        function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
-}
-
-# list_for_rollback STEP paths|units|kept: prints the step's paths to restore (a directory after its contents), its unit
-# commands, or the paths and units that are kept because the cluster needs them. A kept unit may still reload restored
+# need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
 # files.
-list_for_rollback() {
-    path_is=paths unit_is=units reload_is=units
-    # A corosync key without a cluster was left by an interrupted create or join.
-    if ! is_word "$1" "$undo_steps" && { is_member || [ -e /etc/corosync/authkey ]; }; then
-        if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then unit_is=kept; fi
-        if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then path_is=kept reload_is=nothing; fi
-    fi
-    if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
-    list_unit_undos "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'
-}
-
-# for_each_line FUNCTION TEXT: calls FUNCTION with each line of TEXT. Lines may contain spaces.
-for_each_line() {
-    IFS=$line_break
-    for each_line in $2; do
-        unset IFS
-        "$1" "$each_line"
-    done
-    unset IFS
-}
-
-# find_blocked_paths STEPS: reports the paths of these steps that cannot be restored, and lists them in $blocked.
-find_blocked_paths() {
-    phase=need blocked=$line_break steps_kept=0
-    for step in $1; do for_each_line need_restorable "$(list_for_rollback "$step" paths)"; done
-    subtest_end
-}
-
-# need_restorable PATH: requires that the original of PATH can be restored.
-need_restorable() {
-    if is_blocked "$1" || is_first "$1"; then return 0; fi
-    if passes_sshd_test "$state_dir/first$1" "$1"; then
-        if need_replaceable "$1"; then return 0; fi
-    else
-        need_failed --fault "file.rejected|path=$1" "the program that reads $1 rejects the new content; the file was not changed" 'Fix the file first: the error is shown above.'
-    fi
-    blocked=$blocked$1$line_break
-}
-
-# is_blocked PATH: returns whether the rollback has already reported that it leaves PATH unchanged.
-is_blocked() {
-    case $blocked in *"$line_break$1$line_break"*) ;; *) return 1 ;; esac
-}
-
-# keep_etc_hosts: excludes /etc/hosts from the rollback, because the network is not rolled back either.
-keep_etc_hosts() {
-    blocked=$blocked/etc/hosts$line_break
-    point ok /etc/hosts 'SKIP kept: it belongs to the network configuration, which was not rolled back'
-}
-
-# is_created_directory PATH: returns whether we created PATH as a directory: the store lists it, but not as a file.
-is_created_directory() {
-    if [ -f "$state_dir/first$1" ] || [ -L "$state_dir/first$1" ] || [ -f "$state_dir/written$1" ]; then return 1; fi
-    grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"
-}
-
-# is_written_by_other_step PATH STEP: returns whether any step other than STEP has also written PATH.
-is_written_by_other_step() {
-    sed "/^$2 /d" "$state_dir/paths" | grep -q -e "$(print_path_pattern "$1")"
-}
-
-# is_needed_by_guests STEP: returns whether this node's guests need the step's services, and reports that as a failure.
-is_needed_by_guests() {
-    guests=$(find /etc/pve/local/[ql]* /run/qemu-server -name '*.conf' -o -name '*.pid' 2>/dev/null)
-    if [ -z "$guests" ] || ! is_word "$1" 'services create join manager'; then return 1; fi
-    failed --fault "rollback.guests|guests=$guests" "the services were not stopped, because this node has guests: $guests" help 'Migrate or remove the guests of this node, then run rollback again.'
-}
-
-# report_kept LINES: reports the paths and units of a step that are kept for the cluster, if any.
-report_kept() {
-    if [ -z "$1" ]; then return 0; fi
-    steps_kept=$((steps_kept + 1))
-    point ok "$(printf '%s\n' "$1" | awk '{ sub(/:[a-z-]*$/, "") } !names[$0]++')" 'SKIP the cluster needs it'
-}
-
-# tell_left PATH: reports that PATH is not restored because others have changed it, and shows how it differs from the
-# original.
-tell_left() {
-    failed --fault "rollback.left|path=$1" "$1 was edited after this script wrote it, so it was not restored" diff "$(difference "$state_dir/first$1" "$1")" \
-        help "The original is saved as $state_dir/first$1. If that copy is missing, the file did not exist originally."
-}
-
-# finish_rollback: prints the summary of a rollback, including what was kept, and exits.
-finish_rollback() {
-    out "1..$top"
-    if [ "$steps_kept" -gt 0 ]; then
-        look_member
-        remark "Kept for the cluster: $steps_kept. rollback never removes a node from cluster $cluster. To remove it manually, run on another member: pvecm delnode $node; clean up this node as the Proxmox VE manual describes; then run rollback here again."
-        if [ "$member_nodes" = "$node" ]; then
-            remark 'This node is the only member. These commands dissolve the cluster, and keep the guests and /etc/pve.'
-            out "$(printf '# %s\n' 'systemctl stop pve-cluster corosync' 'pmxcfs -l' 'rm /etc/pve/corosync.conf' \
-                'rm /etc/corosync/corosync.conf /etc/corosync/authkey' 'killall pmxcfs' \
-                'systemctl start pve-cluster')" lines
-        fi
-    fi
-    if [ "$bad" -gt 0 ]; then end 1 "Not restored: $bad; see above. The original files are in $state_dir/first."; fi
-    if [ "$top$only" = 0 ]; then end 0 'Nothing to restore: no script of this cluster has changed this node.'; fi
-    end 0 "Done. Restored: $changes."
-}
-
-# --- Merging the changes that others have made to a file since we wrote it
-
-# find_last_written PATH [edited]: prints the path of our copy of the file as last written. Scripts up to 0.2.0 kept no
-# copy of a file with marked blocks, so the original is used instead. In that case it fails if the file has lost lines
-# of the original, because such a script may have removed them.
-find_last_written() {
-    if [ -e "$state_dir/written$1" ]; then
-        printf '%s\n' "$state_dir/written$1"
-    else
-        existing "$state_dir/first$1"
-        [ -n "$2" ] || ! grep -q -s -v -x -F -f "$1" "$state_dir/first$1"
-    fi
-}
-
-# print_foreign_text PATH LAST: prints the file without our blocks. In the sshd configuration it also reverts pvecm's
-# edit to the state in LAST: pvecm sets the first PermitRootLogin line to "yes" or adds one, unless there already is
-# such a line (PVE/Cluster/Setup.pm: setup_sshd_config).
-print_foreign_text() {
-    undo_pvecm=''
-    if [ "$1" = "$sshd_config" ] && ! grep -q -x 'PermitRootLogin yes' "$2"; then
-        root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$2")
-        undo_pvecm="/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}"
-    fi
-    print_without_blocks "$1" "$undo_pvecm"
-}
-
-# merge_texts THEIRS LAST FIRST: prints FIRST with the changes from LAST to THEIRS applied. If both sides have added
-# lines, all are kept. Fails if both have changed the same line.
-merge_texts() {
-    # diff3 exits with 1 if it has marked a conflict.
-    { awk 1 "$3" | diff3 -m -L theirs -L last -L first "$1" "$2" - || [ "$?" = 1 ] || echo '>>>>>>> failed'; } | awk '
-        # Someone has already restored the original lines.
-        /^<<<<<<< last$/ { part = "ours"; next }
-        /^<<<<<<< theirs$/ { part = "theirs"; next }
-        part != "" && /^[|][|][|][|][|][|][|] last$/ { part = "last"; next }
-        part != "" && /^=======$/ { part = "first"; next }
-        part != "" && /^>>>>>>> first$/ { part = ""; next }
-        part == "last" || />>>>>>> failed$/ { exit 1 }
-        part != "ours" { print }'
-}
-
-# --- Requirements
-
-# read_fault [--fault ID TEXT] CONDITION...: sets $fault_id and $fault_text from the first arguments of a check, and
-# $fault_words to the number of arguments to shift. Without --fault, the text says that the condition is not true.
-read_fault() {
-    if [ "$1" = --fault ]; then
-        fault_id=$2 fault_text=$3 fault_words=3
-    else
-        fault_id=$1 fault_text="not true: $1" fault_words=0
-    fi
-}
-
-# need_failed [--fault ID] TEXT [ADVICE [DIFF [FOUND]]]: reports a failed requirement of the current step.
-need_failed() {
-    if [ -z "$subtest" ]; then subtest requirements; fi
-    if [ "$1" = --fault ]; then
-        note "id: $2"
-        shift 2
-    fi
-    failed "$step: $1" found "${4:-}" help "${2:-}" diff "${3:-}"
-}
-
-# need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds. It may set $actual to what
-# it found.
-need() {
-    if [ "$phase" != need ]; then return 0; fi
-    read_fault "$@"
-    shift "$fault_words"
-    need_what=$1 need_do=$2 actual=''
-    shift 2
-    if "$@"; then
-        point ok "$step: $need_what"
-    else
-        need_failed --fault "$fault_id" "$fault_text" "$need_do" '' "$actual"
-    fi
-}
-
-# leave_to_people [--fault ID TEXT] CONDITION TASK ADVICE COMMAND...: reports a manual task unless the command succeeds.
-# Only verify fails on it.
-leave_to_people() {
-    read_fault "$@"
-    shift "$fault_words"
-    task_condition=$1 task_title=$2 task_advice=$3
-    shift 3
-    if "$@"; then
-        same "$task_condition"
-        return 0
-    fi
-    case $call in
-        check) point 'not ok' "$fault_text" "TODO by hand: $task_title" ;;
-        apply) point 'not ok' "$fault_text" "TODO $task_title" ;;
-        *) failed --fault "$fault_id" "$fault_text" ;;
-    esac
-    detail found "$actual" help "$task_advice"
-}
-
-# request_secret NAME ARGUMENT...: reports a manual task that "secret NAME" resolves, and marks it for pvegen.
-request_secret() {
-    requested_secret=$1 tasks_before=$points_todo
-    shift
-    leave_to_people "$@"
-    if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
-}
-
-# need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
-need_pve_answers() {
-    if pve_answers 2; then return 0; fi
-    announce_progress 'waiting up to 10 s: /etc/pve answers'
-    pve_answers 10 || stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
-}
-
-# pve_answers SECONDS: returns whether /etc/pve responds within SECONDS. A process that is blocked on a dead file system
-# may be unkillable. So a separate process, without our lock and log, accesses it, and timeout kills the parent that
-# waits for it.
-pve_answers() {
-    timeout "$1" sh -c 'exec 8>&- 9>&-; [ -e /etc/pve/.version ] >/dev/null 2>&1 & wait'
-}
-
-# need_clock SECONDS: requires a plausible system time. It must be after SECONDS, the release date of this Proxmox VE
-# version, and at most a day before the last run.
-need_clock() {
-    if [ "$phase" != need ]; then return 0; fi
-    earliest=$1
-    last_run=$(stat -c %Y "/var/log/pvegen/$cluster.log" 2>/dev/null)
-    if [ "$((${last_run:-0} - 86400))" -gt "$earliest" ]; then earliest=$((last_run - 86400)); fi
-    need --fault 'need.clock' 'the system clock is set to a date in the past' \
-        'the clock shows a plausible date' "The date is earlier than the release of this Proxmox VE version, or than the last run of this script. Set the system and hardware clocks: date -s \"YYYY-MM-DD hh:mm\" && hwclock --systohc. If the clock is correct now and was wrong during the last run: touch /var/log/pvegen/$cluster.log" \
-        test "$(date +%s)" -ge "$earliest" 2>/dev/null
-}
-
-# need_space DIRECTORY...: requires enough free space for a run. Including the backups of a join and the services' own
-# files, a run writes about 20 MB.
-need_space() {
-    # After a disk error, the kernel remounts the file system read-only.
-    full=$(find "$@" /run -prune ! -writable -printf '%p ' 2>&1)
-    # "DEVICE SIZE USED FREE 7% /": the device name may contain spaces.
-    full=$full$(df -P -k "$@" /run | awk '
-        NF > 5 && $(NF - 2) ~ /^[0-9]+$/ && $(NF - 2) < ($NF == "/run" ? 1 : 32) * 1024 { print $NF; exit }
-    ')
-    need --fault 'need.space|megabytes=32' 'a file system is read-only or has less than 32 MB free' \
-        'the file systems are writable and have at least 32 MB free' "Full or read-only: ${full% }. To see what uses the space: du -xm ${full% } | sort -n | tail. If it is read-only, look for a disk error and fix that first: dmesg | tail; findmnt. To make it writable again: mount -o remount,rw MOUNTPOINT" \
-        test -z "$full"
-}
-
-# need_no_rival UNIT...: requires that no other network manager is running or enabled.
-need_no_rival() {
-    rivals=''
-    for rival in "$@"; do
-        look_at_unit "$rival"
-        case $unit_active-$unit_file in active-* | *-enabled) rivals="$rivals $rival" ;; esac
-    done
-    need --fault "need.no_rival|units=${rivals:- -}" "another network manager is active:${rivals:- -}" \
-        "no other network manager is active; found:${rivals:- -}" "Two network managers would undo each other's changes. First put the node's current address and gateway in /etc/network/interfaces (with etcnet: /etc/net/ifaces). Then, on the console: systemctl mask$rivals; reboot" \
-        test -z "$rivals"
-}
-
-# --- A major upgrade, during which the nodes have different releases
-
-# is_upgrade_under_way: returns whether update.sh has begun an upgrade, and it is not finished on all nodes. The
-# marker alone proves nothing, because the last node may have been reinstalled, removed or upgraded manually.
-is_upgrade_under_way() {
-    [ -e /etc/pve/pvegen-upgrade ] || return 1
-    if [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ]; then return 0; fi
-    if ! has_answer majors; then
-        member_majors=$(list_member_majors | sort -u)
-        remember_answer majors
-    fi
-    case $member_majors in '' | *[!0-9]*) true ;; *) false ;; esac
-}
-
-# list_member_majors: prints each member's major version of Proxmox VE, or "unknown". pvestatd publishes it
-# (broadcast_version_info in PVE::Service::pvestatd).
-list_member_majors() {
-    # shellcheck disable=SC2016 # Perl text
-    timeout 20 perl -MPVE::Cluster -e '
-        PVE::Cluster::cfs_update(1);
-        my $versions = PVE::Cluster::get_node_kv("version-info");
-        for my $member (@{PVE::Cluster::get_nodelist()}) {
-            print(($versions->{$member} // "") =~ /"version":"(\d+)/ ? "$1\n" : "unknown\n");
-        }' 2>/dev/null 7>&- 8>&- 9>&-
-}
-
-# report_upgrade COMMAND...: reports an upgrade that is under way, and fails if there is none. The command returns
-# whether this script is for the node's present release. An upgrade hides drift, so verify fails after a week.
-report_upgrade() {
-    [ "$phase" = need ] && is_upgrade_under_way || return 1
-    if [ "$call" = verify ] && [ -n "$(find /etc/pve/pvegen-upgrade -mmin +10080)" ]; then
-        need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'To see which nodes are left: sh update.sh. Upgrade or remove them, then run apply with the new scripts.'
-    fi
-    if "$@"; then
-        note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
-    else
-        need_failed --fault "upgrade.other_release|target=$target" "an upgrade is under way, and this node does not run $target at present" 'Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
-    fi
-}
-
-# need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
-need_release() {
-    read -r release 2>/dev/null <"$1" || release=${release:-}
-    read_pve_version
-    # shellcheck disable=SC2254 # match as a pattern
-    case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
-    if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
-    need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
-        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, or Proxmox VE is not installed yet, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
-        is_word "${pve_version%%.*}" "$release_fits"
-}
-
-# read_pve_version: sets $pve_version as pveversion shows it, which takes a second to start. Before version 8 that is
-# "7.4-17", where ALT's package has "7.4.17". It is empty without Proxmox VE.
-read_pve_version() {
-    read_package pve-manager
-    pve_version=${package_version#*:}
-    case $pve_version in *-*) ;; [4-7].*.*) pve_version=${pve_version%.*}-${pve_version##*.} ;; esac
-}
-
-# need_packages NAME...: requires that these packages are installed, or that this run installs them.
-need_packages() {
-    query_packages "$@"
-    missing=''
-    for package in "$@"; do
-        if will_provide package "$package"; then continue; fi
-        if will_provide removal "$package" || ! read_package "$package"; then missing="$missing$package "; fi
-    done
-    need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
-        "packages are installed: $*" "Add them to [packages] install in the description, or run: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages]." \
-        test -z "$missing"
-}
-
-# will_have_program PROGRAM PACKAGE...: returns whether the program is available after this run's package changes. Each
-# of the packages would provide it.
-will_have_program() {
-    awaited_program=$1
-    shift
-    for providing_package in "$@"; do
-        if will_provide package "$providing_package"; then return 0; fi
-        if will_provide removal "$providing_package"; then return 1; fi
-    done
-    command -v "$awaited_program" >/dev/null
-}
-
-# installed PACKAGE...: prints "installed NAME VERSION" for each of the packages that is installed.
-installed() {
-    dpkg-query -W -f "\${db:Status-Status} \${Package} \${Version}\n" "$@" ||
-        rpm -q --qf 'installed %{NAME} %{VERSION}\n' "$@"
-} 2>/dev/null
-
-# is_managed_by_dpkg: returns whether the node's packages are Debian's. ALT has rpm, and an older APT.
-is_managed_by_dpkg() {
-    dpkg-query -W pve-manager >/dev/null 2>&1
-}
-
-# query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one query.
-query_packages() {
-    # A step of the site's own may install packages without "run".
-    if ! has_answer packages || [ "${call:-} ${phase:-}" = 'apply want' ]; then
-        package_records='' queried_packages=''
-    fi
-    for queried_package in "$@"; do
-        shift
-        if ! is_word "$queried_package" "$queried_packages"; then set -- "$@" "$queried_package"; fi
-    done
-    if [ "$#" = 0 ]; then return 0; fi
-    package_records=$package_records$line_break$(installed "$@") queried_packages="$queried_packages $*"
-    remember_answer packages
-}
-
-# read_package NAME: returns whether the package is installed. Sets $package_version, also if its installation is
-# unfinished.
-read_package() {
-    query_packages "$1"
-    while read -r package_state package_name package_version; do
-        case "$package_name $package_state" in
-            "$1 installed") return 0 ;;
-            "$1 unpacked" | "$1 half-"* | "$1 triggers-"*) return 1 ;;
-        esac
-    done <<END
-$package_records
-END
-    package_version=''
-    return 1
-}
-
-# package_older NAME VERSION: returns whether the package is installed and older than VERSION.
-package_older() {
-    read_package "$1" || return 1
-    ! printf '%s\n' "$2" "${package_version#*:}" | tr - . | sort -c -V 2>/dev/null
-}
-
-# --- The login that started this run
-
-# print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
-# parent process still has SSH_CONNECTION.
-print_login_connection() {
-    login=$$
-    while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\(..*\)/\1/p'
-        login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
-    done 2>/dev/null | head -n 1
-}
-
-# print_login_address: prints the client address of that login.
-print_login_address() {
-    print_login_connection | sed -n 's/^\([0-9A-Fa-f:.]*\) .*/\1/p'
-}
-
-# list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.
-# A detached run has lost its parents, but logind still knows its session.
-list_login_traces() {
-    traced=$$
-    while [ "${traced:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
-        sed -n 's/^Name:./Program=/p; s/^Uid:.\([0-9]*\).*/User=\1/p' "/proc/$traced/status"
-        traced=$(awk '$1 == "PPid:" { print $2 }' "/proc/$traced/status")
-    done
-    timeout 5 loginctl show-session "$(cat /proc/self/sessionid)" -p User -p Service
-} 2>/dev/null
-
-# print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
-# "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
-# key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
-# tmux and screen, whose environment may be that of an earlier login.
-print_login() {
-    login_traces=$(list_login_traces)
-    login_accounts=$(printf '%s\n' "$login_traces" User=0 | sed -n 's/^\(SUDO_UID\|User\)=\([0-9][0-9]*\)$/\2/p' |
-        sort -u | while read -r login_uid; do get_account_field passwd "$login_uid" 1; done)
-    margin 'account ' "$login_accounts"
-    case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
-    login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
-    case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
-    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
-        $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
-            for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
-            if ($2 == "publickey" && keys == "") exit
-            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
-            print "account " $4 "\nssh", $4, $2 keys
-            is_found = 1
-            exit
-        }
-        END { exit !is_found }'; then return 0; fi
-    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
-}
-
-# read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
-read_sshd_log() {
-    timeout 20 journalctl -b -r -q -o cat _UID=0 SYSLOG_IDENTIFIER=sshd SYSLOG_IDENTIFIER=sshd-session 2>/dev/null
-}
-
-# is_login_account NAME: returns whether the administrator of this run depends on the account. verify changes nothing,
-# so it has nobody to protect.
-is_login_account() {
-    [ "$call" != verify ] && print_login | grep -q -x -F -e "account $1"
-} 2>/dev/null
-
-# is_login_key NAME FINGERPRINT: returns whether the administrator of this run may depend on this key of the account.
-is_login_key() {
-    [ "$call" != verify ] && print_login | awk -v name="$1" -v key="$2" '
-        $1 == "ssh" && $2 == name && ($3 ~ /^(unknown|relayed)$/ || index($0 " ", " " key " ")) { is_used = 1 }
-        END { exit !is_used }'
-}
-
-# leave_access --fault ID TEXT ADVICE: reports a change of access that this run must not, or cannot, make. It fails, so
-# that an undo keeps its record.
-leave_access() {
-    case $call in
-        check | apply) point 'not ok' "$3" "TODO by hand: $4" ;;
-        *) failed "$1" "$2" "$3" help "$4" ;;
-    esac
-    return 1
-}
-
-# spare_login_account NAME CHANGE: reports that the change is left out, because it could lock out the administrator.
-spare_login_account() {
-    leave_access --fault "login.account|name=$1|change=$2" "account $1 started this run, so this change is left out: $2" 'repeat this from a login of root or of another account'
-}
-
-# --- Asking each question once. A reader keeps its answer in a variable, and reuses it until the node may have changed:
-# after each change, before each step of apply, and between the tries of a wait. A subshell loses what it has read.
-
-# remember_answer NAME: marks the answer of this name as current.
-remember_answer() {
-    current_answers="${current_answers:-} $1"
-}
-
-# has_answer NAME: returns whether the answer of this name is current.
-has_answer() {
-    is_word "$1" "${current_answers:-}"
-}
-
-# ask_once COMMAND...: runs a test or a reader that many entries need, unless it has already succeeded with these
-# arguments. A failure is never remembered. While changes are made, the command always runs.
-ask_once() {
-    case ${phase:-}:${call:-} in
-        need:* | *:check | *:verify) ;;
-        *) "$@"; return ;;
-    esac
-    case ${answered_commands:-} in *"<$*>"*) return 0 ;; esac
-    "$@" || return
-    answered_commands="${answered_commands:-}<$*>"
-}
-
-# forget_answers: makes every reader ask again.
-forget_answers() {
-    current_answers='' answered_commands=''
-}
-
-# --- The conditions that no host step may break: the node boots, keeps its NIC names, accepts logins, and has sources
-# that APT accepts. The program that consumes the configuration gives each answer. A condition NAME has these functions:
-#   list_NAME_inputs   prints the files and directories that the answer depends on
-#   judge_NAME         prints "VERDICT|SUBJECT|CAUSE" for each boot entry, NIC or login that it has an answer for. The
-#                      verdict is "works", "broken", or "unsure" if an unusual setup could make the subject work
-#   print_NAME_repair  prints the advice for a broken subject
-#   reload_condition_NAME  optional: loads the files again after they were put back
-
-condition_names='boot nic_names logins apt'
-
-# is_host_step STEP: returns whether the step comes from a host table.
-is_host_step() {
-    case $1 in packages | site-*) return 0 ;; esac
-    is_word "$1" "$undo_steps"
-}
-
-# judge_conditions: updates $verdicts, whose lines are "NAME|VERDICT|SUBJECT|CAUSE". It asks only the conditions whose
-# inputs have changed since the last call.
-judge_conditions() {
-    present_inputs=''
-    for condition in $condition_names; do
-        set -- "$condition=$(print_inputs_checksum "$condition")"
-        present_inputs="$present_inputs $1"
-        if is_word "$1" "${judged_inputs:-}"; then continue; fi
-        verdicts=$(printf '%s\n' "${verdicts:-}" | grep -v -e "^$condition|" -e '^$'
-            print_verdicts "$condition")
-    done
-    judged_inputs=$present_inputs
-}
-
-# print_verdicts NAME: asks one condition.
-print_verdicts() {
-    "judge_$1" </dev/null 2>/dev/null 8>&- 9>&- | sed "s/^/$1|/"
-}
-
-# print_inputs_checksum NAME: prints a checksum that changes with any input, or with the permissions of its directory.
-print_inputs_checksum() {
-    "list_$1_inputs" | sed 'p; s|/[^/]*$|/.|' | {
-        while read -r input; do set -- "$@" "$input"; done
-        shift
-        find -L "$@" -maxdepth 2 -name . -prune -printf '%p %m %U\n' -o -printf '%p %i %s %T@ %C@\n'
-    } | cksum | tr ' ' -
-} 2>/dev/null
-
-# list_lost_subjects BEFORE AFTER: prints "NAME|SUBJECT: CAUSE" for each subject whose verdict has become worse. A new
-# broken subject counts if all others of its condition worked.
-list_lost_subjects() {
-    printf '%s\n' "$1" = "$2" | awk -F '|' '
-        BEGIN { rank["works"] = 2; rank["unsure"] = 1; rank["broken"] = 0 }
-        $0 == "=" { is_after = 1 }
-        NF < 3 { next }
-        !is_after { before[$1, $3] = rank[$2]; subjects[$1]++; working[$1] += $2 == "works"; next }
-        !(($1, $3) in before) && working[$1] && working[$1] == subjects[$1] { before[$1, $3] = rank["unsure"] }
-        rank[$2] < before[$1, $3] + 0 { print $1 "|" $3 ": " substr($0, length($1 $2 $3) + 4) }'
-}
-
-# print_repairs SUBJECTS: prints the advice for each condition among these lines, which start with "NAME|".
-print_repairs() {
-    for repaired in $(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq); do "print_${repaired}_repair"; done
-}
-
-# print_without_names SUBJECTS: prints these lines without their leading "NAME|".
-print_without_names() {
-    printf '%s\n' "$1" | cut -d '|' -f 2-
-}
-
-# need_conditions: in verify, requires that the conditions hold. Otherwise it requires that the files of this run break
-# none of them.
-need_conditions() {
-    if [ "$call" != verify ]; then
-        if [ "$bad" = 0 ]; then need_harmless_candidates; fi
-        return 0
-    fi
-    for host_step in $step_names; do
-        if ! is_host_step "$host_step" || ! comes_to "$host_step"; then continue; fi
-        judge_conditions
-        for_each_line report_verdict "$verdicts"
-        return 0
-    done
-}
-
-# report_verdict 'NAME|VERDICT|SUBJECT|CAUSE': reports one subject in verify.
-report_verdict() {
-    IFS='|' read -r verdict_of verdict subject cause <<END
-$1
-END
-    case $verdict in
-        works) point ok "$step: ""$subject works" ;;
-        unsure) note "$subject could not be confirmed: $cause" ;;
-        broken)
-            need_failed --fault "condition.broken|subject=$subject" "$subject does not work" \
-                "$(print_repairs "$verdict_of")" '' "$cause"
-            ;;
-    esac
-}
-
-# --- The guard of the conditions: it judges them before a host step's first change, before a command can load the
-# step's files, and at the end of the step. $guarded_step is the step whose journal is open
-
-# begin_guard: records what works, before the current step changes anything.
-begin_guard() {
-    if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
-    judge_conditions
-    open_journal "$verdicts"
-    begin_foreign_code
-    guarded_step=$step
-}
-
-# guard_path PATH: lets the guard put back a file, or the attributes of a directory, that the step is about to change.
-guard_path() {
-    begin_guard
-    if [ -z "${guarded_step:-}" ]; then return 0; fi
-    add_to_journal "$1"
-    has_unjudged_files=yes
-}
-
-# guard_site_code: starts the guard for a site's step or a file's command, which can write files without the runtime's
-# knowledge.
-guard_site_code() {
-    begin_guard
-    if [ -n "${guarded_step:-}" ]; then add_trees_to_journal "$(list_restorable_inputs)"; fi
-}
-
-# list_restorable_inputs: prints the inputs of all conditions that are root's configuration files, and the files whose
-# effect only a real login shows.
-list_restorable_inputs() {
-    printf '%s\n' /etc/pam.d /etc/security /etc/hosts.allow /etc/hosts.deny
-    list_condition_inputs | grep -e '^/etc/' -e '^/usr/local/' -e '^/root/' | grep -v -E -e '^/etc/pve(/|$)'
-}
-
-# list_condition_inputs: prints the inputs of all conditions.
-list_condition_inputs() {
-    for condition in $condition_names; do "list_${condition}_inputs"; done 2>/dev/null | sort -u
-}
-
-# guard_before_command: tests the files that the step has written so far, because the next command may load them.
-guard_before_command() {
-    case ${has_unjudged_files:-}:${guarded_step:-} in yes:?* | *:site-*) guard_conditions ;; esac
-}
-
-# end_guard: tests the conditions at the end of a step, however it ends.
-end_guard() {
-    if [ -z "${guarded_step:-}" ]; then return 0; fi
-    guard_conditions
-    guarded_step=''
-    close_journal
-}
-
-# guard_killed_step: tests the conditions for a step that an earlier run did not finish.
-guard_killed_step() {
-    if [ ! -f "$state_dir/journal/verdicts" ]; then return 0; fi
-    read -r guarded_step <"$state_dir/journal/step"
-    verdicts=$(cat "$state_dir/journal/verdicts") judged_inputs=''
-    end_guard
-}
-
-# guard_conditions: ends the run, and puts the step's files back, if a subject has stopped working.
-guard_conditions() {
-    if [ -z "${guarded_step:-}" ]; then return 0; fi
-    has_unjudged_files='' earlier_verdicts=$verdicts
-    judge_conditions
-    if [ "$verdicts" = "$earlier_verdicts" ]; then return 0; fi
-    set -- "$(list_lost_subjects "$earlier_verdicts" "$verdicts")" "$earlier_verdicts"
-    if [ -n "$1" ]; then revert_guarded_step "$@"; fi
-}
-
-# revert_guarded_step LOST-SUBJECTS EARLIER-VERDICTS: puts the step's files back, reports the result, and exits.
-revert_guarded_step() {
-    trap '' HUP INT TERM
-    step=$guarded_step guarded_step='' is_reverting=yes phase=want on_change=''
-    if [ -z "$subtest" ]; then subtest "$step"; fi
-    with_commands_allowed revert_journal "$(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq)"
-    judge_conditions
-    lost_subjects=$(list_lost_subjects "$2" "$verdicts")
-    if [ -z "$lost_subjects" ]; then
-        failed --fault 'condition.reverted' 'this step broke something that worked, so its files were put back' found "$(print_without_names "$1")" help 'The node works as before. Correct the description, or the node'\''s configuration that this change depends on, and run the script again.'
-    else
-        failed --fault 'condition.lost' 'this step broke something that worked, and putting its files back has not repaired it' found "$(print_without_names "$lost_subjects")" \
-            help "$(print_repairs "$lost_subjects" && print_package_repair)"
-    fi
-    close_journal
-    subtest_end
-    lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
-    abort_run 1 "STOPPED in step $step: $lost_subjects"
-}
-
-# print_package_repair: names the packages that the step has installed or removed, if there are any.
-print_package_repair() {
-    if [ "$step" != install ] || [ -z "${changing_packages:-}" ]; then return 0; fi
-    # shellcheck disable=SC2086 # split into words
-    set -- $changing_packages
-    say "Packages are not put back. This step has installed or removed: $*. Reverse that with apt-get, and correct [packages]."
-}
-
-# list_journal_files: prints each file that the step may have changed, created or removed, before its directory.
-list_journal_files() {
-    {
-        cat "$state_dir/journal/files"
-        list_files_below <"$state_dir/journal/trees"
-        sed "s|^|$state_dir/journal/saved|" "$state_dir/journal/trees" | list_files_below |
-            sed "s|^$state_dir/journal/saved||"
-    } | sort -r -u
-}
-
-# list_files_below <PATHS: prints the files and links at and below these paths.
-list_files_below() {
-    while read -r tree; do find "$tree" -xdev '(' -type f -o -type l ')' ! -name "*$line_break*" 2>/dev/null; done
-}
-
-# is_in_journal_tree PATH: returns whether the file is at or below one of the journal's trees.
-is_in_journal_tree() {
-    while read -r tree; do
-        case $1 in "$tree" | "$tree"/*) return 0 ;; esac
-    done <"$state_dir/journal/trees"
-    return 1
-}
-
-# is_as_in_journal PATH: returns whether the file has its saved content and attributes, or is absent as it was.
-is_as_in_journal() {
-    set -- "$1" "$state_dir/journal/saved$1"
-    [ "$(sum_of "$1" && stat -c '%f %u %g' "$1")" = "$(sum_of "$2" && stat -c '%f %u %g' "$2")" ]
-} 2>/dev/null
-
-# --- The preview: before anything is changed, the conditions are judged with the files that the steps would write.
-# A candidate is a line "PATH|BASE64" for a new content, or "PATH|-" for a removal. The last line for a path counts.
-
-# The status of with_preview if no preview can be made.
-no_preview=125
-
-# remember_candidate PATH [COMMAND...]: adds to $candidates that the step would give PATH the content that the command
-# prints, or would remove PATH.
-remember_candidate() {
-    if is_previewed "$1"; then candidates=${candidates:-}$(print_candidate "$@")$line_break; fi
-}
-
-# remember_restored_candidate PATH: adds to $candidates that the undo would restore the original of PATH.
-remember_restored_candidate() {
-    if is_previewed "$1"; then candidates=${candidates:-}$(print_restored_candidate "$1")$line_break; fi
-}
-
-# is_previewed PATH: returns whether candidates are being collected, and a condition depends on PATH.
-is_previewed() {
-    if [ "$phase" != need ] || [ "$call" = verify ] || ! is_host_step "$step"; then return 1; fi
-    condition_inputs=${condition_inputs:-$(list_condition_inputs)}
-    for input in $condition_inputs; do
-        case $1 in "$input" | "$input"/*) return 0 ;; esac
-    done
-    return 1
-}
-
-# print_candidate PATH [COMMAND...]: prints the candidate for the command's output, or for a removal without a command.
-print_candidate() {
-    printf '%s|' "$1"
-    shift
-    if [ "$#" -gt 0 ]; then "$@" | base64 -w 0; else printf '%s' -; fi
-    echo
-}
-
-# print_restored_candidate PATH: prints the candidate for the original of PATH, if that is a file or was absent.
-print_restored_candidate() {
-    if [ -f "$state_dir/first$1" ]; then
-        print_candidate "$1" cat "$state_dir/first$1"
-    elif ! is_there "$state_dir/first$1"; then
-        print_candidate "$1"
-    fi
-}
-
-# need_harmless_candidates: requires that these files break no subject. If no preview can be made, the guard remains.
-need_harmless_candidates() {
-    if [ -z "${candidates:-}" ]; then return 0; fi
-    judge_conditions
-    preview_losses=$(with_preview "$candidates" list_preview_losses)
-    if [ -z "$preview_losses" ]; then return 0; fi
-    candidate_paths=$(printf '%s' "$candidates" | sed -n 's/|[^|]*$//p' | sort -u | paste -s -d ' ' -)
-    need_failed --fault 'condition.foreseen' 'the changes of this run would break something that works now' "The cause is among the changes to these files: $candidate_paths. Correct the description, and build again. If a change only needs another step first, apply that step with --only." \
-        '' "$(print_without_names "$preview_losses")"
-}
-
-# list_preview_losses: prints the subjects that are worse in the preview, as list_lost_subjects does.
-list_preview_losses() {
-    list_lost_subjects "$verdicts" "$(for condition in $condition_names; do print_verdicts "$condition"; done)"
-}
-
-# --- Reading the boot entries: those that the boot loader has now, and those that its next update would write. Each is
-# a line "PLACE NAME STATE FILES PARAMETERS...". PLACE is /boot, the UUID of an EFI system partition (ESP), or "next".
-# grub_entries.awk explains the other fields; STATE can also be "fails", with the error in place of the parameters
-
-# shellcheck disable=SC2016 # awk text
-awk_grub_entries='
-# --- awk/kernel/grub_entries.awk
-# Reads a grub.cfg, and prints "NAME STATE FILES PARAMETERS..." for the entry that GRUB starts by itself, whose NAME is
-# "default", and for the ordinary entry of each installed kernel, whose NAME is that of the image.
-#
-# FILES are the kernel and its initramfs, separated by commas, or "-". STATE is "linux", "waits" if the menu has no time
-# limit, "locked" if the entry needs a password, "none" if it starts nothing, or "other" if it starts something else.
-# The environment has "saved", the saved_entry of grubenv.
-
-BEGIN { Depth = 0; Choice = 0; Path[0] = "" }
-$1 == "###" && $2 == "BEGIN" { Section = $3 }
-!Depth && $1 == "set" && $2 ~ /^default=/ && !/next_entry/ { Choice = get_value($0) }
-!Depth && $1 == "set" && $2 ~ /^timeout=/ { Timeout = get_value($0) }
-!Depth && /^[ \t]*(set[ \t]+)?superusers=/ { HasSuperusers = 1 }
-!Depth && $1 == "unset" && $2 == "superusers" { HasSuperusers = 0 }
-!Depth && $1 == "export" && $2 == "superusers" { IsExported = 1 }
-!Depth && ($1 == "blscfg" || $1 == "configfile") { HasOtherEntries = 1 }
-$1 == "menuentry" || $1 == "submenu" { open_item($0) }
-Depth && $1 ~ /^linux(16|efi)?$/ { read_kernel($0) }
-Depth && $1 ~ /^initrd(16|efi)?$/ { Files[Path[Depth]] = Files[Path[Depth]] "," $NF }
-Depth && $1 ~ /^(chainloader|configfile|multiboot2?)$/ { State[Path[Depth]] = "other" }
-Depth && $1 == "}" { Depth-- }
-# A kernel outside of any entry, as in a configuration without a menu.
-!Depth && $1 ~ /^linux(16|efi)?$/ { open_item(""); read_kernel($0); Depth-- }
-END { print_entries() }
-
-function get_value(line) {
-    sub(/^[^=]*=/, "", line)
-    gsub(/["\047]/, "", line)
-    return line ~ /^[$][{]?saved_entry/ ? ENVIRON["saved"] : line
-}
-
-# Starts an entry or a submenu, whose path has its number on each level. GRUB finds it by number, title or ID.
-function open_item(line,    parent, path, part, count) {
-    parent = Path[Depth]
-    path = Path[++Depth] = parent ">" (Count[parent]++)
-    Child[parent, Count[parent] - 1] = path
-    IsRestricted[path] = line != "" && (line !~ /[ \t]--unrestricted[ \t]/ || line ~ /[ \t]--users[ \t=]/)
-    count = split(line, part, /["\047]/)
-    if (count > 2) Child[parent, part[2]] = Child[parent, part[count - 1]] = path
-    if (line !~ /gnulinux-.*-(recovery|init-[a-z]+)-/ && Section ~ /(^|\/10_linux)$/) Ordinary[++OrdinaryCount] = path
-}
-
-function read_kernel(line,    path, word) {
-    path = Path[Depth]
-    split(line, word, " ")
-    sub(/^[ \t]*[^ \t]+[ \t]+[^ \t]+[ \t]*/, "", line)
-    State[path] = "linux"
-    Files[path] = word[2]
-    Parameters[path] = line
-}
-
-# Returns the path of the default entry. GRUB takes the first item of a menu that lacks the chosen one (get_entry_number
-# and run_menu in menu.c).
-function find_default(    part, path, i) {
-    split(Choice, part, ">")
-    for (path = ""; Count[path]; path = Child[path, ((path, part[i]) in Child) ? part[i] : 0]) i++
-    return path
-}
-
-# Returns whether GRUB asks for a password on the way to an entry (grub_menu_execute_entry in menu.c). The items of a
-# submenu see the variable superusers only if it is exported (grub_env_context_open in context.c).
-function needs_password(path) {
-    for (; HasSuperusers && path != ""; sub(/>[0-9]+$/, "", path))
-        if (IsRestricted[path] && (IsExported || path ~ /^>[0-9]+$/)) return 1
-    return 0
-}
-
-function print_entries(    path, state, name, i) {
-    path = find_default()
-    state = (path in State) ? State[path] : HasOtherEntries ? "other" : "none"
-    if (needs_password(path)) state = "locked"
-    print "default", (Timeout + 0 < 0 ? "waits" : state), ((path in Files) ? Files[path] : "-"), Parameters[path]
-    for (i = 1; i <= OrdinaryCount; i++) {
-        name = Files[Ordinary[i]]
-        sub(/,.*/, "", name)
-        sub(/.*\//, "", name)
-        if (name != "" && !Seen[name]++) print name, "linux", Files[Ordinary[i]], Parameters[Ordinary[i]]
-    }
-}
-'
-
-# get_boot_loader: prints "grub" or "systemd-boot"; nothing if another loader has started the node. Only GRUB passes
-# the kernel's own path to it.
-get_boot_loader() {
-    case $(get_boot_tool):$(cat /proc/cmdline) in
-        ?*-tool:*BOOT_IMAGE=*) echo grub ;;
-        :*BOOT_IMAGE=* | :*/vmlinuz*) if command -v update-grub >/dev/null; then echo grub; fi ;;
-        :*) ;;
-        *) echo systemd-boot ;;
-    esac
-}
-
-# list_boot_partitions: prints the UUID of each ESP of proxmox-boot-tool that exists. The tool skips the missing ones,
-# and still succeeds (update_esp_func in zz-proxmox-boot).
-list_boot_partitions() {
-    cat /etc/kernel/proxmox-boot-uuids /etc/kernel/pve-efiboot-uuids 2>/dev/null | while read -r partition_id; do
-        if [ -n "$partition_id" ] && [ -e "/dev/disk/by-uuid/$partition_id" ]; then printf '%s\n' "$partition_id"; fi
-    done
-}
-
-# read_boot_place PLACE cat|ls PATH: prints a file or a directory of /boot or an ESP. An ESP is not mounted for this,
-# because that would write to it or, if read-only, make proxmox-boot-tool skip it meanwhile.
-read_boot_place() {
-    place_directory=/boot
-    case $1 in /boot | next) ;; *) place_directory=$(findmnt -n -f -o TARGET -S "/dev/disk/by-uuid/$1") ;; esac
-    if [ -n "$place_directory" ]; then
-        "$2" "$place_directory$3"
-    elif [ "$2" = ls ]; then
-        grub-fstest "/dev/disk/by-uuid/$1" ls "$3" | tr -s '/ ' '[\n*]'
-    else
-        grub-fstest "/dev/disk/by-uuid/$1" cat "$3"
-    fi
-} 2>/dev/null
-
-# list_present_entries: prints the entries that the boot loader would use now.
-list_present_entries() {
-    boot_loader=$(get_boot_loader) boot_places=/boot
-    if [ -z "$boot_loader" ]; then return 0; fi
-    if [ -n "$(get_boot_tool)" ]; then boot_places=$(list_boot_partitions); fi
-    for boot_place in $boot_places; do
-        if ! read_boot_place "$boot_place" ls / | grep -q .; then continue; fi
-        if [ "$boot_loader" = systemd-boot ]; then
-            list_systemd_boot_entries "$boot_place"
-        elif grub_config=$(read_boot_place "$boot_place" cat /grub/grub.cfg); then
-            printf '%s\n' "$grub_config" | read_grub_entries "$boot_place"
-        else
-            echo 'default other -'
-        fi | sed "s|^|$boot_place |"
-    done
-}
-
-# read_grub_entries PLACE <GRUB.CFG: prints the entries without their place.
-read_grub_entries() {
-    saved=$(read_boot_place "$1" cat /grub/grubenv </dev/null | sed -n 's/^saved_entry=//p') awk "$awk_grub_entries"
-}
-
-# list_systemd_boot_entries UUID: prints the entries without their place. The default is the newest one that matches
-# the pattern of an EFI variable or of loader.conf (config_default_entry_select in systemd's boot.c).
-list_systemd_boot_entries() {
-    entry_pattern=$(tail -q -c +5 /sys/firmware/efi/efivars/LoaderEntryDefault-* 2>/dev/null | tr -d '\0')
-    entry_pattern=${entry_pattern:-$(read_boot_place "$1" cat /loader/loader.conf | awk '$1 == "default" { print $2 }')}
-    newest_entry='other -' chosen_entry=''
-    for entry_file in $(read_boot_place "$1" ls /loader/entries | grep -e '[.]conf$' | sort -V); do
-        loader_entry=$(read_boot_place "$1" cat "/loader/entries/$entry_file" | awk '
-            $1 == "linux" { kernel = $2 }
-            $1 == "initrd" { initrd = "," $2 }
-            sub(/^[ \t]*options[ \t]+/, "") { options = options " " $0 }
-            END { print kernel == "" ? "other -" : "linux " kernel initrd options }')
-        case $entry_file in proxmox-*) newest_entry=$loader_entry && printf '%s\n' "$entry_file $loader_entry" ;; esac
-        # shellcheck disable=SC2254 # it is a pattern
-        case $entry_file in $entry_pattern | $entry_pattern.conf) chosen_entry=$loader_entry ;; esac
-    done
-    printf 'default %s\n' "${chosen_entry:-$newest_entry}"
-}
-
-# list_next_entries: prints the entries that the next update-grub or kernel update would write.
-list_next_entries() {
-    case $(get_boot_loader) in
-        systemd-boot)
-            # update_esps in zz-proxmox-boot
-            next_parameters=$(consult head -n 1 /etc/kernel/cmdline 2>/dev/null) || next_parameters=$(cat /proc/cmdline)
-            printf 'default linux - %s\n' "$next_parameters"
-            ;;
-        grub)
-            grub_config=$(try_update_grub)
-            case $?:$grub_config in
-                0:*) printf '%s\n' "$grub_config" | read_grub_entries /boot ;;
-                # The trial itself can be the cause, so this is no answer.
-                1:*'Read-only file system'* | 1:*'ermission denied'* | 1:*'not permitted'* | 1:*unreachable*) ;;
-                1:*)
-                    printf 'default fails - %s\n' "$(printf '%s\n' "$grub_config" | grep -i -m 1 -E 'error|invalid')"
-                    ;;
-            esac
-            ;;
-    esac | sed 's/^/next /'
-}
-
-# print_default_parameters <ENTRIES: prints the kernel command line of the first default entry.
-print_default_parameters() {
-    awk '$2 == "default" && $3 ~ /^(linux|waits|locked)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
-}
-
-# print_next_command_line: prints the kernel command line that the present files give the default entry, if it is known.
-print_next_command_line() {
-    list_next_entries | print_default_parameters
-}
-
-# --- The condition "apt": APT accepts its sources and its pins. One invalid entry stops every installation and update
-
-# list_apt_inputs: prints the paths that APT's answer depends on.
-list_apt_inputs() {
-    printf '%s\n' /etc/apt
-}
-
-# judge_apt: asks APT, without a network and without writing a file. With --print-uris, DoUpdate in private-update.cc
-# only reads the sources. An error in apt.conf fails both questions.
-judge_apt() {
-    command -v apt-get >/dev/null || return 0
-    judge_apt_answer 'APT'\''s list of repositories' apt-get -o Debug::NoLocking=true --print-uris update
-    if ! is_managed_by_dpkg; then return 0; fi
-    # The pins are tested without the sources, so that a fault in one does not hide a fault in the other.
-    judge_apt_answer 'APT'\''s list of pins' apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
-        -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null -o Dir::State::status=/dev/null \
-        -o APT::Default-Release= policy
-    if [ -n "$(consult apt-config shell release APT::Default-Release 2>/dev/null)" ] && has_all_apt_lists; then
-        judge_apt_answer 'APT'\''s default release' apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= \
-            -o Dir::Etc::Preferences=/dev/null -o Dir::Etc::PreferencesParts=/dev/null policy
-    fi
-}
-
-# has_all_apt_lists: returns whether APT has fetched a package list of each repository. It searches these for its
-# default release (pkgPolicy in policy.cc), so a new repository can provide that only after the next update.
-has_all_apt_lists() {
-    # shellcheck disable=SC2016 # APT's placeholders
-    consult apt-get indextargets --no-release-info --format '$(REPO_URI)$(RELEASE) $(FILENAME)' 'Created-By: Packages' |
-        while read -r apt_repository apt_list; do
-            set -- "$apt_list"*
-            if [ -e "$1" ]; then echo "$apt_repository fetched"; else echo "$apt_repository"; fi
-        done | awk '{ lists[$1] += NF - 1 } END { for (repository in lists) if (!lists[repository]) exit 1 }'
-} 2>/dev/null
-
-# judge_apt_answer SUBJECT COMMAND...: prints the verdict, with APT's first error. A failure without one is no answer.
-judge_apt_answer() {
-    if apt_errors=$(shift && consult "$@" 2>&1 >/dev/null </dev/null); then
-        printf 'works|%s\n' "$1"
-    elif apt_errors=$(printf '%s\n' "$apt_errors" | grep -m 1 -e '^E: '); then
-        printf 'broken|%s|%s\n' "$1" "${apt_errors#E: }"
-    fi
-}
-
-# print_apt_repair: prints the advice for a failure that remains, such as a source file that a package has added.
-print_apt_repair() {
-    say 'Fix or remove the entry that APT names. To find the entries of a repository: grep -r ADDRESS /etc/apt/sources.list*. If a package has added a described repository again, remove the package'\''s entry.'
-}
-
-# --- The condition "boot": each boot entry starts the installed system, and each driver in use can be loaded
-
-# shellcheck disable=SC2016 # awk text
-awk_entry_faults='
-# --- awk/kernel/entry_faults.awk
-# Prints "VERDICT FAULT DETAIL" for the kernel command line on its input, or "works". The running command line is known
-# to work, so only a difference from it counts. DETAIL is never a value, which may be a secret, except that of root=.
-# The environment has:
-#   running  the running kernel'\''s command line
-#   roots    the other values of root= that name the mounted root file system
-#   drivers  the modules in use, and "needed" those that they depend on
-
-BEGIN {
-    # These stop the boot before the services start (init in initramfs-tools, parse_proc_cmdline_item in systemd).
-    Stopping = "^(single|emergency|rescue|-b|[1sS]|break(=.*)?|noinitrd|nomodule|(rd)?init=.*sh" \
-        "|systemd[.]unit=(rescue|emergency|halt|poweroff|reboot).*)$"
-    # These say how to reach the root file system, so none may be added, changed or dropped.
-    Mounting = "^(boot|rootflags|rootfstype|nfsroot|cryptopts|cryptdevice|rd[.].*)$"
-    # These decide what is started, so none may be added.
-    Starting = "^((rd)?init|fstab|systemd[.](unit|mask|run|volatile))$"
-    read_words(ENVIRON["running"], RunningWords, RunningValues)
-}
-{ Line = Line " " $0 }
-END { print find_fault() }
-
-# Fills WORDS with each word'\''s name, and VALUES with the last value of each name, which is the one that counts.
-function read_words(line, words, values,    word, count, name, i) {
-    gsub(/["\047]/, "", line)
-    count = split(line, word, " ")
-    for (i = 1; i <= count; i++) {
-        name = word[i]
-        sub(/=.*/, "", name)
-        values[name] = substr(word[i], length(name) + 2)
-        words[word[i]] = name
-    }
-}
-
-function find_fault(    words, values, root, word, name, module) {
-    read_words(Line, words, values)
-    root = values["root"]
-    if (root != RunningValues["root"] && (root == "" || !is_among(root, ENVIRON["roots"]))) {
-        return (root ~ /AUTO$|[$]/ ? "unsure" : "broken") " root root=" (root ~ /@/ ? "(hidden)" : root)
-    }
-    for (word in words) {
-        if (word in RunningWords) continue
-        if (word ~ Stopping) return "broken stops " words[word]
-        if ((module = find_blocked_module(word)) != "") return "broken blocks " module
-    }
-    for (word in words) {
-        name = words[word]
-        if (!(word in RunningWords) && (name ~ Mounting || name ~ Starting)) return "unsure untested " name
-    }
-    for (name in RunningValues) if (name ~ Mounting && !(name in values)) return "unsure dropped " name
-    return "works"
-}
-
-# Returns a module in use that the word keeps from loading. modprobe loads a dependency in spite of its own blacklist.
-function find_blocked_module(word,    modules, module, i) {
-    gsub(/-/, "_", word)
-    if (word ~ /^module_blacklist=/) modules = ENVIRON["drivers"] " " ENVIRON["needed"]
-    if (word ~ /^modprobe[.]blacklist=/) modules = ENVIRON["drivers"]
-    for (i = split(word, module, /[=,]/); i > 1; i--) if (is_among(module[i], modules)) return module[i]
-    return ""
-}
-
-function is_among(word, list) {
-    gsub(/\n/, " ", list)
-    return word != "" && index(" " list " ", " " word " ")
-}
-'
-# shellcheck disable=SC2016 # awk text
-awk_text_options='
-# --- awk/kernel/text_options.awk
-# Reads the configuration of modprobe, and prints "MODULE NAME" for each module option whose value is neither a number
-# (kstrtoull in kstrtox.c of the kernel) nor a list of numbers. The environment has:
-#   modules     the modules whose options count, between spaces
-#   parameters  kernel parameters, of which modprobe passes each MODULE.OPTION on (kmod_config_parse_kcmdline)
-#   running     the running kernel'\''s command line, whose options are known to work
-
-BEGIN {
-    Number = "[-+]?(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9][0-9]*)"
-    for (Count = split(ENVIRON["running"], Words, " "); Count; Count--) IsKnown[normalize_option(Words[Count])] = 1
-    for (Count = split(ENVIRON["parameters"], Words, " "); Count; Count--) report_option(Words[Count])
-}
-$1 == "options" { for (Count = 3; Count <= NF && $Count !~ /^#/; Count++) report_option($2 "." $Count) }
-
-# Returns "MODULE.NAME=VALUE" without quotes, and with underscores in the names.
-function normalize_option(word,    name) {
-    gsub(/"/, "", word)
-    name = word
-    sub(/=.*/, "", name)
-    gsub(/-/, "_", name)
-    return name "=" substr(word, length(name) + 2)
-}
-
-function report_option(word,    part) {
-    word = normalize_option(word)
-    if (word in IsKnown || word !~ /^[A-Za-z0-9_]+[.][A-Za-z0-9_]+=/) return
-    if (substr(word, index(word, "=") + 1) ~ "^" Number "(," Number ")*$") return
-    split(word, part, /[.=]/)
-    if (index(ENVIRON["modules"], " " part[1] " ")) print part[1], part[2]
-}
-'
-modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d /usr/lib/modprobe.d /lib/modprobe.d'
-
-# list_boot_inputs: prints the sources of the boot files, and the boot files.
-list_boot_inputs() {
-    # shellcheck disable=SC2086 # split into words
-    printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline /boot \
-        /etc/initramfs-tools/modules $modprobe_directories
-    # The ESPs have no timestamps to compare. proxmox-boot-tool creates a mount point in this directory for each visit.
-    echo /var/tmp/espmounts
-}
-
-# print_boot_repair: prints the advice for a node that would not boot.
-print_boot_repair() {
-    say 'Do not reboot yet. Correct the cause in /etc/default/grub.d, /etc/grub.d, /etc/kernel/cmdline or /etc/modprobe.d; /proc/cmdline has parameters that work. Then run update-initramfs -u -k all, and update-grub or proxmox-boot-tool refresh.'
-}
-
-# judge_boot: prints the verdict on each boot entry and each driver in use.
-judge_boot() {
-    boot_entries=$(list_present_entries; list_next_entries)
-    printf '%s\n' "$boot_entries" | grep -e . | judge_entries | print_entry_verdicts
-    judge_drivers "$(printf '%s\n' "$boot_entries" | grep -e '^[^ ]* default ')"
-}
-
-# judge_entries <ENTRIES: prints "PLACE NAME VERDICT [FAULT DETAIL]" for each.
-judge_entries() {
-    used_drivers=$(list_used_drivers) root_names=$(list_root_names)
-    # shellcheck disable=SC2086 # split into words
-    needed_modules=$(list_needed_modules $used_drivers)
-    while read -r entry_place entry_name entry_state entry_files entry_parameters; do
-        case $entry_state in
-            linux)
-                entry_verdict=$(printf '%s\n' "$entry_parameters" | running=$(cat /proc/cmdline) roots=$root_names \
-                    drivers=$used_drivers needed=$needed_modules awk "$awk_entry_faults")
-                if [ "${entry_verdict%% *}" != broken ]; then
-                    entry_verdict=$(judge_entry_files "$entry_verdict" </dev/null)
-                fi
-                ;;
-            other) entry_verdict='unsure other' ;;
-            *) entry_verdict="broken $entry_state $entry_parameters" ;;
-        esac
-        printf '%s\n' "$entry_place $entry_name $entry_verdict"
-    done
-}
-
-# judge_entry_files VERDICT: prints the verdict, or a lower one if the entry's kernel or initramfs is missing. Only
-# packaged kernels count, because others can be on any partition. The node boots without an entry that is not the
-# default.
-judge_entry_files() {
-    case $entry_files in
-        */vmlinuz-*,*) set -- "$1" "${entry_files%%,*}" "${entry_files##*,}" ;;
-        */vmlinuz-*) set -- 'unsure missing initramfs' "$entry_files" ;;
-    esac
-    files_verdict=$1
-    shift
-    for entry_file in "$@"; do
-        case $entry_place in /boot | next) entry_file=/${entry_file##*/} ;; esac
-        if ! read_boot_place "$entry_place" ls "${entry_file%/*}/" | grep -q -x -i -F -e "${entry_file##*/}"; then
-            files_verdict="unsure missing ${entry_file##*/}"
-            if [ "$entry_name" = default ]; then files_verdict="broken ${files_verdict#* }"; fi
-        fi
-    done
-    printf '%s\n' "$files_verdict"
-}
-
-# print_entry_verdicts <JUDGED-ENTRIES: prints the output of judge_entries as verdicts with human-readable texts.
-print_entry_verdicts() {
-    while read -r entry_place entry_name entry_verdict entry_fault entry_detail; do
-        case $entry_place in
-            next) entry_place='after the next update of the boot loader' ;;
-            /boot) entry_place='in /boot/grub/grub.cfg' ;;
-            *) entry_place="on the EFI system partition $entry_place" ;;
-        esac
-        case $entry_name in
-            default) entry_name="the default boot entry $entry_place" ;;
-            *) entry_name="the boot entry $entry_name $entry_place" ;;
-        esac
-        case $entry_fault in
-            root) entry_fault="its last $entry_detail does not name the root file system" ;;
-            stops) entry_fault="the parameter $entry_detail stops the boot before the services start" ;;
-            blocks) entry_fault="a parameter blacklists the module $entry_detail, which is in use" ;;
-            untested) entry_fault="the node has not booted with this value of the parameter $entry_detail" ;;
-            dropped) entry_fault="it lacks the parameter $entry_detail, with which the node has booted" ;;
-            missing) entry_fault="its $entry_detail is missing" ;;
-            fails) entry_fault='update-grub fails'${entry_detail:+: $entry_detail} ;;
-            waits) entry_fault='the boot menu waits for a key, without a time limit' ;;
-            locked) entry_fault='GRUB waits for a password, because the entry or its submenu lacks --unrestricted' ;;
-            none | other) entry_fault='it starts no kernel of this node' ;;
-        esac
-        printf '%s\n' "$entry_verdict|$entry_name${entry_fault:+|$entry_fault}"
-    done
-}
-
-# list_root_names: prints the values of root= that name the mounted root file system.
-list_root_names() {
-    findmnt -n -v -o FSTYPE,SOURCE / | while read -r root_type root_source; do
-        if [ "$root_type" = zfs ]; then
-            printf '%s\n' "ZFS=$root_source" "zfs:$root_source"
-        elif [ -b "$root_source" ]; then
-            find -L /dev -maxdepth 3 -path /dev/fd -prune -o -samefile "$root_source" -print |
-                sed -E 'p; s,^/dev/disk/by-((part)?(uuid|label))/,\U\1=,'
-        fi
-    done
-} 2>/dev/null
-
-# list_used_drivers: prints the loadable modules of the NICs that are up, of the root file system, and of its disks.
-list_used_drivers() {
-    {
-        findmnt -n -o FSTYPE /
-        list_essential_devices | while read -r essential_device; do
-            list_device_modules "$essential_device"
-            sed -n 's/^DEVTYPE=vlan$/8021q/p; s/^DEVTYPE=bond$/bonding/p; s/^DEVTYPE=bridge$/bridge/p' \
-                "$essential_device/uevent"
-        done
-    } 2>/dev/null | sort -u | while read -r used_driver; do
-        if [ -e "/sys/module/$used_driver/initstate" ]; then printf '%s\n' "$used_driver"; fi
-    done
-}
-
-# list_needed_modules MODULE...: prints the loaded modules that these depend on.
-list_needed_modules() {
-    for holder in "$@"; do
-        for held in /sys/module/*/holders/"$holder"; do
-            if [ -L "$held" ]; then printf '%s\n' "$held"; fi
-        done
-    done | cut -d / -f 4 | sort -u
-}
-
-# list_essential_devices: prints the sysfs directory of each NIC that is up, and of each disk of the root file system.
-list_essential_devices() {
-    grep -s -l -x up /sys/class/net/*/operstate | sed 's|/operstate$||'
-    # /proc/self/mounts may call the device /dev/root.
-    findmnt -n -v -o SOURCE,FSTYPE / | while read -r root_source root_type; do
-        if [ "$root_type" = zfs ]; then
-            zpool list -H -v -L -P "${root_source%%/*}" | awk '$1 ~ /^\// { print $1 }'
-        else
-            printf '%s\n' "$root_source"
-        fi
-    done | while read -r root_device; do
-        lsblk -n -r -s -o KNAME "$root_device" 2>/dev/null | sed 's|^|/sys/class/block/|'
-    done
-}
-
-# list_device_modules DIRECTORY: prints the modules that drive a device, and the controllers that it is attached to.
-list_device_modules() {
-    device_path=$(readlink -f "$1")
-    while [ -n "$device_path" ]; do
-        readlink "$device_path/driver/module"
-        device_path=${device_path%/*}
-    done | sed 's|.*/||'
-}
-
-# judge_drivers COMMAND-LINES: prints the verdict on each driver in use, for a boot with these kernel parameters.
-judge_drivers() {
-    used_drivers=$(list_used_drivers)
-    if [ -z "$used_drivers" ]; then return 0; fi
-    modprobe_rules=$(read_modprobe_rules) || return 0
-    for used_driver in $used_drivers; do
-        driver_subject="the driver $used_driver after a reboot"
-        blocking_rule=$(printf '%s\n' "$modprobe_rules" | find_blocking_rule "$used_driver")
-        invalid_option=$(printf '%s\n' "$modprobe_rules" | find_invalid_option "$used_driver" "$1")
-        if [ -n "$invalid_option" ]; then
-            printf '%s\n' "broken|$driver_subject|""the module option $invalid_option must be a number without a unit, or the module does not load"
-        elif [ -n "$blocking_rule" ]; then
-            rule_text=${blocking_rule#* }
-            rule_files=$(list_rule_files "$rule_text")
-            printf '%s\n' "${blocking_rule%% *}|$driver_subject|""$rule_text in $rule_files keeps it from loading"
-        else
-            printf '%s\n' "works|$driver_subject"
-        fi
-    done
-}
-
-# find_invalid_option MODULE COMMAND-LINES <RULES: prints "MODULE.NAME" for an option of the module or a dependency that
-# must be a number, and is none. The kernel would not load the module (parse_args in kernel/params.c).
-find_invalid_option() {
-    modules=" $1 $(list_needed_modules "$1" | tr '\n' ' ')" parameters=$2 running=$(cat /proc/cmdline) \
-        awk "$awk_text_options" | while read -r option_module option_name; do
-        if is_numeric_option "$option_module" "$option_name"; then printf '%s\n' "$option_module.$option_name"; fi
-    done | sed -n 1p
-}
-
-# is_numeric_option MODULE NAME: returns whether the loaded module shows a number, and does not declare it as text.
-is_numeric_option() {
-    grep -q -s -x -E -e '-?[0-9]+(,-?[0-9]+)*' "/sys/module/$1/parameters/$2" &&
-        ! modinfo -F parmtype "$1" 2>/dev/null | grep -q -x -E -e "$2:(array of )?(charp|string|bint)"
-}
-
-# read_modprobe_rules: prints modprobe's configuration, without the aliases that the modules bring. Fails without an
-# answer.
-read_modprobe_rules() {
-    modprobe_rules=$(consult modprobe -n -c 2>/dev/null) || return 1
-    printf '%s\n' "$modprobe_rules" | sed '/^# End of configuration/,$d'
-}
-
-# find_blocking_rule MODULE <RULES: prints "broken|unsure KIND MODULE" for a rule that keeps the module from loading at
-# boot. An install rule replaces the loading, also of a dependency (kmod_module_probe_insert_module in libkmod). A
-# blacklist does not apply to a module that is loaded by its name, as the initramfs does with those that it lists.
-find_blocking_rule() {
-    needed=" $(list_needed_modules "$1" | tr '\n' ' ')" by_name=$(list_modules_loaded_by_name) awk -v module="$1" '
-        $1 == "install" && ($2 == module || index(ENVIRON["needed"], " " $2 " ")) && !/--ignore-install| -i |insmod/ {
-            verdict = $NF ~ /(^|\/)(true|false|:|[0-9]+)$/ ? "broken" : "unsure"
-        }
-        $1 == "alias" && $2 == module && $3 != module { verdict = "unsure" }
-        $1 == "blacklist" && $2 == module { verdict = index(ENVIRON["by_name"], "," module ",") ? "unsure" : "broken" }
-        verdict && (found == "" || verdict == "broken") { found = verdict " " $1 " " $2 }
-        { verdict = "" }
-        END { if (found != "") print found }'
-}
-
-# list_modules_loaded_by_name: prints, between commas, the modules that the initramfs lists, and those that the running
-# kernel's command line blacklists. If one of the latter is in use, something has loaded it by name.
-list_modules_loaded_by_name() {
-    printf ',%s,' "$({
-        awk '{ print $1 }' "$(existing /etc/initramfs-tools/modules)"
-        tr ' ' '\n' </proc/cmdline | sed -n 's/^modprobe[.]blacklist=//p'
-    } | tr '\n-' ',_')"
-}
-
-# list_rule_files 'KIND MODULE': prints, in one line, the files that have this rule. modprobe also takes rules from the
-# running kernel's command line.
-list_rule_files() {
-    rule_pattern=$(printf '%s' "$1" | sed 's/_/[-_]/g; s/ /[[:space:]]+/')
-    # shellcheck disable=SC2086 # split into words
-    consult grep -R -s -l -E --include='*.conf' -e "^[[:space:]]*$rule_pattern([[:space:]]|\$)" $modprobe_directories |
-        awk -F / '!seen[$NF]++ { files = files " " $0 } END { print files == "" ? "/proc/cmdline" : substr(files, 2) }'
-}
-
-# print_default_loss ENTRIES OTHER-ENTRIES: prints the cause if the default entry among the others has a worse verdict,
-# or renames a NIC. Otherwise it prints nothing.
-print_default_loss() {
-    if [ "$(rank_default_entries "$2")" -lt "$(rank_default_entries "$1")" ]; then
-        printf '%s\n' "$2" | grep -e '^[^ ]* default ' | judge_entries | print_entry_verdicts | cut -s -d '|' -f 3-
-    else
-        list_renamed_nics "$(printf '%s\n' "$1" | print_default_parameters)" \
-            "$(printf '%s\n' "$2" | print_default_parameters)"
-    fi | grep -m 1 -e .
-}
-
-# rank_default_entries ENTRIES: prints 2 if all default entries work, 1 if one is unsure, and 0 if one is broken.
-rank_default_entries() {
-    printf '%s\n' "$1" | grep -e '^[^ ]* default ' | judge_entries | awk '
-        $3 == "broken" { is_broken = 1 }
-        $3 == "unsure" { is_unsure = 1 }
-        END { print is_broken ? 0 : 2 - is_unsure }'
-}
-
-# --- The condition "logins": the administrator can log in again, and so can the other nodes, with the tunnel that
-# migration needs. sshd and the account database answer. PAM's rules and sudo are not asked
-
-# list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
-list_logins_inputs() {
-    printf '%s\n' "$ssh_dir" /usr/sbin/sshd /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/tcb /etc/nologin \
-        /root/.ssh
-    cat "$sshd_config" "$sshd_config".d/*.conf 2>/dev/null | awk 'tolower($1) ~ /^(include|authorizedkeysfile)$/ {
-        for (i = 2; i <= NF; i++) {
-            path = $i
-            sub("/[^/]*[*?%].*", "", path)
-            if (path ~ "^/.*/") print path
-        }
-    }'
-    for login_uid in $(list_login_traces | sed -n 's/^\(SUDO_UID\|User\)=\([1-9][0-9]*\)$/\2/p' | sort -u); do
-        get_account_field passwd "$login_uid" 6 | sed 's|$|/.ssh|'
-    done
-}
-
-# judge_logins: judges the login of this run, and root's login and tunnel from each other node. On the console, root's
-# key login is tested instead of the first.
-judge_logins() {
-    sshd_error=$(consult /usr/sbin/sshd -t 2>&1) && sshd_error=''
-    own_logins=$(print_login | grep -e '^ssh ' || printf 'ssh root assumed\n')
-    client_address=$(print_login_address | grep . || printf 0.0.0.0)
-    printf '%s\n' "$own_logins" | while read -r _ user method key _; do
-        subject="the SSH login of $user from $client_address"
-        if [ "$client_address" = 0.0.0.0 ]; then subject="the SSH login of $user"; fi
-        judge_own_login "$user" "$client_address" "$method" "$key" | print_login_verdict "$subject"
-    done
-    for other_node in $other_nodes; do
-        other_name=${other_node%%=*}
-        list_login_faults root "${other_node#*=}" pubkey |
-            print_login_verdict "the SSH login of root from $other_name"
-        list_tunnel_faults "${other_node#*=}" | print_login_verdict "the migration tunnel from $other_name"
-    done
-}
-
-# print_logins_repair: prints the advice for a broken login.
-print_logins_repair() {
-    say 'Keep this session open until a new login works. See: sshd -t; sshd -T -C user=NAME,addr=ADDRESS; chage -l NAME'
-}
-
-# judge_own_login USER ADDRESS METHOD [FINGERPRINT]: prints the faults of the administrator's login. If its method is
-# not known, either method will do, and no fault is certain.
-judge_own_login() {
-    case $3 in
-        publickey | relayed) list_login_faults "$1" "$2" pubkey "${4:-}" ;;
-        password) list_login_faults "$1" "$2" password ;;
-        keyboard-interactive*) list_login_faults "$1" "$2" kbdinteractive ;;
-        *)
-            if [ "$3" != assumed ] && [ -z "$(list_login_faults "$1" "$2" password)" ]; then return 0; fi
-            list_login_faults "$1" "$2" pubkey | sed 's/^broken /unsure /'
-            ;;
-    esac
-}
-
-# print_login_verdict SUBJECT <FAULTS: prints the verdict for lines "broken CAUSE" and "unsure CAUSE".
-print_login_verdict() {
-    subject=$1 awk '
-        NF > 1 { causes[$1] = causes[$1] "; " substr($0, length($1) + 2) }
-        END {
-            verdict = ("broken" in causes) ? "broken" : ("unsure" in causes) ? "unsure" : "works"
-            print verdict "|" ENVIRON["subject"] "|" substr(causes[verdict], 3)
-        }'
-}
-
-# list_login_faults USER ADDRESS pubkey|password|kbdinteractive [FINGERPRINT]: prints "broken CAUSE" for whatever blocks
-# this login, and "unsure CAUSE" for whatever may block it.
-list_login_faults() {
-    if [ -n "$sshd_error" ]; then
-        # Only a running sshd has its directory in /run.
-        case $sshd_error in *'privilege separation directory'*) printf 'unsure ' ;; *) printf 'broken ' ;; esac
-        printf '%s\n' "$sshd_error" | tr -d '\r' | head -n 1
-        return 0
-    fi
-    login_settings=$(print_sshd_settings "$1" "$2")
-    {
-        # The key files are judged by their contents. ListenAddress is judged below, and any port will do.
-        list_login_blockers "$1" "$2" "$3" | grep -v -e '^authorizedkeysfile ' -e '^listenaddress '
-        list_account_faults "$1" "$3" "$login_settings"
-    } | sed 's/^/broken /; s/^broken \(authenticationmethods .*,\)/unsure \1/' # a second factor may be at hand
-    if [ "$3" = pubkey ]; then list_key_faults "$1" "${4:-}" "$login_settings"; fi
-    printf '%s\n' "$login_settings" | list_session_blockers | sed 's/^/unsure /'
-}
-
-# list_account_faults USER METHOD SSHD-SETTINGS: prints why the account cannot get a shell by this method.
-list_account_faults() {
-    if ! getent passwd "$1" >/dev/null; then say 'the account does not exist' && return 0; fi
-    list_account_blockers "$1" "$3"
-    if is_account_expired "$1"; then say 'the account has expired'; fi
-    case $(get_account_field passwd "$1" 7) in */nologin | */false) say 'the account has no login shell' ;; esac
-    if [ "$1" != root ] && [ -e /etc/nologin ]; then say '/etc/nologin exists'; fi
-    # An account that is not in the shadow file has its password elsewhere.
-    if [ "$2" != pubkey ] && getent shadow "$1" >/dev/null && ! has_account_password "$1"; then
-        say 'the account'\''s password is locked'
-    fi
-}
-
-# list_key_faults USER FINGERPRINT SSHD-SETTINGS: prints a fault if no file that sshd trusts has the key, or any key if
-# FINGERPRINT is empty. Keys may also come from a command or a CA, and the nodes exchange theirs when they join.
-list_key_faults() {
-    if printf '%s\n' "$3" | grep -q -E -e '^(authorizedkeyscommand|trustedusercakeys) /'; then return 0; fi
-    key_patterns=$(printf '%s\n' "$3" | sed -n 's/^authorizedkeysfile //p')
-    key_verdict=unsure key_cause="the key is in none of $key_patterns"
-    if [ -n "$2" ]; then key_verdict=broken; fi
-    while read -r trusted_kind trusted_file; do
-        case $trusted_kind in '' | unseen) continue ;; esac
-        trusted_keys=$(print_key_file "$1" "$trusted_file") || key_verdict=unsure
-        printf '%s\n' "$trusted_keys" | read_authorized_keys | grep -q -e "^${2:-SHA256}" || continue
-        case $3 in *'strictmodes no'*) return 0 ;; esac
-        unsafe_path=$(find_unsafe_key_path "$1" "$trusted_file" "$(get_account_field passwd "$1" 6)")
-        if [ -z "$unsafe_path" ]; then return 0; fi
-        key_verdict=broken key_cause="sshd ignores the keys, because other users can change $unsafe_path"
-    done <<END
-$(printf '%s\n' "$3" | list_trusted_key_files "$1")
-END
-    printf '%s %s\n' "$key_verdict" "$key_cause"
-}
-
-# list_trusted_key_files USER <SSHD-SETTINGS: prints the records of list_matching_key_files for each AuthorizedKeysFile.
-list_trusted_key_files() {
-    expand_key_settings "$1" | while read -r pattern_kind key_pattern; do
-        if [ "$pattern_kind" != unseen ]; then list_matching_key_files "$1" own "$key_pattern"; fi
-    done
-}
-
-# find_unsafe_key_path USER FILE HOME: prints the first of the file and its parents, up to HOME, that others may change
-# (safe_path in OpenSSH's misc.c). Debian's sshd accepts write access for a group of only that user.
-find_unsafe_key_path() {
-    set -- "$1" "$(readlink -f "$2")" "$(readlink -f "$3")"
-    while [ -n "$2" ]; do
-        find "$2" -prune '(' ! -user 0 ! -user "$1" -o -perm -002 -o -perm -020 ! -gid "$(id -g "$1")" ')' |
-            grep . && return 0
-        if [ "$2" = "$3" ]; then return 0; fi
-        set -- "$1" "${2%/*}" "$3"
-    done
-}
-
-# list_tunnel_faults ADDRESS: prints the settings that keep root from forwarding a Unix socket, as secure migration does
-# (fork_ssh_tunnel in PVE/Tunnel.pm). The TCP settings apply to sockets too (channel_connect_to_path in OpenSSH).
-list_tunnel_faults() {
-    tunnel_verdict=broken
-    if grep -q -s -E -e '^migration:.*insecure' /etc/pve/datacenter.cfg; then tunnel_verdict=unsure; fi
-    print_sshd_settings root "$1" | awk -v verdict="$tunnel_verdict" '
-        /^allow(tcp|streamlocal)forwarding (no|remote)$/ || $0 == "disableforwarding yes" { print verdict, $0 }
-        $1 == "permitopen" && $2 != "any" { print verdict, $0 }'
-}
-
-# --- The condition "nic_names": at the next boot, each NIC that is in use has the name that its configuration needs
-
-# list_nic_names_inputs: prints the directories of udev's rules and link files, and the sources of the command line.
-list_nic_names_inputs() {
-    for udev_prefix in /etc /run /usr/local/lib /usr/lib; do
-        printf '%s\n' "$udev_prefix/systemd/network" "$udev_prefix/udev/rules.d"
-    done
-    printf '%s\n' /etc/default/grub /etc/default/grub.d /etc/sysconfig/grub2 /etc/grub.d /etc/kernel/cmdline
-}
-
-# judge_nic_names: asks udev about each NIC that is in use.
-judge_nic_names() {
-    command -v udevadm >/dev/null || return 0
-    judge_nics_with "$(print_next_command_line | grep . || cat /proc/cmdline)"
-}
-
-# judge_nics_with COMMAND-LINE: prints the verdict on each NIC that is in use, for a boot with these kernel parameters.
-judge_nics_with() {
-    for nic in $(list_used_nics); do
-        print_udev_trace "$nic" "$1" | read_next_nic_name | print_nic_verdict "$nic"
-    done
-}
-
-# list_renamed_nics COMMAND-LINE OTHER-COMMAND-LINE: prints "SUBJECT: CAUSE" for each NIC that keeps its name with the
-# first one, and loses it with the other.
-list_renamed_nics() {
-    if [ -z "$1" ] || [ -z "$2" ] || [ "$1" = "$2" ]; then return 0; fi
-    list_lost_subjects "$(judge_nics_with "$1" | sed 's/^/|/')" "$(judge_nics_with "$2" | sed 's/^/|/')" | cut -c 2-
-} 2>/dev/null
-
-# print_nic_names_repair: prints the advice for a NIC that would be renamed.
-print_nic_names_repair() {
-    say 'Do not reboot yet: the network configuration needs the present name. Remove the file that renames the NIC, or keep the name by a .link file in /etc/systemd/network. Then run: update-initramfs -u -k all. If /etc/network/interfaces.new exists, it is installed at boot, and must have the same names.'
-}
-
-# list_used_nics: prints the names of the hardware NICs that are up.
-list_used_nics() {
-    for nic_path in /sys/class/net/*; do
-        if [ -e "$nic_path/device" ] && read -r nic_flags <"$nic_path/flags" && [ $((nic_flags & 1)) = 1 ]; then
-            printf '%s\n' "${nic_path##*/}"
-        fi
-    done
-}
-
-# read_next_nic_name <TRACE: prints "assigned NAME FILE" if FILE gives that name, "kernel" if nothing renames the NIC,
-# and nothing if udev gave no answer (link_get_config and link_generate_new_name in systemd's link-config.c). An empty
-# name renames nothing (rename_netif in udev-event.c); a rule of Proxmox VE gives one to each ordinary NIC.
-read_next_nic_name() {
-    awk '
-        /^ *SUBSYSTEM=net$/ { has_answer = 1 }
-        sub(/.*Config file /, "") && / is applied/ { link_file = $1 }
-        /Policy \*[a-z]*\* yields|using specified Name=/ { is_named = 1 }
-        /[.]rules:[0-9]+ NAME \047.*\047$/ { has_answer = 1; rule = $(NF - 2); name = substr($NF, 2, length($NF) - 2) }
-        END {
-            if (!has_answer) exit
-            if (name != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
-            else if (name != "" && is_named) print "assigned", name, link_file
-            else print "kernel"
-        }'
-}
-
-# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict.
-print_nic_verdict() {
-    read -r named_how next_name naming_file || return 0
-    nic_verdict=unsure nic_cause='no udev rule or .link file is known to give it this name'
-    case $named_how:$next_name in
-        *:"$1") nic_verdict=works nic_cause='' ;;
-        kernel:*) if ! is_renamed_nic "$1"; then nic_verdict=works nic_cause=''; fi ;;
-        assigned:*)
-            nic_cause="$naming_file renames it to $next_name"
-            if is_matched_by_changed_mac "$1" "$naming_file"; then nic_cause="$nic_cause. "'If a bond has changed the NIC'\''s MAC address, write PermanentMACAddress= instead of MACAddress= in each .link file'; fi
-            if is_rename_configured "$1" "$next_name"; then
-                nic_verdict=works nic_cause=''
-            elif ! may_match_other_rule "$1" "$naming_file"; then
-                nic_verdict=broken
-            fi
-            ;;
-    esac
-    printf '%s|%s|%s\n' "$nic_verdict" "the name of NIC $1 after a reboot" "$nic_cause"
-}
-
-# is_rename_configured NIC NEW-NAME: returns whether the network configuration of the next boot has the new name, and no
-# longer uses the present one. pvenetcommit.service installs interfaces.new, which Proxmox's pinning tool writes.
-# Proxmox VE adds "iface NAME inet manual" for each NIC that it sees, so that line is no use of a name.
-is_rename_configured() {
-    next_interfaces=/etc/network/interfaces.new
-    if [ ! -e "$next_interfaces" ]; then next_interfaces=/etc/network/interfaces; fi
-    cat "$next_interfaces" /etc/network/interfaces.d/* 2>/dev/null | awk -v old="$1" -v new="$2" '
-        $1 ~ /^#/ { next }
-        { is_unused = $1 == "iface" && $4 == "manual"; gsub(/[^-A-Za-z0-9_]/, " "); $0 = " " $0 " " }
-        index($0, " " new " ") { has_new = 1 }
-        index($0, " " old " ") && !is_unused { has_old = 1 }
-        END { exit !has_new || has_old }'
-}
-
-# is_matched_by_changed_mac NIC FILE: returns whether the link file matches by a MAC address, and that of the NIC was
-# replaced, as a bond does (NET_ADDR_SET in linux/netdevice.h).
-is_matched_by_changed_mac() {
-    [ "$(cat "/sys/class/net/$1/addr_assign_type" 2>/dev/null)" = 3 ] && consult grep -q -s -e '^ *MACAddress *=' "$2"
-}
-
-# may_match_other_rule NIC FILE: returns whether another rule than FILE may name the NIC at boot. udev sees the present
-# name and MAC address, so a rule for the kernel's name, or for the address that a bond has replaced, matches only then.
-may_match_other_rule() {
-    if [ "${2##*/}" = 99-default.link ] && is_renamed_nic "$1"; then return 0; fi
-    ip -o link show dev "$1" | grep -q -e ' permaddr '
-}
-
-# is_renamed_nic NIC: returns whether the NIC no longer has the kernel's name (NET_NAME_RENAMED in linux/netdevice.h).
-is_renamed_nic() {
-    [ "$(cat "/sys/class/net/$1/name_assign_type")" = 4 ]
-}
-
-# --- systemd units
-
-# look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and $unit_file.
-# $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
-look_at_unit() {
-    unit=$1
-    # check and verify change nothing, so they query all units at once and reuse the result.
-    if [ "$call" != check ] && [ "$call" != verify ]; then
-        seen_units=$(query_units "$1")
-    elif ! has_answer units; then
-        # shellcheck disable=SC2086 # split into words
-        seen_units=$(query_units "$1" $unit_names)
-        remember_answer units
-    elif ! is_word "$1" "$seen_units"; then
-        seen_units=$seen_units$(query_units "$1")
-    fi
-    # shellcheck disable=SC2086 # split into words, because dash is slow at cutting long strings
-    set -- $seen_units
-    while [ "$#" -gt 6 ] && [ "$1" != "$unit" ] && [ "$2" != "$unit" ]; do shift 6; done
-    unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
-}
-
-# query_units UNIT...: prints "UNIT ID LOAD ACTIVE STATE FILE" for each unit, all on one line.
-query_units() {
-    unit_facts=Id,LoadState,ActiveState,UnitFileState,ConditionResult,ConditionTimestampMonotonic,Job
-    systemctl show -p "$unit_facts" -- "$@" 2>/dev/null | asked=$* awk '
-        BEGIN { RS = ""; FS = "[=\n]"; ORS = " "; split(ENVIRON["asked"], unit, " ") }
-        {
-            split("", is)
-            for (i = 1; i < NF; i += 2) is[$i] = $(i + 1)
-            # For a unit generated from a SysV script, only is-enabled has the answer.
-            if (is["LoadState"] == "loaded" && is["UnitFileState"] ~ /^(generated|bad)?$/) {
-                is_off = system("systemctl is-enabled \047" is["Id"] "\047 >/dev/null 2>&1")
-                is["UnitFileState"] = is_off ? "disabled" : "enabled"
-            }
-            state = is["ConditionResult"] == "no" && is["ConditionTimestampMonotonic"] > 0 ? "unmet" : "-"
-            if (is["Job"] > 0 || is["ActiveState"] ~ /activating$/) state = "busy"
-            sub(/reloading/, "active", is["ActiveState"])
-            sub(/^$/, "-", is["UnitFileState"])
-            print unit[NR], is["Id"], is["LoadState"], is["ActiveState"], state, is["UnitFileState"]
-        }'
-}
-
-# want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
-# needed; "present" skips missing units. It also skips masked ones, and disabled ones on systems whose packages enable
-# their units.
-want_units() {
-    units_rule=$1 units_what=$2
-    shift 2
-    if [ "$phase-$units_rule" = need-present ]; then return 0; fi
-    for unit in "$@"; do
-        # Right after a boot, systemd may still be starting the unit. apply does not wait, but starts it.
-        if ! find_unit_verbs && [ "$phase-$call" = want-verify ]; then
-            wait_for "$unit" "$limit_unit" find_unit_verbs
-        fi
-        if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
-        if [ "$unit_load" = not-found ] && will_provide unit "$unit"; then
-            unit_load=loaded unit_verbs=enable
-            if [ "$units_what" = run ]; then unit_verbs='enable start'; fi
-        fi
-        case $phase-$unit_load in
-            want-loaded) want_unit ;;
-            want-disabled) point ok "$unit" 'SKIP disabled: left unchanged' ;;
-            want-masked) point ok "$unit" 'SKIP masked: left unchanged' ;;
-            want-*) point ok "$unit" 'SKIP not installed on this system' ;;
-            *-loaded) ;;
-            *-masked) need_failed --fault "unit.masked|unit=$unit" "$unit is masked" "If the unit no longer needs to be masked: systemctl unmask $unit" ;;
-            *) need_failed --fault "unit.missing|unit=$unit" "unit $unit does not exist" "Install the package that provides $unit. If it is installed, check that its version fits this target." ;;
-        esac
-    done
-}
-
-# want_unit: corrects or reports the unit that find_unit_verbs has just examined.
-want_unit() {
-    if [ -n "$unit_verbs" ]; then
-        case $unit_verbs in
-            start) set -- --fault "unit.start_failed|unit=$unit" "$unit is not running" ;;
-            enable) set -- --fault "unit.not_enabled|unit=$unit" "$unit is not enabled" ;;
-            *) set -- --fault "unit.off|unit=$unit" "$unit is not enabled and not running" ;;
-        esac
-        # shellcheck disable=SC2086 # split into words
-        differs "$@" "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
-        # A unit that runs but is not enabled is stopped after a reboot.
-        if [ "$units_what $unit_verbs" = 'run enable' ]; then
-            conditionally differs "$unit" start '' set_unit "$unit" start
-        fi
-        if [ "$call" != apply ]; then return 0; fi
-        find_unit_verbs
-    fi
-    case $unit_verbs-$unit_active-$unit_state in
-        -active-*) same "$unit is enabled and running" ;;
-        -*-unmet) point ok "$unit" 'SKIP the unit'\''s start condition is not met on this node' ;;
-        -*) same "$unit is enabled" ;;
-        *)
-            unit_wrong="$unit is not running"
-            unit_do="To find the cause: systemctl status $unit_id; journalctl -b -u $unit_id"
-            if [ "$units_rule-$call" = required-apply ]; then stop "$unit_wrong" "$unit_do"; fi
-            failed "$unit_wrong" help "$unit_do"
-            ;;
-    esac
-}
-
-# wait_for_start UNIT: waits until systemd has finished starting the unit. If it is not running then, "differs" must not
-# report a change.
-wait_for_start() {
-    wait_for "$1" "$limit_unit" find_unit_verbs
-    if [ -n "$unit_verbs" ]; then differs_how=''; fi
-}
-
-# find_unit_verbs: sets $unit_verbs to the systemctl commands that $unit needs. Fails while systemd is still working on
-# the unit.
-find_unit_verbs() {
-    look_at_unit "$unit"
-    unit_verbs=''
-    case $unit_file in disabled | linked* | *-runtime) unit_verbs=enable ;; esac
-    case $units_what-$unit_active-$units_rule-$unit_state in
-        boot-* | run-active-* | run-*-present-unmet) ;;
-        *) unit_verbs="${unit_verbs:+$unit_verbs }start" ;;
-    esac
-    [ -z "$unit_verbs" ] || [ "$unit_state" != busy ]
-}
-
-# on_change UNIT: names the service to reload if one of the following files changes.
-on_change() {
-    on_change=$1
-}
-
-# settle UNIT COMMAND...: runs the command if the unit's files have changed. That includes changes by an earlier run
-# that was killed.
-settle() {
-    if [ "$phase" != want ]; then return 0; fi
-    if ! is_word "$1" "$touched" && [ ! -e "$state_dir/pending/$1" ]; then return 0; fi
-    settled=$1
-    shift
-    differs --fault "unit.outdated|unit=$settled|command=$*" "$settled has not loaded its changed configuration; to fix: $*" \
-        "$settled" "run $*" '' reload_unit "$settled" "$@"
-}
-
-# need_time_zone ZONE: requires that the time zone is installed.
-need_time_zone() {
-    need --fault "time.zone_known|zone=$1" "time zone $1 is not installed" \
-        "time zone $1 is installed" 'Install the tzdata package.' test -f "/usr/share/zoneinfo/$1"
-}
-
-# want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs. All others are stopped,
-# and those in MASKED are also masked, because an old pve-cluster would start them again. Each input line "UNIT FILE
-# TEXT" is a line for that unit's configuration.
-want_time_service() {
-    time_masked=$1
-    shift
-    time_lines='' time_ids='' time_running='' time_enabled='' time_off=''
-    while IFS= read -r time_line; do time_lines=$time_lines$time_line$line_break; done
-    for time_unit in "$@"; do
-        look_at_unit "$time_unit"
-        if is_word "$unit_id" "$time_ids"; then continue; fi # an alias of an earlier unit
-        time_ids="$time_ids $unit_id"
-        case $unit_load-$unit_active-$unit_file in
-            loaded-active-*) time_running="$time_running $unit" ;;
-            loaded-*-enabled) time_enabled="$time_enabled $unit" ;;
-            loaded-*) time_off="$time_off $unit" ;;
-        esac
-    done
-    time_service=''
-    for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
-    need --fault 'time.service' 'no time service is available' \
-        'a time service is installed' "If a time service is masked and no longer needs to be: systemctl unmask NAME. Otherwise install one of: $*" test -n "$time_service"
-    if [ -z "$time_service" ]; then return 0; fi
-    on_change "$time_service"
-    if [ -n "$time_lines" ]; then want_time_servers "$time_service" "$time_lines"; fi
-    want_units required run "$time_service"
-    settle "$time_service" systemctl restart "$time_service"
-    if [ "$phase" = need ]; then return 0; fi
-    for time_unit in $time_running $time_enabled; do
-        if [ "$time_unit" = "$time_service" ]; then continue; fi
-        time_verbs='disable stop'
-        if is_word "$time_unit" "$time_masked"; then time_verbs='disable stop mask'; fi
-        # shellcheck disable=SC2086 # split into words
-        differs --fault "time.rival|other=$time_unit|unit=$time_service" "$time_unit is a second time service beside $time_service" \
-            "$time_unit" "disable and stop: $time_service is the time service" '' set_unit "$time_unit" $time_verbs
-    done
-}
-
-# want_time_servers UNIT LINES: ensures that the unit's configuration file, which must be a known one, lists the time
-# servers.
-want_time_servers() {
-    time_file=$(printf '%s' "$2" | awk -v unit="$1" '$1 == unit { print $2; exit }')
-    need --fault "time.config|unit=$1|path=${time_file:--}" "the configuration file of $1 is missing or unknown; expected: ${time_file:--}" \
-        "the configuration file of $1 exists; found: ${time_file:--}" 'Another build of this service may use a different file. Install this system'\''s default time service, or remove servers from [time] in the description and configure them manually.' test -f "$time_file"
-    if [ ! -f "$time_file" ]; then return 0; fi
-    want_block "$time_file" 'time servers' last <<END
-$(printf '%s' "$2" | sed -n "s|^$1 $time_file ||p")
-END
-}
-
-# --- Host names
-
-# want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
-# way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback
-# address.
-want_hosts() {
+need_bare_mountpoint() {
+    strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
+    need --fault "cluster.bare|found=${strays:-none}" "the pmxcfs mount point /etc/pve is not empty; found: ${strays:-none}" \
+        "the pmxcfs mount point /etc/pve is empty; found: ${strays:-none}" 'These files were written while pmxcfs was down. Move them away, and review them once it is running: mkdir -p /root/etc-pve && find /etc/pve -mindepth 1 -maxdepth 1 -exec mv {} /root/etc-pve/ '\'';'\''' test -z "$strays"
+}
+
+# need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
+# config.db with SQLite while pmxcfs runs deletes the log, and the scripts of an earlier release did that.
+need_database_log() {
+    pmxcfs_pid=''
+    read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
+    if [ -z "$pmxcfs_pid" ]; then return 0; fi
+    need --fault 'cluster.log' 'changes to /etc/pve are not being saved on this node'\''s disk' \
+        'changes to /etc/pve are saved on this node'\''s disk' 'pmxcfs is writing to a deleted write-ahead log (config.db-wal). First make a copy: cp -r /etc/pve /root/etc-pve; then restart pmxcfs: systemctl restart pve-cluster; then copy back any missing files.'' ''In a cluster, repair one node at a time, while the others are up.' \
+        test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
+}
+
+# look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
+# pmxcfs is down. It also sets the variables of load_corosync_conf.
+look_member() {
+    member_file=/etc/pve/corosync.conf
+    if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
+    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else load_corosync_conf </dev/null; fi
+    member_cluster=$corosync_cluster member_nodes=$corosync_nodes
+}
+
+# is_member: returns whether this node is in a cluster.
+is_member() {
     look_member
-    # check changes nothing, so it reuses the result of the first phase, unless apply would change addresses first.
-    if [ "$call-$phase" != check-want ]; then host_lines=$(cat); fi
-    if [ "$call-$phase" != check-want ] || [ -n "$future_addresses" ]; then
-        foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
-        hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
-    fi
-    need_hosts_kept
-    note_removed_ipv6_entries
-    want_content /etc/hosts "$hosts_text" '' edited
-    expect_names <<END
-$host_lines
-END
+    [ -n "$member_cluster" ]
 }
 
-# note_removed_ipv6_entries: explains why $hosts_text no longer maps this node's name to an IPv6 address.
-note_removed_ipv6_entries() {
-    if [ "$phase" != need ] || [ "$call" = verify ] || [ -z "$hosts_text" ]; then return 0; fi
-    if [ -z "$foreign_hosts" ] && allows_more_addresses "$node"; then return 0; fi
-    kept_entries=$(printf '%s' "$hosts_text" | list_own_ipv6_entries)
-    for removed in $(list_own_ipv6_entries <"$(existing /etc/hosts)" | grep -v -x -F -e "$kept_entries" |
-        cut -d ' ' -f 1 | sort -u); do
-        note "also: ""the entry that maps $node to $removed is removed from /etc/hosts: pvecm and pmxcfs use the first address that the name resolves to, and IPv6 would come first. If the node has that address, you can add the entry again once the node is in its cluster."
-    done
-}
-
-# list_own_ipv6_entries <HOSTS-FILE: prints "ADDRESS NAME" for each IPv6 entry of this node, except for ::1.
-list_own_ipv6_entries() {
-    awk -v own="$node." '
-        { sub(/[#\r].*/, "") }
-        $1 ~ /:/ && $1 != "::1" {
-            for (i = 2; i <= NF; i++) if (index(tolower($i) ".", tolower(own)) == 1) print $1, $i
-        }'
-}
-
-# need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).
-need_hosts_kept() {
-    if [ "$phase" = want ] || [ ! -d /etc/cloud ]; then return 0; fi
-    # A removed package leaves its configuration files behind.
-    if [ "$(dpkg-query -W -f '${db:Status-Status}' cloud-init 2>/dev/null)" = config-files ]; then return 0; fi
-    cloud_says=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
-        /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
-    case $cloud_says in
-        '' | *[Ff]alse* | *no | *off) ;;
-        *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
-        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable cloud-init: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
-    esac
-}
-
-# allows_more_addresses NAME: returns whether NAME may have additional addresses. This node's name may not until it is a
-# cluster member, because pvecm could pick the wrong address.
-allows_more_addresses() {
-    [ -z "$other_nodes" ] || [ "$1" != "$node" ] || is_member
-}
-
-# list_foreign_hosts <<END: prints "NAME=ADDRESS " for each entry of /etc/hosts that gives a node an address that cannot
-# be its own. The input lines are as for want_hosts.
-list_foreign_hosts() {
-    awk '
-        part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
-        {
-            sub(/[#\r].*/, "")
-            for (i = 2; i <= NF; i++)
-                if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1
-        }
-    ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
-        if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
-            printf '%s=%s ' "$entry_name" "$entry_address"
-        fi
-    done
-}
-
-# is_foreign_address NAME DESCRIBED ADDRESS: returns whether ADDRESS cannot belong to the node with this name and this
-# described address. A name may have further addresses in other networks, which the description need not list.
-is_foreign_address() {
-    case $3 in "$2" | 127.* | ::1) return 1 ;; esac
-    if is_word "$1=$3" "${further_addresses:-}"; then return 1; fi
-    if is_local_address "$3"; then
-        [ "$1" != "$node" ]
-        return
-    fi
-    connected_network=$(list_connected_networks "$3")
-    if [ -n "$connected_network" ] && [ "$connected_network" = "$(list_connected_networks "$2")" ]; then
+# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
+# too.
+need_own_cluster() {
+    look_member
+    if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
         return 0
-    fi
-    # At its next start pmxcfs takes the first answer for this node's address (lookup_node_ip in pmxcfs.c).
-    [ "$1" = "$node" ] && is_local_address "$2" &&
-        [ "$3" = "$(getent ahosts "$1" | awk '$1 !~ /^(127[.].*|::1)$/ && !found++ { print $1 }')" ]
-}
-
-# is_local_address ADDRESS: returns whether an interface of this node has it, or will after the reported network change.
-is_local_address() {
-    if [ -n "${future_addresses:-}" ]; then
-        case " $future_addresses" in *" $1/"*) ;; *) return 1 ;; esac
+    elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
+        { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
+        known_as=$(get_member_address "$node")
+        known_as=${known_as:-${1:-}}
+        need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
+        "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
+            test "${1:-$known_as}" = "$known_as"
     else
-        [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
     fi
 }
 
-# list_connected_networks ADDRESS: prints the directly connected IPv4 networks that contain the address, now or after
-# the reported network change. The output is only good for comparing two addresses.
-list_connected_networks() {
-    if [ -z "${future_addresses:-}" ]; then
-        ip -4 route show match "$1" proto kernel 2>/dev/null
-        return
-    fi
-    printf '%s\n' "$future_addresses" | awk -v address="$1" '
-        function get_network(text, bits,    part) {
-            if (split(text, part, "[.]") != 4) return text
-            return int((((part[1] * 256 + part[2]) * 256 + part[3]) * 256 + part[4]) / 2 ^ (32 - bits))
-        }
-        {
-            for (i = 1; i <= NF; i++)
-                if (split($i, own, "/") && get_network(own[1], own[2]) == get_network(address, own[2])) print $i
-        }'
-}
-
-# new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
-# elsewhere. The lines of $extra_hosts follow them.
-new_hosts() {
-    if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
-    extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" \
-        -v members=" $member_nodes " -v single="$single_name" \
-        -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
-        # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
-        # version.
-        function may_stay(name, there, wanted,    line, word) {
-            if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
-            if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
-            if (index(" " future, " " there "/")) return 1
-            while (future == "" && ("ip -o address show scope global" | getline line) > 0)
-                if (split(line, word, /[ \/]+/)) is_own[word[4]]
-            return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
-        }
-        part == "want" && NF {
-            order[++count] = $1
-            ours[$1] = $0 "\n"
-            # If no domain is described, any domain is accepted.
-            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
-            short[$1] = tolower($3)
-            address[tolower($2)] = address[tolower($3)] = $1
-        }
-        part == "want" { next }
-        { sub(/\r$/, "") }
-        $0 == "# BEGIN " tag, $0 == "# END " tag {
-            # A node that is no longer described keeps its entry while it is a cluster member. Only the lines of
-            # $extra_hosts have a tab.
-            if (NF == 3 && !/\t/ && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
-            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
-            is_half = $0 != "# END " tag
-            next
-        }
-        NF && !/^[ \t]*#/ {
-            left = ""
-            for (i = 2; i <= NF && $i !~ /^#/; i++) {
-                wanted = tolower($i) in address ? address[tolower($i)] : $1
-                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
-                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
-            }
-            # The first line for an address determines its canonical name.
-            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
-            if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
-            if (left == "") next
-            if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
-        }
-        { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
-        END {
-            if (is_half) exit 1
-            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
-            for (i = 1; i <= count; i++) block = block ours[order[i]]
-            block = block still ENVIRON["extra"]
-            if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
-            printf "%s", text[0] block text[1]
-        }' part=want - part=have "$(existing /etc/hosts)"
-}
-
-# expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.
-expect_names() {
-    while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
-        expect --fault "names.resolves|name=$name_short|address=$name_address" "$name_short does not resolve to $name_address, or the reverse lookup gives another name" \
-        "$name_short resolves to $name_address, and back" 5 \
-            "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $name_short; grep $name_short /etc/hosts; grep hosts: /etc/nsswitch.conf" \
-            resolves "$name_short" "$name_address" "$name_whole"
-    done
-}
-
-# resolves NAME ADDRESS [FQDN]: returns whether NAME resolves to ADDRESS, and back. An empty ADDRESS accepts any single
-# address. Other addresses are accepted only where allows_more_addresses allows them, and any domain only if none is
-# described.
-resolves() {
-    actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
-        for resolved in $actual; do
-            if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
-        done
-        actual=$2
-    fi
-    if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
-    # The entry for the address may start with a former name of the node.
-    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
-    whole=${3:-}
-    case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
-}
-
-# expect_name_resolves NAME FQDN: tests that the name resolves to one address, and back.
-expect_name_resolves() {
-    expect --fault "names.both_ways|name=$1" "$1 does not resolve to exactly one address, or the reverse lookup gives another name" \
-        "$1 resolves to one address, and that address to $1" 5 "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $1; grep $1 /etc/hosts; grep hosts: /etc/nsswitch.conf" resolves "$1" '' "$2"
-}
-
-# expect_own_name NAME: tests that the name resolves to an address of this node.
-expect_own_name() {
-    expect --fault "names.own|name=$1" "$1 does not resolve to an address of this node" \
-        "$1 resolves to an address of this node" 5 "Check that the network is up as described. See: getent ahosts $1; ip addr" resolves_to_own "$1"
-}
-
-# resolves_to_own NAME: returns whether NAME resolves to an address of this node.
-resolves_to_own() {
-    actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')
-    [ -n "$actual" ] && [ -n "$(ip -o address show to "$actual" scope global)" ]
-}
-
-# need_valid_sshd_config: requires that "sshd -t" accepts the present configuration.
-need_valid_sshd_config() {
-    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
-        'the sshd configuration is valid' 'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
-}
-
-# sshd_accepts [FILE]: returns whether sshd accepts FILE, by default its current configuration.
-sshd_accepts() {
-    if sshd_error=$(/usr/sbin/sshd -t ${1:+-f "$1"} 2>&1); then return 0; fi
-    note "$sshd_error"
-    actual=$sshd_error
-    return 1
-}
-
-# ssh_to [NAME=]ADDRESS COMMAND...: runs the command there as root, with key authentication and without prompts. With
-# NAME, the host key is looked up as Proxmox VE does for that member.
-ssh_to() {
-    name_to_ssh "$1"
-    ssh_address=${1#*=}
-    shift
-    # Processes that ssh leaves running must not inherit the lock and the log.
-    # shellcheck disable=SC2086 # split into words
-    LC_PVE_TICKET=pvegen ssh -n $ssh_options -o BatchMode=yes -o ConnectTimeout="$limit_ssh" \
-        -o ServerAliveInterval=5 "root@$ssh_address" "$@" 8>&- 9>&-
-}
-
-# name_to_ssh [NAME=]ADDRESS: sets $ssh_options to the options with which Proxmox VE verifies a member (PVE/SSHInfo.pm:
-# ssh_info_to_ssh_opts): its name and, since pve-cluster 8.0.6, its host key in /etc/pve.
-name_to_ssh() {
-    ssh_options=''
-    if [ "$1" != "${1#*=}" ]; then ssh_options="-o HostKeyAlias=${1%%=*}"; fi
-    known_file=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
-    if [ -r "$known_file" ] && ! package_older pve-cluster 8.0.6; then
-        ssh_options="$ssh_options -o UserKnownHostsFile=$known_file -o GlobalKnownHostsFile=none"
-    fi
-}
+# Advice for a node that has been removed from its cluster.
+removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
 
 # --- The effective settings of sshd
 
@@ -9315,233 +8197,48 @@ note_login_blockers() {
     if [ -n "$2" ]; then note "also: ""sshd may reject the keys of $1, because of: $2"; fi
 }
 
-# --- Cluster membership, the node's certificate and the web interface
-
-# pmxcfs_is_up: returns whether /etc/pve is mounted.
-pmxcfs_is_up() {
-    [ -L /etc/pve/local ]
+# need_valid_sshd_config: requires that "sshd -t" accepts the present configuration.
+need_valid_sshd_config() {
+    need --fault 'ssh.fine' 'the sshd configuration is invalid' \
+        'the sshd configuration is valid' 'Fix the errors that sshd -t reports. Otherwise nobody can log in after sshd restarts.' sshd_accepts
 }
 
-# expect_pmxcfs: tests that /etc/pve is mounted.
-expect_pmxcfs() {
-    expect --fault 'cluster.pmxcfs' '/etc/pve is not mounted' \
-        '/etc/pve is mounted' "$limit_unit" 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster' pmxcfs_is_up
+# sshd_accepts [FILE]: returns whether sshd accepts FILE, by default its current configuration.
+sshd_accepts() {
+    if sshd_error=$(/usr/sbin/sshd -t ${1:+-f "$1"} 2>&1); then return 0; fi
+    note "$sshd_error"
+    actual=$sshd_error
+    return 1
 }
 
-# need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
-# files.
-need_bare_mountpoint() {
-    strays=$(pmxcfs_is_up || ls -A /etc/pve 2>/dev/null)
-    need --fault "cluster.bare|found=${strays:-none}" "the pmxcfs mount point /etc/pve is not empty; found: ${strays:-none}" \
-        "the pmxcfs mount point /etc/pve is empty; found: ${strays:-none}" 'These files were written while pmxcfs was down. Move them away, and review them once it is running: mkdir -p /root/etc-pve && find /etc/pve -mindepth 1 -maxdepth 1 -exec mv {} /root/etc-pve/ '\'';'\''' test -z "$strays"
+# ssh_to [NAME=]ADDRESS COMMAND...: runs the command there as root, with key authentication and without prompts. With
+# NAME, the host key is looked up as Proxmox VE does for that member.
+ssh_to() {
+    name_to_ssh "$1"
+    ssh_address=${1#*=}
+    shift
+    # Processes that ssh leaves running must not inherit the lock and the log.
+    # shellcheck disable=SC2086 # split into words
+    LC_PVE_TICKET=pvegen ssh -n $ssh_options -o BatchMode=yes -o ConnectTimeout="$limit_ssh" \
+        -o ServerAliveInterval=5 "root@$ssh_address" "$@" 8>&- 9>&-
 }
 
-# need_database_log: requires that pmxcfs does not write to a deleted write-ahead log, which loses its changes. Opening
-# config.db with SQLite while pmxcfs runs deletes the log, and the scripts of an earlier release did that.
-need_database_log() {
-    pmxcfs_pid=''
-    read -r pmxcfs_pid 2>/dev/null </run/pve-cluster.pid
-    if [ -z "$pmxcfs_pid" ]; then return 0; fi
-    need --fault 'cluster.log' 'changes to /etc/pve are not being saved on this node'\''s disk' \
-        'changes to /etc/pve are saved on this node'\''s disk' 'pmxcfs is writing to a deleted write-ahead log (config.db-wal). First make a copy: cp -r /etc/pve /root/etc-pve; then restart pmxcfs: systemctl restart pve-cluster; then copy back any missing files.'' ''In a cluster, repair one node at a time, while the others are up.' \
-        test -z "$(find "/proc/$pmxcfs_pid/fd" -lname '*/config.db-wal (deleted)' 2>/dev/null)"
-}
-
-# look_member: sets $member_cluster and $member_nodes from /etc/pve/corosync.conf, or from corosync's local copy while
-# pmxcfs is down. It also sets the variables of load_corosync_conf.
-look_member() {
-    member_file=/etc/pve/corosync.conf
-    if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
-    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else load_corosync_conf </dev/null; fi
-    member_cluster=$corosync_cluster member_nodes=$corosync_nodes
-}
-
-# is_member: returns whether this node is in a cluster.
-is_member() {
-    look_member
-    [ -n "$member_cluster" ]
-}
-
-# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
-# too.
-need_own_cluster() {
-    look_member
-    if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
-        return 0
-    elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
-        { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
-        known_as=$(get_member_address "$node")
-        known_as=${known_as:-${1:-}}
-        need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
-        "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
-            test "${1:-$known_as}" = "$known_as"
-    else
-        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
+# name_to_ssh [NAME=]ADDRESS: sets $ssh_options to the options with which Proxmox VE verifies a member (PVE/SSHInfo.pm:
+# ssh_info_to_ssh_opts): its name and, since pve-cluster 8.0.6, its host key in /etc/pve.
+name_to_ssh() {
+    ssh_options=''
+    if [ "$1" != "${1#*=}" ]; then ssh_options="-o HostKeyAlias=${1%%=*}"; fi
+    known_file=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
+    if [ -r "$known_file" ] && ! package_older pve-cluster 8.0.6; then
+        ssh_options="$ssh_options -o UserKnownHostsFile=$known_file -o GlobalKnownHostsFile=none"
     fi
-}
-
-# Advice for a node that has been removed from its cluster.
-removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
-
-# --- The cluster's build. A node that was off during a change still has its old script, and only the cluster can tell
-# it so. The first node lists its builds in /etc/pve/pvegen-builds, one on each line, the last applied one at the end.
-
-# need_cluster_build BUILD FIRST-NODE: requires that the cluster is not known to have another build than this script.
-# It sets $build_to_record on the first node, and $is_other_build if the requirement fails.
-need_cluster_build() {
-    if [ "$node" = "$2" ]; then build_to_record=$1; fi
-    if ! has_cluster_other_build "$1" /etc/pve/pvegen-builds; then return 0; fi
-    if [ "$call" != verify ] && [ -n "$take_back" ]; then
-        # Reverting only some steps does not return the cluster to this build.
-        if [ -n "$only$from" ]; then build_to_record=''; fi
-        return 0
-    fi
-    # shellcheck disable=SC2034 # read by a chapter
-    is_other_build=yes
-    need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
-}
-
-# has_cluster_other_build BUILD LIST: returns whether the list ends with another build than that of this node's last
-# script. Any other script is new, or is left to need_newest. Only verify reports a node that is ahead of the cluster.
-has_cluster_other_build() {
-    if [ ! -s "$2" ] || [ "$(tail -n 1 "$2")" = "$1" ] || ! is_last_applied; then return 1; fi
-    # During an upgrade, the nodes have the descriptions of two releases.
-    if ! is_member || is_upgrade_under_way; then return 1; fi
-    [ "$call" = verify ] || grep -q -x -e "$1" "$2"
-}
-
-# want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
-# unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
-want_certificate() {
-    if [ "$phase" = need ]; then return 0; fi
-    certificate=/etc/pve/local/pve-ssl.pem
-    if is_cluster_state_unknown; then
-        conditionally differs "$certificate" 'change' '' make_certificate
-    elif ! pmxcfs_is_up; then
-        return 0
-    elif [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
-        differs --fault "manager.certificate|path=$certificate" "$certificate is missing, or was signed by another cluster" \
-            "$certificate" 'change' '' make_certificate
-    else
-        same "$certificate"
-    fi
-}
-
-# is_signed_by_other_cluster CERTIFICATE: returns whether the CA of another Proxmox VE installation has signed the
-# certificate. Any other issuer means that an administrator installed it. Other faults, such as expiry, are left to
-# Proxmox VE.
-is_signed_by_other_cluster() {
-    case $(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$1" 2>&1) in
-        *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*) ;;
-        *) return 1 ;;
-    esac
-    openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
-}
-
-# --- The API daemons: pveproxy, and pvedaemon behind it
-
-# The list of realms needs no ticket (PVE::HTTPServer, auth_handler). Both daemons delay every 401 by three seconds.
-api_request='GET /api2/json/access/domains HTTP/1.0\r\n\r\n'
-
-# get_web_address ADDRESS: prints this node's ADDRESS, or the address to which LISTEN_IP binds pveproxy instead.
-get_web_address() {
-    listen_address=$(get_pveproxy_setting LISTEN_IP)
-    case $listen_address in
-        *[1-9A-Fa-f]*) ;;
-        *) listen_address=$1 ;; # unset, or a wildcard address
-    esac
-    case $listen_address in *:*) listen_address="[$listen_address]" ;; esac
-    printf '%s\n' "$listen_address"
-}
-
-# get_pveproxy_setting NAME: prints the value of a variable in /etc/default/pveproxy. pveproxy runs that file with bash
-# (read_proxy_config in PVE::APIServer::Utils). We run nothing, so a value that bash would compute is not seen.
-get_pveproxy_setting() {
-    if [ ! -f /etc/default/pveproxy ]; then return 0; fi
-    sed -n -E "s/^[[:blank:]]*(export[[:blank:]]+)?$1=[\"']?([-0-9A-Za-z_.:%/, ]*).*/\\2/p" /etc/default/pveproxy |
-        sed -n '$s/ *$//p'
-}
-
-# has_pveproxy_access_rules: returns whether pveproxy is configured to deny some clients. ALLOW_FROM alone denies none.
-has_pveproxy_access_rules() {
-    [ -n "$(get_pveproxy_setting DENY_FROM)" ] || [ "$(get_pveproxy_setting POLICY)" = deny ]
-}
-
-# expect_api ADDRESS: tests that the API responds on port 8006.
-expect_api() {
-    api_address=$(get_web_address "$1")
-    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
-        "the API responds on https://$api_address:8006" "$limit_api" 'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers "$1"
-}
-
-# api_answers ADDRESS: returns whether the API responds on port 8006.
-api_answers() {
-    set -- "$(get_web_address "$1")"
-    # shellcheck disable=SC2059 # the request contains escapes
-    actual=$(printf "$api_request" | timeout 10 openssl s_client -quiet -connect "$1:8006" 2>/dev/null |
-        awk '{ print $2; exit }')
-    case $actual in 200 | 401) return 0 ;; esac
-    is_denied_by_pveproxy "$1" && note "also: "'the access rules in /etc/default/pveproxy exclude this node, so it cannot test the web interface further'
-}
-
-# is_denied_by_pveproxy ADDRESS: returns whether pveproxy is running, but its access rules exclude this node. A worker
-# then closes the connection at once (accept_connections in PVE::APIServer::AnyEvent). It waits five seconds for a
-# client that it admits, and a frozen one never closes the connection.
-is_denied_by_pveproxy() {
-    has_pveproxy_access_rules && denial_text=$(exchange_over_tcp "$1:8006" 3 '') && [ -z "$denial_text" ]
-}
-
-# expect_pvedaemon: makes verify test pvedaemon. pveproxy still responds without it, but passes it every login and every
-# request that needs root (rest_handler in PVE::HTTPServer).
-expect_pvedaemon() {
-    if [ "$call" != verify ]; then return 0; fi
-    expect --fault 'manager.daemon' 'pvedaemon does not respond, so logins and most API requests fail' \
-        'pvedaemon responds' 0 'See: systemctl status pvedaemon; journalctl -b -u pvedaemon; pvesm status (a dead storage can block its workers). To restart it: systemctl restart pvedaemon' does_pvedaemon_answer
-}
-
-# does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).
-does_pvedaemon_answer() {
-    actual=$(exchange_over_tcp 127.0.0.1:85 10 "$api_request" | awk '{ print $2; exit }')
-    [ "$actual" = 200 ] || [ "$actual" = 401 ]
-}
-
-# exchange_over_tcp ADDRESS:PORT SECONDS TEXT: sends the text, in which \r\n ends a line, and prints the start of
-# the response. Fails unless the server responds or closes the connection within SECONDS.
-exchange_over_tcp() {
-    # shellcheck disable=SC2016 # for perl
-    timeout "$2" perl -MIO::Socket::IP -e '
-        my ($server, $text) = @ARGV;
-        my $socket = IO::Socket::IP->new($server) or exit 1;
-        $text =~ s/\\r\\n/\r\n/g;
-        print $socket $text;
-        defined sysread $socket, my $response, 4096 or exit 1;
-        print $response' "$1" "$3" 2>/dev/null
-}
-
-# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
-need_interface() {
-    { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
-    need --fault "need.nic|nic=$1" "interface $1 does not exist" \
-        "interface $1 exists" "Correct the name in the description and build again. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
-    [ ! -d "/sys/class/net/$1/wireless" ] || need --fault "need.nic_wired|nic=$1" "interface $1 is wireless" \
-        "interface $1 is not wireless" 'A wireless interface cannot be a bridge port. Use a wired one.' false
-    need_free "$1" "$2"
-}
-
-# need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
-need_free() {
-    if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
-    nic_master=$(readlink "/sys/class/net/$1/master")
-    nic_master=${nic_master##*/}
-    need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
-        "interface $1 belongs to no other bridge or bond" "The interface is a port of $nic_master. Remove it from $nic_master, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
 }
 
 # --- Functions for the awk programs that read network configuration
 
 # shellcheck disable=SC1003,SC1004,SC2016,SC2034 # awk text; used by the files that follow
 awk_common='
-# --- awk/common/words.awk
+# --- shared/words.awk
 # Lists of words. awk cannot return an array, so a short list is a string
 # with one space between its words.
 
@@ -9605,7 +8302,7 @@ function ends_in_file_path(text) {
     return text ~ /(^|[ \t\n"\047=<>(.}])\/[^ \t\n]*$/ && text !~ /net\/[a-z0-9]+\/(conf|neigh)\/["\047]?$/
 }
 
-# --- awk/common/addresses.awk
+# --- shared/addresses.awk
 # IP addresses. Each has exactly one canonical form, the one that ip(8) prints
 # (RFC 5952), so that addresses can be compared as strings.
 
@@ -9725,7 +8422,7 @@ function replace_addresses(text, successor,    done, word, address) {
     return done text
 }
 
-# --- awk/common/commands.awk
+# --- network/commands.awk
 # Lines of shell commands, as they occur in hooks (up, post-down and so on) and in scripts.
 # This is not a shell parser. It knows enough to tell the commands of a line apart, and
 # whether each is about a device or about its addresses.
@@ -9930,7 +8627,7 @@ function stands_alone(before, after) {
     return before !~ /[A-Za-z0-9_-]$/ && after !~ /^([A-Za-z0-9_-]|[.\/][0-9])/
 }
 
-# --- awk/common/ip_commands.awk
+# --- network/ip_commands.awk
 # What a command of ip(8), route(8) or ifconfig(8) configures.
 
 # Takes the result of get_command_words. Returns false if the command is none of the kinds
@@ -10040,253 +8737,1582 @@ function parse_mtu_command(words, result,    parts) {
 }
 '
 
-# --- Network change: whether one is needed, and what its test requires
+# --- Only with etcnet: the files in /etc/net/ifaces
 
-# switch_network: ensures that the network files and the running network match the description.
-switch_network() {
-    if [ "$phase" = need ]; then
-        is_network_as_described
-        network_lacks=$actual
-        own_now=$(getent ahosts "$node")
-        own_now=${own_now%% *}
-        network_files
-        network_differs=$touched
-        need_ports_stay
-        if [ -n "$network_differs$network_lacks" ]; then
-            need_nothing_lost
-            need_safe_network_change
+# The files of an interface that the script edits. "options" is written last: without it, etcnet skips the interface.
+etcnet_files='brctl iplink ipneigh sysctl.conf ipv4address ipv6address ipv4rule ipv6rule ipv4route ipv6route'
+etcnet_files="$etcnet_files resolv.conf options"
+# Patterns for grep -i -E that match an option's "=yes" and "=no" (is_yes and is_no in etcnet's functions).
+is_on='=[^a-z0-9]?(y|true|on|1)' is_not_on='=[^a-z0-9]?(n|false|off|0)'
+
+# network_files: ensures that the files of the described interfaces match the description. Their other lines stay.
+network_files() {
+    overriding=$(print_overriding_files)
+    if [ -n "$overriding" ]; then
+        if [ -n "$network_lacks" ]; then
+            [ "$phase" != need ] || need_failed --fault "net.overruled|files=${overriding% }" "the etcnet files that need to change are overridden by other files: ${overriding% }" 'Move their lines to the standard files of each interface (options, ipv4address, iplink and so on), remove the overriding files, then run the script again.'
+        elif [ "$phase" = want ]; then
+            point ok /etc/net/ifaces "SKIP overridden by other etcnet files: ${overriding% }"
         fi
         return 0
     fi
-    if [ "$call" != apply ] && [ -e "$switch" ]; then report_earlier_network_change; fi
-    # If only the files differ and guests are connected, the files are written without a network change. That does not
-    # work for name servers, which take effect only through one.
-    if [ -n "${servers_lack:-}" ]; then guests=''; fi
-    if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
-        if [ "$call" != apply ]; then network_files; fi
-        if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
-        if [ "$call" = check ]; then predict_network; fi
-    else
-        network_files
-        # Only the running guests prevent a reload.
-        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' '' switch_over; fi
-    fi
-    expect --fault 'net.runs' 'the running network differs from the description' \
-        'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' is_network_as_described
+    # A check changes nothing, so the result from its requirements phase still holds.
+    [ "$call-$phase" = check-want ] || files_text=$(new_network whole && echo complete)
+    case $files_text in
+        unclear:*)
+            unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p' | hide_secrets quote)
+            [ "$phase" = want ] || need_failed --fault "etcnet.unclear|lines=$unclear" "the script cannot safely edit these lines of etcnet's files: $unclear" 'Write each option as one NAME=VALUE on a line of its own, and replace variables with their values. Put each comment on a line that starts with #. Then run the script again.'
+            return 0
+            ;;
+        'nothing to keep'*)
+            [ "$phase" = want ] || need_failed --fault 'net.keep_none|path=/etc/net/ifaces' '/etc/net/ifaces has no address to keep, on either the bridge or its port' 'Set the address in the description instead of "keep".'
+            return 0
+            ;;
+        *complete) ;;
+        *) want_content /etc/net/ifaces '' ;; # awk has failed, which want_content reports
+    esac
+    if [ -n "${wants_port_macs:-}" ]; then want_link_files; fi
+    for made in $network_interfaces; do
+        [ -d "/etc/net/ifaces/$made" ] ||
+            path_differs "/etc/net/ifaces/$made/" 'create' '' make_directory "/etc/net/ifaces/$made"
+        for made_file in $etcnet_files; do want_merged_file "$made/$made_file"; done
+    done
 }
 
-# predict_network: tells the later steps of a check that apply reloads the network, and sets $future_addresses to the
-# node's "ADDRESS/PREFIX " words after that, unless they stay the same.
-predict_network() {
-    # shellcheck disable=SC2034 # only some chapters read it
-    is_network_reloaded=yes
-    case $network_lacks in *'ip address '*) ;; *) return 0 ;; esac
-    future_addresses=$({
-        new_network addresses | sed 's/^/leaving /; s/=.*//'
-        printf '%s\n' "$network_state"
-        print_running_state
-    } | awk '
-        $1 == "leaving" { is_leaving[$2] }
-        $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
-            printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
-        }')
+# want_merged_file NAME/FILE: makes this file below /etc/net/ifaces match its lines in $files_text.
+want_merged_file() {
+    # Name servers need no network change: want_resolver passes them on.
+    if [ "${1#*/}" = resolv.conf ]; then on_change ''; else on_change network; fi
+    case $phase-$call-$line_break$files_text in
+        need-*"$line_break$1 unchanged"*) ;;
+        want-check-*"$line_break$1 unchanged"* | want-verify-*"$line_break$1 unchanged"*) same "/etc/net/ifaces/$1" ;;
+        *"$line_break$1:"*)
+            want_content "/etc/net/ifaces/$1" "$(printf '%s\n' "$files_text" | sed -n "s|^$1:||p" && printf x)"
+            ;;
+        *) [ ! -s "/etc/net/ifaces/$1" ] || want_absent "/etc/net/ifaces/$1" ;;
+    esac
 }
+
+# print_overriding_files: prints the files that etcnet reads instead of or after those that the script edits: variants
+# for this host, and further options that decide how an interface starts (profiled_filename and pickup_options in
+# etcnet's functions).
+print_overriding_files() {
+    for name in $network_interfaces; do
+        directory=/etc/net/ifaces/$name
+        for other in "$directory"@* "$directory"/*@* "$directory/selectprofile"; do
+            # With a hosttab, this host may go by any name.
+            case $other in *"@$node" | *"@$node".* | */selectprofile) ;; *) [ -s /etc/net/hosttab ] || continue ;; esac
+            if [ -s "$other" ]; then printf '%s ' "$other"; fi
+        done
+        case $network_lacks in *" $name mtu "*)
+            if sets_link_mtu "$directory/ifup-post"; then printf '%s ' "$directory/ifup-post"; fi
+            ;;
+        esac
+        if [ ! -d "$directory/options.d" ]; then continue; fi
+        grep -r -l -i -E -e "^(HOST=|BOOTPROTO=.?(dhcp|ipv4ll)|DISABLED$is_on|ONBOOT$is_not_on)" \
+            --exclude='*~' --exclude='*.rpm*' "$directory/options.d" | tr '\n' ' '
+    done
+}
+
+# sets_link_mtu HOOK: returns whether the script sets the MTU of a link. The MTU of a route does not count.
+sets_link_mtu() {
+    grep -s -e '' "$1" | sed 's/#.*//' | tr ';&|' '\n' | grep -e ' mtu ' | grep -q -v -E -e ' (r|ro|route) '
+}
+
+# network_text: prints the options, addresses and routes of all interfaces, each line after the path of its file.
+network_text() {
+    grep -s -e '' /etc/net/ifaces/*/options /etc/net/ifaces/*/ipv?address /etc/net/ifaces/*/ipv?route | sed 's/:/ /'
+}
+
+# need_etcnet: requires that etcnet is installed.
+need_etcnet() {
+    need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
+        'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
+}
+
+# need_bridge_options: requires an etcnet that supports BRIDGE_OPTIONS.
+need_bridge_options() {
+    need --fault 'net.bridge_options' 'this etcnet version does not support BRIDGE_OPTIONS' \
+        'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. Without BRIDGE_OPTIONS, bridges would wait 15 seconds before they forward traffic.' \
+        grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
+}
+
+# need_no_etcnet_profile: requires that no profile overrides the described files. Scripts up to 0.2.0 test a new network
+# in the profile "pvegen", and apply waits until that has ended.
+need_no_etcnet_profile() {
+    need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
+        'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
+        test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
+}
+
+# need_not_disabled: requires that the files of the described interfaces have no Windows line endings. etcnet
+# cannot read such files.
+need_not_disabled() {
+    [ "$phase" = need ] || return 0
+    windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
+        for made_file in $etcnet_files; do set -- "$@" "$made/$made_file"; done
+    done && grep -l -s -e "$(printf '\r')" "$@")
+    [ -z "$windows" ] || need_failed --fault "net.windows|files=$windows" "files in /etc/net/ifaces have Windows line endings: $windows" 'etcnet cannot read them, and would leave the node without a network. Fix each file: sed -i '\''s/\r$//'\'' FILE'
+}
+
+# goes_down BRIDGE: returns whether a network change takes it down. etcnet stops every bridge that it has or will have
+# files for, which leaves out those of Docker and the like.
+goes_down() {
+    [ -e "/etc/net/ifaces/$1" ] || is_word "$1" "$network_bridges"
+}
+
+# guests_stay: returns whether guests stay connected during a network change. With etcnet they never do.
+guests_stay() {
+    false
+}
+
+# is_made_anew BRIDGE: returns whether a network change deletes and recreates it, as etcnet does with all that it stops.
+is_made_anew() {
+    goes_down "$1"
+}
+
+# print_rule_removals DIR: prints nothing, because etcnet deletes its routing rules itself when it stops an interface.
+print_rule_removals() {
+    :
+}
+
+# files_of NIC HEIR: prints "PATH:LINE" for the lines of etcnet's files that the merge does not move to the heir: hooks
+# and the scripts that they call, etcnet's firewall if it is on, and routes, rules and tunnels of other interfaces.
+files_of() {
+    has_firewall=$(grep -r -s -H -i -E -e "^CONFIG_FW$is_on" \
+        --exclude='*~' "/etc/net/ifaces/$1"/options* "/etc/net/ifaces/$2"/options* /etc/net/ifaces/default/options*)
+    if [ -d "/etc/net/ifaces/$1/fw" ]; then printf '%s\n' "$has_firewall"; fi
+    grep -r -s -H -i -E -e "^CONFIG_IPV6$is_on" "/etc/net/ifaces/$1/options.d" "/etc/net/ifaces/$2/options.d"
+    for owner in /etc/net/ifaces/*; do
+        case ${owner##*/} in *.[!0-9]* | *~) continue ;; esac # a backup
+        # A hook need not name its interface, so all its network commands count.
+        find "$owner" -name 'if*-p*' ! -name '*[.~]*' | while read -r hook; do
+            # shellcheck disable=SC2046 # the paths have no spaces
+            grep -s -h -E -e '(ip|IP[}"]*|ip6?tables|route|nft|sysctl) |/proc/sys/' \
+                "$hook" $(print_called_scripts <"$hook") | sed "s|^|$hook:|"
+        done
+        if [ -n "$has_firewall" ]; then grep -r -s -H -v -e '^[[:blank:]]*$' "$owner/fw"; fi
+        if is_word "${owner##*/}" "$1 $2"; then continue; fi
+        grep -s -H -e '' "$owner"/ipv?route "$owner"/ipv?rule
+        grep -q -s -E -e '^TYPE=.?(ppp|iptun|ipsectun)' "$owner/options" && grep -H -e '^HOST=' "$owner/options"
+    done
+}
+
+# list_hook_files: prints the scripts that hooks call. files_of quotes their lines under the name of the hook.
+list_hook_files() {
+    grep -s -h -e '' /etc/net/ifaces/*/if*-p* | print_called_scripts | while read -r hook_file; do
+        if [ -f "$hook_file" ]; then printf '%s\n' "$hook_file"; fi
+    done
+}
+
+# --- Only with etcnet: merging the description into its files
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_conflicts='
-# --- awk/running/conflicts.awk
-# Prints the running state of undescribed interfaces that conflicts with the
-# description: a described address, a second default route, or a described VLAN.
+awk_etcnet_model='
+# --- network/etcnet/model.awk
+# The model of etcnet'\''s configuration: one directory for each interface below
+# /etc/net/ifaces, with one file for each kind of setting, and one setting on each line.
+# awk has no records, so each line is a number that indexes the table Line.
 #
-# Variable Ours: the described interfaces.
-# Input: "described LINE" for each described state line, then "running LINE".
+# Interfaces          the names of the directories, in the order in which they were read
+# Lines[NAME, FILE]   the lines of a file, as a list of words
+# Line[line, FIELD]
+#   interface, file   where the line is now
+#   text              as it will be printed; an option may span several physical lines
+#   key, value        what it sets, in canonical form. A comment has no key.
+#                       file              key          value
+#                       options           the option   its value, without quotes
+#                       ipv[46]address    address      CIDR
+#                       ipv[46]route      route        destination as a CIDR
+#                       iplink            mtu          size
+#                       any other         first word   remaining words
+#                     A line that does not fit its file'\''s row has the key "other" and all its words as value.
+#   router, metric    of a route
+#   attributes        of a route: its words besides the destination, the router and the device
+#   unclear           true if the line may set an option that we rely on, in a way that we cannot read
+#   is_rejected       true if etcnet passes its comment on to ip or sysctl, so that the line has no effect
+#   is_unfinished     true if an open quote or a backslash continues the option on the next physical line
+#   mark              of a wanted line: when to write it (main.awk)
+#   is_moved          true if an edit has moved it here from another interface
+#   is_described      true if an edit has found it to be a described line
+#
+# Original[NAME, FILE]    the text of a file as it was read
+# OptionFiles[NAME]       the files with options, such as options.d/ipv6, in the order in which they were read
 
-BEGIN { HasDescribedGateway = DuplicateCount = 0 }
-
-{ parse_state_line(strip_tag($0), Item) }
-$1 == "described" { read_described(Item) }
-$1 == "running" { check_running(Item) }
-
-END { print_duplicate_addresses() }
-
-function read_described(item) {
-    record_described(item)
-    if (item["kind"] == "vlan") DescribedVlan[item["key"], item["value"]] = item["interface"]
-    if (item["is_gateway"] && item["family"] == "-4") HasDescribedGateway = 1
+BEGIN {
+    LastLine = 0
+    Interfaces = ""
 }
 
-function check_running(item) {
-    if (item["kind"] == "vlan" && hides_described_vlan(item)) print item["text"]
-    if (has_word(Ours, item["interface"])) {
-        if (item["kind"] == "address") IsOnOurs[item["address"]] = 1
-    } else if (find_word_after(item["text"], "metric") + 0 > 0) {
-        return    # a fallback, which does not compete
-    } else if (item["kind"] == "address" && (item["address"] in Holder)) {
-        Duplicate[++DuplicateCount] = item["text"]
-    } else if (item["is_gateway"] && item["family"] == "-4" && HasDescribedGateway) {
-        print item["text"]
+function create_line(name, file, text,    line) {
+    line = ++LastLine
+    Line[line, "interface"] = name
+    Line[line, "file"] = file
+    parse_line(line, text)
+    return line
+}
+
+function append_line(name, file, text,    line) {
+    line = create_line(name, file, text)
+    link_last(line)
+    return line
+}
+
+function link_last(line,    file) {
+    file = get_file_key(line)
+    Lines[file] = append_word(Lines[file], line)
+}
+
+function link_first(line,    file) {
+    file = get_file_key(line)
+    Lines[file] = Lines[file] == "" ? line "" : line " " Lines[file]
+}
+
+function link_before(line, successor,    file, lines) {
+    file = get_file_key(line)
+    lines = " " Lines[file] " "
+    sub(" " successor " ", " " line " " successor " ", lines)
+    Lines[file] = squeeze_spaces(lines)
+}
+
+function unlink_line(line,    file, lines) {
+    file = get_file_key(line)
+    lines = " " Lines[file] " "
+    sub(" " line " ", " ", lines)
+    Lines[file] = squeeze_spaces(lines)
+}
+
+function get_file_key(line) {
+    return Line[line, "interface"] SUBSEP Line[line, "file"]
+}
+
+# Fills FOUND[1..n] with the lines of a file that have KEY, or with all its lines if KEY is "",
+# and returns n. The result is a snapshot, so callers may edit the file as they walk through it.
+function select_lines(name, file, key, found,    all, total, i, count) {
+    total = split(Lines[name, file], all, " ")
+    count = 0
+    for (i = 1; i <= total; i++)
+        if (key == "" || Line[all[i], "key"] == key) found[++count] = all[i]
+    return count
+}
+
+# Where a file sets something twice, the last line counts. Returns 0 if there is none.
+function find_last_line(name, file, key,    lines, count) {
+    count = select_lines(name, file, key, lines)
+    return count ? lines[count] : 0
+}
+
+# Returns the MTU that the interface'\''s iplink sets, or "".
+function get_mtu(name,    line) {
+    line = find_last_line(name, "iplink", "mtu")
+    return line && !Line[line, "is_rejected"] ? Line[line, "value"] : ""
+}
+
+function get_file_text(name, file,    lines, count, i, text) {
+    count = select_lines(name, file, "", lines)
+    text = ""
+    for (i = 1; i <= count; i++) text = text Line[lines[i], "text"] "\n"
+    return text
+}
+
+# Returns the value that etcnet uses for an option: that of the interface, or else the default for
+# its type, or else the general default (pickup_options in etcnet'\''s functions).
+function get_option(name, key,    line) {
+    line = find_option_line(name, "options", key)
+    if (!line) line = find_option_line("default", "options-" get_type(name), key)
+    if (!line) line = find_option_line("default", "options", key)
+    return line ? Line[line, "value"] : ""
+}
+
+# The files in the directory FILE.d override FILE.
+function find_option_line(name, file, key,    files, i, line) {
+    for (i = split(OptionFiles[name], files, " "); i > 0; i--) {
+        line = index(files[i], file ".d/") == 1 ? find_last_line(name, files[i], key) : 0
+        if (line) return line
+    }
+    return find_last_line(name, file, key)
+}
+
+# Without TYPE, etcnet takes the letters before the first digit of the name (name2type in its functions).
+function get_type(name,    line) {
+    line = find_option_line(name, "options", "TYPE")
+    if (line) return Line[line, "value"]
+    sub(/[0-9].*/, "", name)
+    return name
+}
+
+# is_yes and is_no in etcnet'\''s functions.
+function is_yes(value) {
+    return has_word("yes true on y 1", tolower(value))
+}
+
+function is_no(value) {
+    return has_word("no false off n 0", tolower(value))
+}
+
+# BOOTPROTO lists the methods that etcnet tries, as in "dhcp-static". "dhcp6" is for IPv6 only.
+function asks_for_lease(method) {
+    return method ~ /^(dhcp|ipv4ll)/ && method !~ /dhcp6/
+}
+
+# etcnet reads ipv4address only if "static" is among the methods (config-ipv4).
+function ignores_static_addresses(method) {
+    return asks_for_lease(method) && method !~ /static/
+}
+
+# Only these methods always apply ipv6address (config-ipv6). "" stands for etcnet'\''s default, "static".
+function applies_static_ipv6(method) {
+    return method == "" || method ~ /^(dhcp[-, ])?static$/
+}
+
+# --- network/etcnet/parse.awk
+# From text to the model. Edits never patch the meaning of a line: they give it
+# a new text and parse that, so text and meaning cannot diverge.
+
+# Takes one line as "grep -H" prints it in /etc/net/ifaces: "NAME/FILE:TEXT".
+function read_file_line(record,    at, name, file, text, last) {
+    at = index(record, "/")
+    name = substr(record, 1, at - 1)
+    record = substr(record, at + 1)
+    at = index(record, ":")
+    file = substr(record, 1, at - 1)
+    text = substr(record, at + 1)
+    if (file ~ /~$|[.]rpm/) return    # etcnet skips backup files (source_optfile in its functions)
+
+    if (!has_word(Interfaces, name)) Interfaces = append_word(Interfaces, name)
+    if (file ~ /^options/ && !((name, file) in Original)) OptionFiles[name] = append_word(OptionFiles[name], file)
+    Original[name, file] = Original[name, file] text "\n"
+    last = find_last_line(name, file, "")
+    if (last && Line[last, "is_unfinished"]) parse_line(last, Line[last, "text"] "\n" text)
+    else append_line(name, file, text)
+}
+
+function parse_line(line, text,    file, words) {
+    file = Line[line, "file"]
+    Line[line, "text"] = text
+    define_line(line, "", "")
+    Line[line, "router"] = Line[line, "metric"] = Line[line, "attributes"] = ""
+    Line[line, "unclear"] = Line[line, "is_unfinished"] = 0
+    Line[line, "is_rejected"] = file ~ /^(ip|sysctl)/ && has_inline_comment(text)
+    if (file ~ /^options/) {
+        parse_option(line, text)
+        return
+    }
+    words = get_code(text)
+    if (words == "" || (file == "resolv.conf" && words ~ /^;/)) return
+    define_line(line, "other", words)
+    if (file ~ /address$/) parse_address_line(line, words)
+    else if (file ~ /route$/) parse_route_line(line, words)
+    else if (file == "iplink" && has_word(words, "mtu")) define_line(line, "mtu", find_word_after(words, "mtu"))
+    else if (file != "iplink") parse_plain_line(line, words)
+}
+
+function define_line(line, key, value) {
+    Line[line, "key"] = key
+    Line[line, "value"] = value
+}
+
+# Returns the words of a line without its comment.
+function get_code(text) {
+    return squeeze_spaces(substr(text, 1, measure_code(text)))
+}
+
+function measure_code(text) {
+    return match(text, /(^|[ \t]+)#/) ? RSTART - 1 : length(text)
+}
+
+# etcnet skips only lines with "#" in the first column (DENOISE in its functions).
+function has_inline_comment(text) {
+    return text !~ /^#/ && measure_code(text) < length(text)
+}
+
+# The line holds the arguments of "ip address add dev NAME". The CIDR is "" if we cannot read it.
+function parse_address_line(line, words) {
+    sub(/^local /, "", words)
+    define_line(line, "address", parse_cidr(get_first_word(words), ""))
+}
+
+# The line holds the arguments of "ip route"; etcnet supplies a missing verb and device
+# (config_ipv4_routes_rules in functions-ipv4). Only a plain route through this interface in the
+# main table can be a described one, so any other route stays an "other" line.
+function parse_route_line(line, words,    destination, device, table) {
+    sub(/^(add|append|replace|change) /, "", words)
+    sub(/^to /, "", words)
+    sub(/^unicast /, "", words)
+    destination = get_first_word(words)
+    if (destination == "default" || destination == "0/0")
+        destination = Line[line, "file"] == "ipv6route" ? "::/0" : "0.0.0.0/0"
+    destination = parse_cidr(destination, "")
+    device = find_word_after(words, "dev")
+    table = find_word_after(words, "table")
+    if (destination == "" || words ~ / (nexthop|from|tos) / || (table != "" && table != "main")) return
+    if (device != "" && !has_word(Line[line, "interface"] " $NAME ${NAME}", device)) return
+
+    define_line(line, "route", destination)
+    Line[line, "router"] = parse_address(find_word_after(words, "via"))
+    Line[line, "metric"] = find_word_after(words, "metric")
+    Line[line, "attributes"] = drop_pair(drop_pair(drop_first_word(words), "via"), "dev")
+}
+
+function parse_plain_line(line, words,    value) {
+    if (Line[line, "file"] ~ /^sysctl[.]conf/) sub(/ ?= ?/, " ", words)
+    value = drop_first_word(words)
+    if (get_first_word(words) == "nameserver" && parse_address(value) != "") value = parse_address(value)
+    define_line(line, get_first_word(words), value)
+}
+
+# bash sources the options files. We understand one assignment on a line. Any
+# other shell code is kept as it is, and is unclear if it could affect our options.
+function parse_option(line, text,    word, rest, key) {
+    Line[line, "is_unfinished"] = scan_shell_words(text, word)
+    if (word[1] == "export") scan_shell_words(substr(text, index(text, "export") + length("export")), word)
+    if (word[1] == "" && !Line[line, "is_unfinished"]) return
+
+    key = match(word[1], /^[A-Za-z_][A-Za-z0-9_]*=/) ? substr(word[1], 1, RLENGTH - 1) : ""
+    rest = word[2]
+    if (key != "" && rest == "") {
+        define_line(line, key, squeeze_spaces(substr(word[1], length(key "=") + 1)))
+        Line[line, "unclear"] = assigns_our_option(key "=") && word[1] ~ /[$`'\'']/
+    } else {
+        define_line(line, "other", squeeze_spaces(word[1] " " rest))
+        Line[line, "unclear"] = assigns_our_option(Line[line, "value"])
+    }
+    if (Line[line, "is_unfinished"]) Line[line, "unclear"] = 1    # stays so only if the file ends here
+}
+
+function assigns_our_option(code) {
+    return (" " code) ~ /[^A-Za-z0-9_](TYPE|HOST|VID|BOOTPROTO|ONBOOT|DISABLED|CONFIG_IPV[46]|BOND(MODE|OPTIONS))[+]?=/
+}
+
+# Sets WORD[1] to the first shell word of TEXT and WORD[2] to all further ones, without quotes
+# and comment. Returns true if an open quote or a backslash continues TEXT on the next line.
+function scan_shell_words(text, word,    i, char, quote, at, is_word_start) {
+    word[1] = word[2] = quote = ""
+    at = is_word_start = 1
+    for (i = 1; i <= length(text); i++) {
+        char = substr(text, i, 1)
+        if (quote == "" && char == "#" && is_word_start) return 0
+        is_word_start = quote == "" && index(" \t\r;", char) > 0
+        if (is_word_start) {
+            if (word[1] != "") at = 2
+            if (word[2] != "") word[2] = word[2] " "
+        } else if (char == "\\" && quote != "'\''") {
+            if (++i > length(text)) return 1
+            if (substr(text, i, 1) != "\n") word[at] = word[at] substr(text, i, 1)
+        } else if (char == quote || (quote == "" && (char == "'\''" || char == "\""))) {
+            quote = quote == "" ? char : ""
+        } else {
+            word[at] = word[at] char
+        }
+    }
+    return quote != ""
+}
+'
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_edits='
+# --- network/etcnet/edit.awk
+# The edits, in their order. Whatever no edit touches is printed as it was read.
+#
+# Facts about the files as they were read, which survey_interface() records before any edit:
+#   Method[NAME]    the value of BOOTPROTO
+#   HadPort[NAME]   the bridge or bond listed a port
+#   IsListed[NAME]  some described interface listed this one in HOST
+#   Heir[NAME]      the interface that takes over its addresses, if that is another one
+#
+# Results:
+#   Successor[ADDRESS]  the described address that replaces it
+#   Refusals            the lines that prevent the change (print.awk)
+
+function edit_files(    names, count, i) {
+    count = split(Ours, names, " ")
+    for (i = 1; i <= count; i++) survey_interface(names[i])
+    for (i = 1; i <= count; i++) choose_heir(names[i])
+    for (i = 1; i <= count; i++) choose_method(names[i])
+    for (i = 1; i <= count; i++) {
+        enable_interface(names[i])
+        delete_ineffective_brctl_lines(names[i])
+        comment_out_unused_addresses(names[i])
+    }
+    move_settings()
+    for (i = 1; i <= count; i++) pass_on_mtu(names[i])
+    for (i = 1; i <= count; i++) raise_mtu_of_new_port(names[i])
+
+    # Addresses come first: a described route or name server may name the very address that is replaced.
+    for (i = 1; i <= WantedCount; i++)
+        if (Line[Wanted[i], "key"] == "address") ensure_address(Wanted[i])
+    follow_replaced_addresses()
+    for (i = 1; i <= WantedCount; i++)
+        if (Line[Wanted[i], "key"] != "address") ensure_line(Wanted[i])
+    for (i = 1; i <= count; i++) {
+        prefer_described_addresses(names[i])
+        override_disabling_defaults(names[i])
+        pass_on_default_sysctls(names[i])
+    }
+    for (i = 1; i <= count; i++) separate_comments(names[i])
+}
+
+function survey_interface(name,    ports, i, lines, count) {
+    Method[name] = (name, "options") in Original ? get_option(name, "BOOTPROTO") : ""
+    for (i = split(get_option(name, "HOST"), ports, " "); i > 0; i--) HadPort[name] = IsListed[ports[i]] = 1
+    if (ignores_static_addresses(Method[name])) return
+    count = select_addresses(name, lines)
+    for (i = 1; i <= count; i++) record_present_address(name, strip_prefix(Line[lines[i], "value"]))
+}
+
+# Like select_lines, for the addresses of both families.
+function select_addresses(name, found,    ipv6, total, i, count) {
+    count = select_lines(name, "ipv4address", "address", found)
+    total = select_lines(name, "ipv6address", "address", ipv6)
+    for (i = 1; i <= total; i++) found[++count] = ipv6[i]
+    return count
+}
+
+# Deletes the options that keep etcnet from bringing the interface up at boot.
+function enable_interface(name,    keys, i, last) {
+    for (i = split("DISABLED NM_CONTROLLED SYSTEMD_CONTROLLED USE_HOTPLUG USE_PCMCIA KEEP_DOWN", keys, " "); i > 0; i--)
+        while ((last = find_last_line(name, "options", keys[i])) && is_yes(Line[last, "value"])) unlink_line(last)
+}
+
+# The NetworkManager package sets these two in the default options.
+function override_disabling_defaults(name) {
+    if (is_yes(get_option(name, "NM_CONTROLLED"))) set_line(name, "options", "NM_CONTROLLED", "NM_CONTROLLED=no")
+    if (is_yes(get_option(name, "DISABLED"))) set_line(name, "options", "DISABLED", "DISABLED=no")
+}
+
+# etcnet replaces AUTO with the name of the bridge only between two spaces, not next to a tab (create-bri).
+function delete_ineffective_brctl_lines(name,    lines, i) {
+    for (i = select_lines(name, "brctl", "", lines); i > 0; i--) {
+        if (get_first_word(Line[lines[i], "value"]) != "AUTO" || Line[lines[i], "text"] ~ / AUTO /) continue
+        unlink_line(lines[i])
+        HadIneffectiveBrctl[name] = 1
     }
 }
 
-# The kernel hands tagged frames to the VLAN on a port, and then none of them
-# to the port'\''s bridge (__netif_receive_skb_core).
-function hides_described_vlan(item,    vlan) {
-    if (!(item["key"] in Upper)) return 0
-    vlan = Upper[item["key"]] SUBSEP item["value"]
-    return (vlan in DescribedVlan) && DescribedVlan[vlan] != item["interface"]
+# Rewrites the last line of the file that has KEY, or else appends a line.
+function set_line(name, file, key, text,    line) {
+    line = find_last_line(name, file, key)
+    if (line) parse_line(line, text)
+    else append_line(name, file, text)
 }
 
-# If a described interface already shares the address, as in a full-mesh storage network, both may keep it.
-function print_duplicate_addresses(    i, item) {
-    for (i = 1; i <= DuplicateCount; i++) {
-        parse_state_line(Duplicate[i], item)
-        if (!(item["address"] in IsOnOurs)) print item["text"]
+# True if the interface had a working file of this name, or has got one as an heir.
+function is_existing_file(name, file) {
+    if (file == "brctl" && (name in HadIneffectiveBrctl)) return 0
+    return ((name, file) in Original) || ((name, file) in HasMovedLines)
+}
+
+# --- network/etcnet/edit_moves.awk
+# Moving the addresses of an interface to its heir (running/heirs.awk). Routes,
+# rules, neighbours, kernel settings and name servers go along; link settings stay.
+
+# The routes of a port without an address have no effect. Moving them would bring them to life.
+function choose_heir(name,    lines) {
+    if (!asks_for_lease(Method[name]) && !select_addresses(name, lines)) return
+    if (find_heir(name) != name) Heir[name] = find_heir(name)
+}
+
+function get_destination(name) {
+    return (name in Heir) ? Heir[name] : name
+}
+
+# Records in KeptMethod how the interface that ends up with the addresses of NAME gets
+# them, for address = "keep". Its own IPv4 setup comes first, then the lease of a port.
+function choose_method(name,    to, lines, rank) {
+    to = get_destination(name)
+    if (asks_for_lease(Method[name])) rank = to == name ? 4 : 2
+    else if (to == name && select_lines(name, "ipv4address", "address", lines)) rank = 3
+    else rank = select_addresses(name, lines) ? 1 : 0
+    if (rank > MethodRank[to] + 0) {
+        MethodRank[to] = rank
+        KeptMethod[to] = asks_for_lease(Method[name]) ? Method[name] : "static"
     }
+    if (Method[name] == "dhcp6") UsesDhcp6[to] = 1
+}
+
+function keeps_method(name) {
+    return Line[WantedLine[name, "options", "BOOTPROTO"], "value"] == "keep"
+}
+
+# etcnet ignores these addresses beside a lease. They must not come to life when the lease ends.
+function comment_out_unused_addresses(name,    to, lines, i) {
+    to = get_destination(name)
+    if (!ignores_static_addresses(Method[name]) || (keeps_method(to) && KeptMethod[to] == Method[name])) return
+    for (i = select_lines(name, "ipv4address", "address", lines); i > 0; i--)
+        parse_line(lines[i], "# " Line[lines[i], "text"])
+}
+
+# The lines go above those of the heir, in their old order. No line moves twice, although
+# an heir may be passing on addresses of its own.
+function move_settings(    names, count, i, files, j) {
+    count = split(Ours, names, " ")
+    for (i = 1; i <= count; i++)
+        if (names[i] in Heir) pass_on_ipv6(names[i], Heir[names[i]])
+    for (i = count; i > 0; i--) {
+        if (names[i] in Heir) {
+            j = split("ipneigh sysctl.conf ipv4address ipv6address ipv4rule ipv6rule ipv4route ipv6route", files, " ")
+            for (; j > 0; j--) move_file(names[i], files[j], Heir[names[i]])
+        }
+        move_file(names[i], "resolv.conf", choose_resolver_owner(names[i]))
+    }
+}
+
+# Name servers on a port without an address go to its bridge too. They stay if
+# the port already is one and the resolver is as described, to avoid a needless change.
+function choose_resolver_owner(name) {
+    if (name in Heir) return Heir[name]
+    return ResolverDiffers != "" || !(name in IsListed) ? find_topmost(name) : name
+}
+
+function move_file(name, file, heir,    lines, i) {
+    if (heir == name) return
+    for (i = select_lines(name, file, "", lines); i > 0; i--)
+        if (!Line[lines[i], "is_moved"]) move_line(lines[i], name, heir)
+    if ((heir, file) in HasMovedLines) delete_duplicates(heir, file)
+}
+
+function move_line(line, name, heir,    text, size) {
+    text = Line[line, "text"]
+    size = measure_code(text)
+    if (uses_own_variable(substr(text, 1, size), name, heir)) refuse_line(line)
+    unlink_line(line)
+    Line[line, "interface"] = heir
+    Line[line, "is_moved"] = HasMovedLines[heir, Line[line, "file"]] = 1
+    if (Line[line, "file"] != "resolv.conf")
+        text = rename_interface(substr(text, 1, size), name, heir) substr(text, size + 1)
+    parse_line(line, text)
+    link_first(line)
+}
+
+# etcnet expands variables in addresses, routes and rules (eval_string in its functions).
+# A variable that is set in the options of the old interface would be missing on its heir.
+# $NAME follows the move, but a name that is derived from it, such as $NAME.5, would mean another device.
+function uses_own_variable(code, name, heir,    variable) {
+    if (code ~ /[$](NAME|[{]NAME[}])(-|[.][0-9])|[$][{]NAME([}][A-Za-z0-9_]|[%#])|[A-Za-z0-9_-][$][{]?NAME/) return 1
+    while (match(code, /[$][{]?[A-Za-z_][A-Za-z0-9_]*/)) {
+        variable = substr(code, RSTART, RLENGTH)
+        code = substr(code, RSTART + RLENGTH)
+        gsub(/[${]/, "", variable)
+        if (find_option_line(name, "options", variable) && get_option(heir, variable) != get_option(name, variable))
+            return 1
+    }
+    return 0
+}
+
+function delete_duplicates(name, file,    lines, count, i, meaning, seen) {
+    count = select_lines(name, file, "", lines)
+    for (i = 1; i <= count; i++) {
+        if (Line[lines[i], "key"] == "" || Line[lines[i], "is_rejected"]) continue
+        meaning = get_meaning(lines[i])
+        if (meaning in seen) unlink_line(lines[i])
+        seen[meaning] = 1
+    }
+}
+
+function get_meaning(line) {
+    if (Line[line, "key"] == "route" || Line[line, "value"] == "") return get_code(Line[line, "text"])
+    return Line[line, "key"] " " Line[line, "value"]
+}
+
+# etcnet reads ipv6address and ipv6route only with CONFIG_IPV6=yes. The default may be
+# "yes" for NICs only (default/options-eth), which does not help a bridge.
+function pass_on_ipv6(name, heir,    own, lines) {
+    if (!is_yes(get_option(name, "CONFIG_IPV6"))) return
+    own = find_last_line(name, "options", "CONFIG_IPV6")
+    if (!own && !select_lines(name, "ipv6address", "address", lines)) return
+    if (own && !((name, "options", "CONFIG_IPV6") in WantedLine) && !is_heir(name)) unlink_line(own)
+    if (!is_yes(find_own_value(heir, "CONFIG_IPV6")) && (own || !is_yes(get_option(heir, "CONFIG_IPV6"))))
+        set_line(heir, "options", "CONFIG_IPV6", "CONFIG_IPV6=yes")
+}
+
+# etcnet applies default/sysctl.conf-TYPE only to interfaces of that type (ifup-common), so an heir of another type
+# needs its own copy. The copies come last, because etcnet stops reading a file at a short name that it does not know.
+function pass_on_default_sysctls(name,    heir, file, lines, count, i, key) {
+    if (!(name in Heir)) return
+    heir = Heir[name]
+    file = "sysctl.conf-" get_type(name)
+    count = select_lines("default", file, "", lines)
+    for (i = 1; i <= count; i++) {
+        key = Line[lines[i], "key"]
+        if (key == "" || Line[lines[i], "is_rejected"] || lines[i] != find_last_line("default", file, key)) continue
+        if (needs_sysctl(heir, key, name))
+            append_line(heir, "sysctl.conf", rename_interface(Line[lines[i], "text"], name, heir))
+    }
+}
+
+# A key with a dot is a full name, which concerns the heir only if it names the interface.
+function needs_sysctl(heir, key, name,    new_key) {
+    new_key = rename_interface(key, name, heir)
+    if (key ~ /[.]/ && new_key == key) return 0
+    if (key ~ /disable_ipv6$/ && has_described_ipv6(heir)) return 0
+    if (find_last_line(heir, "sysctl.conf", new_key)) return 0
+    return !find_last_line("default", "sysctl.conf-" get_type(heir), new_key)
+}
+
+function is_heir(name,    other) {
+    for (other in Heir)
+        if (Heir[other] == name) return 1
+    return 0
+}
+
+function find_own_value(name, key,    line) {
+    line = find_last_line(name, "options", key)
+    return line ? Line[line, "value"] : ""
+}
+
+# The heir gets the same MTU, unless it has one of its own.
+function pass_on_mtu(name) {
+    if ((name in Heir) && get_mtu(name) != "" && get_mtu(Heir[name]) == "")
+        append_line(Heir[name], "iplink", "mtu " get_mtu(name))
+}
+
+# A new port with the default MTU would lower the MTU of a bridge with jumbo frames.
+function raise_mtu_of_new_port(name,    upper) {
+    if (!(name in IsNewPort)) return
+    upper = name
+    while ((upper in Upper) && get_mtu(upper) == "") upper = Upper[upper]
+    if (upper != name && get_mtu(upper) + 0 > 1500) append_line(name, "iplink", "mtu " get_mtu(upper))
+}
+
+# --- network/etcnet/edit_addresses.awk
+# Giving an interface its described addresses and routes. WANT is a wanted line.
+
+function ensure_address(want,    name, file, have, is_primary) {
+    name = Line[want, "interface"]
+    file = Line[want, "file"]
+    is_primary = file == "ipv4address" && !(name in HasPrimaryAddress)
+    if (is_primary) HasPrimaryAddress[name] = 1
+
+    have = find_line_with_value(want)
+    if (have) {
+        if (Line[have, "is_moved"]) add_broadcast(have, want)
+    } else if ((have = choose_address_to_replace(want))) {
+        Successor[strip_prefix(Line[have, "value"])] = strip_prefix(Line[want, "value"])
+        parse_line(have, Line[want, "text"])
+    } else {
+        have = create_line(name, file, Line[want, "text"])
+        if (is_primary) link_first(have)
+        else link_last(have)
+    }
+    Line[have, "is_described"] = 1
+}
+
+# Returns the first line that has the key and the value of WANT, or 0.
+function find_line_with_value(want,    lines, count, i) {
+    count = select_lines(Line[want, "interface"], Line[want, "file"], Line[want, "key"], lines)
+    for (i = 1; i <= count; i++)
+        if (Line[lines[i], "value"] == Line[want, "value"]) return lines[i]
+    return 0
+}
+
+# etcnet adds a broadcast address by itself only on NICs (AUTO_BROADCAST in default/options-eth).
+function add_broadcast(line, want,    text, size) {
+    text = Line[line, "text"]
+    if (!has_word(Line[want, "text"], "broadcast") || get_code(text) ~ / (brd|broadcast) /) return
+    size = measure_code(text)
+    parse_line(line, substr(text, 1, size) " broadcast +" substr(text, size + 1))
+}
+
+# Returns the line that the described address is most likely meant to replace, or 0.
+function choose_address_to_replace(want,    address, lines, count, i, old, own, near, far, far_count) {
+    address = strip_prefix(Line[want, "value"])
+    own = near = far = far_count = 0
+    count = select_lines(Line[want, "interface"], Line[want, "file"], "address", lines)
+    for (i = 1; i <= count; i++) {
+        old = strip_prefix(Line[lines[i], "value"])
+        if (old == "") refuse_line(lines[i])    # it may be the described address, or its predecessor
+        if (old == "" || Line[lines[i], "is_described"]) continue
+        if (old == address) return lines[i]
+        if (old in Holder) continue
+        if (old == parse_address(OwnAddress)) own = own ? own : lines[i]
+        else if (differ_only_in_last_group(old, address)) near = near ? near : lines[i]
+        else if (!far_count++) far = lines[i]
+    }
+    if (own || near) return own ? own : near
+    # Of several IPv4 networks we cannot tell which is obsolete, and with IPv6 several are normal.
+    return far_count == 1 && !is_ipv6(address) ? far : 0
+}
+
+# Routes, rules and the like that name a replaced address get the new one.
+function follow_replaced_addresses(    line, text, size) {
+    for (line = 1; line <= LastLine; line++) {
+        if (Line[line, "key"] == "" || Line[line, "mark"] != "" || Line[line, "is_described"]) continue
+        if (!has_word(Ours, Line[line, "interface"]) || !has_word(Files, Line[line, "file"])) continue
+        text = Line[line, "text"]
+        size = measure_code(text)
+        text = replace_addresses(substr(text, 1, size), Successor) substr(text, size + 1)
+        if (text != Line[line, "text"]) parse_line(line, text)
+    }
+}
+
+# The kernel prefers the first IPv4 address as a source, but the last IPv6 address.
+# Undescribed addresses that came from another interface must not take that place.
+function prefer_described_addresses(name,    lines, count, i) {
+    count = select_lines(name, "ipv4address", "address", lines)
+    for (i = 1; i <= count; i++) {
+        if (!Line[lines[i], "is_moved"] || Line[lines[i], "is_described"]) continue
+        unlink_line(lines[i])
+        link_last(lines[i])
+    }
+    for (i = select_lines(name, "ipv6address", "address", lines); i > 0; i--) {
+        if (!Line[lines[i], "is_moved"] || Line[lines[i], "is_described"]) continue
+        unlink_line(lines[i])
+        link_first(lines[i])
+    }
+}
+
+# A route with the described router counts whatever its metric is, unless a metric is described.
+# A route with another router and another metric is a fallback, and stays.
+function ensure_route(want,    lines, count, i, line, rival) {
+    rival = 0
+    count = select_lines(Line[want, "interface"], Line[want, "file"], "route", lines)
+    for (i = 1; i <= count; i++) {
+        line = lines[i]
+        if (Line[line, "value"] != Line[want, "value"]) continue
+        if (Line[line, "router"] == Line[want, "router"] &&
+            (Line[want, "metric"] == "" || Line[line, "metric"] == Line[want, "metric"])) return line
+        if (!rival && !Line[line, "is_described"] && Line[line, "metric"] == Line[want, "metric"]) rival = line
+    }
+    if (rival) replace_router(rival, want)
+    return rival ? rival : add_route(want)
+}
+
+# Further attributes of the route, such as its MTU, stay.
+function replace_router(line, want,    text, attributes) {
+    text = Line[line, "text"]
+    if (Line[line, "router"] != "" && Line[want, "router"] != "") {
+        sub(/via[ \t]+[^ \t]+/, "via " Line[want, "router"], text)
+    } else {
+        attributes = " " drop_pair(drop_pair(Line[line, "attributes"], "metric"), "scope")
+        sub(/ onlink/, "", attributes)
+        text = squeeze_spaces(Line[want, "text"] " " attributes)
+    }
+    parse_line(line, text)
+}
+
+# A route without a router goes first, because the router of another route may need it.
+function add_route(want,    line) {
+    line = create_line(Line[want, "interface"], Line[want, "file"], Line[want, "text"])
+    if (Line[want, "router"] == "") link_first(line)
+    else link_last(line)
+    return line
+}
+
+# --- network/etcnet/edit_options.awk
+# Writing the described options, link settings and name servers. WANT is a wanted line.
+# Each ensure_ function returns the line that now satisfies it, or 0 if it needs none.
+
+function ensure_line(want,    key, line) {
+    key = Line[want, "key"]
+    if (is_needless_bridge_setup(want)) return
+    if (key == "route") line = ensure_route(want)
+    else if (key == "nameserver") line = ensure_name_server(want)
+    else if (key == "BOOTPROTO") line = ensure_method(want)
+    else line = ensure_setting(want)
+    if (line) Line[line, "is_described"] = 1
+}
+
+# Without these settings a bridge forwards nothing for 15 seconds after it gets a port.
+# An existing bridge that gets no port is left as it is.
+function is_needless_bridge_setup(want,    name) {
+    name = Line[want, "interface"]
+    if (Line[want, "file"] != "brctl" && Line[want, "key"] != "BRIDGE_OPTIONS") return 0
+    if (!is_existing_file(name, "options")) return 0
+    if (!((name, "has_port") in Described)) return 1
+    return (name in HadPort) && !(name in GetsNewPort) && !(name in HadIneffectiveBrctl)
+}
+
+function ensure_setting(want,    name, file, key, mark, have) {
+    name = Line[want, "interface"]
+    file = Line[want, "file"]
+    key = Line[want, "key"]
+    mark = Line[want, "mark"]
+    have = find_last_line(name, file, key)
+    if (have) {
+        if ((mark == ":" || mark == "~") && !has_wanted_value(want, Line[have, "value"])) update_setting(have, want)
+        return have
+    }
+    if (is_existing_file(name, file)) {
+        if (mark == "?") return 0
+        if (file == "options" && mark != "+" && is_satisfied_by_default(want)) return 0
+    }
+    return append_line(name, file, Line[want, "text"])
+}
+
+function is_satisfied_by_default(want,    value) {
+    value = get_option(Line[want, "interface"], Line[want, "key"])
+    return value == "" ? Line[want, "mark"] == "~" : has_wanted_value(want, value)
+}
+
+function has_wanted_value(want, value,    key, wanted) {
+    key = Line[want, "key"]
+    wanted = Line[want, "value"]
+    if (key == "HOST") return merge_ports(want, value) == value
+    if (key == "BONDOPTIONS" || key == "search") return has_words(value, wanted)
+    if (key == "BONDMODE") return value == wanted || value == get_bond_mode_name(wanted)
+    return wanted == "yes" ? is_yes(value) : value == wanted
+}
+
+function has_words(text, words) {
+    for (; words != ""; words = drop_first_word(words))
+        if (!has_word(text, get_first_word(words))) return 0
+    return 1
+}
+
+function get_bond_mode_name(number,    names) {
+    split("balance-rr active-backup balance-xor broadcast 802.3ad balance-tlb balance-alb", names, " ")
+    return number ~ /^[0-6]$/ ? names[number + 1] : number
+}
+
+function update_setting(have, want,    key, text) {
+    key = Line[want, "key"]
+    if (Line[have, "unclear"]) refuse_line(have)
+    text = Line[want, "text"]
+    if (key == "HOST") text = "HOST='\''" merge_ports(want, Line[have, "value"]) "'\''"
+    if (key == "BONDOPTIONS")
+        text = "BONDOPTIONS='\''" merge_bond_options(Line[want, "value"], Line[have, "value"]) "'\''"
+    if (key == "mtu") {
+        text = Line[have, "text"]
+        sub(/mtu[ \t]+[^ \t]+/, "mtu " Line[want, "value"], text)
+    }
+    parse_line(have, text)
+}
+
+# Returns the described ports, followed by the PRESENT ones that stay. Returns PRESENT if nothing has to change.
+function merge_ports(want, present,    ports, old, count, i, old_uplink) {
+    ports = Line[want, "value"]
+    old_uplink = ports != "" ? find_old_uplink(present, ports) : ""
+    count = split(present, old, " ")
+    for (i = 1; i <= count; i++)
+        if (!has_word(ports, old[i]) && !has_described_role(old[i]) && old[i] != old_uplink)
+            ports = append_word(ports, old[i])
+    return has_words(ports, present) && has_words(present, ports) ? present : ports
+}
+
+function has_described_role(port) {
+    return (port in Upper) || ((port, "has_address") in Described)
+}
+
+# If the description accounts for none of the PRESENT ports, the described ones replace one of
+# them: the NIC below a described VLAN, or else the first. Returns "" if none is replaced.
+function find_old_uplink(present, ports,    old, i, uplink) {
+    uplink = get_first_word(present)
+    for (i = split(present, old, " "); i > 0; i--) {
+        if (has_word(ports, old[i]) || has_described_role(old[i])) return ""
+        if (old[i] in Described) uplink = old[i]
+    }
+    return uplink
+}
+
+# Both are lists of NAME=VALUE.
+function merge_bond_options(wanted, present,    option, merged) {
+    for (merged = wanted; present != ""; present = drop_first_word(present)) {
+        option = get_first_word(present)
+        if (!index(" " wanted, " " substr(option, 1, index(option "=", "=")))) merged = append_word(merged, option)
+    }
+    return merged
+}
+
+function ensure_method(want,    name, method) {
+    name = Line[want, "interface"]
+    method = Line[want, "value"]
+    if (method == "keep" && !(name in KeptMethod)) {
+        HasNothingToKeep = 1
+        return 0
+    }
+    if (method == "keep") method = KeptMethod[name]
+    if (method == "static" && (name in UsesDhcp6) && !has_described_ipv6(name)) method = "dhcp6"
+    if (method == "static" && Method[name] == "none" && !((name, "has_address") in Described) && !is_heir(name))
+        return 0
+    if (method != Line[want, "value"]) {
+        parse_line(want, "BOOTPROTO=" (method ~ / / ? "'\''" method "'\''" : method))
+        Line[want, "mark"] = method == "static" ? "~" : ":"
+    }
+    return ensure_setting(want)
+}
+
+# Each described server that the file lacks replaces the first one that is not yet accounted for,
+# so that the described servers are asked first.
+function ensure_name_server(want,    have, lines, count, i) {
+    have = find_line_with_value(want)
+    if (have) return have
+    count = select_lines(Line[want, "interface"], "resolv.conf", "nameserver", lines)
+    for (i = 1; i <= count; i++) {
+        if (Line[lines[i], "is_described"]) continue
+        parse_line(lines[i], Line[want, "text"])
+        return lines[i]
+    }
+    return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])
+}
+
+# --- network/etcnet/edit_comments.awk
+# Comments that etcnet passes on to ip or sysctl, which then reject the line. A described line gets its
+# comment on a line of its own. Any other such line stays as it is: without effect.
+
+function separate_comments(name,    files, i, lines, count, j) {
+    for (i = split(Files, files, " "); i > 0; i--) {
+        count = select_lines(name, files[i], "", lines)
+        for (j = 1; j <= count; j++) {
+            if (!Line[lines[j], "is_rejected"]) continue
+            if (blocks_later_line(lines, j, count)) refuse_line(lines[j])
+            else if (Line[lines[j], "is_described"] && !has_working_copy(lines[j])) separate_comment(lines[j])
+        }
+    }
+}
+
+# etcnet feeds these files to xargs, which stops at the first line that ip rejects (xargise_file in its functions).
+# Returns true if LINES[AT] would disable a line that must work, or if its repair would enable an undescribed one.
+function blocks_later_line(lines, at, count,    line, later) {
+    line = lines[at]
+    if (!has_word("iplink ipneigh ipv6address", Line[line, "file"])) return 0
+    while (++at <= count) {
+        later = lines[at]
+        if (Line[later, "key"] == "") continue
+        if (!Line[later, "is_described"] != !Line[line, "is_described"]) return 1
+        if (!Line[line, "is_described"] && Line[line, "is_moved"] && !Line[later, "is_moved"]) return 1
+    }
+    return 0
+}
+
+function has_working_copy(line,    lines, i) {
+    for (i = select_lines(Line[line, "interface"], Line[line, "file"], Line[line, "key"], lines); i > 0; i--)
+        if (!Line[lines[i], "is_rejected"] && get_meaning(lines[i]) == get_meaning(line)) return 1
+    return 0
+}
+
+function separate_comment(line,    text, size, comment) {
+    text = Line[line, "text"]
+    size = measure_code(text)
+    comment = substr(text, size + 1)
+    sub(/^[ \t]+/, "", comment)
+    parse_line(line, substr(text, 1, size))
+    link_before(create_line(Line[line, "interface"], Line[line, "file"], comment), line)
+}
+'
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_main='
+# --- network/etcnet/print.awk
+# From the model to the output.
+
+BEGIN {
+    Refusals = ""
+    HasNothingToKeep = 0
+}
+
+# Prints "NAME/FILE:TEXT" for each line of the new files, and "NAME/FILE unchanged" after a file that
+# stays as it is. If the files cannot be edited safely, it prints one of these instead:
+#
+#   unclear: PATH: TEXT   for each line that is in the way
+#   nothing to keep       address = "keep" is described for an interface that has none
+function print_files(    names, count, i) {
+    count = split(Ours, names, " ")
+    for (i = 1; i <= count; i++)
+        if (has_changed_file(names[i])) refuse_unclear_options(names[i])
+    if (Refusals != "") printf "%s", Refusals
+    else if (HasNothingToKeep) print "nothing to keep"
+    else for (i = 1; i <= count; i++) print_interface(names[i])
+}
+
+function print_interface(name,    files, count, i, text, lines, total, j) {
+    count = split(Files, files, " ")
+    for (i = 1; i <= count; i++) {
+        text = get_file_text(name, files[i])
+        total = split(text, lines, "\n") - 1
+        for (j = 1; j <= total; j++) print name "/" files[i] ":" lines[j]
+        if (text != "" && !is_changed(name, files[i])) print name "/" files[i] " unchanged"
+    }
+}
+
+function is_changed(name, file) {
+    return get_file_text(name, file) != ((name, file) in Original ? Original[name, file] : "")
+}
+
+function has_changed_file(name,    files, i) {
+    for (i = split(Files, files, " "); i > 0; i--)
+        if (is_changed(name, files[i])) return 1
+    return 0
+}
+
+function refuse_unclear_options(name,    lines, count, i) {
+    count = select_lines(name, "options", "", lines)
+    for (i = 1; i <= count; i++)
+        if (Line[lines[i], "unclear"]) refuse_line(lines[i])
+}
+
+function refuse_line(line,    path) {
+    if (line in IsRefused) return
+    IsRefused[line] = 1
+    path = Line[line, "interface"] "/" Line[line, "file"]
+    Refusals = Refusals "unclear: " path ": " squeeze_spaces(Line[line, "text"]) "\n"
+}
+
+# Prints "NAME:HEIR" for each interface whose addresses move.
+function print_moves(    names, count, i) {
+    count = split(Ours, names, " ")
+    for (i = 1; i <= count; i++)
+        if (names[i] in Heir) print names[i] ":" Heir[names[i]]
+}
+
+# Prints "OLD=NEW" for each address that is replaced. OLD equals NEW if only the prefix length changes.
+function print_replaced_addresses(    old) {
+    for (old in Successor) print old "=" Successor[old]
+}
+
+# Prints each interface that has a described address, which etcnet would ignore because of a lease. With "dhcp-static",
+# ipv4address is only a fallback for a failed request (config-ipv4).
+function print_leased_interfaces(    names, count, i, method) {
+    count = split(Ours, names, " ")
+    for (i = 1; i <= count; i++) {
+        method = get_option(names[i], "BOOTPROTO")
+        if (!asks_for_lease(method)) continue
+        if ((names[i] in HasPrimaryAddress) || (has_described_ipv6(names[i]) && !applies_static_ipv6(method)))
+            print names[i]
+    }
+}
+
+# --- network/etcnet/main.awk
+# Merges a described network into etcnet'\''s files. The program reads no file and
+# runs no command. Its input has sections, each headed by a line "= SECTION":
+#
+#   = described   the described state lines (running/state_lines.awk)
+#   = missing     those of them that are not in effect
+#   = files       NAME/FILE:TEXT for each line of the present files, including those in default/
+#   = wanted      NAME/FILE, a mark and TEXT for each described line. The mark says when to write it:
+#                   :  always
+#                   ~  in a new file, or if etcnet would otherwise use another value
+#                   +  if the file does not set this option
+#                   ?  only in a new file
+#
+# Variables:
+#   Ours             the described interfaces
+#   Files            the names of the files that we edit
+#   OwnAddress       what the name of the node resolves to now
+#   ResolverDiffers  not empty if /etc/resolv.conf lacks the described name servers
+#   Output           whole, moves, addresses or leases; see print.awk
+
+BEGIN {
+    Section = ""
+    WantedCount = 0
+}
+
+$1 == "=" { Section = $2; next }
+NF == 0 { next }
+Section == "described" { parse_state_line($0, Item); record_described(Item) }
+Section == "missing" { parse_state_line($0, Item); record_missing(Item) }
+Section == "files" { read_file_line($0) }
+Section == "wanted" { read_wanted_line($0) }
+
+END {
+    edit_files()
+    if (Output == "moves") print_moves()
+    else if (Output == "addresses") print_replaced_addresses()
+    else if (Output == "leases") print_leased_interfaces()
+    else print_files()
+}
+
+function record_missing(item) {
+    if (is_link_item(item, "master")) IsNewPort[item["interface"]] = GetsNewPort[item["value"]] = 1
+}
+
+function has_described_ipv6(name) {
+    return (name, "ipv6address", "address") in WantedLine
+}
+
+# A wanted line is parsed like any other, but belongs to no file. Wanted[1..WantedCount] lists them.
+function read_wanted_line(record,    at, path, line) {
+    at = match(record, /[:~+?]/)
+    split(substr(record, 1, at - 1), path, "/")
+    Wanted[++WantedCount] = line = create_line(path[1], path[2], substr(record, at + 1))
+    Line[line, "mark"] = substr(record, at, 1)
+    WantedLine[path[1], path[2], Line[line, "key"]] = line
+}
+'
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_etcnet_queries='
+# --- network/etcnet/queries.awk
+# Answers a question about etcnet'\''s files.
+#
+# Input: "NAME/FILE:TEXT" for each line of the files. The variable Query is one of:
+#   boot      the addresses and ports that the files configure, as state lines
+#   gateways  the router of each default route
+#   mtus      the interfaces that have an MTU
+
+{ read_file_line($0) }
+
+END { answer_query() }
+
+function answer_query(    names, count, i) {
+    count = split(Interfaces, names, " ")
+    for (i = 1; i <= count; i++) {
+        if (names[i] == "default") continue
+        if (Query == "boot") print_boot_state(names[i])
+        else if (Query == "gateways") print_gateways(names[i])
+        else if (Query == "mtus" && get_mtu(names[i]) != "") print names[i]
+    }
+}
+
+function print_boot_state(name) {
+    print_addresses(name, "ipv4address")
+    print_addresses(name, "ipv6address")
+    print_ports(name)
+}
+
+function print_addresses(name, file,    lines, count, i) {
+    count = select_lines(name, file, "address", lines)
+    for (i = 1; i <= count; i++)
+        if (Line[lines[i], "value"] != "" && !Line[lines[i], "is_rejected"])
+            print "ip address add", Line[lines[i], "value"], "dev", name
+}
+
+function print_ports(name,    ports, count, i) {
+    if (!has_word("bri bond", get_type(name))) return
+    if (is_yes(get_option(name, "DISABLED")) || is_no(get_option(name, "ONBOOT"))) return
+    count = split(get_option(name, "HOST"), ports, " ")
+    for (i = 1; i <= count; i++) print "ip link set", ports[i], "master", name
+}
+
+function print_gateways(name,    lines, count, i) {
+    count = select_lines(name, "ipv4route", "route", lines)
+    for (i = 1; i <= count; i++)
+        if (Line[lines[i], "value"] == "0.0.0.0/0" && Line[lines[i], "router"] != "" && !Line[lines[i], "is_rejected"])
+            print Line[lines[i], "router"]
 }
 '
 
-# need_safe_network_change: requires that no undescribed interface has a described address or VLAN or a competing
-# default route, and that no guest would lose its network.
-need_safe_network_change() {
-    conflicts=$({
-        # A rollback restores another network than the described one.
-        [ "$call" = rollback ] || printf '%s\n' "$network_state" | sed 's/^/described /'
-        print_running_state | sed 's/^/running /'
-    } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_conflicts")
-    [ -z "$conflicts" ] || need_failed --fault 'net.rivals' 'an interface that is not in the description already has a described address, default route or VLAN' "$conflicts -- The node would have both. If the description is correct, remove these from the running network and from its configuration (on the console, if your session uses them), or give the other route a higher metric (ifupdown2: metric 100 next to gateway; etcnet: metric 100 in ipv4route). Then run the script again."
-    if [ "$call" = apply ] || [ "$call" = rollback ]; then
-        need --fault 'switch.no_file' 'the network cannot be changed by a script that is read from a pipe' \
-        'this script runs from a file' 'Save the script to a file, then run: sh FILE apply. A copy of that file applies the network, so that the change continues if your session drops.' test -f "$script_file"
-    fi
-    guests=$(print_affected_guests)
-    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
-        need_failed --fault "net.guests|guests=$guests" "the network change would disconnect guests: $guests" "The bridge goes down, and its guests are not reconnected. Migrate or shut down the guests first, or defer the change to the next boot: sh $again apply --activate reboot"
-    fi
+# new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
+# one aspect of the change (see network/etcnet/print.awk above).
+new_network() {
+    resolver_differs=''
+    if command -v lacks_servers >/dev/null; then resolver_differs=$(lacks_servers); fi
+    {
+        printf '= described\n%s\n= missing\n%s\n= files\n' "$network_state" "${network_lacks:-}"
+        print_described_files
+        echo '= wanted'
+        network_file | sort_options
+    } | awk -v Output="$1" -v Ours="$network_interfaces" -v Files="$etcnet_files" -v OwnAddress="${own_now:-}" \
+        -v ResolverDiffers="$resolver_differs" \
+        "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_edits$awk_etcnet_main"
 }
 
-# print_affected_guests: prints the guest ports on each bridge that goes down, or on one of its VLAN bridges (vmbr0v10).
-# Nothing reconnects them afterwards.
-print_affected_guests() {
-    print_running_state | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' |
-        while read -r port bridge; do
-            if goes_down "$bridge" || goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
+# network_lines PATH <<END: these lines are always set. The step's function network_file consists of such calls.
+network_lines() {
+    print_wanted_lines "$1" :
+}
+
+# network_lines_if_new PATH <<END: only for a file that does not exist yet.
+network_lines_if_new() {
+    print_wanted_lines "$1" '?'
+}
+
+# network_lines_if_new_or_different PATH <<END: for a new file, or if etcnet would use another value.
+network_lines_if_new_or_different() {
+    print_wanted_lines "$1" '~'
+}
+
+# network_lines_if_unset PATH <<END: only where the option is not set.
+network_lines_if_unset() {
+    print_wanted_lines "$1" +
+}
+
+# print_wanted_lines PATH MARK <<END: prints the lines as awk/etcnet/main.awk above reads them.
+print_wanted_lines() {
+    while IFS= read -r wanted_line; do printf '%s\n' "${1#/etc/net/ifaces/}$2$wanted_line"; done
+}
+
+# sort_options <LINES: puts the wanted lines of each options file into the order in which they are written. Other lines
+# keep their order.
+sort_options() {
+    awk -v Known='BOOTPROTO CONFIG_WIRELESS CONFIG_IPV4 CONFIG_IPV6 HOST ONBOOT TYPE BONDMODE BONDOPTIONS VID' '
+        function print_file(    keys, count, i) {
+            count = split(Known " other", keys, " ")
+            for (i = 1; i <= count; i++) {
+                printf "%s", Lines[keys[i]]
+                Lines[keys[i]] = ""
+            }
+        }
+        {
+            file = substr($0, 1, match($0, /[:~+?]/) - 1)
+            key = substr($0, RSTART + 1)
+            sub(/=.*/, "", key)
+            if (file != Previous) print_file()
+            Previous = file
+            if (file !~ /options$/ || !index(" " Known " ", " " key " ")) key = "other"
+            Lines[key] = Lines[key] $0 "\n"
+        }
+        END { print_file() }'
+}
+
+# print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for their defaults.
+print_described_files() {
+    (
+        cd /etc/net/ifaces 2>/dev/null || exit 0
+        set -- default/options* default/options*.d/* default/sysctl.conf-*
+        for name in $network_interfaces; do
+            for file in $etcnet_files; do set -- "$@" "$name/$file"; done
+            set -- "$@" "$name"/options.d/*
         done
+        grep -a -s -H -e '' -- "$@"
+    )
 }
 
-# need_ports_stay: requires that no undescribed bridge or bond would take a described port at the next start of the
-# network. If the network does not change, check and apply only warn.
-need_ports_stay() {
-    for pair in $(what_boots | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'); do
-        port=${pair%:*} upper=${pair#*:}
-        if [ -e "/sys/class/net/$upper/lower_$port" ] || is_word "$upper" "$network_interfaces"; then continue; fi
-        holder=$(readlink "/sys/class/net/$port/master")
-        if ! is_word "$port" "$network_interfaces" && ! is_word "${holder##*/}" "$network_interfaces"; then
-            # A restart can also take the port of an undescribed bridge, which may have the node's address.
-            if [ -z "$holder" ] || [ -z "${network_differs:-}$network_lacks" ]; then continue; fi
-            goes_down "${holder##*/}" || continue
-        fi
-        why="$upper is configured to take over $port the next time the network starts"
-        case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
-        need_failed --fault "net.dormant|port=$port|upper=$upper" "$upper is configured to take over $port the next time the network starts" "If the port belongs in $upper, correct the description. Otherwise remove it from /etc/network/interfaces and the files that it sources (with etcnet: from /etc/net/ifaces/$upper)."
+# query_etcnet QUERY [DIR]: answers a query (see network/etcnet/queries.awk above) about the files of all interfaces, or
+# about their copies below DIR.
+query_etcnet() {
+    (cd "${2:-}/etc/net/ifaces" 2>/dev/null &&
+        grep -a -s -H -e '' -- */options* */options*.d/* */ipv?address */ipv?route */iplink) |
+        awk -v Query="$1" "$awk_common$awk_etcnet_model$awk_etcnet_queries"
+}
+
+# what_boots: prints the addresses and ports that the files configure, as state lines.
+what_boots() {
+    query_etcnet boot
+}
+
+# print_configured_mtus DIR: prints the interfaces whose MTU is set by the copies of etcnet's files below DIR.
+print_configured_mtus() {
+    query_etcnet mtus "$1"
+}
+
+# print_configured_gateways DIR: prints the routers of the default routes in those copies.
+print_configured_gateways() {
+    query_etcnet gateways "$1"
+}
+
+# --- Only with etcnet: the commands of a network change, for a plan
+
+# plan_network_commands: prints the commands of change_network.
+plan_network_commands() {
+    print_plan_command run systemctl stop "$network_unit"
+    plan_clear_interfaces
+    print_plan_command run systemctl start "$network_unit"
+}
+
+# --- Refusing a network change that would break something
+
+# need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
+# not is named in the refusal.
+need_nothing_lost() {
+    if [ -n "$overwrite" ]; then return 0; fi
+    need_separate_networks
+    need_carrier
+    # The interfaces that are the parent of another one (mac0@vmbr1, dev vmbr1), or that a socket is bound to (%vmbr1).
+    for lower in $({ ip -d -o link show; ss -a -n -t -u -w; } 2>/dev/null | grep -o -E '(@|%| dev )[^ :]+' |
+        sed -E 's/^(@|%| dev )//' | sort -u); do
+        if [ -d "/sys/class/net/$lower/bridge" ] && is_made_anew "$lower"; then need_no_dependents "$lower"; fi
+    done
+    # Pairs NIC:HEIR: first the interfaces whose addresses move, then the new ports.
+    for pair in $(
+        {
+            new_network moves
+            printf '%s\n' "$network_lacks" | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'
+        } | awk -F : '!seen[$1]++'
+    ); do
+        need_unused_nic "${pair%:*}" "${pair#*:}"
+    done
+    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
+}
+
+# need_no_dependents BRIDGE: requires that nothing depends on a bridge that is deleted and created again, unless the
+# network files or a boot restore it.
+need_no_dependents() {
+    if [ "$activate" = reboot ]; then return 0; fi
+    dependents=$(print_dependents "$1" | while read -r _ _ name how; do
+        if [ -e "/sys/class/net/$name" ] && network_text | sed 's/#.*//' | grep -q -w -F -e "$name"; then continue; fi
+        printf '%s\n' "in use: $name $how"
+    done)
+    [ -z "$dependents" ] || need_failed --fault "net.anew|bridge=$1" "$1 must be recreated, which would remove the interfaces on top of it" "$dependents -- Stop these first, run the script again, then restart them. To apply the network anyway: sh $again apply --overwrite"
+}
+
+# need_unused_nic NIC HEIR: requires that nothing relies on the NIC having the addresses that move to its heir.
+need_unused_nic() {
+    broken=$(print_broken_references "$1" "$2")
+    [ -z "$broken" ] || need_failed --fault "net.strays|nic=$1|bridge=$2" "the address of $1 moves to $2, but other parts of the system use $1" \
+        "$broken -- These would stop working. Add an equivalent for $2 next to each one (even before $2 exists), or remove the reference to $1; then run the script again. To ignore them: sh $again apply --overwrite"
+    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
+    if [ -n "${is_classic:-}" ]; then return 0; fi # classic ifupdown keeps the order of such routes
+    shadowed=$(print_shadowed_routes "$1" | awk '{ printf "%s", ", " $3 " in " $1 }')
+    [ -z "$shadowed" ] || need_failed --fault "net.same_network|nic=$1|found=${shadowed#, }" "after the address of $1 has moved, the node would send its traffic through another interface: ${shadowed#, }" "Both addresses are in the same subnet. Remove the other address or change its prefix to /32, then run the script again. To apply the network anyway: sh $again apply --overwrite"
+}
+
+# need_unused_address OLD NEW: requires that nothing relies on an address that is replaced.
+need_unused_address() {
+    # The script itself updates routing rules, the files of the described interfaces and pveproxy's ALLOW_FROM.
+    our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
+    broken=$({ print_broken_references "$1" "$2" && print_unreachable_routes "$1"; } |
+        grep -v -E -e '^(in force: (from|to) |a command of )' \
+            -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
+    if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
+    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need the old address" \
+        "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
+    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
+    keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
+    if [ -n "$keeper" ]; then note "also: ""$1 stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
+}
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_joined_networks='
+# --- network/running/joined_networks.awk
+# Finds networks that a new port would connect to the node'\''s own network: a guest
+# network on the bridge, or the network of a NIC with an undescribed address.
+# Prints "NAME: ADDRESSES AND PORTS" for each interface that has such a network.
+#
+# Each input line is a state line with a tag in front; the described ones come first:
+#   described LINE
+#   running LINE
+#   boot LINE       what the network files configure at boot
+
+BEGIN { KnowsOwnNetwork = PortCount = 0 }
+
+{ parse_state_line(strip_tag($0), Item) }
+$1 == "described" { read_described(Item) }
+$1 != "described" { read_present(Item, $1 == "running") }
+
+END { if (KnowsOwnNetwork) check_new_ports() }
+
+function read_described(item) {
+    record_described(item)
+    if (is_link_item(item, "master")) DescribedPort[++PortCount] = item["interface"]
+}
+
+function read_present(item, is_running,    name, address) {
+    name = item["interface"]
+    address = item["address"]
+    # If the node is to get a new address, the default route tells which network is its own.
+    if ((item["kind"] == "route" && address == "default") || (item["kind"] == "address" && (address in Holder)))
+        IsInOwnNetwork[name] = KnowsOwnNetwork = 1
+    if (is_link_item(item, "master") && !has_word(Ports[item["value"]], name))
+        Ports[item["value"]] = append_word(Ports[item["value"]], name)
+    if (item["kind"] != "address" || address == "") return
+    if (address in Holder) {
+        if (is_running) RunningAddresses[name] = append_word(RunningAddresses[name], address)
+    } else if (!((name, address) in Seen)) {
+        Seen[name, address] = 1
+        OtherAddresses[name] = append_word(OtherAddresses[name], item["cidr"])
+    }
+}
+
+function check_new_ports(    i, port) {
+    for (i = 1; i <= PortCount; i++) {
+        port = DescribedPort[i]
+        if (has_word(Ports[Upper[port]], port)) continue
+        if (!(port in IsInOwnNetwork)) report(port, OtherAddresses[port])
+        check_routed_bridge(port, find_topmost(port))
+        check_bridge(Upper[port])
+    }
+}
+
+# A bridge of routed guests has the address of the uplink too, but is a separate network.
+function check_routed_bridge(port, bridge,    address, i) {
+    for (i = split(RunningAddresses[port], address, " "); i > 0; i--)
+        if (has_word(RunningAddresses[bridge], address[i])) report(bridge, address[i])
+}
+
+function check_bridge(bridge,    found) {
+    if (bridge in IsInOwnNetwork) return
+    found = OtherAddresses[bridge]
+    if (((bridge, "has_address") in Described) && Ports[bridge] != "") found = append_word(found, Ports[bridge])
+    report(bridge, found)
+}
+
+function report(name, found) {
+    if (found == "" || ((name, found) in IsReported)) return
+    IsReported[name, found] = 1
+    print name ": " found
+}
+'
+
+# need_separate_networks: requires that no new port connects the node's own network with a guest or storage network.
+need_separate_networks() {
+    joined=$({
+        printf '%s\n' "$network_state" | sed 's/^/described /'
+        print_running_state | sed 's/^/running /'
+        what_boots | sed 's/^/boot /'
+    } | awk "$awk_common$awk_state_lines$awk_heirs$awk_joined_networks")
+    [ -z "$joined" ] || need_failed --fault "net.mixed|found=$joined" "the change would bridge two separate networks; these interfaces have their own configuration: $joined" "If that is a guest or storage network, choose another bridge name (bridge_name) or another port. If it is all the node's own network, add its addresses to the description. To connect them anyway: sh $again apply --overwrite"
+}
+
+# need_carrier: requires a carrier on one of the NICs for the node's own address, if the present uplink has one.
+need_carrier() {
+    case $network_differs$network_lacks in *network* | *' master '*) ;; *) return 0 ;; esac
+    uplink=$(ip -o route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p; q')
+    if [ -z "$network_nics" ] || [ -z "$uplink" ] || ! has_carrier "$uplink"; then return 0; fi
+    for nic in $network_nics; do
+        if has_carrier "$nic"; then return 0; fi
+    done
+    for uplink_port in "/sys/class/net/$uplink"/lower_*; do
+        if has_carrier "${uplink_port##*/lower_}"; then uplink="$uplink over ${uplink_port##*/lower_}"; fi
+    done
+    need_failed --fault "net.no_cable|nics=$network_nics|way=$uplink" "the described ports are down or have no link: $network_nics; the node is currently connected through $uplink" \
+        "Check the NIC in the description. A NIC that is down shows its link state only after: ip link set NIC up. To apply the network anyway: sh $again apply --overwrite"
+}
+
+# has_carrier INTERFACE: returns whether it has a carrier. An interface that is down never reports one.
+has_carrier() {
+    grep -q -s -x 1 "/sys/class/net/$1/carrier"
+}
+
+# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
+need_interface() {
+    { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
+    need --fault "need.nic|nic=$1" "interface $1 does not exist" \
+        "interface $1 exists" "Correct the name in the description and build again. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
+    [ ! -d "/sys/class/net/$1/wireless" ] || need --fault "need.nic_wired|nic=$1" "interface $1 is wireless" \
+        "interface $1 is not wireless" 'A wireless interface cannot be a bridge port. Use a wired one.' false
+    need_free "$1" "$2"
+}
+
+# need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS.
+need_free() {
+    if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
+    nic_master=$(readlink "/sys/class/net/$1/master")
+    nic_master=${nic_master##*/}
+    need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
+        "interface $1 belongs to no other bridge or bond" "The interface is a port of $nic_master. Remove it from $nic_master, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
+}
+
+# --- Network change: its description in a plan
+
+# describe_switch_over: describes the network change. Only its desired state binds apply to the plan: the commands and
+# the missing state depend on the running network, which can change with a reboot.
+describe_switch_over() {
+    printf '%s\n' 'network interfaces' "activate $activate"
+    printf '%s\n' "$network_state" | sed 's/^/state /'
+    if [ -n "$plan_from" ]; then return 0; fi
+    # If the files differ, their diffs are the reason for the change.
+    if ! is_word network "$network_differs"; then printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'; fi
+    if [ "$activate" = reboot ]; then return 0; fi
+    print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route del /'
+    plan_network_commands
+    print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route append /'
+    list_interrupted_interfaces | sed 's/^/down /'
+    printf 'info %s\n' 'Undescribed links, addresses, routes and rules that this drops are restored.'
+}
+
+# list_interrupted_interfaces: prints the undescribed interfaces that are up, and that the network change takes down.
+list_interrupted_interfaces() {
+    for other_interface in $(ip -o link show up | sed 's/^[0-9]*: \([^:@]*\).*/\1/'); do
+        if is_word "$other_interface" "lo $network_interfaces"; then continue; fi
+        if goes_down "$other_interface"; then printf '%s\n' "$other_interface"; fi
     done
 }
 
-# can_roll_back_network: returns whether a rollback may change the network, and reports the unmet requirements.
-can_roll_back_network() {
-    phase=need network_lacks=all
-    need_ports_stay
-    need_safe_network_change
-    phase=want
-    [ "$points_bad" = 0 ]
-}
-
-# is_first_network_change: returns whether the step has written none of the network manager's interface files yet.
-# Its other files, such as hooks, link files and name servers, can be written without a network change.
-is_first_network_change() {
-    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -E -e '^bridge network [^ ]* /etc/net(work)?/'
-}
-
-# waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
-waits_for_boot() {
-    if [ "$call" != apply ]; then return 1; fi
-    ! comes_to bridge || grep -q -x -e "digest='$digest'" "$switch/script.sh"
-}
-
-# stage_described_files: stages each network file that differs from the description.
-stage_described_files() {
-    stage=yes
-    network_files
-    stage=''
-}
-
-# print_test_seconds: prints the time limit for the test of a new network. A boot needs extra time. The HA watchdog
-# resets a node that has lost the cluster for a minute (watchdog-mux.c in pve-ha-manager).
-print_test_seconds() {
-    if [ "$activate" = reboot ]; then
-        echo $((confirm_within + 60))
-    elif [ -e /run/watchdog-mux.active ] && [ "$confirm_within" -gt 30 ]; then
-        echo 30
-    else
-        echo "$confirm_within"
-    fi
-}
-
-# print_test_failures: prints the state that the new network lacks, or else the first address that does not answer.
-print_test_failures() {
-    # Kernel settings and links that are to be down are not tested: udev and others may change them at any time.
-    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | filter_missing settings | grep . && return 0
-    while read -r asked asked_on; do
-        if ! answers "$asked" "$asked_on"; then printf '%s\n' "a response from $asked" && break; fi
-    done <"$switch/must-answer"
-}
-
-# print_misplaced_files old|new: prints the paths whose content differs from this set of staged files.
-print_misplaced_files() {
-    while read -r path; do
-        if ! cmp -s "$(existing "$switch/$1$path")" "$(existing "$path")"; then printf '%s\n' "$path"; fi
-    done <"$switch/paths"
-}
-
-# print_created_interfaces: prints the described interfaces that did not exist before the network change.
-print_created_interfaces() {
-    if [ ! -s "$switch/before" ]; then return 0; fi
-    for made in $network_interfaces; do
-        if [ -e "/sys/class/net/$made" ] && ! grep -q -F -e " set $made " "$switch/before"; then echo "$made"; fi
+# plan_clear_interfaces: prints the commands of clear_interfaces after a stop, which normally deletes the bridges.
+plan_clear_interfaces() {
+    for planned_interface in $network_interfaces; do
+        if ! is_word "$planned_interface" "$network_bridges"; then plan_clear_interface "$planned_interface" down; fi
     done
 }
 
-# print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
-# gateways, and whichever of the other nodes, the login address and the present gateway answer now.
-print_test_addresses() {
-    gateway_now=''
-    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | grep . ||
-        gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
-    # A rollback may return to another network, in which none of the present addresses answers.
-    if [ "$call" = rollback ]; then
-        first_gateway=$(print_configured_gateways "$switch/new" | grep -v -e : | head -n 1)
-        if [ -n "$first_gateway" ] && ! print_running_state | grep -q -F "default via $first_gateway "; then
-            printf '%s\n' "$first_gateway"
-            return 0
-        fi
-    fi
-    asked_too="$network_peers $1"
-    if [ "$activate" = reboot ]; then asked_too=''; fi # a host that answers now may be off at that boot
-    for asked in $asked_too $gateway_now; do
-        { if answers "$asked"; then printf '%s\n' "$asked"; fi; } &
+# plan_clear_interface NAME up|down: prints the commands of clear_interface.
+plan_clear_interface() {
+    if [ ! -e "/sys/class/net/$1" ]; then return 0; fi
+    for client_file in "/run/dhclient.$1.pid" "/run/dhclient6.$1.pid"; do
+        if [ -e "$client_file" ]; then print_plan_command may-run dhclient -x -pf "$client_file" "$1"; fi
     done
-    wait
-}
-
-# resolver_after_rollback: prints the path of the file that /etc/resolv.conf is restored from. That is the original,
-# unless an administrator has edited it since: then it is the current file, which the network change would overwrite.
-# Prints nothing if a program has regenerated it.
-resolver_after_rollback() {
-    if [ ! -e "$state_dir/resolv.first" ] || [ ! -f /etc/resolv.conf ]; then return 0; fi
-    if cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then
-        printf '%s\n' "$state_dir/resolv.first"
-    elif ! grep -q -i -e '^[#;].*generated by' /etc/resolv.conf; then
-        echo /etc/resolv.conf
-    fi
+    print_plan_command run ip address flush "$1"
+    print_plan_command run ip link set "$1" nomaster "$2"
+    for ipv6_setting in 1 $(sysctl -n -e net/ipv6/conf/default/disable_ipv6); do
+        print_plan_command run sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$ipv6_setting"
+    done
 }
 
 # --- Network change: messages to the administrator
@@ -10349,13 +10375,522 @@ print_revert_reason() {
     printf '%s\n' "$why"
 }
 
+# --- Firewall and routing rules, which network hooks add and may wipe out
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_firewall_rules='
+# --- network/rules/rules.awk
+# Comparing firewall and routing rules. An administrator writes the options of a
+# rule in another order and spelling than the kernel prints them.
+
+# RULES is a set of rules in the form that normalize_rule() returns.
+function is_rule_among(rule, rules,    other) {
+    rule = normalize_rule(rule)
+    for (other in rules)
+        if (has_every_word(other, rule) && has_every_word(rule, other)) return 1
+    return 0
+}
+
+function has_every_word(text, words,    word, i) {
+    for (i = split(words, word, " "); i > 0; i--)
+        if (!has_word(text, word[i])) return 0
+    return 1
+}
+
+# Returns the rule in one spelling, with each option and its value joined into one word.
+function normalize_rule(rule,    word, count, i, normalized) {
+    rule = " " rule
+    sub(/ [0-9]?[|&;>].*/, "", rule)    # the rest of a shell command
+    gsub(/["'\'']| -[mt] [a-z]+| from all| pr[ie][a-z]* [0-9]+/, "", rule)
+    sub(/ table /, " lookup ", rule)
+    sub(/ --to-[a-z]+/, " --to", rule)
+    count = split(rule, word, " ")
+    normalized = ""
+    for (i = 1; i <= count; i++)
+        normalized = normalized normalize_rule_word(word[i]) (word[i] ~ /^(!|-[^=]*|from|to|[io]if)$/ ? "=" : " ")
+    return squeeze_spaces(normalized)
+}
+
+# An address gets its canonical form, with a prefix length.
+function normalize_rule_word(word,    cidr) {
+    cidr = word ~ /[.:]/ ? parse_cidr(word, "") : ""
+    return cidr != "" ? cidr : word
+}
+'
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_without_duplicates='
+# --- network/rules/without_duplicates.awk
+# Copies the output of iptables-save, ip6tables-save and "nft list ruleset", in
+# this order. Where iptables uses the nftables backend, nft lists its chains a
+# second time; those are left out.
+
+BEGIN { Family = Table = ""; IsDuplicate = 0 }
+
+/^# Generated by/ { Family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
+/^[*]/ { Table = substr($1, 2); next }
+/^:/ { IsIptablesChain[Family, Table, substr($1, 2)] = 1; next }
+$1 == "table" { Family = $2; Table = $3 }
+/[{]$/ { IsDuplicate = (Family, Table, $2) in IsIptablesChain }
+!IsDuplicate { print }
+'
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_restore_lost='
+# --- network/rules/restore_lost.awk
+# Prints shell commands that restore the firewall rules that a network change has
+# wiped out, as a hook with "iptables -F" does. They restore whole nftables
+# tables, and each iptables rule at its old position. Rules that a hook of the old
+# files deletes on purpose stay deleted, and pve-firewall restores its own.
+#
+# Each input line starts with a tag; the lines of "before" come last:
+#   deleted RULE         a rule that the old files delete, as "-A CHAIN ..."
+#   now PROGRAM LINE     a line of the present ruleset; PROGRAM is iptables, ip6tables or nft
+#   before PROGRAM LINE  a line of the ruleset before the change
+
+BEGIN { Program = Heading = Table = ""; IsBlockOpen = 0 }
+
+$1 == "deleted" { Deleted[normalize_rule(strip_tag($0))] = 1; next }
+{
+    Program = $2
+    Text = strip_tag(strip_tag($0))
+}
+Text ~ /^([*]|table )/ { Heading = Text; Table = Program " " Text; record_table($1 == "now") }
+$1 == "now" { record_present_line(Text) }
+$1 == "before" && Program == "nft" { restore_nft_line(Text) }
+$1 == "before" && Program != "nft" { restore_iptables_line(Text) }
+
+# nft may list the tables of iptables too. Those are restored through iptables.
+function record_table(is_present) {
+    if (is_present) SkipsTable[Table] = 1
+    if (Program != "nft") SkipsTable["nft table " (Program == "ip6tables" ? "ip6 " : "ip ") substr(Heading, 2) " {"] = 1
+}
+
+function record_present_line(line,    word) {
+    split(line, word, " ")
+    if (line ~ /^:/) HasChain[Table, word[1]] = 1
+    if (word[1] == "-A") {
+        Copies[Table, line]++
+        ChainLength[Table, word[2]]++
+    }
+}
+
+function restore_nft_line(line) {
+    if (line ~ /^\t/ && !(Table in SkipsTable)) print_in_block(line)
+    if (line ~ /^[}]/) close_block(line)
+}
+
+function restore_iptables_line(line,    word) {
+    split(line, word, " ")
+    if (line ~ /PVEFW|PVESIG/ && !((Table, line) in Copies)) return
+    # ":CHAIN POLICY [COUNTERS]". A built-in chain that accepts everything needs no declaration.
+    if (line ~ /^:/ && !((Table, word[1]) in HasChain) && word[2] != "ACCEPT") print_in_block(line)
+    if (word[1] == "-A") restore_rule(line, word[2])
+    if (word[1] == "COMMIT") close_block(line)
+}
+
+function restore_rule(rule, chain,    key) {
+    key = Table SUBSEP chain
+    Position[key]++
+    if (Copies[Table, rule]-- > 0 || is_rule_among(rule, Deleted)) return
+    # iptables refuses a position beyond the end of the chain.
+    if (Position[key] > ++ChainLength[key]) Position[key] = ChainLength[key]
+    print_in_block("-I " chain " " Position[key] substr(rule, length("-A " chain) + 1))
+}
+
+# Each table is restored by one command, from a here-document.
+function print_in_block(line) {
+    if (!IsBlockOpen) {
+        print (Program == "nft" ? "nft -f -" : Program "-restore --noflush") " <<\"END\""
+        print Heading
+    }
+    IsBlockOpen = 1
+    print line
+}
+
+function close_block(line) {
+    if (IsBlockOpen) print line "\nEND"
+    IsBlockOpen = 0
+}
+'
+
+# print_active_rules: prints the routing rules and the firewall rules in the kernel, each once.
+print_active_rules() {
+    { ip rule show; ip -6 rule show; } 2>/dev/null
+    print_firewall_rules | cut -d ' ' -f 2- | awk "$awk_without_duplicates"
+}
+
+# print_firewall_rules: prints the rules of iptables, ip6tables and nft, each line with its program's name in front.
+print_firewall_rules() {
+    for filter in iptables ip6tables; do "$filter-save" | sed "s/^/$filter /"; done
+    nft list ruleset | sed 's/^/nft /'
+} 2>/dev/null
+
+# print_repair_commands old|new: prints the commands to run once this network is up. They delete the routing rules that
+# only the other network's hooks add, which ifreload leaves in place, and restore lost firewall rules.
+print_repair_commands() {
+    if [ "$1" = new ]; then outgoing=old; else outgoing=new; fi
+    # A shell runs the output, so a command with variables or other shell syntax is passed over.
+    print_rule_removals "$switch/$outgoing" | grep -x -e '[-A-Za-z0-9 ./:_]*' |
+        grep -v -x -F -e "$(print_rule_removals "$switch/$1")"
+    print_firewall_repairs
+}
+
+# print_firewall_repairs: prints the commands that restore the firewall rules lost since the network change began.
+print_firewall_repairs() {
+    if [ ! -s "$switch/before" ]; then return 0; fi # the node has rebooted in between
+    {
+        # Each "iptables -D RULE" of the old files, outside comments.
+        grep -r -h -e 'tables.* -D ' "$switch/old" | sed '/^[[:blank:]]*#/d' | tr ';&|' '\n' |
+            sed -n 's/.*tables.* -D /deleted -A /p'
+        print_firewall_rules | sed 's/^/now /'
+        sed 's/^/before /' "$switch/filters"
+    } 2>/dev/null | awk "$awk_common$awk_state_lines$awk_firewall_rules$awk_restore_lost"
+}
+
+# --- The running state that is carried over a network change
+
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_floating='
+# --- network/running/floating.awk
+# Copies the running state lines, except for floating addresses: those that
+# keepalived, ucarp or Pacemaker give to whichever node is up. Another node may
+# hold such an address by the time we would restore it.
+#
+# Each input line starts with a tag; the running lines come last:
+#   failover LINE   a line of the configuration of one of those programs
+#   files LINE      a line of the network configuration
+#   running LINE    a state line
+
+$1 == "files" && $2 == "ucarp-vip" { IsUcarpAddress[parse_address($3)] = 1 }
+$1 == "files" || $1 == "failover" { record_mentions($1, strip_tag($0)) }
+$1 == "running" {
+    parse_state_line(strip_tag($0), Item)
+    if (Item["kind"] != "address" || !is_floating(Item["address"])) print Item["text"]
+}
+
+function is_floating(address) {
+    return (address in IsUcarpAddress) || (is_mentioned("failover", address) && !is_mentioned("files", address))
+}
+'
+# shellcheck disable=SC1003,SC1004,SC2016 # awk text
+awk_carry_over='
+# --- network/running/carry_over.awk
+# Prints the state lines that must still be in effect after a network change,
+# although nobody has described them. They are rewritten for the interface that
+# has the address afterwards (heirs.awk). Two kinds of state are let go: what only
+# the old files configure, and what returns by itself (leases, routes of daemons).
+#
+# Variable Ours: the described interfaces.
+# Each input line starts with a tag. The tags come in this order:
+#   described LINE    a described state line; a rollback has none
+#   old LINE          a line of the files that the change replaces
+#   new LINE          a line of the files that replace them
+#   files LINE        a line of the whole present network configuration
+#   stacked NAME...   interfaces that sit on top of a described one
+#   replaced ADDRESS  an address that a described one replaces
+#   running LINE      a state line from before the change
+#   original LINE     in a rollback: a state line from before pvegen'\''s first network change
+#
+# Besides the fields that heirs.awk lists, Described[NAME, FIELD] has has_ipv6, has_mtu and each described CIDR.
+
+BEGIN { IsApply = HasDescribedMtu = RunningCount = OriginalCount = 0 }
+
+{ Text = strip_tag($0) }
+$1 == "described" && NF > 1 { read_described(Text) }
+$1 == "old" || $1 == "new" || $1 == "files" { record_mentions($1, Text); record_route_commands($1, Text) }
+$1 == "stacked" { record_stacked(Text) }
+$1 == "replaced" { IsReplaced[parse_address($2)] = 1 }
+$1 == "running" { read_running(Text) }
+$1 == "original" { Original[++OriginalCount] = Text }
+
+END { print_carried_state() }
+
+function read_described(text,    item) {
+    parse_state_line(text, item)
+    record_described(item)
+    IsApply = 1
+    if (item["kind"] == "address") Described[item["interface"], item["cidr"]] = 1
+    if (item["kind"] == "address" && is_ipv6(item["address"])) Described[item["interface"], "has_ipv6"] = 1
+    if (item["kind"] == "route" && !item["is_gateway"]) HasDescribedRoute[item["cidr"]] = 1
+    # A bridge follows the MTU of its ports (br_mtu_auto_adjust in the kernel), so a described MTU is set again.
+    if (is_link_item(item, "mtu")) {
+        Described[item["interface"], "has_mtu"] = HasDescribedMtu = 1
+        print text
+    }
+    # ifupdown2 cannot add a gateway while another interface still has it (_add_delete_gateway in addons/address.py).
+    if (item["is_gateway"]) {
+        HasDescribedGateway[item["family"]] = 1
+        print text (item["family"] == "-4" ? " onlink" : "")
+    }
+}
+
+# Records each "ip route add DESTINATION via ROUTER dev NAME" in a line of a file.
+function record_route_commands(source, line,    command, word) {
+    line = squeeze_spaces(strip_trailing_comment(line))
+    while (match(line, / route (add|replace) [^;&|]*/)) {
+        command = substr(line, RSTART, RLENGTH)
+        line = substr(line, RSTART + RLENGTH)
+        split(command, word, " ")
+        HasRouteCommand[source, word[3] == "default" ? word[3] : parse_cidr(word[3], ""),
+            parse_address(find_word_after(command, "via")), find_word_after(command, "dev")] = 1
+    }
+}
+
+function record_stacked(names) {
+    for (; names != ""; names = drop_first_word(names))
+        if (!is_ours(get_first_word(names))) IsStacked[get_first_word(names)] = 1
+}
+
+function read_running(text,    item, name) {
+    Running[++RunningCount] = text
+    parse_state_line(text, item)
+    name = item["interface"]
+    IsRunning[get_identifying_word(item)] = 1
+    if (item["kind"] == "address") record_present_address(name, item["address"])
+    if (item["kind"] == "address" && item["is_lease"] && !is_ipv6(item["address"])) HasLease[name] = 1
+    if (item["kind"] == "vlan") IsStacked[name] = 1
+    if (is_link_item(item, "master")) IsPort[name] = 1
+    if (is_link_item(item, "up")) IsUp[name] = 1
+}
+
+function print_carried_state(    i, item) {
+    for (i = 1; i <= RunningCount; i++) {
+        parse_state_line(Running[i], item)
+        if (item["kind"] == "link") carry_link(item)
+        else if (item["kind"] == "sysctl") carry_sysctl(item)
+        else if (item["kind"] == "rule") carry_rule(item)
+        else if (item["kind"] == "route") carry_route(item)
+        else if (item["kind"] == "address") carry_address(item)
+        else if (item["kind"] == "neighbour" && !is_rolled_back(item) && !is_let_go(item)) print_for_heirs(item["text"])
+    }
+    for (i = 1; i <= OriginalCount; i++) {
+        parse_state_line(Original[i], item)
+        if (is_restored_by_rollback(item)) print item["text"]
+    }
+}
+
+function is_ours(name) {
+    return name != "" && has_word(Ours, name)
+}
+
+# A rollback returns the described interfaces to their original state, not to their present one.
+function is_rolled_back(item) {
+    return !IsApply && is_ours(item["interface"])
+}
+
+function is_let_go(item) {
+    return item["is_dynamic"] || is_only_in_old_files(get_identifying_word(item))
+}
+
+function is_only_in_old_files(word) {
+    return is_mentioned("old", word) && !is_mentioned("new", word)
+}
+
+function print_for_heirs(text,    word, count, i, line) {
+    count = split(text, word, " ")
+    line = word[1]
+    for (i = 2; i <= count; i++) line = line " " (word[i - 1] == "dev" ? find_heir(word[i]) : word[i])
+    print line
+}
+
+# State from before the first change that no file configures.
+function is_restored_by_rollback(item,    word) {
+    if (!is_ours(item["interface"])) return is_link_item(item, "down") && (item["interface"] in IsHeldDown)
+    if (has_word("sysctl link vlan", item["kind"])) return 1
+    word = get_identifying_word(item)
+    if (!(word in IsRunning) || item["is_dynamic"]) return 0
+    # A file that mentions the same address probably does so for another purpose in these cases.
+    if (has_word(item["text"], "lladdr") || item["table"] != "") return 1
+    if (item["family"] == "-4" && (item["metric"] != "" || item["is_gateway"])) return 1
+    # The present files do not count if they are the ones that the rollback replaces.
+    return !is_mentioned("new", word) && (!is_mentioned("files", word) || is_mentioned("old", word))
+}
+
+# --- network/running/carry_routes.awk
+# Part of carry_over.awk: addresses, routes and routing rules.
+
+function carry_address(item,    name, address) {
+    name = item["interface"]
+    address = item["address"]
+    if (is_rolled_back(item)) return
+    if ((address in Holder) || (is_ours(name) && (address in IsReplaced))) {
+        # While it replaces one address, ifupdown2 may lose another that its cache still has (addr_add in nlcache.py).
+        if ((name, item["cidr"]) in Described) print item["text"]
+    } else if (!is_let_go(item)) {
+        print_for_heirs(item["text"])
+    }
+}
+
+function carry_route(item,    text) {
+    if (is_rolled_back(item) && !is_added_by_remaining_command(item)) return
+    if (item["is_gateway"] && is_ours(item["interface"]) && is_superseded_gateway(item)) return
+    if ((item["cidr"] in HasDescribedRoute) && item["table"] == "") return
+    if (is_let_go(item)) return
+    text = item["text"]
+    if (is_only_in_old_files(parse_address(find_word_after(text, "src")))) text = drop_pair(text, "src")
+    print_for_heirs(text)
+}
+
+# A rule is let go together with the interface or source address that it matches.
+function carry_rule(item,    text) {
+    text = item["text"]
+    if (item["is_dynamic"] || is_only_in_old_files(parse_address(find_word_after(text, "from")))) return
+    if (is_only_in_old_files(find_word_after(text, "iif")) || is_only_in_old_files(find_word_after(text, "oif"))) return
+    print text
+}
+
+# The hook of another interface may add a route on one of ours. That hook does not run again in a rollback.
+function is_added_by_remaining_command(item,    route) {
+    if (item["router"] == "" || !is_mentioned("new", item["interface"])) return 0
+    route = item["cidr"] SUBSEP item["router"] SUBSEP item["interface"]
+    if (("new", route) in HasRouteCommand) return 1
+    return (("files", route) in HasRouteCommand) && !(("old", route) in HasRouteCommand)
+}
+
+# The described gateway replaces the preferred default route, which ip lists first, and
+# the default route of a lease ends with the lease. Only fallback routes, which have a
+# metric, are carried over. Must be called once for each default route, in order.
+function is_superseded_gateway(item,    family, name, is_first, is_first_of_interface) {
+    family = item["family"]
+    name = item["interface"]
+    is_first = !(family in SeenGateway)
+    is_first_of_interface = !((family, name) in SeenGateway)
+    SeenGateway[family] = SeenGateway[family, name] = 1
+
+    if (item["metric"] == "") return 1
+    if (family == "-4" && is_first_of_interface && (name in HasLease)) return 1
+    # Every IPv6 route has a metric, 1024 by default. One with another metric that no file has was added as a fallback.
+    if (family == "-6" && item["metric"] != 1024 && !is_mentioned("files", get_identifying_word(item))) return 0
+    return is_first && (family in HasDescribedGateway)
+}
+
+# --- network/running/carry_links.awk
+# Part of carry_over.awk: link attributes and kernel settings.
+
+function carry_link(item,    name, key) {
+    name = item["interface"]
+    key = item["key"]
+    if (is_rolled_back(item)) return
+    if (key == "down" && !is_ours(name)) carry_down_link(item)
+    else if (key == "master" && !is_ours(name)) carry_port(item)
+    else if (key == "mtu") carry_mtu(item)
+    else if (has_word("promisc qlen stp_state ageing_time mcast_snooping mcast_querier", key)) print item["text"]
+}
+
+# A link that was taken down manually stays down, although its files would bring it up.
+# After a rollback it stays down only if it was down originally, too.
+function carry_down_link(item) {
+    if (!is_mentioned("files", item["interface"])) return
+    if (IsApply) print item["text"]
+    else IsHeldDown[item["interface"]] = 1
+}
+
+# A port stays in its bridge or bond, unless only the old files put it there.
+function carry_port(item,    name) {
+    name = item["interface"]
+    if (is_mentioned_as_port("old", name) && !is_mentioned_as_port("new", name)) return
+    print item["text"]
+    if (name in IsUp) print "ip link set", name, "up"
+}
+
+# An unusual MTU stays, and the heir gets it too. Stacked interfaces follow their parent'\''s
+# MTU, and any undescribed interface may have to follow a described MTU.
+function carry_mtu(item,    name, heir) {
+    name = item["interface"]
+    if (item["value"] == 1500 || name == "lo" || (name in IsStacked)) return
+    if (HasDescribedMtu && !is_ours(name)) return
+    if (!((name, "has_mtu") in Described)) print item["text"]
+    heir = find_heir(name)
+    if (heir != name && !((heir, "has_mtu") in Described) && !(name in IsPort))
+        print "ip link set", heir, "mtu", item["value"]
+}
+
+# A setting is carried over if it differs from conf/default, which every new
+# interface starts with. The lines for conf/default come before those of interfaces.
+function carry_sysctl(item,    name, part, setting, heir) {
+    name = item["interface"]
+    split(item["key"], part, "/")
+    setting = part[2] "/" part[5]
+    if (name == "") {
+        DefaultValue[setting] = item["value"]
+        if (part[4] == "all" && item["value"] != "0") print item["text"]
+        return
+    }
+    if (item["value"] == DefaultValue[setting]) {
+        # On a router, ifupdown2 turns forwarding off for an interface that gets a lease.
+        if (setting == "ipv4/forwarding" && item["value"] == "1") print item["text"]
+        return
+    }
+    # The settings of a port were made by the network manager when it became a port.
+    if (is_rolled_back(item) || (is_ours(name) && (name in IsPort))) return
+    heir = find_heir(name)
+    if (setting == "ipv6/disable_ipv6" && ((heir, "has_ipv6") in Described)) return
+    print "sysctl -q -w net/" part[2] "/conf/" heir "/" part[5] "=" item["value"]
+}
+'
+
+# print_restorable_state: prints the running network and its kernel settings as state lines, without floating addresses.
+print_restorable_state() {
+    {
+        grep -r -s -h -e '' /etc/keepalived /etc/ucarp /etc/default/ucarp /var/lib/pacemaker/cib/cib.xml |
+            sed 's/^/failover /'
+        network_text | sed 's/^/files /'
+        { print_running_state && print_kernel_settings; } | sed 's/^/running /'
+    } | awk "$awk_common$awk_state_lines$awk_mentions$awk_floating"
+}
+
+# print_carried_state: prints the undescribed state lines that must still be in effect after the staged network change.
+print_carried_state() {
+    {
+        sed 's/^/described /' "$switch/state"
+        grep -r -h -e '' "$switch/old" | sed 's/^/old /'
+        print_new_lines | sed 's/^/new /'
+        network_text | sed 's/^/files /'
+        for name in $network_interfaces; do echo "/sys/class/net/$name"/upper_*; done |
+            sed 's/[^ ]*upper_//g; s/^/stacked /'
+        if [ "$call" = apply ]; then new_network addresses | sed 's/^/replaced /; s/=.*//'; fi
+        sed 's/^/running /' "$switch/before"
+        if [ "$call" = rollback ]; then print_original_state | sed 's/^/original /'; fi
+    } 2>/dev/null |
+        awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_mentions$awk_carry_over"
+}
+
+# print_new_lines: prints the lines of the staged files. A rollback omits the addresses and routes that have no effect
+# in etcnet's files because of a trailing comment: if they were in effect originally, they were added manually.
+print_new_lines() {
+    ineffective='^$'
+    if [ "$call" = rollback ]; then ineffective='^[^:]*/ipv[46](address|route):.*[[:blank:]]#'; fi
+    grep -r -H -e '' "$switch/new" | grep -v -E -e "$ineffective" | cut -d : -f 2-
+}
+
+# print_original_state: prints the state lines from before pvegen's first network change (see save_old_network), except
+# for the link attributes that the original files set.
+print_original_state() {
+    grep -s -v -E -e '^ip link .* (up|down|mtu|master|vlan|vlan_filtering|bond)( |$)' "/run/pvegen/$cluster.ran"
+    # Classic ifupdown does not reset an MTU that has been removed from its file.
+    configured=$(print_configured_mtus "$switch/new" | tr '\n' ' ')
+    print_original_mtus | while read -r name size; do
+        is_word "$name" "$configured" || printf 'ip link set %s %s\n' "$name" "$size"
+    done
+    grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
+}
+
+# print_original_mtus: prints "NAME mtu SIZE" for the interfaces before pvegen's first network change. Scripts up to
+# 0.4.0 did not always record them. A NIC whose MTU our files set then gets the default, as it would at the next boot.
+print_original_mtus() {
+    if grep -s ' mtu ' "$state_dir/links"; then return 0; fi
+    for name in $(print_configured_mtus "$switch/old"); do
+        if [ -d "/sys/class/net/$name/bridge" ] || [ -d "/sys/class/net/$name/bonding" ]; then continue; fi
+        if [ -e "/sys/class/net/$name" ] && [ ! -e "/proc/net/vlan/$name" ]; then printf '%s mtu 1500\n' "$name"; fi
+    done
+}
+
 # --- The running network
 # The functions here print "state lines": each is the command that creates one link attribute, address, route, rule or
 # kernel setting. $network_state holds the described network in the same format.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_state_lines='
-# --- awk/running/state_lines.awk
+# --- network/running/state_lines.awk
 # State lines. The running network, the described network and the difference
 # between the two share one format: each line is the command that creates one
 # piece of state. A line can therefore be compared, shown and executed.
@@ -10456,7 +10991,7 @@ function strip_tag(line) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_heirs='
-# --- awk/running/heirs.awk
+# --- network/running/heirs.awk
 # The described network, and which interface takes over the addresses of which.
 # The interface that takes over is called the heir. Typically a new bridge is
 # the heir of its NIC. Routes and other settings follow the addresses.
@@ -10516,7 +11051,7 @@ function find_topmost(name) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_mentions='
-# --- awk/running/mentions.awk
+# --- network/running/mentions.awk
 # Which addresses and names a set of configuration files mentions. This needs no
 # knowledge of their format, so it serves ifupdown, etcnet and keepalived alike.
 #
@@ -10555,7 +11090,7 @@ function get_identifying_word(item) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_read_ip_output='
-# --- awk/running/read_ip_output.awk
+# --- network/running/read_ip_output.awk
 # Converts the output of ip(8) into state lines (state_lines.awk). Leaves out
 # whatever the kernel creates by itself. The input is, in this order:
 #
@@ -10632,7 +11167,7 @@ function print_address(entry,    word, count, i, line) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_read_settings='
-# --- awk/running/read_settings.awk
+# --- network/running/read_settings.awk
 # Converts permanent neighbour entries and kernel settings into state lines
 # (state_lines.awk). The input is the output of "ip neighbour show", and that of
 # "grep -H" on files below /proc/sys/net.
@@ -10649,7 +11184,7 @@ $2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_missing='
-# --- awk/running/missing.awk
+# --- network/running/missing.awk
 # Prints the commands that turn the running state into the wanted state.
 #
 # Input: the running state lines, a line "wanted", and the wanted state lines.
@@ -10883,175 +11418,260 @@ has_neighbour_state() {
     ip neighbour show to "$2" ${3:+dev "$3"} | grep -q -E -e " ($1)"
 }
 
-# --- Refusing a network change that would break something
+# --- Network change: whether one is needed, and what its test requires
 
-# need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
-# not is named in the refusal.
-need_nothing_lost() {
-    if [ -n "$overwrite" ]; then return 0; fi
-    need_separate_networks
-    need_carrier
-    # The interfaces that are the parent of another one (mac0@vmbr1, dev vmbr1), or that a socket is bound to (%vmbr1).
-    for lower in $({ ip -d -o link show; ss -a -n -t -u -w; } 2>/dev/null | grep -o -E '(@|%| dev )[^ :]+' |
-        sed -E 's/^(@|%| dev )//' | sort -u); do
-        if [ -d "/sys/class/net/$lower/bridge" ] && is_made_anew "$lower"; then need_no_dependents "$lower"; fi
-    done
-    # Pairs NIC:HEIR: first the interfaces whose addresses move, then the new ports.
-    for pair in $(
-        {
-            new_network moves
-            printf '%s\n' "$network_lacks" | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'
-        } | awk -F : '!seen[$1]++'
-    ); do
-        need_unused_nic "${pair%:*}" "${pair#*:}"
-    done
-    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
+# switch_network: ensures that the network files and the running network match the description.
+switch_network() {
+    if [ "$phase" = need ]; then
+        is_network_as_described
+        network_lacks=$actual
+        own_now=$(getent ahosts "$node")
+        own_now=${own_now%% *}
+        network_files
+        network_differs=$touched
+        need_ports_stay
+        if [ -n "$network_differs$network_lacks" ]; then
+            need_nothing_lost
+            need_safe_network_change
+        fi
+        return 0
+    fi
+    if [ "$call" != apply ] && [ -e "$switch" ]; then report_earlier_network_change; fi
+    # If only the files differ and guests are connected, the files are written without a network change. That does not
+    # work for name servers, which take effect only through one.
+    if [ -n "${servers_lack:-}" ]; then guests=''; fi
+    if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
+        if [ "$call" != apply ]; then network_files; fi
+        if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
+        if [ "$call" = check ]; then predict_network; fi
+    else
+        network_files
+        # Only the running guests prevent a reload.
+        if is_word network "$network_differs"; then conditionally differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' '' switch_over; fi
+    fi
+    expect --fault 'net.runs' 'the running network differs from the description' \
+        'the running network is as described' "$limit_network" 'The commands above show what is missing. See: ip addr; ip route; bridge link. The original files are under /var/lib/pvegen.' is_network_as_described
 }
 
-# need_no_dependents BRIDGE: requires that nothing depends on a bridge that is deleted and created again, unless the
-# network files or a boot restore it.
-need_no_dependents() {
-    if [ "$activate" = reboot ]; then return 0; fi
-    dependents=$(print_dependents "$1" | while read -r _ _ name how; do
-        if [ -e "/sys/class/net/$name" ] && network_text | sed 's/#.*//' | grep -q -w -F -e "$name"; then continue; fi
-        printf '%s\n' "in use: $name $how"
-    done)
-    [ -z "$dependents" ] || need_failed --fault "net.anew|bridge=$1" "$1 must be recreated, which would remove the interfaces on top of it" "$dependents -- Stop these first, run the script again, then restart them. To apply the network anyway: sh $again apply --overwrite"
-}
-
-# need_unused_nic NIC HEIR: requires that nothing relies on the NIC having the addresses that move to its heir.
-need_unused_nic() {
-    broken=$(print_broken_references "$1" "$2")
-    [ -z "$broken" ] || need_failed --fault "net.strays|nic=$1|bridge=$2" "the address of $1 moves to $2, but other parts of the system use $1" \
-        "$broken -- These would stop working. Add an equivalent for $2 next to each one (even before $2 exists), or remove the reference to $1; then run the script again. To ignore them: sh $again apply --overwrite"
-    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
-    if [ -n "${is_classic:-}" ]; then return 0; fi # classic ifupdown keeps the order of such routes
-    shadowed=$(print_shadowed_routes "$1" | awk '{ printf "%s", ", " $3 " in " $1 }')
-    [ -z "$shadowed" ] || need_failed --fault "net.same_network|nic=$1|found=${shadowed#, }" "after the address of $1 has moved, the node would send its traffic through another interface: ${shadowed#, }" "Both addresses are in the same subnet. Remove the other address or change its prefix to /32, then run the script again. To apply the network anyway: sh $again apply --overwrite"
-}
-
-# need_unused_address OLD NEW: requires that nothing relies on an address that is replaced.
-need_unused_address() {
-    # The script itself updates routing rules, the files of the described interfaces and pveproxy's ALLOW_FROM.
-    our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
-    broken=$({ print_broken_references "$1" "$2" && print_unreachable_routes "$1"; } |
-        grep -v -E -e '^(in force: (from|to) |a command of )' \
-            -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
-    if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
-    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need the old address" \
-        "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
-    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
-    keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
-    if [ -n "$keeper" ]; then note "also: ""$1 stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
+# predict_network: tells the later steps of a check that apply reloads the network, and sets $future_addresses to the
+# node's "ADDRESS/PREFIX " words after that, unless they stay the same.
+predict_network() {
+    # shellcheck disable=SC2034 # only some chapters read it
+    is_network_reloaded=yes
+    case $network_lacks in *'ip address '*) ;; *) return 0 ;; esac
+    future_addresses=$({
+        new_network addresses | sed 's/^/leaving /; s/=.*//'
+        printf '%s\n' "$network_state"
+        print_running_state
+    } | awk '
+        $1 == "leaving" { is_leaving[$2] }
+        $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
+            printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
+        }')
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_joined_networks='
-# --- awk/running/joined_networks.awk
-# Finds networks that a new port would connect to the node'\''s own network: a guest
-# network on the bridge, or the network of a NIC with an undescribed address.
-# Prints "NAME: ADDRESSES AND PORTS" for each interface that has such a network.
+awk_conflicts='
+# --- network/running/conflicts.awk
+# Prints the running state of undescribed interfaces that conflicts with the
+# description: a described address, a second default route, or a described VLAN.
 #
-# Each input line is a state line with a tag in front; the described ones come first:
-#   described LINE
-#   running LINE
-#   boot LINE       what the network files configure at boot
+# Variable Ours: the described interfaces.
+# Input: "described LINE" for each described state line, then "running LINE".
 
-BEGIN { KnowsOwnNetwork = PortCount = 0 }
+BEGIN { HasDescribedGateway = DuplicateCount = 0 }
 
 { parse_state_line(strip_tag($0), Item) }
 $1 == "described" { read_described(Item) }
-$1 != "described" { read_present(Item, $1 == "running") }
+$1 == "running" { check_running(Item) }
 
-END { if (KnowsOwnNetwork) check_new_ports() }
+END { print_duplicate_addresses() }
 
 function read_described(item) {
     record_described(item)
-    if (is_link_item(item, "master")) DescribedPort[++PortCount] = item["interface"]
+    if (item["kind"] == "vlan") DescribedVlan[item["key"], item["value"]] = item["interface"]
+    if (item["is_gateway"] && item["family"] == "-4") HasDescribedGateway = 1
 }
 
-function read_present(item, is_running,    name, address) {
-    name = item["interface"]
-    address = item["address"]
-    # If the node is to get a new address, the default route tells which network is its own.
-    if ((item["kind"] == "route" && address == "default") || (item["kind"] == "address" && (address in Holder)))
-        IsInOwnNetwork[name] = KnowsOwnNetwork = 1
-    if (is_link_item(item, "master") && !has_word(Ports[item["value"]], name))
-        Ports[item["value"]] = append_word(Ports[item["value"]], name)
-    if (item["kind"] != "address" || address == "") return
-    if (address in Holder) {
-        if (is_running) RunningAddresses[name] = append_word(RunningAddresses[name], address)
-    } else if (!((name, address) in Seen)) {
-        Seen[name, address] = 1
-        OtherAddresses[name] = append_word(OtherAddresses[name], item["cidr"])
+function check_running(item) {
+    if (item["kind"] == "vlan" && hides_described_vlan(item)) print item["text"]
+    if (has_word(Ours, item["interface"])) {
+        if (item["kind"] == "address") IsOnOurs[item["address"]] = 1
+    } else if (find_word_after(item["text"], "metric") + 0 > 0) {
+        return    # a fallback, which does not compete
+    } else if (item["kind"] == "address" && (item["address"] in Holder)) {
+        Duplicate[++DuplicateCount] = item["text"]
+    } else if (item["is_gateway"] && item["family"] == "-4" && HasDescribedGateway) {
+        print item["text"]
     }
 }
 
-function check_new_ports(    i, port) {
-    for (i = 1; i <= PortCount; i++) {
-        port = DescribedPort[i]
-        if (has_word(Ports[Upper[port]], port)) continue
-        if (!(port in IsInOwnNetwork)) report(port, OtherAddresses[port])
-        check_routed_bridge(port, find_topmost(port))
-        check_bridge(Upper[port])
+# The kernel hands tagged frames to the VLAN on a port, and then none of them
+# to the port'\''s bridge (__netif_receive_skb_core).
+function hides_described_vlan(item,    vlan) {
+    if (!(item["key"] in Upper)) return 0
+    vlan = Upper[item["key"]] SUBSEP item["value"]
+    return (vlan in DescribedVlan) && DescribedVlan[vlan] != item["interface"]
+}
+
+# If a described interface already shares the address, as in a full-mesh storage network, both may keep it.
+function print_duplicate_addresses(    i, item) {
+    for (i = 1; i <= DuplicateCount; i++) {
+        parse_state_line(Duplicate[i], item)
+        if (!(item["address"] in IsOnOurs)) print item["text"]
     }
-}
-
-# A bridge of routed guests has the address of the uplink too, but is a separate network.
-function check_routed_bridge(port, bridge,    address, i) {
-    for (i = split(RunningAddresses[port], address, " "); i > 0; i--)
-        if (has_word(RunningAddresses[bridge], address[i])) report(bridge, address[i])
-}
-
-function check_bridge(bridge,    found) {
-    if (bridge in IsInOwnNetwork) return
-    found = OtherAddresses[bridge]
-    if (((bridge, "has_address") in Described) && Ports[bridge] != "") found = append_word(found, Ports[bridge])
-    report(bridge, found)
-}
-
-function report(name, found) {
-    if (found == "" || ((name, found) in IsReported)) return
-    IsReported[name, found] = 1
-    print name ": " found
 }
 '
 
-# need_separate_networks: requires that no new port connects the node's own network with a guest or storage network.
-need_separate_networks() {
-    joined=$({
-        printf '%s\n' "$network_state" | sed 's/^/described /'
+# need_safe_network_change: requires that no undescribed interface has a described address or VLAN or a competing
+# default route, and that no guest would lose its network.
+need_safe_network_change() {
+    conflicts=$({
+        # A rollback restores another network than the described one.
+        [ "$call" = rollback ] || printf '%s\n' "$network_state" | sed 's/^/described /'
         print_running_state | sed 's/^/running /'
-        what_boots | sed 's/^/boot /'
-    } | awk "$awk_common$awk_state_lines$awk_heirs$awk_joined_networks")
-    [ -z "$joined" ] || need_failed --fault "net.mixed|found=$joined" "the change would bridge two separate networks; these interfaces have their own configuration: $joined" "If that is a guest or storage network, choose another bridge name (bridge_name) or another port. If it is all the node's own network, add its addresses to the description. To connect them anyway: sh $again apply --overwrite"
+    } | awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_conflicts")
+    [ -z "$conflicts" ] || need_failed --fault 'net.rivals' 'an interface that is not in the description already has a described address, default route or VLAN' "$conflicts -- The node would have both. If the description is correct, remove these from the running network and from its configuration (on the console, if your session uses them), or give the other route a higher metric (ifupdown2: metric 100 next to gateway; etcnet: metric 100 in ipv4route). Then run the script again."
+    if [ "$call" = apply ] || [ "$call" = rollback ]; then
+        need --fault 'switch.no_file' 'the network cannot be changed by a script that is read from a pipe' \
+        'this script runs from a file' 'Save the script to a file, then run: sh FILE apply. A copy of that file applies the network, so that the change continues if your session drops.' test -f "$script_file"
+    fi
+    guests=$(print_affected_guests)
+    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
+        need_failed --fault "net.guests|guests=$guests" "the network change would disconnect guests: $guests" "The bridge goes down, and its guests are not reconnected. Migrate or shut down the guests first, or defer the change to the next boot: sh $again apply --activate reboot"
+    fi
 }
 
-# need_carrier: requires a carrier on one of the NICs for the node's own address, if the present uplink has one.
-need_carrier() {
-    case $network_differs$network_lacks in *network* | *' master '*) ;; *) return 0 ;; esac
-    uplink=$(ip -o route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p; q')
-    if [ -z "$network_nics" ] || [ -z "$uplink" ] || ! has_carrier "$uplink"; then return 0; fi
-    for nic in $network_nics; do
-        if has_carrier "$nic"; then return 0; fi
-    done
-    for uplink_port in "/sys/class/net/$uplink"/lower_*; do
-        if has_carrier "${uplink_port##*/lower_}"; then uplink="$uplink over ${uplink_port##*/lower_}"; fi
-    done
-    need_failed --fault "net.no_cable|nics=$network_nics|way=$uplink" "the described ports are down or have no link: $network_nics; the node is currently connected through $uplink" \
-        "Check the NIC in the description. A NIC that is down shows its link state only after: ip link set NIC up. To apply the network anyway: sh $again apply --overwrite"
+# print_affected_guests: prints the guest ports on each bridge that goes down, or on one of its VLAN bridges (vmbr0v10).
+# Nothing reconnects them afterwards.
+print_affected_guests() {
+    print_running_state | sed -n -E 's/^ip link set ((tap|veth|fwpr|fwln)[^ ]*) master /\1 /p' |
+        while read -r port bridge; do
+            if goes_down "$bridge" || goes_down "${bridge%v[0-9]*}"; then printf '%s\n' "$port on $bridge"; fi
+        done
 }
 
-# has_carrier INTERFACE: returns whether it has a carrier. An interface that is down never reports one.
-has_carrier() {
-    grep -q -s -x 1 "/sys/class/net/$1/carrier"
+# need_ports_stay: requires that no undescribed bridge or bond would take a described port at the next start of the
+# network. If the network does not change, check and apply only warn.
+need_ports_stay() {
+    for pair in $(what_boots | sed -n 's/^ip link set \([^ ]*\) master /\1:/p'); do
+        port=${pair%:*} upper=${pair#*:}
+        if [ -e "/sys/class/net/$upper/lower_$port" ] || is_word "$upper" "$network_interfaces"; then continue; fi
+        holder=$(readlink "/sys/class/net/$port/master")
+        if ! is_word "$port" "$network_interfaces" && ! is_word "${holder##*/}" "$network_interfaces"; then
+            # A restart can also take the port of an undescribed bridge, which may have the node's address.
+            if [ -z "$holder" ] || [ -z "${network_differs:-}$network_lacks" ]; then continue; fi
+            goes_down "${holder##*/}" || continue
+        fi
+        why="$upper is configured to take over $port the next time the network starts"
+        case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
+        need_failed --fault "net.dormant|port=$port|upper=$upper" "$upper is configured to take over $port the next time the network starts" "If the port belongs in $upper, correct the description. Otherwise remove it from /etc/network/interfaces and the files that it sources (with etcnet: from /etc/net/ifaces/$upper)."
+    done
+}
+
+# can_roll_back_network: returns whether a rollback may change the network, and reports the unmet requirements.
+can_roll_back_network() {
+    phase=need network_lacks=all
+    need_ports_stay
+    need_safe_network_change
+    phase=want
+    [ "$points_bad" = 0 ]
+}
+
+# is_first_network_change: returns whether the step has written none of the network manager's interface files yet.
+# Its other files, such as hooks, link files and name servers, can be written without a network change.
+is_first_network_change() {
+    ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -E -e '^bridge network [^ ]* /etc/net(work)?/'
+}
+
+# waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
+waits_for_boot() {
+    if [ "$call" != apply ]; then return 1; fi
+    ! comes_to bridge || grep -q -x -e "digest='$digest'" "$switch/script.sh"
+}
+
+# stage_described_files: stages each network file that differs from the description.
+stage_described_files() {
+    stage=yes
+    network_files
+    stage=''
+}
+
+# print_test_seconds: prints the time limit for the test of a new network. A boot needs extra time. The HA watchdog
+# resets a node that has lost the cluster for a minute (watchdog-mux.c in pve-ha-manager).
+print_test_seconds() {
+    if [ "$activate" = reboot ]; then
+        echo $((confirm_within + 60))
+    elif [ -e /run/watchdog-mux.active ] && [ "$confirm_within" -gt 30 ]; then
+        echo 30
+    else
+        echo "$confirm_within"
+    fi
+}
+
+# print_test_failures: prints the state that the new network lacks, or else the first address that does not answer.
+print_test_failures() {
+    # Kernel settings and links that are to be down are not tested: udev and others may change them at any time.
+    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | filter_missing settings | grep . && return 0
+    while read -r asked asked_on; do
+        if ! answers "$asked" "$asked_on"; then printf '%s\n' "a response from $asked" && break; fi
+    done <"$switch/must-answer"
+}
+
+# print_misplaced_files old|new: prints the paths whose content differs from this set of staged files.
+print_misplaced_files() {
+    while read -r path; do
+        if ! cmp -s "$(existing "$switch/$1$path")" "$(existing "$path")"; then printf '%s\n' "$path"; fi
+    done <"$switch/paths"
+}
+
+# print_created_interfaces: prints the described interfaces that did not exist before the network change.
+print_created_interfaces() {
+    if [ ! -s "$switch/before" ]; then return 0; fi
+    for made in $network_interfaces; do
+        if [ -e "/sys/class/net/$made" ] && ! grep -q -F -e " set $made " "$switch/before"; then echo "$made"; fi
+    done
+}
+
+# print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
+# gateways, and whichever of the other nodes, the login address and the present gateway answer now.
+print_test_addresses() {
+    gateway_now=''
+    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | grep . ||
+        gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
+    # A rollback may return to another network, in which none of the present addresses answers.
+    if [ "$call" = rollback ]; then
+        first_gateway=$(print_configured_gateways "$switch/new" | grep -v -e : | head -n 1)
+        if [ -n "$first_gateway" ] && ! print_running_state | grep -q -F "default via $first_gateway "; then
+            printf '%s\n' "$first_gateway"
+            return 0
+        fi
+    fi
+    asked_too="$network_peers $1"
+    if [ "$activate" = reboot ]; then asked_too=''; fi # a host that answers now may be off at that boot
+    for asked in $asked_too $gateway_now; do
+        { if answers "$asked"; then printf '%s\n' "$asked"; fi; } &
+    done
+    wait
+}
+
+# resolver_after_rollback: prints the path of the file that /etc/resolv.conf is restored from. That is the original,
+# unless an administrator has edited it since: then it is the current file, which the network change would overwrite.
+# Prints nothing if a program has regenerated it.
+resolver_after_rollback() {
+    if [ ! -e "$state_dir/resolv.first" ] || [ ! -f /etc/resolv.conf ]; then return 0; fi
+    if cmp -s "$state_dir/resolv.last" /etc/resolv.conf; then
+        printf '%s\n' "$state_dir/resolv.first"
+    elif ! grep -q -i -e '^[#;].*generated by' /etc/resolv.conf; then
+        echo /etc/resolv.conf
+    fi
 }
 
 # --- Finding the users of an interface or address that another one replaces
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_references='
-# --- awk/running/references.awk
+# --- network/running/references.awk
 # Prints the lines that refer to an interface or address and would stop working once
 # another one takes its place. A line is harmless if the same line exists for the
 # new one, or if it only configures the device, which stays.
@@ -11151,7 +11771,7 @@ function count_link_commands_in_script(path,    line, count, total) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_unreachable_routes='
-# --- awk/running/unreachable_routes.awk
+# --- network/running/unreachable_routes.awk
 # Prints the routes whose router can be reached only through an address that is
 # being replaced, unless the description replaces those routes too.
 #
@@ -11205,7 +11825,7 @@ function stays_reachable(router, name,    i) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_unconfigured='
-# --- awk/running/unconfigured.awk
+# --- network/running/unconfigured.awk
 # Prints the addresses and routes of one interface that no network file mentions,
 # as "address A, route B". Somebody added them manually, or an unknown program did.
 #
@@ -11232,7 +11852,7 @@ function is_unconfigured(item) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_dependents='
-# --- awk/running/dependents.awk
+# --- network/running/dependents.awk
 # Prints the interfaces and programs that depend on one interface or address.
 #
 # Variables:
@@ -11363,1908 +11983,1288 @@ print_dependents() {
     } 2>/dev/null | awk -v Name="$1" -v Kinds="$kinds" -v Ignored="$other_vlans" "$awk_common$awk_dependents"
 }
 
-# --- The running state that is carried over a network change
+# --- The API daemons: pveproxy, and pvedaemon behind it
 
-# shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_floating='
-# --- awk/running/floating.awk
-# Copies the running state lines, except for floating addresses: those that
-# keepalived, ucarp or Pacemaker give to whichever node is up. Another node may
-# hold such an address by the time we would restore it.
-#
-# Each input line starts with a tag; the running lines come last:
-#   failover LINE   a line of the configuration of one of those programs
-#   files LINE      a line of the network configuration
-#   running LINE    a state line
+# The list of realms needs no ticket (PVE::HTTPServer, auth_handler). Both daemons delay every 401 by three seconds.
+api_request='GET /api2/json/access/domains HTTP/1.0\r\n\r\n'
 
-$1 == "files" && $2 == "ucarp-vip" { IsUcarpAddress[parse_address($3)] = 1 }
-$1 == "files" || $1 == "failover" { record_mentions($1, strip_tag($0)) }
-$1 == "running" {
-    parse_state_line(strip_tag($0), Item)
-    if (Item["kind"] != "address" || !is_floating(Item["address"])) print Item["text"]
+# get_web_address ADDRESS: prints this node's ADDRESS, or the address to which LISTEN_IP binds pveproxy instead.
+get_web_address() {
+    listen_address=$(get_pveproxy_setting LISTEN_IP)
+    case $listen_address in
+        *[1-9A-Fa-f]*) ;;
+        *) listen_address=$1 ;; # unset, or a wildcard address
+    esac
+    case $listen_address in *:*) listen_address="[$listen_address]" ;; esac
+    printf '%s\n' "$listen_address"
 }
 
-function is_floating(address) {
-    return (address in IsUcarpAddress) || (is_mentioned("failover", address) && !is_mentioned("files", address))
-}
-'
-# shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_carry_over='
-# --- awk/running/carry_over.awk
-# Prints the state lines that must still be in effect after a network change,
-# although nobody has described them. They are rewritten for the interface that
-# has the address afterwards (heirs.awk). Two kinds of state are let go: what only
-# the old files configure, and what returns by itself (leases, routes of daemons).
-#
-# Variable Ours: the described interfaces.
-# Each input line starts with a tag. The tags come in this order:
-#   described LINE    a described state line; a rollback has none
-#   old LINE          a line of the files that the change replaces
-#   new LINE          a line of the files that replace them
-#   files LINE        a line of the whole present network configuration
-#   stacked NAME...   interfaces that sit on top of a described one
-#   replaced ADDRESS  an address that a described one replaces
-#   running LINE      a state line from before the change
-#   original LINE     in a rollback: a state line from before pvegen'\''s first network change
-#
-# Besides the fields that heirs.awk lists, Described[NAME, FIELD] has has_ipv6, has_mtu and each described CIDR.
-
-BEGIN { IsApply = HasDescribedMtu = RunningCount = OriginalCount = 0 }
-
-{ Text = strip_tag($0) }
-$1 == "described" && NF > 1 { read_described(Text) }
-$1 == "old" || $1 == "new" || $1 == "files" { record_mentions($1, Text); record_route_commands($1, Text) }
-$1 == "stacked" { record_stacked(Text) }
-$1 == "replaced" { IsReplaced[parse_address($2)] = 1 }
-$1 == "running" { read_running(Text) }
-$1 == "original" { Original[++OriginalCount] = Text }
-
-END { print_carried_state() }
-
-function read_described(text,    item) {
-    parse_state_line(text, item)
-    record_described(item)
-    IsApply = 1
-    if (item["kind"] == "address") Described[item["interface"], item["cidr"]] = 1
-    if (item["kind"] == "address" && is_ipv6(item["address"])) Described[item["interface"], "has_ipv6"] = 1
-    if (item["kind"] == "route" && !item["is_gateway"]) HasDescribedRoute[item["cidr"]] = 1
-    # A bridge follows the MTU of its ports (br_mtu_auto_adjust in the kernel), so a described MTU is set again.
-    if (is_link_item(item, "mtu")) {
-        Described[item["interface"], "has_mtu"] = HasDescribedMtu = 1
-        print text
-    }
-    # ifupdown2 cannot add a gateway while another interface still has it (_add_delete_gateway in addons/address.py).
-    if (item["is_gateway"]) {
-        HasDescribedGateway[item["family"]] = 1
-        print text (item["family"] == "-4" ? " onlink" : "")
-    }
+# get_pveproxy_setting NAME: prints the value of a variable in /etc/default/pveproxy. pveproxy runs that file with bash
+# (read_proxy_config in PVE::APIServer::Utils). We run nothing, so a value that bash would compute is not seen.
+get_pveproxy_setting() {
+    if [ ! -f /etc/default/pveproxy ]; then return 0; fi
+    sed -n -E "s/^[[:blank:]]*(export[[:blank:]]+)?$1=[\"']?([-0-9A-Za-z_.:%/, ]*).*/\\2/p" /etc/default/pveproxy |
+        sed -n '$s/ *$//p'
 }
 
-# Records each "ip route add DESTINATION via ROUTER dev NAME" in a line of a file.
-function record_route_commands(source, line,    command, word) {
-    line = squeeze_spaces(strip_trailing_comment(line))
-    while (match(line, / route (add|replace) [^;&|]*/)) {
-        command = substr(line, RSTART, RLENGTH)
-        line = substr(line, RSTART + RLENGTH)
-        split(command, word, " ")
-        HasRouteCommand[source, word[3] == "default" ? word[3] : parse_cidr(word[3], ""),
-            parse_address(find_word_after(command, "via")), find_word_after(command, "dev")] = 1
-    }
+# has_pveproxy_access_rules: returns whether pveproxy is configured to deny some clients. ALLOW_FROM alone denies none.
+has_pveproxy_access_rules() {
+    [ -n "$(get_pveproxy_setting DENY_FROM)" ] || [ "$(get_pveproxy_setting POLICY)" = deny ]
 }
 
-function record_stacked(names) {
-    for (; names != ""; names = drop_first_word(names))
-        if (!is_ours(get_first_word(names))) IsStacked[get_first_word(names)] = 1
+# expect_api ADDRESS: tests that the API responds on port 8006.
+expect_api() {
+    api_address=$(get_web_address "$1")
+    expect --fault "manager.api|address=$api_address" "the API does not respond on https://$api_address:8006" \
+        "the API responds on https://$api_address:8006" "$limit_api" 'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers "$1"
 }
 
-function read_running(text,    item, name) {
-    Running[++RunningCount] = text
-    parse_state_line(text, item)
-    name = item["interface"]
-    IsRunning[get_identifying_word(item)] = 1
-    if (item["kind"] == "address") record_present_address(name, item["address"])
-    if (item["kind"] == "address" && item["is_lease"] && !is_ipv6(item["address"])) HasLease[name] = 1
-    if (item["kind"] == "vlan") IsStacked[name] = 1
-    if (is_link_item(item, "master")) IsPort[name] = 1
-    if (is_link_item(item, "up")) IsUp[name] = 1
+# api_answers ADDRESS: returns whether the API responds on port 8006.
+api_answers() {
+    set -- "$(get_web_address "$1")"
+    # shellcheck disable=SC2059 # the request contains escapes
+    actual=$(printf "$api_request" | timeout 10 openssl s_client -quiet -connect "$1:8006" 2>/dev/null |
+        awk '{ print $2; exit }')
+    case $actual in 200 | 401) return 0 ;; esac
+    is_denied_by_pveproxy "$1" && note "also: "'the access rules in /etc/default/pveproxy exclude this node, so it cannot test the web interface further'
 }
 
-function print_carried_state(    i, item) {
-    for (i = 1; i <= RunningCount; i++) {
-        parse_state_line(Running[i], item)
-        if (item["kind"] == "link") carry_link(item)
-        else if (item["kind"] == "sysctl") carry_sysctl(item)
-        else if (item["kind"] == "rule") carry_rule(item)
-        else if (item["kind"] == "route") carry_route(item)
-        else if (item["kind"] == "address") carry_address(item)
-        else if (item["kind"] == "neighbour" && !is_rolled_back(item) && !is_let_go(item)) print_for_heirs(item["text"])
-    }
-    for (i = 1; i <= OriginalCount; i++) {
-        parse_state_line(Original[i], item)
-        if (is_restored_by_rollback(item)) print item["text"]
-    }
+# is_denied_by_pveproxy ADDRESS: returns whether pveproxy is running, but its access rules exclude this node. A worker
+# then closes the connection at once (accept_connections in PVE::APIServer::AnyEvent). It waits five seconds for a
+# client that it admits, and a frozen one never closes the connection.
+is_denied_by_pveproxy() {
+    has_pveproxy_access_rules && denial_text=$(exchange_over_tcp "$1:8006" 3 '') && [ -z "$denial_text" ]
 }
 
-function is_ours(name) {
-    return name != "" && has_word(Ours, name)
+# expect_pvedaemon: makes verify test pvedaemon. pveproxy still responds without it, but passes it every login and every
+# request that needs root (rest_handler in PVE::HTTPServer).
+expect_pvedaemon() {
+    if [ "$call" != verify ]; then return 0; fi
+    expect --fault 'manager.daemon' 'pvedaemon does not respond, so logins and most API requests fail' \
+        'pvedaemon responds' 0 'See: systemctl status pvedaemon; journalctl -b -u pvedaemon; pvesm status (a dead storage can block its workers). To restart it: systemctl restart pvedaemon' does_pvedaemon_answer
 }
 
-# A rollback returns the described interfaces to their original state, not to their present one.
-function is_rolled_back(item) {
-    return !IsApply && is_ours(item["interface"])
+# does_pvedaemon_answer: returns whether pvedaemon responds on its local port (init in PVE::Service::pvedaemon).
+does_pvedaemon_answer() {
+    actual=$(exchange_over_tcp 127.0.0.1:85 10 "$api_request" | awk '{ print $2; exit }')
+    [ "$actual" = 200 ] || [ "$actual" = 401 ]
 }
 
-function is_let_go(item) {
-    return item["is_dynamic"] || is_only_in_old_files(get_identifying_word(item))
+# exchange_over_tcp ADDRESS:PORT SECONDS TEXT: sends the text, in which \r\n ends a line, and prints the start of
+# the response. Fails unless the server responds or closes the connection within SECONDS.
+exchange_over_tcp() {
+    # shellcheck disable=SC2016 # for perl
+    timeout "$2" perl -MIO::Socket::IP -e '
+        my ($server, $text) = @ARGV;
+        my $socket = IO::Socket::IP->new($server) or exit 1;
+        $text =~ s/\\r\\n/\r\n/g;
+        print $socket $text;
+        defined sysread $socket, my $response, 4096 or exit 1;
+        print $response' "$1" "$3" 2>/dev/null
 }
 
-function is_only_in_old_files(word) {
-    return is_mentioned("old", word) && !is_mentioned("new", word)
+# want_certificate: ensures that the node has a certificate from the cluster's CA. pveproxy creates one when it starts,
+# unless /etc/pve is not mounted then. An interrupted join leaves one that another CA has signed.
+want_certificate() {
+    if [ "$phase" = need ]; then return 0; fi
+    certificate=/etc/pve/local/pve-ssl.pem
+    if is_cluster_state_unknown; then
+        conditionally differs "$certificate" 'change' '' make_certificate
+    elif ! pmxcfs_is_up; then
+        return 0
+    elif [ ! -s "$certificate" ] || is_signed_by_other_cluster "$certificate"; then
+        differs --fault "manager.certificate|path=$certificate" "$certificate is missing, or was signed by another cluster" \
+            "$certificate" 'change' '' make_certificate
+    else
+        same "$certificate"
+    fi
 }
 
-function print_for_heirs(text,    word, count, i, line) {
-    count = split(text, word, " ")
-    line = word[1]
-    for (i = 2; i <= count; i++) line = line " " (word[i - 1] == "dev" ? find_heir(word[i]) : word[i])
-    print line
+# is_signed_by_other_cluster CERTIFICATE: returns whether the CA of another Proxmox VE installation has signed the
+# certificate. Any other issuer means that an administrator installed it. Other faults, such as expiry, are left to
+# Proxmox VE.
+is_signed_by_other_cluster() {
+    case $(openssl verify -CAfile /etc/pve/pve-root-ca.pem "$1" 2>&1) in
+        *'error 7 '* | *'error 18 '* | *'error 19 '* | *'error 20 '* | *'error 21 '*) ;;
+        *) return 1 ;;
+    esac
+    openssl x509 -noout -issuer -in "$1" 2>/dev/null | grep -q -e 'Proxmox Virtual Environment' -e 'PVE Cluster Manager CA'
 }
 
-# State from before the first change that no file configures.
-function is_restored_by_rollback(item,    word) {
-    if (!is_ours(item["interface"])) return is_link_item(item, "down") && (item["interface"] in IsHeldDown)
-    if (has_word("sysctl link vlan", item["kind"])) return 1
-    word = get_identifying_word(item)
-    if (!(word in IsRunning) || item["is_dynamic"]) return 0
-    # A file that mentions the same address probably does so for another purpose in these cases.
-    if (has_word(item["text"], "lladdr") || item["table"] != "") return 1
-    if (item["family"] == "-4" && (item["metric"] != "" || item["is_gateway"])) return 1
-    # The present files do not count if they are the ones that the rollback replaces.
-    return !is_mentioned("new", word) && (!is_mentioned("files", word) || is_mentioned("old", word))
+# need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
+need_pve_answers() {
+    if pve_answers 2; then return 0; fi
+    announce_progress 'waiting up to 10 s: /etc/pve answers'
+    pve_answers 10 || stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
 }
 
-# --- awk/running/carry_routes.awk
-# Part of carry_over.awk: addresses, routes and routing rules.
-
-function carry_address(item,    name, address) {
-    name = item["interface"]
-    address = item["address"]
-    if (is_rolled_back(item)) return
-    if ((address in Holder) || (is_ours(name) && (address in IsReplaced))) {
-        # While it replaces one address, ifupdown2 may lose another that its cache still has (addr_add in nlcache.py).
-        if ((name, item["cidr"]) in Described) print item["text"]
-    } else if (!is_let_go(item)) {
-        print_for_heirs(item["text"])
-    }
+# pve_answers SECONDS: returns whether /etc/pve responds within SECONDS. A process that is blocked on a dead file system
+# may be unkillable. So a separate process, without our lock and log, accesses it, and timeout kills the parent that
+# waits for it.
+pve_answers() {
+    timeout "$1" sh -c 'exec 8>&- 9>&-; [ -e /etc/pve/.version ] >/dev/null 2>&1 & wait'
 }
 
-function carry_route(item,    text) {
-    if (is_rolled_back(item) && !is_added_by_remaining_command(item)) return
-    if (item["is_gateway"] && is_ours(item["interface"]) && is_superseded_gateway(item)) return
-    if ((item["cidr"] in HasDescribedRoute) && item["table"] == "") return
-    if (is_let_go(item)) return
-    text = item["text"]
-    if (is_only_in_old_files(parse_address(find_word_after(text, "src")))) text = drop_pair(text, "src")
-    print_for_heirs(text)
+# need_clock SECONDS: requires a plausible system time. It must be after SECONDS, the release date of this Proxmox VE
+# version, and at most a day before the last run.
+need_clock() {
+    if [ "$phase" != need ]; then return 0; fi
+    earliest=$1
+    last_run=$(stat -c %Y "/var/log/pvegen/$cluster.log" 2>/dev/null)
+    if [ "$((${last_run:-0} - 86400))" -gt "$earliest" ]; then earliest=$((last_run - 86400)); fi
+    need --fault 'need.clock' 'the system clock is set to a date in the past' \
+        'the clock shows a plausible date' "The date is earlier than the release of this Proxmox VE version, or than the last run of this script. Set the system and hardware clocks: date -s \"YYYY-MM-DD hh:mm\" && hwclock --systohc. If the clock is correct now and was wrong during the last run: touch /var/log/pvegen/$cluster.log" \
+        test "$(date +%s)" -ge "$earliest" 2>/dev/null
 }
 
-# A rule is let go together with the interface or source address that it matches.
-function carry_rule(item,    text) {
-    text = item["text"]
-    if (item["is_dynamic"] || is_only_in_old_files(parse_address(find_word_after(text, "from")))) return
-    if (is_only_in_old_files(find_word_after(text, "iif")) || is_only_in_old_files(find_word_after(text, "oif"))) return
-    print text
+# need_space DIRECTORY...: requires enough free space for a run. Including the backups of a join and the services' own
+# files, a run writes about 20 MB.
+need_space() {
+    # After a disk error, the kernel remounts the file system read-only.
+    full=$(find "$@" /run -prune ! -writable -printf '%p ' 2>&1)
+    # "DEVICE SIZE USED FREE 7% /": the device name may contain spaces.
+    full=$full$(df -P -k "$@" /run | awk '
+        NF > 5 && $(NF - 2) ~ /^[0-9]+$/ && $(NF - 2) < ($NF == "/run" ? 1 : 32) * 1024 { print $NF; exit }
+    ')
+    need --fault 'need.space|megabytes=32' 'a file system is read-only or has less than 32 MB free' \
+        'the file systems are writable and have at least 32 MB free' "Full or read-only: ${full% }. To see what uses the space: du -xm ${full% } | sort -n | tail. If it is read-only, look for a disk error and fix that first: dmesg | tail; findmnt. To make it writable again: mount -o remount,rw MOUNTPOINT" \
+        test -z "$full"
 }
 
-# The hook of another interface may add a route on one of ours. That hook does not run again in a rollback.
-function is_added_by_remaining_command(item,    route) {
-    if (item["router"] == "" || !is_mentioned("new", item["interface"])) return 0
-    route = item["cidr"] SUBSEP item["router"] SUBSEP item["interface"]
-    if (("new", route) in HasRouteCommand) return 1
-    return (("files", route) in HasRouteCommand) && !(("old", route) in HasRouteCommand)
-}
-
-# The described gateway replaces the preferred default route, which ip lists first, and
-# the default route of a lease ends with the lease. Only fallback routes, which have a
-# metric, are carried over. Must be called once for each default route, in order.
-function is_superseded_gateway(item,    family, name, is_first, is_first_of_interface) {
-    family = item["family"]
-    name = item["interface"]
-    is_first = !(family in SeenGateway)
-    is_first_of_interface = !((family, name) in SeenGateway)
-    SeenGateway[family] = SeenGateway[family, name] = 1
-
-    if (item["metric"] == "") return 1
-    if (family == "-4" && is_first_of_interface && (name in HasLease)) return 1
-    # Every IPv6 route has a metric, 1024 by default. One with another metric that no file has was added as a fallback.
-    if (family == "-6" && item["metric"] != 1024 && !is_mentioned("files", get_identifying_word(item))) return 0
-    return is_first && (family in HasDescribedGateway)
-}
-
-# --- awk/running/carry_links.awk
-# Part of carry_over.awk: link attributes and kernel settings.
-
-function carry_link(item,    name, key) {
-    name = item["interface"]
-    key = item["key"]
-    if (is_rolled_back(item)) return
-    if (key == "down" && !is_ours(name)) carry_down_link(item)
-    else if (key == "master" && !is_ours(name)) carry_port(item)
-    else if (key == "mtu") carry_mtu(item)
-    else if (has_word("promisc qlen stp_state ageing_time mcast_snooping mcast_querier", key)) print item["text"]
-}
-
-# A link that was taken down manually stays down, although its files would bring it up.
-# After a rollback it stays down only if it was down originally, too.
-function carry_down_link(item) {
-    if (!is_mentioned("files", item["interface"])) return
-    if (IsApply) print item["text"]
-    else IsHeldDown[item["interface"]] = 1
-}
-
-# A port stays in its bridge or bond, unless only the old files put it there.
-function carry_port(item,    name) {
-    name = item["interface"]
-    if (is_mentioned_as_port("old", name) && !is_mentioned_as_port("new", name)) return
-    print item["text"]
-    if (name in IsUp) print "ip link set", name, "up"
-}
-
-# An unusual MTU stays, and the heir gets it too. Stacked interfaces follow their parent'\''s
-# MTU, and any undescribed interface may have to follow a described MTU.
-function carry_mtu(item,    name, heir) {
-    name = item["interface"]
-    if (item["value"] == 1500 || name == "lo" || (name in IsStacked)) return
-    if (HasDescribedMtu && !is_ours(name)) return
-    if (!((name, "has_mtu") in Described)) print item["text"]
-    heir = find_heir(name)
-    if (heir != name && !((heir, "has_mtu") in Described) && !(name in IsPort))
-        print "ip link set", heir, "mtu", item["value"]
-}
-
-# A setting is carried over if it differs from conf/default, which every new
-# interface starts with. The lines for conf/default come before those of interfaces.
-function carry_sysctl(item,    name, part, setting, heir) {
-    name = item["interface"]
-    split(item["key"], part, "/")
-    setting = part[2] "/" part[5]
-    if (name == "") {
-        DefaultValue[setting] = item["value"]
-        if (part[4] == "all" && item["value"] != "0") print item["text"]
-        return
-    }
-    if (item["value"] == DefaultValue[setting]) {
-        # On a router, ifupdown2 turns forwarding off for an interface that gets a lease.
-        if (setting == "ipv4/forwarding" && item["value"] == "1") print item["text"]
-        return
-    }
-    # The settings of a port were made by the network manager when it became a port.
-    if (is_rolled_back(item) || (is_ours(name) && (name in IsPort))) return
-    heir = find_heir(name)
-    if (setting == "ipv6/disable_ipv6" && ((heir, "has_ipv6") in Described)) return
-    print "sysctl -q -w net/" part[2] "/conf/" heir "/" part[5] "=" item["value"]
-}
-'
-
-# print_restorable_state: prints the running network and its kernel settings as state lines, without floating addresses.
-print_restorable_state() {
-    {
-        grep -r -s -h -e '' /etc/keepalived /etc/ucarp /etc/default/ucarp /var/lib/pacemaker/cib/cib.xml |
-            sed 's/^/failover /'
-        network_text | sed 's/^/files /'
-        { print_running_state && print_kernel_settings; } | sed 's/^/running /'
-    } | awk "$awk_common$awk_state_lines$awk_mentions$awk_floating"
-}
-
-# print_carried_state: prints the undescribed state lines that must still be in effect after the staged network change.
-print_carried_state() {
-    {
-        sed 's/^/described /' "$switch/state"
-        grep -r -h -e '' "$switch/old" | sed 's/^/old /'
-        print_new_lines | sed 's/^/new /'
-        network_text | sed 's/^/files /'
-        for name in $network_interfaces; do echo "/sys/class/net/$name"/upper_*; done |
-            sed 's/[^ ]*upper_//g; s/^/stacked /'
-        if [ "$call" = apply ]; then new_network addresses | sed 's/^/replaced /; s/=.*//'; fi
-        sed 's/^/running /' "$switch/before"
-        if [ "$call" = rollback ]; then print_original_state | sed 's/^/original /'; fi
-    } 2>/dev/null |
-        awk -v Ours="$network_interfaces" "$awk_common$awk_state_lines$awk_heirs$awk_mentions$awk_carry_over"
-}
-
-# print_new_lines: prints the lines of the staged files. A rollback omits the addresses and routes that have no effect
-# in etcnet's files because of a trailing comment: if they were in effect originally, they were added manually.
-print_new_lines() {
-    ineffective='^$'
-    if [ "$call" = rollback ]; then ineffective='^[^:]*/ipv[46](address|route):.*[[:blank:]]#'; fi
-    grep -r -H -e '' "$switch/new" | grep -v -E -e "$ineffective" | cut -d : -f 2-
-}
-
-# print_original_state: prints the state lines from before pvegen's first network change (see save_old_network), except
-# for the link attributes that the original files set.
-print_original_state() {
-    grep -s -v -E -e '^ip link .* (up|down|mtu|master|vlan|vlan_filtering|bond)( |$)' "/run/pvegen/$cluster.ran"
-    # Classic ifupdown does not reset an MTU that has been removed from its file.
-    configured=$(print_configured_mtus "$switch/new" | tr '\n' ' ')
-    print_original_mtus | while read -r name size; do
-        is_word "$name" "$configured" || printf 'ip link set %s %s\n' "$name" "$size"
+# need_no_rival UNIT...: requires that no other network manager is running or enabled.
+need_no_rival() {
+    rivals=''
+    for rival in "$@"; do
+        look_at_unit "$rival"
+        case $unit_active-$unit_file in active-* | *-enabled) rivals="$rivals $rival" ;; esac
     done
-    grep -s ' down$' "$state_dir/links" | sed 's/^/ip link set /'
+    need --fault "need.no_rival|units=${rivals:- -}" "another network manager is active:${rivals:- -}" \
+        "no other network manager is active; found:${rivals:- -}" "Two network managers would undo each other's changes. First put the node's current address and gateway in /etc/network/interfaces (with etcnet: /etc/net/ifaces). Then, on the console: systemctl mask$rivals; reboot" \
+        test -z "$rivals"
 }
 
-# print_original_mtus: prints "NAME mtu SIZE" for the interfaces before pvegen's first network change. Scripts up to
-# 0.4.0 did not always record them. A NIC whose MTU our files set then gets the default, as it would at the next boot.
-print_original_mtus() {
-    if grep -s ' mtu ' "$state_dir/links"; then return 0; fi
-    for name in $(print_configured_mtus "$switch/old"); do
-        if [ -d "/sys/class/net/$name/bridge" ] || [ -d "/sys/class/net/$name/bonding" ]; then continue; fi
-        if [ -e "/sys/class/net/$name" ] && [ ! -e "/proc/net/vlan/$name" ]; then printf '%s mtu 1500\n' "$name"; fi
+# --- Host names
+
+# want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
+# way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback
+# address.
+want_hosts() {
+    look_member
+    # check changes nothing, so it reuses the result of the first phase, unless apply would change addresses first.
+    if [ "$call-$phase" != check-want ]; then host_lines=$(cat); fi
+    if [ "$call-$phase" != check-want ] || [ -n "$future_addresses" ]; then
+        foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
+        hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
+    fi
+    need_hosts_kept
+    note_removed_ipv6_entries
+    want_content /etc/hosts "$hosts_text" '' edited
+    expect_names <<END
+$host_lines
+END
+}
+
+# note_removed_ipv6_entries: explains why $hosts_text no longer maps this node's name to an IPv6 address.
+note_removed_ipv6_entries() {
+    if [ "$phase" != need ] || [ "$call" = verify ] || [ -z "$hosts_text" ]; then return 0; fi
+    if [ -z "$foreign_hosts" ] && allows_more_addresses "$node"; then return 0; fi
+    kept_entries=$(printf '%s' "$hosts_text" | list_own_ipv6_entries)
+    for removed in $(list_own_ipv6_entries <"$(existing /etc/hosts)" | grep -v -x -F -e "$kept_entries" |
+        cut -d ' ' -f 1 | sort -u); do
+        note "also: ""the entry that maps $node to $removed is removed from /etc/hosts: pvecm and pmxcfs use the first address that the name resolves to, and IPv6 would come first. If the node has that address, you can add the entry again once the node is in its cluster."
     done
 }
 
-# --- Firewall and routing rules, which network hooks add and may wipe out
-
-# shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_firewall_rules='
-# --- awk/firewall/rules.awk
-# Comparing firewall and routing rules. An administrator writes the options of a
-# rule in another order and spelling than the kernel prints them.
-
-# RULES is a set of rules in the form that normalize_rule() returns.
-function is_rule_among(rule, rules,    other) {
-    rule = normalize_rule(rule)
-    for (other in rules)
-        if (has_every_word(other, rule) && has_every_word(rule, other)) return 1
-    return 0
+# list_own_ipv6_entries <HOSTS-FILE: prints "ADDRESS NAME" for each IPv6 entry of this node, except for ::1.
+list_own_ipv6_entries() {
+    awk -v own="$node." '
+        { sub(/[#\r].*/, "") }
+        $1 ~ /:/ && $1 != "::1" {
+            for (i = 2; i <= NF; i++) if (index(tolower($i) ".", tolower(own)) == 1) print $1, $i
+        }'
 }
 
-function has_every_word(text, words,    word, i) {
-    for (i = split(words, word, " "); i > 0; i--)
-        if (!has_word(text, word[i])) return 0
+# need_hosts_kept: requires that cloud-init does not regenerate /etc/hosts at each boot (its templates/hosts.*.tmpl).
+need_hosts_kept() {
+    if [ "$phase" = want ] || [ ! -d /etc/cloud ]; then return 0; fi
+    # A removed package leaves its configuration files behind.
+    if [ "$(dpkg-query -W -f '${db:Status-Status}' cloud-init 2>/dev/null)" = config-files ]; then return 0; fi
+    cloud_says=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
+        /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
+    case $cloud_says in
+        '' | *[Ff]alse* | *no | *off) ;;
+        *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
+        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable cloud-init: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
+    esac
+}
+
+# allows_more_addresses NAME: returns whether NAME may have additional addresses. This node's name may not until it is a
+# cluster member, because pvecm could pick the wrong address.
+allows_more_addresses() {
+    [ -z "$other_nodes" ] || [ "$1" != "$node" ] || is_member
+}
+
+# list_foreign_hosts <<END: prints "NAME=ADDRESS " for each entry of /etc/hosts that gives a node an address that cannot
+# be its own. The input lines are as for want_hosts.
+list_foreign_hosts() {
+    awk '
+        part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
+        {
+            sub(/[#\r].*/, "")
+            for (i = 2; i <= NF; i++)
+                if (tolower($i) in node && !seen[node[tolower($i)], $1]++) print node[tolower($i)], $1
+        }
+    ' part=want - part=have "$(existing /etc/hosts)" | while read -r entry_name entry_described entry_address; do
+        if is_foreign_address "$entry_name" "$entry_described" "$entry_address"; then
+            printf '%s=%s ' "$entry_name" "$entry_address"
+        fi
+    done
+}
+
+# is_foreign_address NAME DESCRIBED ADDRESS: returns whether ADDRESS cannot belong to the node with this name and this
+# described address. A name may have further addresses in other networks, which the description need not list.
+is_foreign_address() {
+    case $3 in "$2" | 127.* | ::1) return 1 ;; esac
+    if is_word "$1=$3" "${further_addresses:-}"; then return 1; fi
+    if is_local_address "$3"; then
+        [ "$1" != "$node" ]
+        return
+    fi
+    connected_network=$(list_connected_networks "$3")
+    if [ -n "$connected_network" ] && [ "$connected_network" = "$(list_connected_networks "$2")" ]; then
+        return 0
+    fi
+    # At its next start pmxcfs takes the first answer for this node's address (lookup_node_ip in pmxcfs.c).
+    [ "$1" = "$node" ] && is_local_address "$2" &&
+        [ "$3" = "$(getent ahosts "$1" | awk '$1 !~ /^(127[.].*|::1)$/ && !found++ { print $1 }')" ]
+}
+
+# is_local_address ADDRESS: returns whether an interface of this node has it, or will after the reported network change.
+is_local_address() {
+    if [ -n "${future_addresses:-}" ]; then
+        case " $future_addresses" in *" $1/"*) ;; *) return 1 ;; esac
+    else
+        [ -n "$(ip -o address show to "$1" 2>/dev/null)" ]
+    fi
+}
+
+# list_connected_networks ADDRESS: prints the directly connected IPv4 networks that contain the address, now or after
+# the reported network change. The output is only good for comparing two addresses.
+list_connected_networks() {
+    if [ -z "${future_addresses:-}" ]; then
+        ip -4 route show match "$1" proto kernel 2>/dev/null
+        return
+    fi
+    printf '%s\n' "$future_addresses" | awk -v address="$1" '
+        function get_network(text, bits,    part) {
+            if (split(text, part, "[.]") != 4) return text
+            return int((((part[1] * 256 + part[2]) * 256 + part[3]) * 256 + part[4]) / 2 ^ (32 - bits))
+        }
+        {
+            for (i = 1; i <= NF; i++)
+                if (split($i, own, "/") && get_network(own[1], own[2]) == get_network(address, own[2])) print $i
+        }'
+}
+
+# new_hosts <<END: prints /etc/hosts with the input lines in our marked block, except those that the file already has
+# elsewhere. The lines of $extra_hosts follow them.
+new_hosts() {
+    if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
+    extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" \
+        -v members=" $member_nodes " -v single="$single_name" \
+        -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
+        # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
+        # version.
+        function may_stay(name, there, wanted,    line, word) {
+            if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
+            if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
+            if (index(" " future, " " there "/")) return 1
+            while (future == "" && ("ip -o address show scope global" | getline line) > 0)
+                if (split(line, word, /[ \/]+/)) is_own[word[4]]
+            return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
+        }
+        part == "want" && NF {
+            order[++count] = $1
+            ours[$1] = $0 "\n"
+            # If no domain is described, any domain is accepted.
+            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
+            short[$1] = tolower($3)
+            address[tolower($2)] = address[tolower($3)] = $1
+        }
+        part == "want" { next }
+        { sub(/\r$/, "") }
+        $0 == "# BEGIN " tag, $0 == "# END " tag {
+            # A node that is no longer described keeps its entry while it is a cluster member. Only the lines of
+            # $extra_hosts have a tab.
+            if (NF == 3 && !/\t/ && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
+            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
+            is_half = $0 != "# END " tag
+            next
+        }
+        NF && !/^[ \t]*#/ {
+            left = ""
+            for (i = 2; i <= NF && $i !~ /^#/; i++) {
+                wanted = tolower($i) in address ? address[tolower($i)] : $1
+                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
+                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
+            }
+            # The first line for an address determines its canonical name.
+            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
+            if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
+            if (left == "") next
+            if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
+        }
+        { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
+        END {
+            if (is_half) exit 1
+            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
+            for (i = 1; i <= count; i++) block = block ours[order[i]]
+            block = block still ENVIRON["extra"]
+            if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
+            printf "%s", text[0] block text[1]
+        }' part=want - part=have "$(existing /etc/hosts)"
+}
+
+# expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.
+expect_names() {
+    while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
+        expect --fault "names.resolves|name=$name_short|address=$name_address" "$name_short does not resolve to $name_address, or the reverse lookup gives another name" \
+        "$name_short resolves to $name_address, and back" 5 \
+            "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $name_short; grep $name_short /etc/hosts; grep hosts: /etc/nsswitch.conf" \
+            resolves "$name_short" "$name_address" "$name_whole"
+    done
+}
+
+# resolves NAME ADDRESS [FQDN]: returns whether NAME resolves to ADDRESS, and back. An empty ADDRESS accepts any single
+# address. Other addresses are accepted only where allows_more_addresses allows them, and any domain only if none is
+# described.
+resolves() {
+    actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
+    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
+        for resolved in $actual; do
+            if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
+        done
+        actual=$2
+    fi
+    if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
+    # The entry for the address may start with a former name of the node.
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
+    whole=${3:-}
+    case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
+}
+
+# expect_name_resolves NAME FQDN: tests that the name resolves to one address, and back.
+expect_name_resolves() {
+    expect --fault "names.both_ways|name=$1" "$1 does not resolve to exactly one address, or the reverse lookup gives another name" \
+        "$1 resolves to one address, and that address to $1" 5 "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $1; grep $1 /etc/hosts; grep hosts: /etc/nsswitch.conf" resolves "$1" '' "$2"
+}
+
+# expect_own_name NAME: tests that the name resolves to an address of this node.
+expect_own_name() {
+    expect --fault "names.own|name=$1" "$1 does not resolve to an address of this node" \
+        "$1 resolves to an address of this node" 5 "Check that the network is up as described. See: getent ahosts $1; ip addr" resolves_to_own "$1"
+}
+
+# resolves_to_own NAME: returns whether NAME resolves to an address of this node.
+resolves_to_own() {
+    actual=$(getent ahosts "$1" | awk 'NR == 1 { print $1 }')
+    [ -n "$actual" ] && [ -n "$(ip -o address show to "$actual" scope global)" ]
+}
+
+# need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
+need_release() {
+    read -r release 2>/dev/null <"$1" || release=${release:-}
+    read_pve_version
+    # shellcheck disable=SC2254 # match as a pattern
+    case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
+    if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
+    need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
+        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, or Proxmox VE is not installed yet, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
+        is_word "${pve_version%%.*}" "$release_fits"
+}
+
+# read_pve_version: sets $pve_version as pveversion shows it, which takes a second to start. Before version 8 that is
+# "7.4-17", where ALT's package has "7.4.17". It is empty without Proxmox VE.
+read_pve_version() {
+    read_package pve-manager
+    pve_version=${package_version#*:}
+    case $pve_version in *-*) ;; [4-7].*.*) pve_version=${pve_version%.*}-${pve_version##*.} ;; esac
+}
+
+# need_packages NAME...: requires that these packages are installed, or that this run installs them.
+need_packages() {
+    query_packages "$@"
+    missing=''
+    for package in "$@"; do
+        if will_provide package "$package"; then continue; fi
+        if will_provide removal "$package" || ! read_package "$package"; then missing="$missing$package "; fi
+    done
+    need --fault "need.packages|names=$*|missing=${missing% }" "packages are not installed: ${missing% }" \
+        "packages are installed: $*" "Add them to [packages] install in the description, or run: apt-get update && apt-get install ${missing% }. If the node's APT repositories do not have them, set another repository in [packages]." \
+        test -z "$missing"
+}
+
+# will_have_program PROGRAM PACKAGE...: returns whether the program is available after this run's package changes. Each
+# of the packages would provide it.
+will_have_program() {
+    awaited_program=$1
+    shift
+    for providing_package in "$@"; do
+        if will_provide package "$providing_package"; then return 0; fi
+        if will_provide removal "$providing_package"; then return 1; fi
+    done
+    command -v "$awaited_program" >/dev/null
+}
+
+# installed PACKAGE...: prints "installed NAME VERSION" for each of the packages that is installed.
+installed() {
+    dpkg-query -W -f "\${db:Status-Status} \${Package} \${Version}\n" "$@" ||
+        rpm -q --qf 'installed %{NAME} %{VERSION}\n' "$@"
+} 2>/dev/null
+
+# is_managed_by_dpkg: returns whether the node's packages are Debian's. ALT has rpm, and an older APT.
+is_managed_by_dpkg() {
+    dpkg-query -W pve-manager >/dev/null 2>&1
+}
+
+# query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one query.
+query_packages() {
+    # A step of the site's own may install packages without "run".
+    if ! has_answer packages || [ "${call:-} ${phase:-}" = 'apply want' ]; then
+        package_records='' queried_packages=''
+    fi
+    for queried_package in "$@"; do
+        shift
+        if ! is_word "$queried_package" "$queried_packages"; then set -- "$@" "$queried_package"; fi
+    done
+    if [ "$#" = 0 ]; then return 0; fi
+    package_records=$package_records$line_break$(installed "$@") queried_packages="$queried_packages $*"
+    remember_answer packages
+}
+
+# read_package NAME: returns whether the package is installed. Sets $package_version, also if its installation is
+# unfinished.
+read_package() {
+    query_packages "$1"
+    while read -r package_state package_name package_version; do
+        case "$package_name $package_state" in
+            "$1 installed") return 0 ;;
+            "$1 unpacked" | "$1 half-"* | "$1 triggers-"*) return 1 ;;
+        esac
+    done <<END
+$package_records
+END
+    package_version=''
     return 1
 }
 
-# Returns the rule in one spelling, with each option and its value joined into one word.
-function normalize_rule(rule,    word, count, i, normalized) {
-    rule = " " rule
-    sub(/ [0-9]?[|&;>].*/, "", rule)    # the rest of a shell command
-    gsub(/["'\'']| -[mt] [a-z]+| from all| pr[ie][a-z]* [0-9]+/, "", rule)
-    sub(/ table /, " lookup ", rule)
-    sub(/ --to-[a-z]+/, " --to", rule)
-    count = split(rule, word, " ")
-    normalized = ""
-    for (i = 1; i <= count; i++)
-        normalized = normalized normalize_rule_word(word[i]) (word[i] ~ /^(!|-[^=]*|from|to|[io]if)$/ ? "=" : " ")
-    return squeeze_spaces(normalized)
+# package_older NAME VERSION: returns whether the package is installed and older than VERSION.
+package_older() {
+    read_package "$1" || return 1
+    ! printf '%s\n' "$2" "${package_version#*:}" | tr - . | sort -c -V 2>/dev/null
 }
 
-# An address gets its canonical form, with a prefix length.
-function normalize_rule_word(word,    cidr) {
-    cidr = word ~ /[.:]/ ? parse_cidr(word, "") : ""
-    return cidr != "" ? cidr : word
-}
-'
-# shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_without_duplicates='
-# --- awk/firewall/without_duplicates.awk
-# Copies the output of iptables-save, ip6tables-save and "nft list ruleset", in
-# this order. Where iptables uses the nftables backend, nft lists its chains a
-# second time; those are left out.
-
-BEGIN { Family = Table = ""; IsDuplicate = 0 }
-
-/^# Generated by/ { Family = !/nf_tables/ ? "" : /ip6/ ? "ip6" : "ip" }
-/^[*]/ { Table = substr($1, 2); next }
-/^:/ { IsIptablesChain[Family, Table, substr($1, 2)] = 1; next }
-$1 == "table" { Family = $2; Table = $3 }
-/[{]$/ { IsDuplicate = (Family, Table, $2) in IsIptablesChain }
-!IsDuplicate { print }
-'
-# shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_restore_lost='
-# --- awk/firewall/restore_lost.awk
-# Prints shell commands that restore the firewall rules that a network change has
-# wiped out, as a hook with "iptables -F" does. They restore whole nftables
-# tables, and each iptables rule at its old position. Rules that a hook of the old
-# files deletes on purpose stay deleted, and pve-firewall restores its own.
-#
-# Each input line starts with a tag; the lines of "before" come last:
-#   deleted RULE         a rule that the old files delete, as "-A CHAIN ..."
-#   now PROGRAM LINE     a line of the present ruleset; PROGRAM is iptables, ip6tables or nft
-#   before PROGRAM LINE  a line of the ruleset before the change
-
-BEGIN { Program = Heading = Table = ""; IsBlockOpen = 0 }
-
-$1 == "deleted" { Deleted[normalize_rule(strip_tag($0))] = 1; next }
-{
-    Program = $2
-    Text = strip_tag(strip_tag($0))
-}
-Text ~ /^([*]|table )/ { Heading = Text; Table = Program " " Text; record_table($1 == "now") }
-$1 == "now" { record_present_line(Text) }
-$1 == "before" && Program == "nft" { restore_nft_line(Text) }
-$1 == "before" && Program != "nft" { restore_iptables_line(Text) }
-
-# nft may list the tables of iptables too. Those are restored through iptables.
-function record_table(is_present) {
-    if (is_present) SkipsTable[Table] = 1
-    if (Program != "nft") SkipsTable["nft table " (Program == "ip6tables" ? "ip6 " : "ip ") substr(Heading, 2) " {"] = 1
+# need_time_zone ZONE: requires that the time zone is installed.
+need_time_zone() {
+    need --fault "time.zone_known|zone=$1" "time zone $1 is not installed" \
+        "time zone $1 is installed" 'Install the tzdata package.' test -f "/usr/share/zoneinfo/$1"
 }
 
-function record_present_line(line,    word) {
-    split(line, word, " ")
-    if (line ~ /^:/) HasChain[Table, word[1]] = 1
-    if (word[1] == "-A") {
-        Copies[Table, line]++
-        ChainLength[Table, word[2]]++
-    }
-}
-
-function restore_nft_line(line) {
-    if (line ~ /^\t/ && !(Table in SkipsTable)) print_in_block(line)
-    if (line ~ /^[}]/) close_block(line)
-}
-
-function restore_iptables_line(line,    word) {
-    split(line, word, " ")
-    if (line ~ /PVEFW|PVESIG/ && !((Table, line) in Copies)) return
-    # ":CHAIN POLICY [COUNTERS]". A built-in chain that accepts everything needs no declaration.
-    if (line ~ /^:/ && !((Table, word[1]) in HasChain) && word[2] != "ACCEPT") print_in_block(line)
-    if (word[1] == "-A") restore_rule(line, word[2])
-    if (word[1] == "COMMIT") close_block(line)
-}
-
-function restore_rule(rule, chain,    key) {
-    key = Table SUBSEP chain
-    Position[key]++
-    if (Copies[Table, rule]-- > 0 || is_rule_among(rule, Deleted)) return
-    # iptables refuses a position beyond the end of the chain.
-    if (Position[key] > ++ChainLength[key]) Position[key] = ChainLength[key]
-    print_in_block("-I " chain " " Position[key] substr(rule, length("-A " chain) + 1))
-}
-
-# Each table is restored by one command, from a here-document.
-function print_in_block(line) {
-    if (!IsBlockOpen) {
-        print (Program == "nft" ? "nft -f -" : Program "-restore --noflush") " <<\"END\""
-        print Heading
-    }
-    IsBlockOpen = 1
-    print line
-}
-
-function close_block(line) {
-    if (IsBlockOpen) print line "\nEND"
-    IsBlockOpen = 0
-}
-'
-
-# print_active_rules: prints the routing rules and the firewall rules in the kernel, each once.
-print_active_rules() {
-    { ip rule show; ip -6 rule show; } 2>/dev/null
-    print_firewall_rules | cut -d ' ' -f 2- | awk "$awk_without_duplicates"
-}
-
-# print_firewall_rules: prints the rules of iptables, ip6tables and nft, each line with its program's name in front.
-print_firewall_rules() {
-    for filter in iptables ip6tables; do "$filter-save" | sed "s/^/$filter /"; done
-    nft list ruleset | sed 's/^/nft /'
-} 2>/dev/null
-
-# print_repair_commands old|new: prints the commands to run once this network is up. They delete the routing rules that
-# only the other network's hooks add, which ifreload leaves in place, and restore lost firewall rules.
-print_repair_commands() {
-    if [ "$1" = new ]; then outgoing=old; else outgoing=new; fi
-    # A shell runs the output, so a command with variables or other shell syntax is passed over.
-    print_rule_removals "$switch/$outgoing" | grep -x -e '[-A-Za-z0-9 ./:_]*' |
-        grep -v -x -F -e "$(print_rule_removals "$switch/$1")"
-    print_firewall_repairs
-}
-
-# print_firewall_repairs: prints the commands that restore the firewall rules lost since the network change began.
-print_firewall_repairs() {
-    if [ ! -s "$switch/before" ]; then return 0; fi # the node has rebooted in between
-    {
-        # Each "iptables -D RULE" of the old files, outside comments.
-        grep -r -h -e 'tables.* -D ' "$switch/old" | sed '/^[[:blank:]]*#/d' | tr ';&|' '\n' |
-            sed -n 's/.*tables.* -D /deleted -A /p'
-        print_firewall_rules | sed 's/^/now /'
-        sed 's/^/before /' "$switch/filters"
-    } 2>/dev/null | awk "$awk_common$awk_state_lines$awk_firewall_rules$awk_restore_lost"
-}
-
-# --- Network change: its description in a plan
-
-# describe_switch_over: describes the network change. Only its desired state binds apply to the plan: the commands and
-# the missing state depend on the running network, which can change with a reboot.
-describe_switch_over() {
-    printf '%s\n' 'network interfaces' "activate $activate"
-    printf '%s\n' "$network_state" | sed 's/^/state /'
-    if [ -n "$plan_from" ]; then return 0; fi
-    # If the files differ, their diffs are the reason for the change.
-    if ! is_word network "$network_differs"; then printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'; fi
-    if [ "$activate" = reboot ]; then return 0; fi
-    print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route del /'
-    plan_network_commands
-    print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route append /'
-    list_interrupted_interfaces | sed 's/^/down /'
-    printf 'info %s\n' 'Undescribed links, addresses, routes and rules that this drops are restored.'
-}
-
-# list_interrupted_interfaces: prints the undescribed interfaces that are up, and that the network change takes down.
-list_interrupted_interfaces() {
-    for other_interface in $(ip -o link show up | sed 's/^[0-9]*: \([^:@]*\).*/\1/'); do
-        if is_word "$other_interface" "lo $network_interfaces"; then continue; fi
-        if goes_down "$other_interface"; then printf '%s\n' "$other_interface"; fi
-    done
-}
-
-# plan_clear_interfaces: prints the commands of clear_interfaces after a stop, which normally deletes the bridges.
-plan_clear_interfaces() {
-    for planned_interface in $network_interfaces; do
-        if ! is_word "$planned_interface" "$network_bridges"; then plan_clear_interface "$planned_interface" down; fi
-    done
-}
-
-# plan_clear_interface NAME up|down: prints the commands of clear_interface.
-plan_clear_interface() {
-    if [ ! -e "/sys/class/net/$1" ]; then return 0; fi
-    for client_file in "/run/dhclient.$1.pid" "/run/dhclient6.$1.pid"; do
-        if [ -e "$client_file" ]; then print_plan_command may-run dhclient -x -pf "$client_file" "$1"; fi
-    done
-    print_plan_command run ip address flush "$1"
-    print_plan_command run ip link set "$1" nomaster "$2"
-    for ipv6_setting in 1 $(sysctl -n -e net/ipv6/conf/default/disable_ipv6); do
-        print_plan_command run sysctl -q -w "net/ipv6/conf/$1/disable_ipv6=$ipv6_setting"
-    done
-}
-
-# --- Only with etcnet: the files in /etc/net/ifaces
-
-# The files of an interface that the script edits. "options" is written last: without it, etcnet skips the interface.
-etcnet_files='brctl iplink ipneigh sysctl.conf ipv4address ipv6address ipv4rule ipv6rule ipv4route ipv6route'
-etcnet_files="$etcnet_files resolv.conf options"
-# Patterns for grep -i -E that match an option's "=yes" and "=no" (is_yes and is_no in etcnet's functions).
-is_on='=[^a-z0-9]?(y|true|on|1)' is_not_on='=[^a-z0-9]?(n|false|off|0)'
-
-# network_files: ensures that the files of the described interfaces match the description. Their other lines stay.
-network_files() {
-    overriding=$(print_overriding_files)
-    if [ -n "$overriding" ]; then
-        if [ -n "$network_lacks" ]; then
-            [ "$phase" != need ] || need_failed --fault "net.overruled|files=${overriding% }" "the etcnet files that need to change are overridden by other files: ${overriding% }" 'Move their lines to the standard files of each interface (options, ipv4address, iplink and so on), remove the overriding files, then run the script again.'
-        elif [ "$phase" = want ]; then
-            point ok /etc/net/ifaces "SKIP overridden by other etcnet files: ${overriding% }"
-        fi
-        return 0
-    fi
-    # A check changes nothing, so the result from its requirements phase still holds.
-    [ "$call-$phase" = check-want ] || files_text=$(new_network whole && echo complete)
-    case $files_text in
-        unclear:*)
-            unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p' | hide_secrets quote)
-            [ "$phase" = want ] || need_failed --fault "etcnet.unclear|lines=$unclear" "the script cannot safely edit these lines of etcnet's files: $unclear" 'Write each option as one NAME=VALUE on a line of its own, and replace variables with their values. Put each comment on a line that starts with #. Then run the script again.'
-            return 0
-            ;;
-        'nothing to keep'*)
-            [ "$phase" = want ] || need_failed --fault 'net.keep_none|path=/etc/net/ifaces' '/etc/net/ifaces has no address to keep, on either the bridge or its port' 'Set the address in the description instead of "keep".'
-            return 0
-            ;;
-        *complete) ;;
-        *) want_content /etc/net/ifaces '' ;; # awk has failed, which want_content reports
-    esac
-    if [ -n "${wants_port_macs:-}" ]; then want_link_files; fi
-    for made in $network_interfaces; do
-        [ -d "/etc/net/ifaces/$made" ] ||
-            path_differs "/etc/net/ifaces/$made/" 'create' '' make_directory "/etc/net/ifaces/$made"
-        for made_file in $etcnet_files; do want_merged_file "$made/$made_file"; done
-    done
-}
-
-# want_merged_file NAME/FILE: makes this file below /etc/net/ifaces match its lines in $files_text.
-want_merged_file() {
-    # Name servers need no network change: want_resolver passes them on.
-    if [ "${1#*/}" = resolv.conf ]; then on_change ''; else on_change network; fi
-    case $phase-$call-$line_break$files_text in
-        need-*"$line_break$1 unchanged"*) ;;
-        want-check-*"$line_break$1 unchanged"* | want-verify-*"$line_break$1 unchanged"*) same "/etc/net/ifaces/$1" ;;
-        *"$line_break$1:"*)
-            want_content "/etc/net/ifaces/$1" "$(printf '%s\n' "$files_text" | sed -n "s|^$1:||p" && printf x)"
-            ;;
-        *) [ ! -s "/etc/net/ifaces/$1" ] || want_absent "/etc/net/ifaces/$1" ;;
-    esac
-}
-
-# print_overriding_files: prints the files that etcnet reads instead of or after those that the script edits: variants
-# for this host, and further options that decide how an interface starts (profiled_filename and pickup_options in
-# etcnet's functions).
-print_overriding_files() {
-    for name in $network_interfaces; do
-        directory=/etc/net/ifaces/$name
-        for other in "$directory"@* "$directory"/*@* "$directory/selectprofile"; do
-            # With a hosttab, this host may go by any name.
-            case $other in *"@$node" | *"@$node".* | */selectprofile) ;; *) [ -s /etc/net/hosttab ] || continue ;; esac
-            if [ -s "$other" ]; then printf '%s ' "$other"; fi
-        done
-        case $network_lacks in *" $name mtu "*)
-            if sets_link_mtu "$directory/ifup-post"; then printf '%s ' "$directory/ifup-post"; fi
-            ;;
+# want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs. All others are stopped,
+# and those in MASKED are also masked, because an old pve-cluster would start them again. Each input line "UNIT FILE
+# TEXT" is a line for that unit's configuration.
+want_time_service() {
+    time_masked=$1
+    shift
+    time_lines='' time_ids='' time_running='' time_enabled='' time_off=''
+    while IFS= read -r time_line; do time_lines=$time_lines$time_line$line_break; done
+    for time_unit in "$@"; do
+        look_at_unit "$time_unit"
+        if is_word "$unit_id" "$time_ids"; then continue; fi # an alias of an earlier unit
+        time_ids="$time_ids $unit_id"
+        case $unit_load-$unit_active-$unit_file in
+            loaded-active-*) time_running="$time_running $unit" ;;
+            loaded-*-enabled) time_enabled="$time_enabled $unit" ;;
+            loaded-*) time_off="$time_off $unit" ;;
         esac
-        if [ ! -d "$directory/options.d" ]; then continue; fi
-        grep -r -l -i -E -e "^(HOST=|BOOTPROTO=.?(dhcp|ipv4ll)|DISABLED$is_on|ONBOOT$is_not_on)" \
-            --exclude='*~' --exclude='*.rpm*' "$directory/options.d" | tr '\n' ' '
+    done
+    time_service=''
+    for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
+    need --fault 'time.service' 'no time service is available' \
+        'a time service is installed' "If a time service is masked and no longer needs to be: systemctl unmask NAME. Otherwise install one of: $*" test -n "$time_service"
+    if [ -z "$time_service" ]; then return 0; fi
+    on_change "$time_service"
+    if [ -n "$time_lines" ]; then want_time_servers "$time_service" "$time_lines"; fi
+    want_units required run "$time_service"
+    settle "$time_service" systemctl restart "$time_service"
+    if [ "$phase" = need ]; then return 0; fi
+    for time_unit in $time_running $time_enabled; do
+        if [ "$time_unit" = "$time_service" ]; then continue; fi
+        time_verbs='disable stop'
+        if is_word "$time_unit" "$time_masked"; then time_verbs='disable stop mask'; fi
+        # shellcheck disable=SC2086 # split into words
+        differs --fault "time.rival|other=$time_unit|unit=$time_service" "$time_unit is a second time service beside $time_service" \
+            "$time_unit" "disable and stop: $time_service is the time service" '' set_unit "$time_unit" $time_verbs
     done
 }
 
-# sets_link_mtu HOOK: returns whether the script sets the MTU of a link. The MTU of a route does not count.
-sets_link_mtu() {
-    grep -s -e '' "$1" | sed 's/#.*//' | tr ';&|' '\n' | grep -e ' mtu ' | grep -q -v -E -e ' (r|ro|route) '
+# want_time_servers UNIT LINES: ensures that the unit's configuration file, which must be a known one, lists the time
+# servers.
+want_time_servers() {
+    time_file=$(printf '%s' "$2" | awk -v unit="$1" '$1 == unit { print $2; exit }')
+    need --fault "time.config|unit=$1|path=${time_file:--}" "the configuration file of $1 is missing or unknown; expected: ${time_file:--}" \
+        "the configuration file of $1 exists; found: ${time_file:--}" 'Another build of this service may use a different file. Install this system'\''s default time service, or remove servers from [time] in the description and configure them manually.' test -f "$time_file"
+    if [ ! -f "$time_file" ]; then return 0; fi
+    want_block "$time_file" 'time servers' last <<END
+$(printf '%s' "$2" | sed -n "s|^$1 $time_file ||p")
+END
 }
 
-# network_text: prints the options, addresses and routes of all interfaces, each line after the path of its file.
-network_text() {
-    grep -s -e '' /etc/net/ifaces/*/options /etc/net/ifaces/*/ipv?address /etc/net/ifaces/*/ipv?route | sed 's/:/ /'
+# --- A major upgrade, during which the nodes have different releases
+
+# is_upgrade_under_way: returns whether update.sh has begun an upgrade, and it is not finished on all nodes. The
+# marker alone proves nothing, because the last node may have been reinstalled, removed or upgraded manually.
+is_upgrade_under_way() {
+    [ -e /etc/pve/pvegen-upgrade ] || return 1
+    if [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ]; then return 0; fi
+    if ! has_answer majors; then
+        member_majors=$(list_member_majors | sort -u)
+        remember_answer majors
+    fi
+    case $member_majors in '' | *[!0-9]*) true ;; *) false ;; esac
 }
 
-# need_etcnet: requires that etcnet is installed.
-need_etcnet() {
-    need --fault 'net.etcnet' 'etcnet is not installed (/etc/net/ifaces is missing)' \
-        'etcnet is installed (/etc/net/ifaces)' 'This target configures its network with etcnet. Install the etcnet package, or set another target.' test -d /etc/net/ifaces
+# list_member_majors: prints each member's major version of Proxmox VE, or "unknown". pvestatd publishes it
+# (broadcast_version_info in PVE::Service::pvestatd).
+list_member_majors() {
+    # shellcheck disable=SC2016 # Perl text
+    timeout 20 perl -MPVE::Cluster -e '
+        PVE::Cluster::cfs_update(1);
+        my $versions = PVE::Cluster::get_node_kv("version-info");
+        for my $member (@{PVE::Cluster::get_nodelist()}) {
+            print(($versions->{$member} // "") =~ /"version":"(\d+)/ ? "$1\n" : "unknown\n");
+        }' 2>/dev/null 7>&- 8>&- 9>&-
 }
 
-# need_bridge_options: requires an etcnet that supports BRIDGE_OPTIONS.
-need_bridge_options() {
-    need --fault 'net.bridge_options' 'this etcnet version does not support BRIDGE_OPTIONS' \
-        'etcnet supports BRIDGE_OPTIONS' 'Update etcnet (apt-get install etcnet), then run the script again. Without BRIDGE_OPTIONS, bridges would wait 15 seconds before they forward traffic.' \
-        grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
+# report_upgrade COMMAND...: reports an upgrade that is under way, and fails if there is none. The command returns
+# whether this script is for the node's present release. An upgrade hides drift, so verify fails after a week.
+report_upgrade() {
+    [ "$phase" = need ] && is_upgrade_under_way || return 1
+    if [ "$call" = verify ] && [ -n "$(find /etc/pve/pvegen-upgrade -mmin +10080)" ]; then
+        need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'To see which nodes are left: sh update.sh. Upgrade or remove them, then run apply with the new scripts.'
+    fi
+    if "$@"; then
+        note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+    else
+        need_failed --fault "upgrade.other_release|target=$target" "an upgrade is under way, and this node does not run $target at present" 'Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+    fi
 }
 
-# need_no_etcnet_profile: requires that no profile overrides the described files. Scripts up to 0.2.0 test a new network
-# in the profile "pvegen", and apply waits until that has ended.
-need_no_etcnet_profile() {
-    need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
-        'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
-        test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
+# --- Objects that the last applied script has described, and this one does not. "git revert" also reverts the built
+# scripts, so only the node knows them
+
+# set_described_objects <<END: reads the names of this script's cluster-wide objects. A line "all PREFIX" says that
+# apply removes the other objects with this prefix.
+set_described_objects() {
+    if [ -n "$plan_to" ]; then described_objects=$(cat); fi
 }
 
-# need_not_disabled: requires that the files of the described interfaces have no Windows line endings. etcnet
-# cannot read such files.
-need_not_disabled() {
-    [ "$phase" = need ] || return 0
-    windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
-        for made_file in $etcnet_files; do set -- "$@" "$made/$made_file"; done
-    done && grep -l -s -e "$(printf '\r')" "$@")
-    [ -z "$windows" ] || need_failed --fault "net.windows|files=$windows" "files in /etc/net/ifaces have Windows line endings: $windows" 'etcnet cannot read them, and would leave the node without a network. Fix each file: sed -i '\''s/\r$//'\'' FILE'
+# list_dropped_objects: prints the name of each object that is no longer described, and that $planned_changes does not
+# remove. Only the first node's script has objects.
+list_dropped_objects() {
+    if [ -z "${described_objects+set}" ]; then return 0; fi
+    {
+        printf '%s\n' "$described_objects"
+        printf '%s\n' "$planned_changes" | sed -n 's/^change [^ ]* removal /with /; s,/|,/,; /^with /p'
+    } | awk '
+        function has_covered_prefix(name,    prefix) {
+            for (prefix in is_covered) if (index(name, prefix) == 1) return 1
+            return 0
+        }
+        # An object stands for its parts, such as the rules of a firewall group, or the groups of a user.
+        part == "" && $1 == "with" {
+            is_handled[$2]
+            is_covered[$2 "/"]
+        }
+        part == "" && $1 == "all" { is_covered[$2] }
+        part == "" { is_handled[$0]; next }
+        /^    set_described_objects <</ { is_inside = 1; next }
+        is_inside && /^END$/ { exit }
+        is_inside && $1 != "all" && !($0 in is_handled) && !has_covered_prefix($0) {
+            print
+            is_covered[$0 "/"]    # the names are sorted, so its parts follow
+        }
+    ' - part=last "$(existing "$state_dir/newest.sh")"
 }
 
-# goes_down BRIDGE: returns whether a network change takes it down. etcnet stops every bridge that it has or will have
-# files for, which leaves out those of Docker and the like.
-goes_down() {
-    [ -e "/etc/net/ifaces/$1" ] || is_word "$1" "$network_bridges"
-}
-
-# guests_stay: returns whether guests stay connected during a network change. With etcnet they never do.
-guests_stay() {
-    false
-}
-
-# is_made_anew BRIDGE: returns whether a network change deletes and recreates it, as etcnet does with all that it stops.
-is_made_anew() {
-    goes_down "$1"
-}
-
-# print_rule_removals DIR: prints nothing, because etcnet deletes its routing rules itself when it stops an interface.
-print_rule_removals() {
-    :
-}
-
-# files_of NIC HEIR: prints "PATH:LINE" for the lines of etcnet's files that the merge does not move to the heir: hooks
-# and the scripts that they call, etcnet's firewall if it is on, and routes, rules and tunnels of other interfaces.
-files_of() {
-    has_firewall=$(grep -r -s -H -i -E -e "^CONFIG_FW$is_on" \
-        --exclude='*~' "/etc/net/ifaces/$1"/options* "/etc/net/ifaces/$2"/options* /etc/net/ifaces/default/options*)
-    if [ -d "/etc/net/ifaces/$1/fw" ]; then printf '%s\n' "$has_firewall"; fi
-    grep -r -s -H -i -E -e "^CONFIG_IPV6$is_on" "/etc/net/ifaces/$1/options.d" "/etc/net/ifaces/$2/options.d"
-    for owner in /etc/net/ifaces/*; do
-        case ${owner##*/} in *.[!0-9]* | *~) continue ;; esac # a backup
-        # A hook need not name its interface, so all its network commands count.
-        find "$owner" -name 'if*-p*' ! -name '*[.~]*' | while read -r hook; do
-            # shellcheck disable=SC2046 # the paths have no spaces
-            grep -s -h -E -e '(ip|IP[}"]*|ip6?tables|route|nft|sysctl) |/proc/sys/' \
-                "$hook" $(print_called_scripts <"$hook") | sed "s|^|$hook:|"
-        done
-        if [ -n "$has_firewall" ]; then grep -r -s -H -v -e '^[[:blank:]]*$' "$owner/fw"; fi
-        if is_word "${owner##*/}" "$1 $2"; then continue; fi
-        grep -s -H -e '' "$owner"/ipv?route "$owner"/ipv?rule
-        grep -q -s -E -e '^TYPE=.?(ppp|iptun|ipsectun)' "$owner/options" && grep -H -e '^HOST=' "$owner/options"
+# explain_dropped_objects: prints a warning for each line of list_dropped_objects.
+explain_dropped_objects() {
+    list_dropped_objects | while read -r dropped_name; do
+        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
     done
 }
 
-# list_hook_files: prints the scripts that hooks call. files_of quotes their lines under the name of the hook.
-list_hook_files() {
-    grep -s -h -e '' /etc/net/ifaces/*/if*-p* | print_called_scripts | while read -r hook_file; do
-        if [ -f "$hook_file" ]; then printf '%s\n' "$hook_file"; fi
-    done
+# warn_of_dropped_objects: outputs those warnings after a plan has been saved. With --quiet, only the plan has them.
+warn_of_dropped_objects() {
+    if [ -z "$quiet" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
 }
 
-# --- Only with etcnet: merging the description into its files
+# --- Undoing [packages]: further repositories and their keys are removed, but packages stay
+
+# undo_repositories [KEPT-PATH...]: removes the other source files and keys that the step has written.
+undo_repositories() {
+    undo_paths "$@"
+}
+
+# undo_install [KEPT-PACKAGE...]: reports that the other packages which the step has installed or removed stay so.
+undo_install() {
+    undo_entries report_staying_package "$@"
+}
+
+# report_staying_package NAME: reports that the package is left as it is.
+report_staying_package() {
+    if read_package "$1"; then
+        note "also: ""package $1 stays installed. To remove it, add it to [packages] remove, or run: apt-get remove $1"
+    else
+        note "also: ""package $1 stays uninstalled. To install it, add it to [packages] install, or run: apt-get install $1"
+    fi
+}
+
+# --- The filter that keeps secrets on the node. All output passes it, and a line of a node's file is shown only if it
+# is known to be harmless
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_etcnet_model='
-# --- awk/etcnet/model.awk
-# The model of etcnet'\''s configuration: one directory for each interface below
-# /etc/net/ifaces, with one file for each kind of setting, and one setting on each line.
-# awk has no records, so each line is a number that indexes the table Line.
+awk_secrets='
+# --- secrets/text.awk
+# Hides secrets in free text, such as messages, commands and their output. Free text has no list of harmless forms, so a
+# secret is recognized by the name before it. A name hides one value, and never a part of another argument or line.
 #
-# Interfaces          the names of the directories, in the order in which they were read
-# Lines[NAME, FILE]   the lines of a file, as a list of words
-# Line[line, FIELD]
-#   interface, file   where the line is now
-#   text              as it will be printed; an option may span several physical lines
-#   key, value        what it sets, in canonical form. A comment has no key.
-#                       file              key          value
-#                       options           the option   its value, without quotes
-#                       ipv[46]address    address      CIDR
-#                       ipv[46]route      route        destination as a CIDR
-#                       iplink            mtu          size
-#                       any other         first word   remaining words
-#                     A line that does not fit its file'\''s row has the key "other" and all its words as value.
-#   router, metric    of a route
-#   attributes        of a route: its words besides the destination, the router and the device
-#   unclear           true if the line may set an option that we rely on, in a way that we cannot read
-#   is_rejected       true if etcnet passes its comment on to ip or sysctl, so that the line has no effect
-#   is_unfinished     true if an open quote or a backslash continues the option on the next physical line
-#   mark              of a wanted line: when to write it (main.awk)
-#   is_moved          true if an edit has moved it here from another interface
-#   is_described      true if an edit has found it to be a described line
-#
-# Original[NAME, FILE]    the text of a file as it was read
-# OptionFiles[NAME]       the files with options, such as options.d/ipv6, in the order in which they were read
+# The shell function may_need_filter must accept every text that these functions change.
 
 BEGIN {
-    LastLine = 0
-    Interfaces = ""
+    SecretName = "(passwd|password|passphrase|pwd|psk|secret|token|bearer|community|headers?"
+    SecretName = SecretName "|(api|auth|private|shared)key|[^a-z](key|pass|pin))[0-9]?"
 }
 
-function create_line(name, file, text,    line) {
-    line = ++LastLine
-    Line[line, "interface"] = name
-    Line[line, "file"] = file
-    parse_line(line, text)
-    return line
+function hide_in_text(text,    at) {
+    # An encrypted key has headers and an empty line before its content (RFC 1421).
+    if (IsInPrivateKey && text ~ /^[-+ #]*((Proc-Type|DEK-Info): [-A-Z0-9,]+)?$/) return text
+    if (IsInPrivateKey && text ~ /^[-+ #]*[A-Za-z0-9+\/=]+$/ && match(text, /^( *#)?[-+ ] */))
+        return substr(text, 1, RLENGTH) "(hidden)"
+    IsInPrivateKey = text ~ /^[-+ #]*-----BEGIN [A-Z ]*PRIVATE KEY-----$/
+    if (text ~ /^    # id: /) return hide_in_failure_id(text)
+    # A TAP directive is not a part of the description before it.
+    at = text ~ /^ *(not )?ok / ? index(text, " # ") : 0
+    return at ? hide_in_words(substr(text, 1, at)) hide_in_words(substr(text, at + 1)) : hide_in_words(text)
 }
 
-function append_line(name, file, text,    line) {
-    line = create_line(name, file, text)
-    link_last(line)
-    return line
-}
-
-function link_last(line,    file) {
-    file = get_file_key(line)
-    Lines[file] = append_word(Lines[file], line)
-}
-
-function link_first(line,    file) {
-    file = get_file_key(line)
-    Lines[file] = Lines[file] == "" ? line "" : line " " Lines[file]
-}
-
-function link_before(line, successor,    file, lines) {
-    file = get_file_key(line)
-    lines = " " Lines[file] " "
-    sub(" " successor " ", " " line " " successor " ", lines)
-    Lines[file] = squeeze_spaces(lines)
-}
-
-function unlink_line(line,    file, lines) {
-    file = get_file_key(line)
-    lines = " " Lines[file] " "
-    sub(" " line " ", " ", lines)
-    Lines[file] = squeeze_spaces(lines)
-}
-
-function get_file_key(line) {
-    return Line[line, "interface"] SUBSEP Line[line, "file"]
-}
-
-# Fills FOUND[1..n] with the lines of a file that have KEY, or with all its lines if KEY is "",
-# and returns n. The result is a snapshot, so callers may edit the file as they walk through it.
-function select_lines(name, file, key, found,    all, total, i, count) {
-    total = split(Lines[name, file], all, " ")
-    count = 0
-    for (i = 1; i <= total; i++)
-        if (key == "" || Line[all[i], "key"] == key) found[++count] = all[i]
-    return count
-}
-
-# Where a file sets something twice, the last line counts. Returns 0 if there is none.
-function find_last_line(name, file, key,    lines, count) {
-    count = select_lines(name, file, key, lines)
-    return count ? lines[count] : 0
-}
-
-# Returns the MTU that the interface'\''s iplink sets, or "".
-function get_mtu(name,    line) {
-    line = find_last_line(name, "iplink", "mtu")
-    return line && !Line[line, "is_rejected"] ? Line[line, "value"] : ""
-}
-
-function get_file_text(name, file,    lines, count, i, text) {
-    count = select_lines(name, file, "", lines)
-    text = ""
-    for (i = 1; i <= count; i++) text = text Line[lines[i], "text"] "\n"
+# An ID is "KEY|NAME=VALUE|...". Each NAME is a placeholder of a message, and says nothing about its value.
+function hide_in_failure_id(text,    parts, count, i, at) {
+    count = split(text, parts, "[|]")
+    text = hide_in_words(parts[1])
+    for (i = 2; i <= count; i++) {
+        at = match(parts[i], /^[a-z_]+=/) ? RLENGTH : 0
+        text = text "|" substr(parts[i], 1, at) hide_in_words(substr(parts[i], at + 1))
+    }
     return text
 }
 
-# Returns the value that etcnet uses for an option: that of the interface, or else the default for
-# its type, or else the general default (pickup_options in etcnet'\''s functions).
-function get_option(name, key,    line) {
-    line = find_option_line(name, "options", key)
-    if (!line) line = find_option_line("default", "options-" get_type(name), key)
-    if (!line) line = find_option_line("default", "options", key)
-    return line ? Line[line, "value"] : ""
-}
-
-# The files in the directory FILE.d override FILE.
-function find_option_line(name, file, key,    files, i, line) {
-    for (i = split(OptionFiles[name], files, " "); i > 0; i--) {
-        line = index(files[i], file ".d/") == 1 ? find_last_line(name, files[i], key) : 0
-        if (line) return line
+function hide_in_words(text,    done, word, before) {
+    done = before = ""
+    while (match(text, /[^ \t]/)) {
+        done = done substr(text, 1, RSTART - 1)
+        text = substr(text, RSTART)
+        word = get_first_word(text)
+        text = substr(text, length(word) + 1)
+        done = done (is_secret_argument(before, word) ? "(hidden)" : hide_in_word(word))
+        before = word
     }
-    return find_last_line(name, file, key)
+    return done text
 }
 
-# Without TYPE, etcnet takes the letters before the first digit of the name (name2type in its functions).
-function get_type(name,    line) {
-    line = find_option_line(name, "options", "TYPE")
-    if (line) return Line[line, "value"]
-    sub(/[0-9].*/, "", name)
-    return name
+# Returns one shell word. A quote counts only at its start, or at the start of an assigned value.
+function get_first_word(text) {
+    if (!match(text, /^([^ \t'\'']*=)?'\''[^'\'']*('\''\\'\'''\''[^'\'']*)*'\''[^ \t]*/) &&
+        !match(text, /^[^ \t"'\'']*="[^"]*"[^ \t]*/)) match(text, /^[^ \t]+/)
+    return substr(text, 1, RLENGTH)
 }
 
-# is_yes and is_no in etcnet'\''s functions.
-function is_yes(value) {
-    return has_word("yes true on y 1", tolower(value))
+function is_secret_argument(option, word) {
+    if (word ~ /^(--[a-z][a-z0-9_-]*$|[(]hidden)/) return 0
+    if (option == "--encryption-key" && word ~ /^\/root\/[^\/]+[.]enc$/) return 0    # a file that our advice names
+    if (option == "-u" || option == "--user") return word ~ /:./
+    return option == "Bearer" || option ~ /^-[-A-Za-z0-9_]*$/ && tolower(option) ~ (SecretName "$")
 }
 
-function is_no(value) {
-    return has_word("no false off n 0", tolower(value))
-}
-
-# BOOTPROTO lists the methods that etcnet tries, as in "dhcp-static". "dhcp6" is for IPv6 only.
-function asks_for_lease(method) {
-    return method ~ /^(dhcp|ipv4ll)/ && method !~ /dhcp6/
-}
-
-# etcnet reads ipv4address only if "static" is among the methods (config-ipv4).
-function ignores_static_addresses(method) {
-    return asks_for_lease(method) && method !~ /static/
-}
-
-# Only these methods always apply ipv6address (config-ipv6). "" stands for etcnet'\''s default, "static".
-function applies_static_ipv6(method) {
-    return method == "" || method ~ /^(dhcp[-, ])?static$/
-}
-
-# --- awk/etcnet/parse.awk
-# From text to the model. Edits never patch the meaning of a line: they give it
-# a new text and parse that, so text and meaning cannot diverge.
-
-# Takes one line as "grep -H" prints it in /etc/net/ifaces: "NAME/FILE:TEXT".
-function read_file_line(record,    at, name, file, text, last) {
-    at = index(record, "/")
-    name = substr(record, 1, at - 1)
-    record = substr(record, at + 1)
-    at = index(record, ":")
-    file = substr(record, 1, at - 1)
-    text = substr(record, at + 1)
-    if (file ~ /~$|[.]rpm/) return    # etcnet skips backup files (source_optfile in its functions)
-
-    if (!has_word(Interfaces, name)) Interfaces = append_word(Interfaces, name)
-    if (file ~ /^options/ && !((name, file) in Original)) OptionFiles[name] = append_word(OptionFiles[name], file)
-    Original[name, file] = Original[name, file] text "\n"
-    last = find_last_line(name, file, "")
-    if (last && Line[last, "is_unfinished"]) parse_line(last, Line[last, "text"] "\n" text)
-    else append_line(name, file, text)
-}
-
-function parse_line(line, text,    file, words) {
-    file = Line[line, "file"]
-    Line[line, "text"] = text
-    define_line(line, "", "")
-    Line[line, "router"] = Line[line, "metric"] = Line[line, "attributes"] = ""
-    Line[line, "unclear"] = Line[line, "is_unfinished"] = 0
-    Line[line, "is_rejected"] = file ~ /^(ip|sysctl)/ && has_inline_comment(text)
-    if (file ~ /^options/) {
-        parse_option(line, text)
-        return
+function hide_in_word(word,    at) {
+    if (word ~ /^'\''.*'\''/) {
+        at = match(word, /'\''[^'\'']*$/)
+        return "'\''" hide_in_words(substr(word, 2, at - 2)) "'\''" hide_in_word(substr(word, at + 1))
     }
-    words = get_code(text)
-    if (words == "" || (file == "resolv.conf" && words ~ /^;/)) return
-    define_line(line, "other", words)
-    if (file ~ /address$/) parse_address_line(line, words)
-    else if (file ~ /route$/) parse_route_line(line, words)
-    else if (file == "iplink" && has_word(words, "mtu")) define_line(line, "mtu", find_word_after(words, "mtu"))
-    else if (file != "iplink") parse_plain_line(line, words)
+    # A password may contain "/" and "@". If the "@" could also be in a path, the text after it is not the host.
+    sub(/:\/\/[^\/:@]*(:[0-9]*)?\/.*@.*/, "://(hidden)", word)
+    sub(/:\/\/.*@/, "://(hidden)@", word)
+    sub(/^--user=.*:.+/, "--user=(hidden)", word)
+    if (!match(" " tolower(word), SecretName "=")) return word
+    at = RSTART + RLENGTH - 1
+    return at > length(word) || substr(word, at, 7) == "(hidden" ? word : substr(word, 1, at - 1) "(hidden)"
 }
 
-function define_line(line, key, value) {
-    Line[line, "key"] = key
-    Line[line, "value"] = value
+# In a configuration file, a value extends to the end of its line.
+function hide_named_setting(text,    lower) {
+    lower = " " tolower(text)
+    gsub(/nopasswd:/, "_________", lower)    # a tag in sudoers
+    if (!match(lower, SecretName "[\"'\'']?[ \t]*[=: \t][ \t]*") || RSTART + RLENGTH - 1 > length(text))
+        return text
+    return substr(text, 1, RSTART + RLENGTH - 2) "(hidden)"
 }
 
-# Returns the words of a line without its comment.
-function get_code(text) {
-    return squeeze_spaces(substr(text, 1, measure_code(text)))
+# --- secrets/keywords.awk
+# What is known to be harmless in a node'\''s files. To show another setting in diffs, add its keyword here.
+
+# Returns a regular expression for the harmless keywords of a file, in lower case and with "-" for "_". The keyword of
+# a line that starts with an IP address is "0".
+function get_harmless_keywords(path) {
+    if (path ~ /^\/etc\/network\//)
+        return "0|auto|allow-[a-z0-9]+|iface|source|source-directory|address|netmask|broadcast|network|gateway|metric" \
+            "|pointopoint|scope|hwaddress|mtu|accept-ra|autoconf|privext|dad-[a-z]+|ip6?-forward|slaves|vrf|vrf-table" \
+            "|(bridge|bond|vlan|vxlan|link|dns|mstpctl|offload|address)-[a-z0-9-]+|ovs-(type|bridge|ports|bonds|mtu)"
+    if (path ~ /^\/etc\/net\//)
+        return "0|type|host|bootproto|onboot|disabled|vid|vids|vlan-aware|bondmode|bondoptions|bridge-options" \
+            "|(config|nm|systemd)-[a-z0-9]+|systemd-bootproto|requires|address|mtu|stp|setfd|default|to|from|iif|oif" \
+            "|add|append|replace|blackhole|unreachable|nameserver|search|domain|net([.][a-z0-9.-]+)?"
+    if (path ~ /^\/etc\/apt\//) return "(deb|rpm)(-src)?|types|uris|suites|components|enabled|signed-by|architectures"
+    if (path ~ /\/sshd?_config/)
+        return "port|listenaddress|addressfamily|include|match|host|permitrootlogin|[a-z]+authentication|usepam" \
+            "|acceptenv|sendenv|(allow|deny)(users|groups)|x11forwarding|printmotd|subsystem|hashknownhosts"
+    if (path ~ /\/authorized_keys$/) return "ssh-(rsa|ed25519)|ecdsa-sha2-nistp[0-9]+"
+    if (path ~ /^\/etc\/.*(chrony|ntp|timesyncd)/)
+        return "servers?|pool|peer|(fallback)?ntp|allow|restrict|driftfile|makestep|rtcsync|(log|conf|source)dir" \
+            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile"
+    if (path ~ /^\/etc\/(sysconfig|default)\//)
+        return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]" \
+            "|pvegen-parameters"
+    if (path ~ /^\/etc\/systemd\//)
+        return "type|oncalendar|randomizeddelaysec|persistent|wantedby|after|before|originalname|macaddresspolicy"
+    if (path ~ /\/corosync[.]conf$/)
+        return "totem|nodelist|node|quorum|logging|interface|name|nodeid|ring[0-7]-addr|quorum-votes|cluster-name" \
+            "|(config-|ip-)?version|linknumber|link-mode|provider|secauth|crypto-(cipher|hash)|debug|to-[a-z]+"
+    if (path == "/etc/hosts") return "0"
+    if (path == "/etc/resolv.conf") return "nameserver|search|domain|options"
+    if (path == "/etc/timezone")
+        return "utc|gmt|etc|us|africa|america|antarctica|arctic|asia|atlantic|australia|europe|indian|pacific"
+    if (path ~ /^\/etc\/(sysctl[.]d\/zz-|modules-load[.]d\/)pvegen[.]conf$/) return "[a-z0-9.-]+"
+    if (path ~ /^\/etc\/modprobe[.]d\//) return "options|blacklist"
+    return path ~ /^\/etc\/sysctl[.]/ ? "net[.][a-z0-9.-]+" : ""
 }
 
-function measure_code(text) {
-    return match(text, /(^|[ \t]+)#/) ? RSTART - 1 : length(text)
+# Returns whether TEXT starts with a command that takes no credentials. "ip xfrm" and "ip macsec" do.
+function is_harmless_command(text) {
+    sub(/^(\/usr)?\/s?bin\//, "", text)
+    text = text " "
+    return text ~ /^ip( +-[a-z0-9]+)* +(a|addr|address|r|ro|route|ru|rule|l|link|n|neigh|neighbou?r|nexthop) / ||
+        text ~ /^((ip6?|eb|arp)tables|bridge|brctl|ethtool|tc|sysctl|route|ifconfig|ifup|ifdown|sleep|true) / ||
+        text ~ /^echo +[0-9]+ *>/
 }
 
-# etcnet skips only lines with "#" in the first column (DENOISE in its functions).
-function has_inline_comment(text) {
-    return text !~ /^#/ && measure_code(text) < length(text)
+# Some APT repositories have an access token in their path.
+function is_harmless_url_directory(name) {
+    return tolower(name) ~ /^(debian(-security)?|security|pve|pbs(-client)?|ceph-[a-z]+|mirrors?|proxmox|packages)$/ ||
+        tolower(name) ~ /^(pub|linux|distributions|alt|altlinux|[pc][0-9][0-9.f]*|branch)$/
 }
 
-# The line holds the arguments of "ip address add dev NAME". The CIDR is "" if we cannot read it.
-function parse_address_line(line, words) {
-    sub(/^local /, "", words)
-    define_line(line, "address", parse_cidr(get_first_word(words), ""))
+# --- secrets/lines.awk
+# Hides whatever is not known to be harmless (keywords.awk) in a line of a node'\''s file. No line affects another one.
+#
+# IsQuotation: the line is quoted in a refusal, and must be recognizable without its neighbours. Its first word and its
+# IPv4 addresses are then shown too.
+
+function hide_in_line(path, text,    lead) {
+    if (text ~ /^(# (BEGIN|END) pvegen [A-Za-z0-9._-]+(: [a-z ]+)?|#!\/bin\/(ba)?sh)$/) return text
+    match(text, /^[ \t]*(#+[ \t]*)?/)
+    lead = substr(text, 1, RLENGTH)
+    text = substr(text, RLENGTH + 1)
+    if (text ~ /^([{}]|\[[A-Z][a-z]+\])?[ \t?]*$/) return lead text
+    # A comment is free text, unless it is a disabled APT repository or a disabled setting with one value.
+    if (lead !~ /#/ || text ~ /^(deb|rpm)(-src)? .*:\//) return lead hide_in_setting(path, text)
+    return lead (text ~ /^[^ \t]+[ \t=]+[^ \t]+$/ && hide_in_setting(path, text) == text ? text : "(hidden)")
 }
 
-# The line holds the arguments of "ip route"; etcnet supplies a missing verb and device
-# (config_ipv4_routes_rules in functions-ipv4). Only a plain route through this interface in the
-# main table can be a described one, so any other route stays an "other" line.
-function parse_route_line(line, words,    destination, device, table) {
-    sub(/^(add|append|replace|change) /, "", words)
-    sub(/^to /, "", words)
-    sub(/^unicast /, "", words)
-    destination = get_first_word(words)
-    if (destination == "default" || destination == "0/0")
-        destination = Line[line, "file"] == "ipv6route" ? "::/0" : "0.0.0.0/0"
-    destination = parse_cidr(destination, "")
-    device = find_word_after(words, "dev")
-    table = find_word_after(words, "table")
-    if (destination == "" || words ~ / (nexthop|from|tos) / || (table != "" && table != "main")) return
-    if (device != "" && !has_word(Line[line, "interface"] " $NAME ${NAME}", device)) return
-
-    define_line(line, "route", destination)
-    Line[line, "router"] = parse_address(find_word_after(words, "via"))
-    Line[line, "metric"] = find_word_after(words, "metric")
-    Line[line, "attributes"] = drop_pair(drop_pair(drop_first_word(words), "via"), "dev")
-}
-
-function parse_plain_line(line, words,    value) {
-    if (Line[line, "file"] ~ /^sysctl[.]conf/) sub(/ ?= ?/, " ", words)
-    value = drop_first_word(words)
-    if (get_first_word(words) == "nameserver" && parse_address(value) != "") value = parse_address(value)
-    define_line(line, get_first_word(words), value)
-}
-
-# bash sources the options files. We understand one assignment on a line. Any
-# other shell code is kept as it is, and is unclear if it could affect our options.
-function parse_option(line, text,    word, rest, key) {
-    Line[line, "is_unfinished"] = scan_shell_words(text, word)
-    if (word[1] == "export") scan_shell_words(substr(text, index(text, "export") + length("export")), word)
-    if (word[1] == "" && !Line[line, "is_unfinished"]) return
-
-    key = match(word[1], /^[A-Za-z_][A-Za-z0-9_]*=/) ? substr(word[1], 1, RLENGTH - 1) : ""
-    rest = word[2]
-    if (key != "" && rest == "") {
-        define_line(line, key, squeeze_spaces(substr(word[1], length(key "=") + 1)))
-        Line[line, "unclear"] = assigns_our_option(key "=") && word[1] ~ /[$`'\'']/
-    } else {
-        define_line(line, "other", squeeze_spaces(word[1] " " rest))
-        Line[line, "unclear"] = assigns_our_option(Line[line, "value"])
+function hide_in_setting(path, text,    keyword, size, keywords) {
+    if (path ~ /^\/etc\/network\// && match(text, /^((pre|post)-)?(up|down)[ \t]+/)) {
+        size = RLENGTH
+        return substr(text, 1, size) hide_in_commands(substr(text, size + 1))
     }
-    if (Line[line, "is_unfinished"]) Line[line, "unclear"] = 1    # stays so only if the file ends here
+    if (is_harmless_command(text) || text ~ /^\/(usr|etc|s?bin|opt|root|srv)\//) return hide_in_commands(text)
+    if (path ~ /^\/etc\/.*iptables/ && text ~ /^-[A-Za-z] /) return hide_in_values(text)    # a firewall rule
+    size = match(text, /^[A-Za-z][A-Za-z0-9_.-]*/) ? RLENGTH : 0
+    keyword = tolower(substr(text, 1, size))
+    gsub(/_/, "-", keyword)
+    if (text ~ /^([0-9]+[.][0-9]+[.][0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)([ \t\/]|$)/) keyword = "0"
+    keywords = get_harmless_keywords(path)
+    if (keywords != "" && keyword ~ ("^(" keywords ")$")) return hide_in_values(text)
+    # The first word may be the secret itself, so it is shown only if it is shaped like the name of a setting.
+    if (match(text, /^([a-z]+([-_][a-z]+)+[0-9]?[ \t]+|[A-Z][A-Z_]*=)[^=]/) ||
+        IsQuotation && match(text, /^[A-Za-z][A-Za-z_-]*[ \t=]+[^=]/)) size = RLENGTH - 1
+    else size = 0
+    return substr(text, 1, size) hide_rest(substr(text, size + 1))
 }
 
-function assigns_our_option(code) {
-    return (" " code) ~ /[^A-Za-z0-9_](TYPE|HOST|VID|BOOTPROTO|ONBOOT|DISABLED|CONFIG_IPV[46]|BOND(MODE|OPTIONS))[+]?=/
+# Shows the commands of a shell line up to the first one that is not known to be harmless, and the name of that one.
+function hide_in_commands(text,    done, size, shown) {
+    for (done = ""; is_harmless_command(text); text = substr(text, size + 1)) {
+        if (!match(text, /(;|&&|[|][|]?)[ \t]*/)) return done hide_in_values(text)
+        size = RSTART + RLENGTH - 1
+        shown = substr(text, 1, RSTART - 1)
+        if (hide_in_values(shown) != shown) return done hide_in_values(text)
+        done = done substr(text, 1, size)
+    }
+    size = match(text, /^[a-z\/][A-Za-z0-9_.\/-]*([ \t]+|$)/) ? RLENGTH : 0
+    return done substr(text, 1, size) hide_rest(substr(text, size + 1))
 }
 
-# Sets WORD[1] to the first shell word of TEXT and WORD[2] to all further ones, without quotes
-# and comment. Returns true if an open quote or a backslash continues TEXT on the next line.
-function scan_shell_words(text, word,    i, char, quote, at, is_word_start) {
-    word[1] = word[2] = quote = ""
-    at = is_word_start = 1
-    for (i = 1; i <= length(text); i++) {
-        char = substr(text, i, 1)
-        if (quote == "" && char == "#" && is_word_start) return 0
-        is_word_start = quote == "" && index(" \t\r;", char) > 0
-        if (is_word_start) {
-            if (word[1] != "") at = 2
-            if (word[2] != "") word[2] = word[2] " "
-        } else if (char == "\\" && quote != "'\''") {
-            if (++i > length(text)) return 1
-            if (substr(text, i, 1) != "\n") word[at] = word[at] substr(text, i, 1)
-        } else if (char == quote || (quote == "" && (char == "'\''" || char == "\""))) {
-            quote = quote == "" ? char : ""
-        } else {
-            word[at] = word[at] char
+# Shows the words up to the first one that may start a comment, a command or free text.
+function hide_in_values(text,    done, word, plain) {
+    done = ""
+    while (match(text, /[^ \t]+/)) {
+        done = done substr(text, 1, RSTART - 1)
+        word = plain = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        gsub(/[$][{]?[A-Za-z0-9_]|^[0-9]?>>?(&[0-9])?|[][{}\\]/, "", plain)
+        if (word ~ /^[a-z+]+:\/\// && word !~ /^file:/) word = hide_in_url(word)
+        else if (plain ~ /[^A-Za-z0-9_.:,\/@%+*=!?"'\''-]/ || word ~ /^(key|--comment|--(hex-)?string)$/)
+            return done hide_rest(word text)
+        done = done word
+    }
+    return done text
+}
+
+function hide_in_url(url,    parts, count, i) {
+    sub(/:\/\/.*@/, "://(hidden)@", url)
+    count = split(url, parts, "/")
+    url = parts[1] "//" (parts[3] ~ /[?#]/ ? "(hidden)" : parts[3])
+    for (i = 4; i <= count; i++)
+        url = url "/" (parts[i] == "" || is_harmless_url_directory(parts[i]) ? parts[i] : "(hidden)")
+    return url
+}
+
+function hide_rest(text,    done) {
+    if (text == "") return ""
+    done = "(hidden)"
+    while (IsQuotation && match(text, /[0-9]+[.][0-9]+[.][0-9]+[.][0-9]+([:\/][0-9]+)?/)) {
+        done = done " " substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+    }
+    return done
+}
+
+# --- secrets/places.awk
+# Finds the file and line of a quotation, so that the reader can look up what is hidden.
+#
+# A quotation is not a copy: it may be one command of a line, without quotes, and with the name of an interface in place
+# of $IFACE. Its line is the one that has most of its text, and the fewest other words.
+
+# Returns " at FILE:LINE", with each place if several are equally good. TEXT is as for the form "quote" of filter.awk.
+function format_places(text,    path, at, files, count, i) {
+    path = Path
+    if (path == "") {
+        at = index(text, ": ")
+        path = substr(text, 1, at - 1)
+        text = substr(text, at + 2)
+        if (path !~ /^(\/|a command of )/) return ""
+    }
+    Places = ""
+    BestScore = 0
+    if (path ~ /^\//) search_file(path, text)
+    count = split(ENVIRON["files"], files, "\n")
+    for (i = 1; i <= count; i++)
+        if (files[i] != path && files[i] != "") search_file(files[i], text)
+    return Places == "" ? "" : " at " substr(Places, 3)
+}
+
+# A line that ends in a backslash is also compared together with its continuation.
+function search_file(path, text,    line, number, joined, first) {
+    joined = ""
+    while ((getline line <path) > 0) {
+        number++
+        if (joined == "") first = number
+        compare_line(path ":" number, line, text)
+        joined = joined " " line
+        if (line ~ /\\[ \t\r]*$/) continue
+        if (first != number) compare_line(path ":" first, joined, text)
+        joined = ""
+    }
+    close(path)
+}
+
+function compare_line(place, line, text,    words, has, i, total, score) {
+    total = split_into_words(line, words)
+    for (i = 1; i <= total; i++) has[words[i]] = 1
+    for (i = split_into_words(text, words); i > 0; i--)
+        if (words[i] in has) score += length(words[i])
+    if (!score) return
+    score -= total / (total + 1)
+    if (score > BestScore) Places = ""
+    if (score < BestScore) return
+    BestScore = score
+    Places = Places ", " place
+}
+
+function split_into_words(text, words) {
+    gsub(/["'\'']/, "", text)
+    gsub(/[\001-\037?;&|\\]/, " ", text)
+    return split(text, words, " ")
+}
+
+# --- secrets/filter.awk
+# The filter for everything that leaves a script. Form is one of:
+#   text       messages, commands and TAP
+#   plan       lines of a plan, which also lose their trailing spaces. OwnSigns lists the first words of the lines that
+#              come from the description, with "+" for new values
+#   quote      lines "PLACE: LINE", or lines of the file $path. Such a line may also be in one of the $files
+#   diff       the hunks of a unified diff of the file $path
+#   plan-diff  like diff, but own lines and those of the file $files are shown in full, and the others are limited
+#
+# OwnSigns has the first characters of those diff lines that come from the script and not from the node. So does an
+# added line that is a part of $described. A line that has only been moved or disabled still comes from the node.
+
+BEGIN {
+    Path = ENVIRON["path"]
+    IsQuotation = Form == "quote"
+    Count = 0
+}
+
+Form == "text" { print hide_in_text($0) }
+Form == "plan" { print strip_trailing_spaces(is_safe_in_plan() ? $0 : hide_in_text($0)) }
+Form == "quote" { print_quotation($0) }
+Form ~ /diff$/ {
+    DiffLine[++Count] = $0
+    if (/^-/) IsRemoved[strip_comment_sign(substr($0, 2))] = 1
+}
+
+END { if (Form == "plan-diff") print_plan_difference(); else print_difference() }
+
+# The diff of a file has already passed this filter.
+function is_safe_in_plan() {
+    if (/^change /) {
+        Kind = $3
+        IsInDiff = IsInPrivateKey = 0    # a change must look the same alone and among others
+        return 1
+    }
+    if (Kind == "file" && /^[+][+][+] /) IsInDiff = 1
+    return IsInDiff || NF && index(" " OwnSigns " ", " " (/^[+]/ ? "+" : $1) " ")
+}
+
+function print_difference(    i) {
+    for (i = 1; i <= Count; i++) print hide_in_diff_line(substr(DiffLine[i], 1, 1), substr(DiffLine[i], 2))
+}
+
+# The limits are those of the shell function shorten_diff.
+function print_plan_difference(    earlier, i, sign, text, others) {
+    while (ENVIRON["files"] != "" && (getline text <ENVIRON["files"]) > 0) {
+        gsub(/[\001-\010\013-\037\177]/, "?", text)
+        earlier[text] = 1
+    }
+    for (i = 1; i <= Count; i++) {
+        sign = substr(DiffLine[i], 1, 1)
+        text = substr(DiffLine[i], 2)
+        if (sign !~ /[-+ ]/ || index(OwnSigns, sign) || (text in earlier)) {
+            print sign text
+        } else if (++others <= 500) {
+            text = hide_in_diff_line(sign, text)
+            print (length(text) > 1000 ? substr(text, 1, 1000) "..." : text)
         }
     }
-    return quote != ""
+    if (others > 500) print "\\", ENVIRON["more"], others - 500
+}
+
+function hide_in_diff_line(sign, text) {
+    if (is_described_line(sign, text)) return sign text
+    if (sign ~ /[-+ ]/) text = is_own_line(sign, text) ? hide_named_setting(text) : hide_in_line(Path, text)
+    return hide_in_text(sign text)
+}
+
+function is_own_line(sign, text) {
+    return index(OwnSigns, sign) && (OwnSigns != "+" || !(strip_comment_sign(text) in IsRemoved))
+}
+
+function is_described_line(sign, text) {
+    sub(/^[ \t]+/, "", text)
+    return sign == "+" && text != "" && index(ENVIRON["described"], text)
+}
+
+function strip_comment_sign(text) {
+    sub(/^[# \t]+/, "", text)
+    return text
+}
+
+function print_quotation(text,    shown) {
+    shown = hide_in_text(hide_in_quotation(text))
+    print shown (shown == text ? "" : format_places(text))
+}
+
+# A place that is neither a file nor a hook describes the running system (running/references.awk).
+function hide_in_quotation(text,    at) {
+    if (Path != "") return hide_in_line(Path, text)
+    at = index(text, ": ")
+    if (text ~ /^a command of [^:]*: ((pre|post)-)?(up|down)[ \t]/)
+        return substr(text, 1, at + 1) hide_in_line("/etc/network/interfaces", substr(text, at + 2))
+    if (text ~ /^a command of [^:]*: IFACE=[^ ]* \/[^ ]*$/) return text    # a script, without arguments
+    if (text ~ /^a command of /) return substr(text, 1, at + 1) hide_in_commands(substr(text, at + 2))
+    if (text !~ /^\//) return text
+    return substr(text, 1, at + 1) hide_in_line(substr(text, 1, at - 1), substr(text, at + 2))
+}
+
+# The regular expression / +$/ would take quadratic time for a long run of spaces inside a line.
+function strip_trailing_spaces(text,    size) {
+    for (size = length(text); size > 0 && substr(text, size, 1) ~ /[ \t]/; size--) continue
+    return substr(text, 1, size)
 }
 '
-# shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_etcnet_edits='
-# --- awk/etcnet/edit.awk
-# The edits, in their order. Whatever no edit touches is printed as it was read.
-#
-# Facts about the files as they were read, which survey_interface() records before any edit:
-#   Method[NAME]    the value of BOOTPROTO
-#   HadPort[NAME]   the bridge or bond listed a port
-#   IsListed[NAME]  some described interface listed this one in HOST
-#   Heir[NAME]      the interface that takes over its addresses, if that is another one
-#
-# Results:
-#   Successor[ADDRESS]  the described address that replaces it
-#   Refusals            the lines that prevent the change (print.awk)
 
-function edit_files(    names, count, i) {
-    count = split(Ours, names, " ")
-    for (i = 1; i <= count; i++) survey_interface(names[i])
-    for (i = 1; i <= count; i++) choose_heir(names[i])
-    for (i = 1; i <= count; i++) choose_method(names[i])
-    for (i = 1; i <= count; i++) {
-        enable_interface(names[i])
-        delete_ineffective_brctl_lines(names[i])
-        comment_out_unused_addresses(names[i])
-    }
-    move_settings()
-    for (i = 1; i <= count; i++) pass_on_mtu(names[i])
-    for (i = 1; i <= count; i++) raise_mtu_of_new_port(names[i])
-
-    # Addresses come first: a described route or name server may name the very address that is replaced.
-    for (i = 1; i <= WantedCount; i++)
-        if (Line[Wanted[i], "key"] == "address") ensure_address(Wanted[i])
-    follow_replaced_addresses()
-    for (i = 1; i <= WantedCount; i++)
-        if (Line[Wanted[i], "key"] != "address") ensure_line(Wanted[i])
-    for (i = 1; i <= count; i++) {
-        prefer_described_addresses(names[i])
-        override_disabling_defaults(names[i])
-        pass_on_default_sysctls(names[i])
-    }
-    for (i = 1; i <= count; i++) separate_comments(names[i])
+# hide_secrets text|plan|quote|diff|plan-diff [PATH [OWN-SIGNS [FILES]]] <TEXT: hides secrets, and replaces control
+# characters by "?". The arguments are explained in filter.awk above.
+hide_secrets() {
+    tr '\000-\010\013-\037\177' '?' | path=${2:-} described=${described_lines:-} files=${4:-} \
+        more='further lines:' awk -v Form="$1" -v OwnSigns="${3:-}" "$awk_secrets"
 }
 
-function survey_interface(name,    ports, i, lines, count) {
-    Method[name] = (name, "options") in Original ? get_option(name, "BOOTPROTO") : ""
-    for (i = split(get_option(name, "HOST"), ports, " "); i > 0; i--) HadPort[name] = IsListed[ports[i]] = 1
-    if (ignores_static_addresses(Method[name])) return
-    count = select_addresses(name, lines)
-    for (i = 1; i <= count; i++) record_present_address(name, strip_prefix(Line[lines[i], "value"]))
+# hide_in_plan_diff PATH SIGNS <DIFF: filters a diff for a plan. The lines with these signs come from a description, and
+# are neither hidden nor cut. Nor are the lines that an earlier description has given the file.
+hide_in_plan_diff() {
+    hide_secrets plan-diff "$1" "$2" "$(print_described_copy "$1")"
 }
 
-# Like select_lines, for the addresses of both families.
-function select_addresses(name, found,    ipv6, total, i, count) {
-    count = select_lines(name, "ipv4address", "address", found)
-    total = select_lines(name, "ipv6address", "address", ipv6)
-    for (i = 1; i <= total; i++) found[++count] = ipv6[i]
-    return count
+# print_described_copy PATH: prints the name of the store's copy of the file, if all of that copy comes from a
+# description. Other copies can also have lines of the node.
+print_described_copy() {
+    if [ ! -f "$state_dir/written$1" ]; then return 0; fi
+    copy_record=" $(sum_of "$state_dir/written$1")$(print_path_pattern "$1")"
+    if is_generated_path "$1"; then copy_step='[a-z]*'; else copy_step='\(apt-\)\{0,1\}files'; fi
+    if grep -q -s -e "^$copy_step [^ ]*$copy_record" "$state_dir/paths"; then
+        printf '%s\n' "$state_dir/written$1"
+    fi
 }
 
-# Deletes the options that keep etcnet from bringing the interface up at boot.
-function enable_interface(name,    keys, i, last) {
-    for (i = split("DISABLED NM_CONTROLLED SYSTEMD_CONTROLLED USE_HOTPLUG USE_PCMCIA KEEP_DOWN", keys, " "); i > 0; i--)
-        while ((last = find_last_line(name, "options", keys[i])) && is_yes(Line[last, "value"])) unlink_line(last)
+# may_need_filter TEXT: returns whether "hide_secrets text" could change TEXT. It starts no process, so that most lines
+# of output need none.
+may_need_filter() {
+    case $1 in *[[:cntrl:]]*) is_short_plain_text "$1" || return 0 ;; esac
+    case $1 in
+        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;;
+        *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;;
+        *) return 1 ;;
+    esac
+    has_secret_name "$1"
 }
 
-# The NetworkManager package sets these two in the default options.
-function override_disabling_defaults(name) {
-    if (is_yes(get_option(name, "NM_CONTROLLED"))) set_line(name, "options", "NM_CONTROLLED", "NM_CONTROLLED=no")
-    if (is_yes(get_option(name, "DISABLED"))) set_line(name, "options", "DISABLED", "DISABLED=no")
+# has_secret_name TEXT: returns whether TEXT has a word that may name a secret (SecretName in text.awk above).
+has_secret_name() {
+    case $1 in
+        *[Pp][Aa][Ss][Ss]* | *[Pp][Ww][Dd]* | *[Pp][Ss][Kk]* | *[Pp][Ii][Nn]* | *[Kk][Ee][Yy]*) ;;
+        *[Ss][Ee][Cc][Rr][Ee][Tt]* | *[Tt][Oo][Kk][Ee][Nn]* | *[Bb][Ee][Aa][Rr][Ee][Rr]*) ;;
+        *[Hh][Ee][Aa][Dd][Ee][Rr]* | *[Cc][Oo][Mm][Mm][Uu][Nn][Ii][Tt][Yy]*) ;;
+        *) return 1 ;;
+    esac
 }
 
-# etcnet replaces AUTO with the name of the bridge only between two spaces, not next to a tab (create-bri).
-function delete_ineffective_brctl_lines(name,    lines, i) {
-    for (i = select_lines(name, "brctl", "", lines); i > 0; i--) {
-        if (get_first_word(Line[lines[i], "value"]) != "AUTO" || Line[lines[i], "text"] ~ / AUTO /) continue
-        unlink_line(lines[i])
-        HadIneffectiveBrctl[name] = 1
-    }
+# hide_in_change PATH [MODE [edited]] <DIFF: filters the diff from the file to the content that the script wants.
+hide_in_change() {
+    if is_merged_file "$@"; then
+        hide_secrets diff "$1"
+    elif is_generated_file "$1"; then
+        hide_secrets diff "$1" '-+ '
+    elif [ -n "${3:-}" ]; then
+        hide_secrets diff "$1" +
+    elif is_private_file "$@"; then
+        hide_secrets diff "$1"
+    else
+        hide_secrets diff "$1" '+ '
+    fi
 }
 
-# Rewrites the last line of the file that has KEY, or else appends a line.
-function set_line(name, file, key, text,    line) {
-    line = find_last_line(name, file, key)
-    if (line) parse_line(line, text)
-    else append_line(name, file, text)
+# is_generated_file PATH: returns whether all of the file comes from a description, whose plan has shown it.
+# Other files that the store lists can also have lines of the node.
+is_generated_file() {
+    is_generated_path "$1" && [ -f "$1" ] && ! is_private_file "$1" &&
+        grep -q -s -F -e " $(sum_of "$1") $1" "$state_dir/paths"
 }
 
-# True if the interface had a working file of this name, or has got one as an heir.
-function is_existing_file(name, file) {
-    if (file == "brctl" && (name in HadIneffectiveBrctl)) return 0
-    return ((name, file) in Original) || ((name, file) in HasMovedLines)
+# is_generated_path PATH: returns whether this is one of the files of [kernel] and [sysctl].
+is_generated_path() {
+    case $1 in
+        /etc/default/grub.d/zz-pvegen.cfg | /etc/modprobe.d/zz-pvegen.conf) ;;
+        /etc/modules-load.d/pvegen.conf | /etc/sysctl.d/zz-pvegen.conf) ;;
+        *) return 1 ;;
+    esac
 }
 
-# --- awk/etcnet/edit_moves.awk
-# Moving the addresses of an interface to its heir (running/heirs.awk). Routes,
-# rules, neighbours, kernel settings and name servers go along; link settings stay.
-
-# The routes of a port without an address have no effect. Moving them would bring them to life.
-function choose_heir(name,    lines) {
-    if (!asks_for_lease(Method[name]) && !select_addresses(name, lines)) return
-    if (find_heir(name) != name) Heir[name] = find_heir(name)
+# is_merged_file PATH [MODE [edited]]: returns whether new lines of this file may be derived from the node's own, as
+# when a hook moves to the bridge.
+is_merged_file() {
+    case $1:${2:-}:${3:-} in
+        /etc/hosts:*:edited | /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;;
+        *) return 1 ;;
+    esac
 }
 
-function get_destination(name) {
-    return (name in Heir) ? Heir[name] : name
+# is_private_file PATH [MODE]: returns whether the file is not world-readable, now or with this mode.
+is_private_file() {
+    case ${2:-} in *[0-3]) return 0 ;; esac
+    [ -f "$1" ] && [ -n "$(find -H "$1" -prune ! -perm -004)" ]
 }
 
-# Records in KeptMethod how the interface that ends up with the addresses of NAME gets
-# them, for address = "keep". Its own IPv4 setup comes first, then the lease of a port.
-function choose_method(name,    to, lines, rank) {
-    to = get_destination(name)
-    if (asks_for_lease(Method[name])) rank = to == name ? 4 : 2
-    else if (to == name && select_lines(name, "ipv4address", "address", lines)) rank = 3
-    else rank = select_addresses(name, lines) ? 1 : 0
-    if (rank > MethodRank[to] + 0) {
-        MethodRank[to] = rank
-        KeptMethod[to] = asks_for_lease(Method[name]) ? Method[name] : "static"
-    }
-    if (Method[name] == "dhcp6") UsesDhcp6[to] = 1
+# has_watched_secrets DIFF: returns whether a scheduled check must add a checksum to the diff. It identifies a finding
+# by its diff, and would miss a change of a hidden part.
+has_watched_secrets() {
+    case ${watching:-}$1 in yes*'(hidden)'*) ;; *) return 1 ;; esac
 }
 
-function keeps_method(name) {
-    return Line[WantedLine[name, "options", "BOOTPROTO"], "value"] == "keep"
+# add_checksum DIFF TEXT: prints the diff, and the salted checksum of the text from which it was made.
+add_checksum() {
+    printf '%s\n\\ checksum %s\n' "$1" "$(print_salted_checksum "$2")"
 }
 
-# etcnet ignores these addresses beside a lease. They must not come to life when the lease ends.
-function comment_out_unused_addresses(name,    to, lines, i) {
-    to = get_destination(name)
-    if (!ignores_static_addresses(Method[name]) || (keeps_method(to) && KeptMethod[to] == Method[name])) return
-    for (i = select_lines(name, "ipv4address", "address", lines); i > 0; i--)
-        parse_line(lines[i], "# " Line[lines[i], "text"])
+# clean_plan_text <TEXT: hides secrets, and removes what a copy of the plan could lose or a terminal could interpret:
+# trailing spaces and control characters.
+clean_plan_text() {
+    hide_secrets plan '' "${described_details:-}"
 }
 
-# The lines go above those of the heir, in their old order. No line moves twice, although
-# an heir may be passing on addresses of its own.
-function move_settings(    names, count, i, files, j) {
-    count = split(Ours, names, " ")
-    for (i = 1; i <= count; i++)
-        if (names[i] in Heir) pass_on_ipv6(names[i], Heir[names[i]])
-    for (i = count; i > 0; i--) {
-        if (names[i] in Heir) {
-            j = split("ipneigh sysctl.conf ipv4address ipv6address ipv4rule ipv6rule ipv4route ipv6route", files, " ")
-            for (; j > 0; j--) move_file(names[i], files[j], Heir[names[i]])
-        }
-        move_file(names[i], "resolv.conf", choose_resolver_owner(names[i]))
-    }
+# --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change
+
+# undo_units [KEPT-UNITS...]: returns the other units that we have changed to their earlier state.
+undo_units() {
+    undo_entries undo_unit "$@"
 }
 
-# Name servers on a port without an address go to its bridge too. They stay if
-# the port already is one and the resolver is as described, to avoid a needless change.
-function choose_resolver_owner(name) {
-    if (name in Heir) return Heir[name]
-    return ResolverDiffers != "" || !(name in IsListed) ? find_topmost(name) : name
+# undo_unit UNIT 'FILE ACTIVE': returns the unit to this state, unless the node has come to need it.
+undo_unit() {
+    # The removal of its file undoes a unit too, and check must list that once.
+    if [ "$call" = check ]; then
+        if is_word "$1" "${undone_units:-}"; then return 0; fi
+        undone_units="${undone_units:-} $1"
+    fi
+    look_at_unit "$1"
+    case ${2% *}/$unit_file in
+        masked/masked) undo_verbs='' ;;
+        masked/*) undo_verbs=' disable mask' ;;
+        enabled/masked) undo_verbs=' unmask enable' ;;
+        disabled/masked) undo_verbs=' unmask disable' ;;
+        */masked) undo_verbs=' unmask' ;;
+        enabled/disabled) undo_verbs=' enable' ;;
+        disabled/enabled) undo_verbs=' disable' ;;
+        *) undo_verbs='' ;;
+    esac
+    case ${2#* }/$unit_active in
+        active/inactive | active/failed) if [ "$unit_load" != not-found ]; then undo_verbs="$undo_verbs start"; fi ;;
+        # An enabled unit was meant to run, even if it had failed.
+        inactive/activ*) if [ "${2% *}" != enabled ]; then undo_verbs=" stop$undo_verbs"; fi ;;
+    esac
+    if [ -z "$undo_verbs" ]; then return 0; fi
+    case $undo_verbs in *stop* | *disable*) needed_unit=$(find_needed_unit "$1") ;; *) needed_unit='' ;; esac
+    if [ -n "$needed_unit" ]; then
+        point ok "$1" "SKIP no longer described, but left as it is for $needed_unit"
+        return 0
+    fi
+    # shellcheck disable=SC2086 # split into words
+    differs --fault "service.not_undone|unit=$1" "$1 is no longer described, but has not returned to its earlier state" \
+        "$1" "${undo_verbs# }: no longer described" '' restore_unit "$1" $undo_verbs
 }
 
-function move_file(name, file, heir,    lines, i) {
-    if (heir == name) return
-    for (i = select_lines(name, file, "", lines); i > 0; i--)
-        if (!Line[lines[i], "is_moved"]) move_line(lines[i], name, heir)
-    if ((heir, file) in HasMovedLines) delete_duplicates(heir, file)
+# undo_units_of_file PATH: undoes the units that a unit file defines, before it is removed. Without the file, systemd
+# can neither disable them nor run their stop commands. A unit that is described as running has another file.
+undo_units_of_file() {
+    case $1 in */systemd/system/*) ;; *) return 0 ;; esac
+    # A package's file of that name remains.
+    if [ -e "/lib/systemd/system/${1##*/}" ] && [ -e "/etc/systemd/system/${1##*/}" ]; then return 0; fi
+    unit_entries=$(step=units && list_gone_entries) || stop_for_records
+    for defined_unit in $(printf '%s\n' "$unit_entries" | tr ' ' /); do
+        if ! is_file_of_unit "$1" "${defined_unit%%/*}"; then continue; fi
+        if [ "$call" != rollback ] && is_word "${defined_unit%%/*}" "${running_services:-}"; then continue; fi
+        undo_unit "${defined_unit%%/*}" "$(printf '%s' "${defined_unit#*/}" | tr / ' ')"
+    done
 }
 
-function move_line(line, name, heir,    text, size) {
-    text = Line[line, "text"]
-    size = measure_code(text)
-    if (uses_own_variable(substr(text, 1, size), name, heir)) refuse_line(line)
-    unlink_line(line)
-    Line[line, "interface"] = heir
-    Line[line, "is_moved"] = HasMovedLines[heir, Line[line, "file"]] = 1
-    if (Line[line, "file"] != "resolv.conf")
-        text = rename_interface(substr(text, 1, size), name, heir) substr(text, size + 1)
-    parse_line(line, text)
-    link_first(line)
+# is_file_of_unit PATH UNIT: returns whether PATH has the name of the unit's file, or of its template.
+is_file_of_unit() {
+    case $1 in */systemd/system/"$2" | */systemd/system/"$2.service") return 0 ;; esac
+    case $2 in *@*.*) set -- "$1" "${2%%@*}" "${2##*.}" ;; *@*) set -- "$1" "${2%%@*}" service ;; *) return 1 ;; esac
+    case $1 in */systemd/system/"$2@.$3" | */systemd/system/"$2@.service") ;; *) return 1 ;; esac
 }
 
-# etcnet expands variables in addresses, routes and rules (eval_string in its functions).
-# A variable that is set in the options of the old interface would be missing on its heir.
-# $NAME follows the move, but a name that is derived from it, such as $NAME.5, would mean another device.
-function uses_own_variable(code, name, heir,    variable) {
-    if (code ~ /[$](NAME|[{]NAME[}])(-|[.][0-9])|[$][{]NAME([}][A-Za-z0-9_]|[%#])|[A-Za-z0-9_-][$][{]?NAME/) return 1
-    while (match(code, /[$][{]?[A-Za-z_][A-Za-z0-9_]*/)) {
-        variable = substr(code, RSTART, RLENGTH)
-        code = substr(code, RSTART + RLENGTH)
-        gsub(/[${]/, "", variable)
-        if (find_option_line(name, "options", variable) && get_option(heir, variable) != get_option(name, variable))
-            return 1
-    }
-    return 0
+# need_unused_unit_file PATH: requires that removing PATH leaves a unit file for each service that is described as
+# running.
+need_unused_unit_file() {
+    for running_unit in ${services_without_file:-}; do
+        if ! is_file_of_unit "$1" "$running_unit" || has_other_unit_file "$1" "$running_unit"; then continue; fi
+        need_failed --fault "service.file_deleted|path=$1|unit=$running_unit" "$1 is no longer described, but is the unit file of $running_unit, which is described as running" 'Delete the [[service]] entry too, or describe the file again. If a package is to supply the unit, install that first.'
+    done
 }
 
-function delete_duplicates(name, file,    lines, count, i, meaning, seen) {
-    count = select_lines(name, file, "", lines)
-    for (i = 1; i <= count; i++) {
-        if (Line[lines[i], "key"] == "" || Line[lines[i], "is_rejected"]) continue
-        meaning = get_meaning(lines[i])
-        if (meaning in seen) unlink_line(lines[i])
-        seen[meaning] = 1
-    }
-}
-
-function get_meaning(line) {
-    if (Line[line, "key"] == "route" || Line[line, "value"] == "") return get_code(Line[line, "text"])
-    return Line[line, "key"] " " Line[line, "value"]
-}
-
-# etcnet reads ipv6address and ipv6route only with CONFIG_IPV6=yes. The default may be
-# "yes" for NICs only (default/options-eth), which does not help a bridge.
-function pass_on_ipv6(name, heir,    own, lines) {
-    if (!is_yes(get_option(name, "CONFIG_IPV6"))) return
-    own = find_last_line(name, "options", "CONFIG_IPV6")
-    if (!own && !select_lines(name, "ipv6address", "address", lines)) return
-    if (own && !((name, "options", "CONFIG_IPV6") in WantedLine) && !is_heir(name)) unlink_line(own)
-    if (!is_yes(find_own_value(heir, "CONFIG_IPV6")) && (own || !is_yes(get_option(heir, "CONFIG_IPV6"))))
-        set_line(heir, "options", "CONFIG_IPV6", "CONFIG_IPV6=yes")
-}
-
-# etcnet applies default/sysctl.conf-TYPE only to interfaces of that type (ifup-common), so an heir of another type
-# needs its own copy. The copies come last, because etcnet stops reading a file at a short name that it does not know.
-function pass_on_default_sysctls(name,    heir, file, lines, count, i, key) {
-    if (!(name in Heir)) return
-    heir = Heir[name]
-    file = "sysctl.conf-" get_type(name)
-    count = select_lines("default", file, "", lines)
-    for (i = 1; i <= count; i++) {
-        key = Line[lines[i], "key"]
-        if (key == "" || Line[lines[i], "is_rejected"] || lines[i] != find_last_line("default", file, key)) continue
-        if (needs_sysctl(heir, key, name))
-            append_line(heir, "sysctl.conf", rename_interface(Line[lines[i], "text"], name, heir))
-    }
-}
-
-# A key with a dot is a full name, which concerns the heir only if it names the interface.
-function needs_sysctl(heir, key, name,    new_key) {
-    new_key = rename_interface(key, name, heir)
-    if (key ~ /[.]/ && new_key == key) return 0
-    if (key ~ /disable_ipv6$/ && has_described_ipv6(heir)) return 0
-    if (find_last_line(heir, "sysctl.conf", new_key)) return 0
-    return !find_last_line("default", "sysctl.conf-" get_type(heir), new_key)
-}
-
-function is_heir(name,    other) {
-    for (other in Heir)
-        if (Heir[other] == name) return 1
-    return 0
-}
-
-function find_own_value(name, key,    line) {
-    line = find_last_line(name, "options", key)
-    return line ? Line[line, "value"] : ""
-}
-
-# The heir gets the same MTU, unless it has one of its own.
-function pass_on_mtu(name) {
-    if ((name in Heir) && get_mtu(name) != "" && get_mtu(Heir[name]) == "")
-        append_line(Heir[name], "iplink", "mtu " get_mtu(name))
-}
-
-# A new port with the default MTU would lower the MTU of a bridge with jumbo frames.
-function raise_mtu_of_new_port(name,    upper) {
-    if (!(name in IsNewPort)) return
-    upper = name
-    while ((upper in Upper) && get_mtu(upper) == "") upper = Upper[upper]
-    if (upper != name && get_mtu(upper) + 0 > 1500) append_line(name, "iplink", "mtu " get_mtu(upper))
-}
-
-# --- awk/etcnet/edit_addresses.awk
-# Giving an interface its described addresses and routes. WANT is a wanted line.
-
-function ensure_address(want,    name, file, have, is_primary) {
-    name = Line[want, "interface"]
-    file = Line[want, "file"]
-    is_primary = file == "ipv4address" && !(name in HasPrimaryAddress)
-    if (is_primary) HasPrimaryAddress[name] = 1
-
-    have = find_line_with_value(want)
-    if (have) {
-        if (Line[have, "is_moved"]) add_broadcast(have, want)
-    } else if ((have = choose_address_to_replace(want))) {
-        Successor[strip_prefix(Line[have, "value"])] = strip_prefix(Line[want, "value"])
-        parse_line(have, Line[want, "text"])
-    } else {
-        have = create_line(name, file, Line[want, "text"])
-        if (is_primary) link_first(have)
-        else link_last(have)
-    }
-    Line[have, "is_described"] = 1
-}
-
-# Returns the first line that has the key and the value of WANT, or 0.
-function find_line_with_value(want,    lines, count, i) {
-    count = select_lines(Line[want, "interface"], Line[want, "file"], Line[want, "key"], lines)
-    for (i = 1; i <= count; i++)
-        if (Line[lines[i], "value"] == Line[want, "value"]) return lines[i]
-    return 0
-}
-
-# etcnet adds a broadcast address by itself only on NICs (AUTO_BROADCAST in default/options-eth).
-function add_broadcast(line, want,    text, size) {
-    text = Line[line, "text"]
-    if (!has_word(Line[want, "text"], "broadcast") || get_code(text) ~ / (brd|broadcast) /) return
-    size = measure_code(text)
-    parse_line(line, substr(text, 1, size) " broadcast +" substr(text, size + 1))
-}
-
-# Returns the line that the described address is most likely meant to replace, or 0.
-function choose_address_to_replace(want,    address, lines, count, i, old, own, near, far, far_count) {
-    address = strip_prefix(Line[want, "value"])
-    own = near = far = far_count = 0
-    count = select_lines(Line[want, "interface"], Line[want, "file"], "address", lines)
-    for (i = 1; i <= count; i++) {
-        old = strip_prefix(Line[lines[i], "value"])
-        if (old == "") refuse_line(lines[i])    # it may be the described address, or its predecessor
-        if (old == "" || Line[lines[i], "is_described"]) continue
-        if (old == address) return lines[i]
-        if (old in Holder) continue
-        if (old == parse_address(OwnAddress)) own = own ? own : lines[i]
-        else if (differ_only_in_last_group(old, address)) near = near ? near : lines[i]
-        else if (!far_count++) far = lines[i]
-    }
-    if (own || near) return own ? own : near
-    # Of several IPv4 networks we cannot tell which is obsolete, and with IPv6 several are normal.
-    return far_count == 1 && !is_ipv6(address) ? far : 0
-}
-
-# Routes, rules and the like that name a replaced address get the new one.
-function follow_replaced_addresses(    line, text, size) {
-    for (line = 1; line <= LastLine; line++) {
-        if (Line[line, "key"] == "" || Line[line, "mark"] != "" || Line[line, "is_described"]) continue
-        if (!has_word(Ours, Line[line, "interface"]) || !has_word(Files, Line[line, "file"])) continue
-        text = Line[line, "text"]
-        size = measure_code(text)
-        text = replace_addresses(substr(text, 1, size), Successor) substr(text, size + 1)
-        if (text != Line[line, "text"]) parse_line(line, text)
-    }
-}
-
-# The kernel prefers the first IPv4 address as a source, but the last IPv6 address.
-# Undescribed addresses that came from another interface must not take that place.
-function prefer_described_addresses(name,    lines, count, i) {
-    count = select_lines(name, "ipv4address", "address", lines)
-    for (i = 1; i <= count; i++) {
-        if (!Line[lines[i], "is_moved"] || Line[lines[i], "is_described"]) continue
-        unlink_line(lines[i])
-        link_last(lines[i])
-    }
-    for (i = select_lines(name, "ipv6address", "address", lines); i > 0; i--) {
-        if (!Line[lines[i], "is_moved"] || Line[lines[i], "is_described"]) continue
-        unlink_line(lines[i])
-        link_first(lines[i])
-    }
-}
-
-# A route with the described router counts whatever its metric is, unless a metric is described.
-# A route with another router and another metric is a fallback, and stays.
-function ensure_route(want,    lines, count, i, line, rival) {
-    rival = 0
-    count = select_lines(Line[want, "interface"], Line[want, "file"], "route", lines)
-    for (i = 1; i <= count; i++) {
-        line = lines[i]
-        if (Line[line, "value"] != Line[want, "value"]) continue
-        if (Line[line, "router"] == Line[want, "router"] &&
-            (Line[want, "metric"] == "" || Line[line, "metric"] == Line[want, "metric"])) return line
-        if (!rival && !Line[line, "is_described"] && Line[line, "metric"] == Line[want, "metric"]) rival = line
-    }
-    if (rival) replace_router(rival, want)
-    return rival ? rival : add_route(want)
-}
-
-# Further attributes of the route, such as its MTU, stay.
-function replace_router(line, want,    text, attributes) {
-    text = Line[line, "text"]
-    if (Line[line, "router"] != "" && Line[want, "router"] != "") {
-        sub(/via[ \t]+[^ \t]+/, "via " Line[want, "router"], text)
-    } else {
-        attributes = " " drop_pair(drop_pair(Line[line, "attributes"], "metric"), "scope")
-        sub(/ onlink/, "", attributes)
-        text = squeeze_spaces(Line[want, "text"] " " attributes)
-    }
-    parse_line(line, text)
-}
-
-# A route without a router goes first, because the router of another route may need it.
-function add_route(want,    line) {
-    line = create_line(Line[want, "interface"], Line[want, "file"], Line[want, "text"])
-    if (Line[want, "router"] == "") link_first(line)
-    else link_last(line)
-    return line
-}
-
-# --- awk/etcnet/edit_options.awk
-# Writing the described options, link settings and name servers. WANT is a wanted line.
-# Each ensure_ function returns the line that now satisfies it, or 0 if it needs none.
-
-function ensure_line(want,    key, line) {
-    key = Line[want, "key"]
-    if (is_needless_bridge_setup(want)) return
-    if (key == "route") line = ensure_route(want)
-    else if (key == "nameserver") line = ensure_name_server(want)
-    else if (key == "BOOTPROTO") line = ensure_method(want)
-    else line = ensure_setting(want)
-    if (line) Line[line, "is_described"] = 1
-}
-
-# Without these settings a bridge forwards nothing for 15 seconds after it gets a port.
-# An existing bridge that gets no port is left as it is.
-function is_needless_bridge_setup(want,    name) {
-    name = Line[want, "interface"]
-    if (Line[want, "file"] != "brctl" && Line[want, "key"] != "BRIDGE_OPTIONS") return 0
-    if (!is_existing_file(name, "options")) return 0
-    if (!((name, "has_port") in Described)) return 1
-    return (name in HadPort) && !(name in GetsNewPort) && !(name in HadIneffectiveBrctl)
-}
-
-function ensure_setting(want,    name, file, key, mark, have) {
-    name = Line[want, "interface"]
-    file = Line[want, "file"]
-    key = Line[want, "key"]
-    mark = Line[want, "mark"]
-    have = find_last_line(name, file, key)
-    if (have) {
-        if ((mark == ":" || mark == "~") && !has_wanted_value(want, Line[have, "value"])) update_setting(have, want)
-        return have
-    }
-    if (is_existing_file(name, file)) {
-        if (mark == "?") return 0
-        if (file == "options" && mark != "+" && is_satisfied_by_default(want)) return 0
-    }
-    return append_line(name, file, Line[want, "text"])
-}
-
-function is_satisfied_by_default(want,    value) {
-    value = get_option(Line[want, "interface"], Line[want, "key"])
-    return value == "" ? Line[want, "mark"] == "~" : has_wanted_value(want, value)
-}
-
-function has_wanted_value(want, value,    key, wanted) {
-    key = Line[want, "key"]
-    wanted = Line[want, "value"]
-    if (key == "HOST") return merge_ports(want, value) == value
-    if (key == "BONDOPTIONS" || key == "search") return has_words(value, wanted)
-    if (key == "BONDMODE") return value == wanted || value == get_bond_mode_name(wanted)
-    return wanted == "yes" ? is_yes(value) : value == wanted
-}
-
-function has_words(text, words) {
-    for (; words != ""; words = drop_first_word(words))
-        if (!has_word(text, get_first_word(words))) return 0
+# has_other_unit_file PATH UNIT: returns whether a file other than PATH defines the unit (systemd.unit(5)).
+has_other_unit_file() {
+    if [ -f "/etc/init.d/$2" ]; then return 0; fi
+    other_files=$(find /etc/systemd/system/ /run/systemd/system/ /usr/local/lib/systemd/system/ \
+        /usr/lib/systemd/system/ /lib/systemd/system/ -maxdepth 1 -type f -name "${2%%[@\\]*}*" 2>/dev/null)
+    for other_file in $other_files; do
+        if is_file_of_unit "$other_file" "$2" && [ "$(readlink -f "$other_file")" != "$(readlink -f "$1")" ]; then
+            return 0
+        fi
+    done
     return 1
 }
 
-function get_bond_mode_name(number,    names) {
-    split("balance-rr active-backup balance-xor broadcast 802.3ad balance-tlb balance-alb", names, " ")
-    return number ~ /^[0-6]$/ ? names[number + 1] : number
-}
-
-function update_setting(have, want,    key, text) {
-    key = Line[want, "key"]
-    if (Line[have, "unclear"]) refuse_line(have)
-    text = Line[want, "text"]
-    if (key == "HOST") text = "HOST='\''" merge_ports(want, Line[have, "value"]) "'\''"
-    if (key == "BONDOPTIONS")
-        text = "BONDOPTIONS='\''" merge_bond_options(Line[want, "value"], Line[have, "value"]) "'\''"
-    if (key == "mtu") {
-        text = Line[have, "text"]
-        sub(/mtu[ \t]+[^ \t]+/, "mtu " Line[want, "value"], text)
-    }
-    parse_line(have, text)
-}
-
-# Returns the described ports, followed by the PRESENT ones that stay. Returns PRESENT if nothing has to change.
-function merge_ports(want, present,    ports, old, count, i, old_uplink) {
-    ports = Line[want, "value"]
-    old_uplink = ports != "" ? find_old_uplink(present, ports) : ""
-    count = split(present, old, " ")
-    for (i = 1; i <= count; i++)
-        if (!has_word(ports, old[i]) && !has_described_role(old[i]) && old[i] != old_uplink)
-            ports = append_word(ports, old[i])
-    return has_words(ports, present) && has_words(present, ports) ? present : ports
-}
-
-function has_described_role(port) {
-    return (port in Upper) || ((port, "has_address") in Described)
-}
-
-# If the description accounts for none of the PRESENT ports, the described ones replace one of
-# them: the NIC below a described VLAN, or else the first. Returns "" if none is replaced.
-function find_old_uplink(present, ports,    old, i, uplink) {
-    uplink = get_first_word(present)
-    for (i = split(present, old, " "); i > 0; i--) {
-        if (has_word(ports, old[i]) || has_described_role(old[i])) return ""
-        if (old[i] in Described) uplink = old[i]
-    }
-    return uplink
-}
-
-# Both are lists of NAME=VALUE.
-function merge_bond_options(wanted, present,    option, merged) {
-    for (merged = wanted; present != ""; present = drop_first_word(present)) {
-        option = get_first_word(present)
-        if (!index(" " wanted, " " substr(option, 1, index(option "=", "=")))) merged = append_word(merged, option)
-    }
-    return merged
-}
-
-function ensure_method(want,    name, method) {
-    name = Line[want, "interface"]
-    method = Line[want, "value"]
-    if (method == "keep" && !(name in KeptMethod)) {
-        HasNothingToKeep = 1
-        return 0
-    }
-    if (method == "keep") method = KeptMethod[name]
-    if (method == "static" && (name in UsesDhcp6) && !has_described_ipv6(name)) method = "dhcp6"
-    if (method == "static" && Method[name] == "none" && !((name, "has_address") in Described) && !is_heir(name))
-        return 0
-    if (method != Line[want, "value"]) {
-        parse_line(want, "BOOTPROTO=" (method ~ / / ? "'\''" method "'\''" : method))
-        Line[want, "mark"] = method == "static" ? "~" : ":"
-    }
-    return ensure_setting(want)
-}
-
-# Each described server that the file lacks replaces the first one that is not yet accounted for,
-# so that the described servers are asked first.
-function ensure_name_server(want,    have, lines, count, i) {
-    have = find_line_with_value(want)
-    if (have) return have
-    count = select_lines(Line[want, "interface"], "resolv.conf", "nameserver", lines)
-    for (i = 1; i <= count; i++) {
-        if (Line[lines[i], "is_described"]) continue
-        parse_line(lines[i], Line[want, "text"])
-        return lines[i]
-    }
-    return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])
-}
-
-# --- awk/etcnet/edit_comments.awk
-# Comments that etcnet passes on to ip or sysctl, which then reject the line. A described line gets its
-# comment on a line of its own. Any other such line stays as it is: without effect.
-
-function separate_comments(name,    files, i, lines, count, j) {
-    for (i = split(Files, files, " "); i > 0; i--) {
-        count = select_lines(name, files[i], "", lines)
-        for (j = 1; j <= count; j++) {
-            if (!Line[lines[j], "is_rejected"]) continue
-            if (blocks_later_line(lines, j, count)) refuse_line(lines[j])
-            else if (Line[lines[j], "is_described"] && !has_working_copy(lines[j])) separate_comment(lines[j])
-        }
-    }
-}
-
-# etcnet feeds these files to xargs, which stops at the first line that ip rejects (xargise_file in its functions).
-# Returns true if LINES[AT] would disable a line that must work, or if its repair would enable an undescribed one.
-function blocks_later_line(lines, at, count,    line, later) {
-    line = lines[at]
-    if (!has_word("iplink ipneigh ipv6address", Line[line, "file"])) return 0
-    while (++at <= count) {
-        later = lines[at]
-        if (Line[later, "key"] == "") continue
-        if (!Line[later, "is_described"] != !Line[line, "is_described"]) return 1
-        if (!Line[line, "is_described"] && Line[line, "is_moved"] && !Line[later, "is_moved"]) return 1
-    }
-    return 0
-}
-
-function has_working_copy(line,    lines, i) {
-    for (i = select_lines(Line[line, "interface"], Line[line, "file"], Line[line, "key"], lines); i > 0; i--)
-        if (!Line[lines[i], "is_rejected"] && get_meaning(lines[i]) == get_meaning(line)) return 1
-    return 0
-}
-
-function separate_comment(line,    text, size, comment) {
-    text = Line[line, "text"]
-    size = measure_code(text)
-    comment = substr(text, size + 1)
-    sub(/^[ \t]+/, "", comment)
-    parse_line(line, substr(text, 1, size))
-    link_before(create_line(Line[line, "interface"], Line[line, "file"], comment), line)
-}
-'
-# shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_etcnet_main='
-# --- awk/etcnet/print.awk
-# From the model to the output.
-
-BEGIN {
-    Refusals = ""
-    HasNothingToKeep = 0
-}
-
-# Prints "NAME/FILE:TEXT" for each line of the new files, and "NAME/FILE unchanged" after a file that
-# stays as it is. If the files cannot be edited safely, it prints one of these instead:
-#
-#   unclear: PATH: TEXT   for each line that is in the way
-#   nothing to keep       address = "keep" is described for an interface that has none
-function print_files(    names, count, i) {
-    count = split(Ours, names, " ")
-    for (i = 1; i <= count; i++)
-        if (has_changed_file(names[i])) refuse_unclear_options(names[i])
-    if (Refusals != "") printf "%s", Refusals
-    else if (HasNothingToKeep) print "nothing to keep"
-    else for (i = 1; i <= count; i++) print_interface(names[i])
-}
-
-function print_interface(name,    files, count, i, text, lines, total, j) {
-    count = split(Files, files, " ")
-    for (i = 1; i <= count; i++) {
-        text = get_file_text(name, files[i])
-        total = split(text, lines, "\n") - 1
-        for (j = 1; j <= total; j++) print name "/" files[i] ":" lines[j]
-        if (text != "" && !is_changed(name, files[i])) print name "/" files[i] " unchanged"
-    }
-}
-
-function is_changed(name, file) {
-    return get_file_text(name, file) != ((name, file) in Original ? Original[name, file] : "")
-}
-
-function has_changed_file(name,    files, i) {
-    for (i = split(Files, files, " "); i > 0; i--)
-        if (is_changed(name, files[i])) return 1
-    return 0
-}
-
-function refuse_unclear_options(name,    lines, count, i) {
-    count = select_lines(name, "options", "", lines)
-    for (i = 1; i <= count; i++)
-        if (Line[lines[i], "unclear"]) refuse_line(lines[i])
-}
-
-function refuse_line(line,    path) {
-    if (line in IsRefused) return
-    IsRefused[line] = 1
-    path = Line[line, "interface"] "/" Line[line, "file"]
-    Refusals = Refusals "unclear: " path ": " squeeze_spaces(Line[line, "text"]) "\n"
-}
-
-# Prints "NAME:HEIR" for each interface whose addresses move.
-function print_moves(    names, count, i) {
-    count = split(Ours, names, " ")
-    for (i = 1; i <= count; i++)
-        if (names[i] in Heir) print names[i] ":" Heir[names[i]]
-}
-
-# Prints "OLD=NEW" for each address that is replaced. OLD equals NEW if only the prefix length changes.
-function print_replaced_addresses(    old) {
-    for (old in Successor) print old "=" Successor[old]
-}
-
-# Prints each interface that has a described address, which etcnet would ignore because of a lease. With "dhcp-static",
-# ipv4address is only a fallback for a failed request (config-ipv4).
-function print_leased_interfaces(    names, count, i, method) {
-    count = split(Ours, names, " ")
-    for (i = 1; i <= count; i++) {
-        method = get_option(names[i], "BOOTPROTO")
-        if (!asks_for_lease(method)) continue
-        if ((names[i] in HasPrimaryAddress) || (has_described_ipv6(names[i]) && !applies_static_ipv6(method)))
-            print names[i]
-    }
-}
-
-# --- awk/etcnet/main.awk
-# Merges a described network into etcnet'\''s files. The program reads no file and
-# runs no command. Its input has sections, each headed by a line "= SECTION":
-#
-#   = described   the described state lines (running/state_lines.awk)
-#   = missing     those of them that are not in effect
-#   = files       NAME/FILE:TEXT for each line of the present files, including those in default/
-#   = wanted      NAME/FILE, a mark and TEXT for each described line. The mark says when to write it:
-#                   :  always
-#                   ~  in a new file, or if etcnet would otherwise use another value
-#                   +  if the file does not set this option
-#                   ?  only in a new file
-#
-# Variables:
-#   Ours             the described interfaces
-#   Files            the names of the files that we edit
-#   OwnAddress       what the name of the node resolves to now
-#   ResolverDiffers  not empty if /etc/resolv.conf lacks the described name servers
-#   Output           whole, moves, addresses or leases; see print.awk
-
-BEGIN {
-    Section = ""
-    WantedCount = 0
-}
-
-$1 == "=" { Section = $2; next }
-NF == 0 { next }
-Section == "described" { parse_state_line($0, Item); record_described(Item) }
-Section == "missing" { parse_state_line($0, Item); record_missing(Item) }
-Section == "files" { read_file_line($0) }
-Section == "wanted" { read_wanted_line($0) }
-
-END {
-    edit_files()
-    if (Output == "moves") print_moves()
-    else if (Output == "addresses") print_replaced_addresses()
-    else if (Output == "leases") print_leased_interfaces()
-    else print_files()
-}
-
-function record_missing(item) {
-    if (is_link_item(item, "master")) IsNewPort[item["interface"]] = GetsNewPort[item["value"]] = 1
-}
-
-function has_described_ipv6(name) {
-    return (name, "ipv6address", "address") in WantedLine
-}
-
-# A wanted line is parsed like any other, but belongs to no file. Wanted[1..WantedCount] lists them.
-function read_wanted_line(record,    at, path, line) {
-    at = match(record, /[:~+?]/)
-    split(substr(record, 1, at - 1), path, "/")
-    Wanted[++WantedCount] = line = create_line(path[1], path[2], substr(record, at + 1))
-    Line[line, "mark"] = substr(record, at, 1)
-    WantedLine[path[1], path[2], Line[line, "key"]] = line
-}
-'
-# shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_etcnet_queries='
-# --- awk/etcnet/queries.awk
-# Answers a question about etcnet'\''s files.
-#
-# Input: "NAME/FILE:TEXT" for each line of the files. The variable Query is one of:
-#   boot      the addresses and ports that the files configure, as state lines
-#   gateways  the router of each default route
-#   mtus      the interfaces that have an MTU
-
-{ read_file_line($0) }
-
-END { answer_query() }
-
-function answer_query(    names, count, i) {
-    count = split(Interfaces, names, " ")
-    for (i = 1; i <= count; i++) {
-        if (names[i] == "default") continue
-        if (Query == "boot") print_boot_state(names[i])
-        else if (Query == "gateways") print_gateways(names[i])
-        else if (Query == "mtus" && get_mtu(names[i]) != "") print names[i]
-    }
-}
-
-function print_boot_state(name) {
-    print_addresses(name, "ipv4address")
-    print_addresses(name, "ipv6address")
-    print_ports(name)
-}
-
-function print_addresses(name, file,    lines, count, i) {
-    count = select_lines(name, file, "address", lines)
-    for (i = 1; i <= count; i++)
-        if (Line[lines[i], "value"] != "" && !Line[lines[i], "is_rejected"])
-            print "ip address add", Line[lines[i], "value"], "dev", name
-}
-
-function print_ports(name,    ports, count, i) {
-    if (!has_word("bri bond", get_type(name))) return
-    if (is_yes(get_option(name, "DISABLED")) || is_no(get_option(name, "ONBOOT"))) return
-    count = split(get_option(name, "HOST"), ports, " ")
-    for (i = 1; i <= count; i++) print "ip link set", ports[i], "master", name
-}
-
-function print_gateways(name,    lines, count, i) {
-    count = select_lines(name, "ipv4route", "route", lines)
-    for (i = 1; i <= count; i++)
-        if (Line[lines[i], "value"] == "0.0.0.0/0" && Line[lines[i], "router"] != "" && !Line[lines[i], "is_rejected"])
-            print Line[lines[i], "router"]
-}
-'
-
-# new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
-# one aspect of the change (see awk/etcnet/print.awk above).
-new_network() {
-    resolver_differs=''
-    if command -v lacks_servers >/dev/null; then resolver_differs=$(lacks_servers); fi
-    {
-        printf '= described\n%s\n= missing\n%s\n= files\n' "$network_state" "${network_lacks:-}"
-        print_described_files
-        echo '= wanted'
-        network_file | sort_options
-    } | awk -v Output="$1" -v Ours="$network_interfaces" -v Files="$etcnet_files" -v OwnAddress="${own_now:-}" \
-        -v ResolverDiffers="$resolver_differs" \
-        "$awk_common$awk_state_lines$awk_heirs$awk_etcnet_model$awk_etcnet_edits$awk_etcnet_main"
-}
-
-# network_lines PATH <<END: these lines are always set. The step's function network_file consists of such calls.
-network_lines() {
-    print_wanted_lines "$1" :
-}
-
-# network_lines_if_new PATH <<END: only for a file that does not exist yet.
-network_lines_if_new() {
-    print_wanted_lines "$1" '?'
-}
-
-# network_lines_if_new_or_different PATH <<END: for a new file, or if etcnet would use another value.
-network_lines_if_new_or_different() {
-    print_wanted_lines "$1" '~'
-}
-
-# network_lines_if_unset PATH <<END: only where the option is not set.
-network_lines_if_unset() {
-    print_wanted_lines "$1" +
-}
-
-# print_wanted_lines PATH MARK <<END: prints the lines as awk/etcnet/main.awk above reads them.
-print_wanted_lines() {
-    while IFS= read -r wanted_line; do printf '%s\n' "${1#/etc/net/ifaces/}$2$wanted_line"; done
-}
-
-# sort_options <LINES: puts the wanted lines of each options file into the order in which they are written. Other lines
-# keep their order.
-sort_options() {
-    awk -v Known='BOOTPROTO CONFIG_WIRELESS CONFIG_IPV4 CONFIG_IPV6 HOST ONBOOT TYPE BONDMODE BONDOPTIONS VID' '
-        function print_file(    keys, count, i) {
-            count = split(Known " other", keys, " ")
-            for (i = 1; i <= count; i++) {
-                printf "%s", Lines[keys[i]]
-                Lines[keys[i]] = ""
-            }
-        }
-        {
-            file = substr($0, 1, match($0, /[:~+?]/) - 1)
-            key = substr($0, RSTART + 1)
-            sub(/=.*/, "", key)
-            if (file != Previous) print_file()
-            Previous = file
-            if (file !~ /options$/ || !index(" " Known " ", " " key " ")) key = "other"
-            Lines[key] = Lines[key] $0 "\n"
-        }
-        END { print_file() }'
-}
-
-# print_described_files: prints NAME/FILE:TEXT for the files of the described interfaces, and for their defaults.
-print_described_files() {
-    (
-        cd /etc/net/ifaces 2>/dev/null || exit 0
-        set -- default/options* default/options*.d/* default/sysctl.conf-*
-        for name in $network_interfaces; do
-            for file in $etcnet_files; do set -- "$@" "$name/$file"; done
-            set -- "$@" "$name"/options.d/*
+# find_needed_unit UNIT...: prints a unit that the node needs, among these and the ones that would stop with them, or
+# that they activate (systemd.unit(5), "Mapping of unit properties to their inverses"). It must run in a subshell.
+find_needed_unit() {
+    visited_units=''
+    while [ "$#" -gt 0 ]; do
+        for dependent in "$@"; do
+            if is_needed_unit "${dependent%.service}"; then printf '%s\n' "$dependent" && return 0; fi
         done
-        grep -a -s -H -e '' -- "$@"
-    )
+        visited_units="$visited_units $*"
+        dependents=$(list_related_units Names,RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo,Triggers "$@")
+        set --
+        for dependent in $dependents; do
+            if ! is_word "$dependent" "$visited_units $*"; then set -- "$@" "$dependent"; fi
+        done
+    done
 }
 
-# query_etcnet QUERY [DIR]: answers a query (see awk/etcnet/queries.awk above) about the files of all interfaces, or
-# about their copies below DIR.
-query_etcnet() {
-    (cd "${2:-}/etc/net/ifaces" 2>/dev/null &&
-        grep -a -s -H -e '' -- */options* */options*.d/* */ipv?address */ipv?route */iplink) |
-        awk -v Query="$1" "$awk_common$awk_etcnet_model$awk_etcnet_queries"
+# list_related_units PROPERTIES UNIT...: prints the unit names in these properties. systemctl quotes a name that has a
+# backslash.
+list_related_units() {
+    related_by=$1
+    shift
+    systemctl show -p "$related_by" -- "$@" 2>/dev/null | sed 's/^[^=]*=//; s/"//g; s/\\\\/\\/g'
 }
 
-# what_boots: prints the addresses and ports that the files configure, as state lines.
-what_boots() {
-    query_etcnet boot
+# is_needed_unit UNIT: returns whether Proxmox VE or the access to the node depends on the unit.
+is_needed_unit() {
+    case $1 in
+        ssh | sshd | ssh.socket | sshd.socket | networking | ifupdown2.networking | ifupdown2-pre | network) ;;
+        openvswitch | openvswitch-switch | network.target | network-online.target | sysinit.target) ;;
+        basic.target | local-fs.target | multi-user.target | graphical.target | default.target | dbus) ;;
+        dbus.socket | dbus-broker | systemd-journald | systemd-udevd | systemd-udev-trigger) ;;
+        systemd-remount-fs | systemd-modules-load | systemd-sysctl | systemd-tmpfiles-setup) ;;
+        systemd-user-sessions | corosync | corosync-qdevice | pve-cluster | rrdcached | watchdog-mux) ;;
+        pve-ha-crm | pve-ha-lrm | chrony | chronyd | ntp | ntpd | ntpsec | openntpd | systemd-timesyncd) ;;
+        pvedaemon | pveproxy | pvestatd | pvescheduler | pvesr.timer | spiceproxy | pve-firewall) ;;
+        pvefw-logger | pvenetcommit | pve-firewall-commit | pve-sdn-commit | pve-daily-update) ;;
+        pve-daily-update.timer | cron | crond | pve-guests | pve-manager | qmeventd) ;;
+        pve-query-machine-capabilities | pve-container@* | pve-lxc-syscalld | lxc | lxcfs | lxc-monitord) ;;
+        dnsmasq@* | pve-storage.target | etc-pve.mount | mnt-pve-*.mount | zfs.target | zfs-import*) ;;
+        zfs-mount | ceph.target | ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@*) ;;
+        var-lib-ceph-*.mount) ;;
+        NetworkManager | systemd-networkd | connman | dhcpcd) systemctl is-active --quiet "$1" ;;
+        *) return 1 ;;
+    esac
 }
 
-# print_configured_mtus DIR: prints the interfaces whose MTU is set by the copies of etcnet's files below DIR.
-print_configured_mtus() {
-    query_etcnet mtus "$1"
-}
-
-# print_configured_gateways DIR: prints the routers of the default routes in those copies.
-print_configured_gateways() {
-    query_etcnet gateways "$1"
-}
-
-# --- Only with etcnet: the commands of a network change, for a plan
-
-# plan_network_commands: prints the commands of change_network.
-plan_network_commands() {
-    print_plan_command run systemctl stop "$network_unit"
-    plan_clear_interfaces
-    print_plan_command run systemctl start "$network_unit"
+# describe_restore_unit UNIT VERB...: describes the systemctl commands, for a plan.
+describe_restore_unit() {
+    describe_set_unit "$@"
 }
 
 # list_regular_accounts: prints "NAME UID HOME SHELL" for the local accounts that are not system accounts. As for

@@ -39,7 +39,7 @@ def split_scripts_into_part_files(scripts: Sequence[RenderedScript]) -> dict[str
 
 def _split_script_into_sections(script: RenderedScript) -> Iterator[tuple[str, str]]:
     """Splits a node script into its sections, and yields (file name without extension, text) from top to bottom."""
-    from pvegen.shell.layout import get_former_name
+    from pvegen.shell.layout import is_changing
     from pvegen.shell.runtime import END
 
     title, start, own_part = script.split_head()
@@ -47,8 +47,8 @@ def _split_script_into_sections(script: RenderedScript) -> Iterator[tuple[str, s
     yield from ((f"chapter-{chapter.name}", chapter.text) for chapter in script.chapters)
     # One part per source file: nodes with and without a managed network share most of them.
     for piece in script.runtime.pieces:
-        name = get_former_name(piece.name)
-        yield "runtime-" + name.removeprefix("runtime/").removesuffix(".sh").replace("/", "-"), piece.text
+        section = "change" if is_changing(piece.name) else "inspect"
+        yield f"runtime-{section}-{piece.name.partition('.')[0].replace('/', '-')}", piece.text
     yield "runtime-last-line", END
 
 

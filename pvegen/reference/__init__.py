@@ -51,7 +51,7 @@ def render_messages_page() -> str:
     rows = [
         f"| {escape_markdown(format_text(message + FAILED if message + FAILED in known else message))} "
         f"| {escape_markdown(format_text(name))} |"
-        for name in known
+        for name in sorted(known)
         if name.endswith(DO) and (message := name.removesuffix(DO)) in known and message not in _NOT_FAULTS
     ]
     return "\n".join(["| Message | What to do |", "|---|---|", *rows, ""])

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from pvegen.shell import layout, quote
+from pvegen.shell import quote
 from pvegen.shell.snippets import read_builtin_file
 
 
 def read_awk_program(*names: str) -> str:
     """Join the files snippets/NAME.awk into one program. A comment above each says where it comes from."""
     paths = [f"{name}.awk" for name in names]
-    return "\n".join(f"# --- {layout.get_former_name(path)}\n{read_builtin_file(path).decode()}" for path in paths)
+    return "\n".join(f"# --- {path}\n{read_builtin_file(path).decode()}" for path in paths)
 
 
 def quote_awk_program(*names: str) -> quote.Sh:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import tomllib
 from collections.abc import Iterator
@@ -33,18 +32,7 @@ def list_files(suffix: str = "") -> tuple[str, ...]:
     """Returns the sorted paths of the built-in files that end with `suffix`, relative to the snippets folder."""
     if suffix:
         return tuple(path for path in list_files() if path.endswith(suffix))
-    return tuple(sorted(_walk_folder(find_snippets_folder(), ""), key=get_former_name))
-
-
-@cache
-def _load_former_names() -> dict[str, str]:
-    with open(os.path.join(find_snippets_folder(), "former_names.json"), "rb") as file:
-        return dict(json.load(file))
-
-
-def get_former_name(path: str) -> str:
-    """Returns the path that a file had before the move, which still determines the order and names in built files."""
-    return _load_former_names().get(path, path)
+    return tuple(sorted(_walk_folder(find_snippets_folder(), "")))
 
 
 def _walk_folder(root: str, place: str) -> Iterator[str]:

@@ -31,8 +31,9 @@ _MAKERS = (
     "awk.py", "layout.py", "call_comments.py", "library.py",
     "../describe/model/description.py", "../pve/harmless.py", "../pve/harmless.toml", "../pve/units.py",
 )  # fmt: skip
-# The runtime begins with these files, and its two sections with the other two. All others may be in any order.
-_FIRST_FILES = ("engine/header.runtime.sh", "engine/section.runtime.change.sh", "engine/section.runtime.sh")
+# The order of the runtime's files matters only for these: its first file, and the first one of each section.
+_HEADER = "engine/header.runtime.sh"
+_SECTION_HEADINGS = ("engine/section.runtime.change.sh", "engine/section.runtime.sh")
 # The runtime files in this folder are linked only if a script manages an interface, and those in a subfolder
 # that is named after a network manager only for that manager.
 _NETWORK_FOLDER = "network"
@@ -183,13 +184,14 @@ def _is_linked_for_manager(path: str, manager: str) -> bool:
     return subfolder == manager if subfolder in MANAGERS else manager != NO_NETWORK
 
 
-def _rank_runtime_file(path: str) -> tuple[object, ...]:
-    former = layout.get_former_name(path).split("/")
-    return path != _FIRST_FILES[0], former[1], len(former), former[2:3] != ["network"], former
+def _rank_runtime_file(path: str) -> tuple[bool, ...]:
+    """Returns the sort key of a runtime file. Each section has its heading first, and then the engine."""
+    return path != _HEADER, not layout.is_changing(path), path not in _SECTION_HEADINGS, not path.startswith("engine/")
 
 
-def _rank_chapter_file(path: str) -> tuple[object, ...]:
-    return tuple(layout.get_former_name(path).split("/"))
+def _rank_chapter_file(path: str) -> tuple[str, bool, int]:
+    """Returns the sort key of a chapter's file: NAME.sh is the first, and the state-changing files are the last."""
+    return layout.get_stem(path), layout.is_changing(path), path.count(".")
 
 
 def _group_by_file(definitions: Iterable[library.Definition]) -> Iterator[Piece]:

@@ -26,7 +26,7 @@ get_firewall_path() {
     esac
 }
 
-# merge_firewall: sets $firewall_records to the output of awk/pve_firewall/merge.awk, and $firewall_checksum to that of
+# merge_firewall: sets $firewall_records to the output of firewall/merge.awk, and $firewall_checksum to that of
 # the files that it has read.
 merge_firewall() {
     firewall_checksum=$(print_firewall_checksum)
@@ -71,7 +71,7 @@ list_managed_firewall_files() {
     done
 }
 
-# print_firewall_files present|merged: prints that version of the managed files, for awk/pve_firewall/model.awk.
+# print_firewall_files present|merged: prints that version of the managed files, for firewall/model.awk.
 print_firewall_files() {
     for printed_file in $(list_managed_firewall_files); do
         printf '%s\n' "@manage $printed_file" "@file $printed_file"

@@ -15,7 +15,7 @@ has_loaded_rules() {
 }
 
 # print_firewall_probe: prints a program that asks a node's daemon. The guard of a trial runs it too. Its output and
-# exit status are those of awk/pve_firewall/loaded.awk.
+# exit status are those of firewall/loaded.awk.
 print_firewall_probe() {
     # Neither text contains a single quote: parse_rule accepts none.
     printf "program='%s'\nrules='%s'\n" "$awk_firewall_loaded" "$(list_firewall_records rule | sed 's/^/@rule /')"

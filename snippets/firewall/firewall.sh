@@ -3,7 +3,7 @@
 # are replaced together: Proxmox VE's commands would pass through states that nobody has described.
 # CHAPTER firewall {{ digest }}
 
-# The described lines that want_firewall applies. See awk/pve_firewall/model.awk below.
+# The described lines that want_firewall applies. See firewall/model.awk below.
 firewall_lines=''
 
 # want_firewall_lines TEXT...: describes lines of the firewall's files, for the next want_firewall.

@@ -70,7 +70,7 @@ verify_open_traffic() {
     if [ -n "$missing_rules" ]; then note "also: "{{ m("firewall.blocks_overlay", rules=v("$missing_rules")) }}; fi
 }
 
-# judge_flows present|merged FLOWS: prints the output of awk/pve_firewall/flows.awk for that version of the files.
+# judge_flows present|merged FLOWS: prints the output of firewall/flows.awk for that version of the files.
 judge_flows() {
     if [ -z "$2" ]; then return 0; fi
     {
@@ -82,7 +82,7 @@ judge_flows() {
         echo "limited "{{ m("firewall.unreadable") }}
 }
 
-# list_ceph_flows: prints the connections of the Ceph in ceph.conf, in the format of awk/pve_firewall/overlays.awk.
+# list_ceph_flows: prints the connections of the Ceph in ceph.conf, in the format of firewall/overlays.awk.
 list_ceph_flows() {
     if [ ! -s /etc/pve/ceph.conf ]; then return 0; fi
     read_ceph_conf | awk '
@@ -102,7 +102,7 @@ list_ceph_flows() {
         END { if (!is_known) print_public_flows("*") }'
 }
 
-# list_overlay_flows DESCRIBED: prints the output of awk/pve_firewall/overlays.awk.
+# list_overlay_flows DESCRIBED: prints the output of firewall/overlays.awk.
 list_overlay_flows() {
     {
         for sdn_kind in zones controllers fabrics; do

@@ -1,4 +1,4 @@
-# The TAP output of node scripts, which runtime/inspect/14-tap.sh writes.
+# The TAP output of node scripts, which engine/output/tap.runtime.sh writes.
 
 # awk_tap: classifies each line for the rules that follow it, and leaves $0 unchanged. TapKind and TapText are:
 #   version  the first line                       subtest  the start of a step, whose name stays in TapStep

@@ -8,7 +8,7 @@ import pytest
 from helpers import workstation
 
 OUTPUT_VARIABLES = "tap|shown|top|bad|points|points_bad|points_todo|subtest"
-OUTPUT_FILES = ("engine/output/", "engine/main.", "engine/arguments.", "engine/exit.")
+OUTPUT_FILES = ("engine/output/", "engine/main.", "engine/arguments.", "engine/exit.", "engine/builds.")
 SNIPPETS = workstation.ROOT / "snippets"
 
 

@@ -118,8 +118,13 @@ def test_released_snippets_render_complete_scripts(
     for script in scripts.values():
         steps = script.own.partition("\neach_step() {")[2]
         assert steps and (functions & {*find_shell_command_names(steps)}) - {*FUNCTION.findall(script.text)} == set()
-    used = {snippet for script in scripts.values() for _, snippet in script.origins}
-    assert {f"steps/{path.name}" for path in (release / "snippets/steps").glob("*.sh")} - used == set()
+    used = {
+        layout.get_stem(snippet)
+        for script in scripts.values()
+        for _, snippet in script.origins
+        if layout.get_kind(snippet) == "step"
+    }
+    assert {path.stem for path in (release / "snippets/steps").glob("*.sh")} - used == set()
 
 
 def test_released_snippets_build_runbooks_and_helper_scripts(release: Path, tmp_path: Path) -> None:

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d8d1fe39519c07a5f3cb2320a3aac2a692130716bae5b3138a6c6edf282d97f9'
+digest='606189ee83172312b2001ef47067f849cf8030b021e04d00d5148a8670dc3877'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

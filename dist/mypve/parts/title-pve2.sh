@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='354d99747479ad30c2e063d9f81ca1df50816fdfdf2e5dc8bfb4508d48e2c33d'
+digest='a6a72ed953a3220df865e73d50b5a8b84921c05b12e2ab9a75b49a89bb142304'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

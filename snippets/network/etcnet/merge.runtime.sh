@@ -11,7 +11,7 @@ awk_etcnet_main={{ awk("network/etcnet/print", "network/etcnet/main") }}
 awk_etcnet_queries={{ awk("network/etcnet/queries") }}
 
 # new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
-# one aspect of the change (see awk/etcnet/print.awk above).
+# one aspect of the change (see network/etcnet/print.awk above).
 new_network() {
     resolver_differs=''
     if command -v lacks_servers >/dev/null; then resolver_differs=$(lacks_servers); fi
@@ -86,7 +86,7 @@ print_described_files() {
     )
 }
 
-# query_etcnet QUERY [DIR]: answers a query (see awk/etcnet/queries.awk above) about the files of all interfaces, or
+# query_etcnet QUERY [DIR]: answers a query (see network/etcnet/queries.awk above) about the files of all interfaces, or
 # about their copies below DIR.
 query_etcnet() {
     (cd "${2:-}/etc/net/ifaces" 2>/dev/null &&

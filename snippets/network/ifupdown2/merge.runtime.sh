@@ -1,7 +1,7 @@
 # --- ifupdown only: merging the description into /etc/network/interfaces
 
 # new_network whole|moves|addresses|leases [everywhere]: prints the new file, or one aspect of the change (see
-# awk/interfaces/merge.awk below). "everywhere" treats the included files as part of the file, as network_text does.
+# network/interfaces/merge.awk below). "everywhere" treats the included files as part of the file, as network_text does.
 new_network() {
     merge_output=$1
     if [ -n "${2:-}" ]; then

@@ -1,6 +1,6 @@
 # --- ifupdown only: reading /etc/network/interfaces
 
-# query_interfaces QUERY [FILE...]: prints the answer to a query (see awk/interfaces/queries.awk below). Without files,
+# query_interfaces QUERY [FILE...]: prints the answer to a query (see interfaces/queries.awk below). Without files,
 # it reads /etc/network/interfaces and the files that it includes.
 query_interfaces() {
     if [ "$#" = 1 ]; then

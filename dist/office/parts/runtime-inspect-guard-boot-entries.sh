@@ -4,7 +4,7 @@
 
 # shellcheck disable=SC2016 # awk text
 awk_grub_entries='
-# --- awk/kernel/grub_entries.awk
+# --- guard/grub_entries.awk
 # Reads a grub.cfg, and prints "NAME STATE FILES PARAMETERS..." for the entry that GRUB starts by itself, whose NAME is
 # "default", and for the ordinary entry of each installed kernel, whose NAME is that of the image.
 #

@@ -4,7 +4,7 @@
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_state_lines='
-# --- awk/running/state_lines.awk
+# --- network/running/state_lines.awk
 # State lines. The running network, the described network and the difference
 # between the two share one format: each line is the command that creates one
 # piece of state. A line can therefore be compared, shown and executed.
@@ -105,7 +105,7 @@ function strip_tag(line) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_heirs='
-# --- awk/running/heirs.awk
+# --- network/running/heirs.awk
 # The described network, and which interface takes over the addresses of which.
 # The interface that takes over is called the heir. Typically a new bridge is
 # the heir of its NIC. Routes and other settings follow the addresses.
@@ -165,7 +165,7 @@ function find_topmost(name) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_mentions='
-# --- awk/running/mentions.awk
+# --- network/running/mentions.awk
 # Which addresses and names a set of configuration files mentions. This needs no
 # knowledge of their format, so it serves ifupdown, etcnet and keepalived alike.
 #
@@ -204,7 +204,7 @@ function get_identifying_word(item) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_read_ip_output='
-# --- awk/running/read_ip_output.awk
+# --- network/running/read_ip_output.awk
 # Converts the output of ip(8) into state lines (state_lines.awk). Leaves out
 # whatever the kernel creates by itself. The input is, in this order:
 #
@@ -281,7 +281,7 @@ function print_address(entry,    word, count, i, line) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_read_settings='
-# --- awk/running/read_settings.awk
+# --- network/running/read_settings.awk
 # Converts permanent neighbour entries and kernel settings into state lines
 # (state_lines.awk). The input is the output of "ip neighbour show", and that of
 # "grep -H" on files below /proc/sys/net.
@@ -298,7 +298,7 @@ $2 == "dev" && $4 == "proxy" { print "ip neighbour replace proxy", $1, "dev", $3
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_missing='
-# --- awk/running/missing.awk
+# --- network/running/missing.awk
 # Prints the commands that turn the running state into the wanted state.
 #
 # Input: the running state lines, a line "wanted", and the wanted state lines.

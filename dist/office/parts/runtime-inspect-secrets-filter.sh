@@ -3,7 +3,7 @@
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_secrets='
-# --- awk/secrets/text.awk
+# --- secrets/text.awk
 # Hides secrets in free text, such as messages, commands and their output. Free text has no list of harmless forms, so a
 # secret is recognized by the name before it. A name hides one value, and never a part of another argument or line.
 #
@@ -87,7 +87,7 @@ function hide_named_setting(text,    lower) {
     return substr(text, 1, RSTART + RLENGTH - 2) "(hidden)"
 }
 
-# --- awk/secrets/keywords.awk
+# --- secrets/keywords.awk
 # What is known to be harmless in a node'\''s files. To show another setting in diffs, add its keyword here.
 
 # Returns a regular expression for the harmless keywords of a file, in lower case and with "-" for "_". The keyword of
@@ -141,7 +141,7 @@ function is_harmless_url_directory(name) {
         tolower(name) ~ /^(pub|linux|distributions|alt|altlinux|[pc][0-9][0-9.f]*|branch)$/
 }
 
-# --- awk/secrets/lines.awk
+# --- secrets/lines.awk
 # Hides whatever is not known to be harmless (keywords.awk) in a line of a node'\''s file. No line affects another one.
 #
 # IsQuotation: the line is quoted in a refusal, and must be recognizable without its neighbours. Its first word and its
@@ -226,7 +226,7 @@ function hide_rest(text,    done) {
     return done
 }
 
-# --- awk/secrets/places.awk
+# --- secrets/places.awk
 # Finds the file and line of a quotation, so that the reader can look up what is hidden.
 #
 # A quotation is not a copy: it may be one command of a line, without quotes, and with the name of an interface in place
@@ -284,7 +284,7 @@ function split_into_words(text, words) {
     return split(text, words, " ")
 }
 
-# --- awk/secrets/filter.awk
+# --- secrets/filter.awk
 # The filter for everything that leaves a script. Form is one of:
 #   text       messages, commands and TAP
 #   plan       lines of a plan, which also lose their trailing spaces. OwnSigns lists the first words of the lines that

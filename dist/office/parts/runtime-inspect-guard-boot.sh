@@ -2,7 +2,7 @@
 
 # shellcheck disable=SC2016 # awk text
 awk_entry_faults='
-# --- awk/kernel/entry_faults.awk
+# --- guard/entry_faults.awk
 # Prints "VERDICT FAULT DETAIL" for the kernel command line on its input, or "works". The running command line is known
 # to work, so only a difference from it counts. DETAIL is never a value, which may be a secret, except that of root=.
 # The environment has:
@@ -70,7 +70,7 @@ function is_among(word, list) {
 '
 # shellcheck disable=SC2016 # awk text
 awk_text_options='
-# --- awk/kernel/text_options.awk
+# --- guard/text_options.awk
 # Reads the configuration of modprobe, and prints "MODULE NAME" for each module option whose value is neither a number
 # (kstrtoull in kstrtox.c of the kernel) nor a list of numbers. The environment has:
 #   modules     the modules whose options count, between spaces

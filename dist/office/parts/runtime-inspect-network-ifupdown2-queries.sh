@@ -1,6 +1,6 @@
 # --- ifupdown only: reading /etc/network/interfaces
 
-# query_interfaces QUERY [FILE...]: prints the answer to a query (see awk/interfaces/queries.awk below). Without files,
+# query_interfaces QUERY [FILE...]: prints the answer to a query (see interfaces/queries.awk below). Without files,
 # it reads /etc/network/interfaces and the files that it includes.
 query_interfaces() {
     if [ "$#" = 1 ]; then
@@ -115,7 +115,7 @@ print_device_scripts() {
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_interfaces_model='
-# --- awk/interfaces/model.awk
+# --- network/interfaces/model.awk
 # The model of a file in the format of interfaces(5).
 #
 # A file is a circular list of lines. awk has no records, so each line and
@@ -321,7 +321,7 @@ function count_in_scope(line, scope,    settings, i, count) {
     return count + 0
 }
 
-# --- awk/interfaces/options.awk
+# --- network/interfaces/options.awk
 # The options that we know. This is the place to add one.
 
 # Returns the scope of an option (see model.awk). KEY is in canonical spelling.
@@ -373,7 +373,7 @@ function normalize_value(key, words,    modes) {
     return words
 }
 
-# --- awk/interfaces/parse.awk
+# --- network/interfaces/parse.awk
 # From text to the model. Edits never patch the fields of a line: they give it
 # a new text and parse that, so text and meaning cannot diverge.
 #
@@ -558,7 +558,7 @@ function format_logical_line(line,    text) {
     return text
 }
 
-# --- awk/interfaces/ports.awk
+# --- network/interfaces/ports.awk
 # The value of bridge-ports and bond-slaves: names, "none", and patterns after the words "regex" and "glob"
 # (bridge-utils-interfaces(5); parse_port_list in ifupdownaddons/modulebase.py of ifupdown2).
 
@@ -618,7 +618,7 @@ function is_simple_regex(pattern) {
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_interfaces_queries='
-# --- awk/interfaces/queries.awk
+# --- network/interfaces/queries.awk
 # Answers a question about the files that are given as operands.
 #
 #   awk -v Query=QUERY -v Classic= "$program" FILE...

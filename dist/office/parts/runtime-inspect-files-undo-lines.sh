@@ -3,7 +3,7 @@
 
 # shellcheck disable=SC2016 # awk text
 awk_lines='
-# --- awk/files/lines.awk
+# --- files/lines.awk
 # Sets single lines of a file, and restores those that are no longer described. It reads three parts:
 #   wanted   "start TEXT" and "line TEXT" for each described line
 #   record   "start TEXT" for each line that we have set, "first TEXT" unless we appended it, and "written TEXT" for

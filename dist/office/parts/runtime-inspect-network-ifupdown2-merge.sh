@@ -1,7 +1,7 @@
 # --- ifupdown only: merging the description into /etc/network/interfaces
 
 # new_network whole|moves|addresses|leases [everywhere]: prints the new file, or one aspect of the change (see
-# awk/interfaces/merge.awk below). "everywhere" treats the included files as part of the file, as network_text does.
+# network/interfaces/merge.awk below). "everywhere" treats the included files as part of the file, as network_text does.
 new_network() {
     merge_output=$1
     if [ -n "${2:-}" ]; then
@@ -59,7 +59,7 @@ print_resolver_state() {
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_interfaces_merge='
-# --- awk/interfaces/merge.awk
+# --- network/interfaces/merge.awk
 # Merges a described network into /etc/network/interfaces. The program runs no command.
 #
 #   awk -v Output=whole -v Classic= "$program" - FILE...
@@ -141,7 +141,7 @@ function print_interfaces_beside_leases(    stanzas, count, i, name, options, se
     }
 }
 
-# --- awk/interfaces/edit.awk
+# --- network/interfaces/edit.awk
 # The edits that make the file agree with the description.
 #
 # File and Wanted are the two parsed files. Beside them there are only:
@@ -359,7 +359,7 @@ function get_wanted_text(want) {
     return Line[Setting[want, "line"], "text"]
 }
 
-# --- awk/interfaces/edit_moves.awk
+# --- network/interfaces/edit_moves.awk
 # Moving the addresses of one interface to another, its heir; typically
 # from a NIC to its new bridge. Routes go along, link settings stay, and edit_hooks.awk divides the hooks.
 
@@ -481,7 +481,7 @@ function has_known_method(stanza) {
         Stanza[stanza, "method"] == ""
 }
 
-# --- awk/interfaces/edit_addresses.awk
+# --- network/interfaces/edit_addresses.awk
 # Giving an interface its described address.
 
 function ensure_address(stanza, want,    have) {
@@ -677,7 +677,7 @@ function gives_foreign_address(line,    settings, i) {
     return 0
 }
 
-# --- awk/interfaces/edit_hooks.awk
+# --- network/interfaces/edit_hooks.awk
 # Dividing the hooks of an interface between the device and the heir of its addresses (edit_moves.awk).
 #
 # On the way up, all hooks of the device run before those of its heir; on the way down, after them. So a hook may
@@ -814,7 +814,7 @@ function hides_device(line, name,    settings, i, text, has_variable, may_assign
     return has_variable && may_assign && !is_link_line(line)
 }
 
-# --- awk/interfaces/edit_routes.awk
+# --- network/interfaces/edit_routes.awk
 # Giving an interface its described gateways and routes.
 
 function ensure_route(stanza, want,    present, count, i, have) {
@@ -874,7 +874,7 @@ function replace_router(command, router,    words, at) {
     return substr(command, 1, at) replace_addresses(substr(command, at + 1), router)
 }
 
-# --- awk/interfaces/edit_ports.awk
+# --- network/interfaces/edit_ports.awk
 # Giving a bridge or bond its described ports and VLANs.
 
 # Ports that nobody describes stay, so a longer list than the described one is fine.
@@ -1031,7 +1031,7 @@ function has_vlan(ranges, id,    parts, i, bounds, last) {
     return 0
 }
 
-# --- awk/interfaces/edit_mtu.awk
+# --- network/interfaces/edit_mtu.awk
 # Giving an interface its described MTU, and keeping an MTU that is not described.
 
 # A command or a script that sets another MTU would have the last word over the option.
@@ -1132,7 +1132,7 @@ function ensure_default_mtu(name, size,    stanza) {
     add_line(stanza ? stanza : append_stanza("iface " name " inet manual"), "\tmtu " size)
 }
 
-# --- awk/interfaces/edit_lines.awk
+# --- network/interfaces/edit_lines.awk
 # The elementary changes that the edits are made of. Those that alter a stanza
 # record its interface as changed.
 

@@ -2,7 +2,7 @@
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_references='
-# --- awk/running/references.awk
+# --- network/running/references.awk
 # Prints the lines that refer to an interface or address and would stop working once
 # another one takes its place. A line is harmless if the same line exists for the
 # new one, or if it only configures the device, which stays.
@@ -102,7 +102,7 @@ function count_link_commands_in_script(path,    line, count, total) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_unreachable_routes='
-# --- awk/running/unreachable_routes.awk
+# --- network/running/unreachable_routes.awk
 # Prints the routes whose router can be reached only through an address that is
 # being replaced, unless the description replaces those routes too.
 #
@@ -156,7 +156,7 @@ function stays_reachable(router, name,    i) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_unconfigured='
-# --- awk/running/unconfigured.awk
+# --- network/running/unconfigured.awk
 # Prints the addresses and routes of one interface that no network file mentions,
 # as "address A, route B". Somebody added them manually, or an unknown program did.
 #
@@ -183,7 +183,7 @@ function is_unconfigured(item) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_dependents='
-# --- awk/running/dependents.awk
+# --- network/running/dependents.awk
 # Prints the interfaces and programs that depend on one interface or address.
 #
 # Variables:

@@ -2,7 +2,7 @@
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_floating='
-# --- awk/running/floating.awk
+# --- network/running/floating.awk
 # Copies the running state lines, except for floating addresses: those that
 # keepalived, ucarp or Pacemaker give to whichever node is up. Another node may
 # hold such an address by the time we would restore it.
@@ -25,7 +25,7 @@ function is_floating(address) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_carry_over='
-# --- awk/running/carry_over.awk
+# --- network/running/carry_over.awk
 # Prints the state lines that must still be in effect after a network change,
 # although nobody has described them. They are rewritten for the interface that
 # has the address afterwards (heirs.awk). Two kinds of state are let go: what only
@@ -157,7 +157,7 @@ function is_restored_by_rollback(item,    word) {
     return !is_mentioned("new", word) && (!is_mentioned("files", word) || is_mentioned("old", word))
 }
 
-# --- awk/running/carry_routes.awk
+# --- network/running/carry_routes.awk
 # Part of carry_over.awk: addresses, routes and routing rules.
 
 function carry_address(item,    name, address) {
@@ -215,7 +215,7 @@ function is_superseded_gateway(item,    family, name, is_first, is_first_of_inte
     return is_first && (family in HasDescribedGateway)
 }
 
-# --- awk/running/carry_links.awk
+# --- network/running/carry_links.awk
 # Part of carry_over.awk: link attributes and kernel settings.
 
 function carry_link(item,    name, key) {

@@ -2,7 +2,7 @@
 
 # shellcheck disable=SC1003,SC1004,SC2016,SC2034 # awk text; used by the files that follow
 awk_common='
-# --- awk/common/words.awk
+# --- shared/words.awk
 # Lists of words. awk cannot return an array, so a short list is a string
 # with one space between its words.
 
@@ -66,7 +66,7 @@ function ends_in_file_path(text) {
     return text ~ /(^|[ \t\n"\047=<>(.}])\/[^ \t\n]*$/ && text !~ /net\/[a-z0-9]+\/(conf|neigh)\/["\047]?$/
 }
 
-# --- awk/common/addresses.awk
+# --- shared/addresses.awk
 # IP addresses. Each has exactly one canonical form, the one that ip(8) prints
 # (RFC 5952), so that addresses can be compared as strings.
 
@@ -186,7 +186,7 @@ function replace_addresses(text, successor,    done, word, address) {
     return done text
 }
 
-# --- awk/common/commands.awk
+# --- network/commands.awk
 # Lines of shell commands, as they occur in hooks (up, post-down and so on) and in scripts.
 # This is not a shell parser. It knows enough to tell the commands of a line apart, and
 # whether each is about a device or about its addresses.
@@ -391,7 +391,7 @@ function stands_alone(before, after) {
     return before !~ /[A-Za-z0-9_-]$/ && after !~ /^([A-Za-z0-9_-]|[.\/][0-9])/
 }
 
-# --- awk/common/ip_commands.awk
+# --- network/ip_commands.awk
 # What a command of ip(8), route(8) or ifconfig(8) configures.
 
 # Takes the result of get_command_words. Returns false if the command is none of the kinds

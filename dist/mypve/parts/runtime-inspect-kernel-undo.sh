@@ -3,7 +3,7 @@
 
 # shellcheck disable=SC2016 # awk text
 awk_cmdline='
-# --- awk/kernel/cmdline.awk
+# --- kernel/cmdline.awk
 # Merges parameters into /etc/kernel/cmdline, of which only the first line counts (update_esps in zz-proxmox-boot).
 #
 # A selector is a name, which stands for all words of that name, or one whole word. The environment has:

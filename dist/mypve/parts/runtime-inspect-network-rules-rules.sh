@@ -2,7 +2,7 @@
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_firewall_rules='
-# --- awk/firewall/rules.awk
+# --- network/rules/rules.awk
 # Comparing firewall and routing rules. An administrator writes the options of a
 # rule in another order and spelling than the kernel prints them.
 
@@ -42,7 +42,7 @@ function normalize_rule_word(word,    cidr) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_without_duplicates='
-# --- awk/firewall/without_duplicates.awk
+# --- network/rules/without_duplicates.awk
 # Copies the output of iptables-save, ip6tables-save and "nft list ruleset", in
 # this order. Where iptables uses the nftables backend, nft lists its chains a
 # second time; those are left out.
@@ -58,7 +58,7 @@ $1 == "table" { Family = $2; Table = $3 }
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_restore_lost='
-# --- awk/firewall/restore_lost.awk
+# --- network/rules/restore_lost.awk
 # Prints shell commands that restore the firewall rules that a network change has
 # wiped out, as a hook with "iptables -F" does. They restore whole nftables
 # tables, and each iptables rule at its old position. Rules that a hook of the old

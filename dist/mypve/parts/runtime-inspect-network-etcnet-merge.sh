@@ -2,7 +2,7 @@
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_etcnet_model='
-# --- awk/etcnet/model.awk
+# --- network/etcnet/model.awk
 # The model of etcnet'\''s configuration: one directory for each interface below
 # /etc/net/ifaces, with one file for each kind of setting, and one setting on each line.
 # awk has no records, so each line is a number that indexes the table Line.
@@ -158,7 +158,7 @@ function applies_static_ipv6(method) {
     return method == "" || method ~ /^(dhcp[-, ])?static$/
 }
 
-# --- awk/etcnet/parse.awk
+# --- network/etcnet/parse.awk
 # From text to the model. Edits never patch the meaning of a line: they give it
 # a new text and parse that, so text and meaning cannot diverge.
 
@@ -303,7 +303,7 @@ function scan_shell_words(text, word,    i, char, quote, at, is_word_start) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_etcnet_edits='
-# --- awk/etcnet/edit.awk
+# --- network/etcnet/edit.awk
 # The edits, in their order. Whatever no edit touches is printed as it was read.
 #
 # Facts about the files as they were read, which survey_interface() records before any edit:
@@ -394,7 +394,7 @@ function is_existing_file(name, file) {
     return ((name, file) in Original) || ((name, file) in HasMovedLines)
 }
 
-# --- awk/etcnet/edit_moves.awk
+# --- network/etcnet/edit_moves.awk
 # Moving the addresses of an interface to its heir (running/heirs.awk). Routes,
 # rules, neighbours, kernel settings and name servers go along; link settings stay.
 
@@ -566,7 +566,7 @@ function raise_mtu_of_new_port(name,    upper) {
     if (upper != name && get_mtu(upper) + 0 > 1500) append_line(name, "iplink", "mtu " get_mtu(upper))
 }
 
-# --- awk/etcnet/edit_addresses.awk
+# --- network/etcnet/edit_addresses.awk
 # Giving an interface its described addresses and routes. WANT is a wanted line.
 
 function ensure_address(want,    name, file, have, is_primary) {
@@ -690,7 +690,7 @@ function add_route(want,    line) {
     return line
 }
 
-# --- awk/etcnet/edit_options.awk
+# --- network/etcnet/edit_options.awk
 # Writing the described options, link settings and name servers. WANT is a wanted line.
 # Each ensure_ function returns the line that now satisfies it, or 0 if it needs none.
 
@@ -837,7 +837,7 @@ function ensure_name_server(want,    have, lines, count, i) {
     return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])
 }
 
-# --- awk/etcnet/edit_comments.awk
+# --- network/etcnet/edit_comments.awk
 # Comments that etcnet passes on to ip or sysctl, which then reject the line. A described line gets its
 # comment on a line of its own. Any other such line stays as it is: without effect.
 
@@ -883,7 +883,7 @@ function separate_comment(line,    text, size, comment) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_etcnet_main='
-# --- awk/etcnet/print.awk
+# --- network/etcnet/print.awk
 # From the model to the output.
 
 BEGIN {
@@ -962,7 +962,7 @@ function print_leased_interfaces(    names, count, i, method) {
     }
 }
 
-# --- awk/etcnet/main.awk
+# --- network/etcnet/main.awk
 # Merges a described network into etcnet'\''s files. The program reads no file and
 # runs no command. Its input has sections, each headed by a line "= SECTION":
 #
@@ -1021,7 +1021,7 @@ function read_wanted_line(record,    at, path, line) {
 '
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_etcnet_queries='
-# --- awk/etcnet/queries.awk
+# --- network/etcnet/queries.awk
 # Answers a question about etcnet'\''s files.
 #
 # Input: "NAME/FILE:TEXT" for each line of the files. The variable Query is one of:
@@ -1072,7 +1072,7 @@ function print_gateways(name,    lines, count, i) {
 '
 
 # new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
-# one aspect of the change (see awk/etcnet/print.awk above).
+# one aspect of the change (see network/etcnet/print.awk above).
 new_network() {
     resolver_differs=''
     if command -v lacks_servers >/dev/null; then resolver_differs=$(lacks_servers); fi
@@ -1147,7 +1147,7 @@ print_described_files() {
     )
 }
 
-# query_etcnet QUERY [DIR]: answers a query (see awk/etcnet/queries.awk above) about the files of all interfaces, or
+# query_etcnet QUERY [DIR]: answers a query (see network/etcnet/queries.awk above) about the files of all interfaces, or
 # about their copies below DIR.
 query_etcnet() {
     (cd "${2:-}/etc/net/ifaces" 2>/dev/null &&

@@ -2,7 +2,7 @@
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 ifupdown2 937723a0fd8cfa033898d08d32faa1881c781e38ba7bbcaa2956f98f23a1d1e5
+# RUNTIME 0.7.0 ifupdown2 9deb71171c0934fb96dce017640fc689e812843bb0ef86122dc85fdc33cabf05
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -62,7 +62,7 @@ need_unused_address() {
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_joined_networks='
-# --- awk/running/joined_networks.awk
+# --- network/running/joined_networks.awk
 # Finds networks that a new port would connect to the node'\''s own network: a guest
 # network on the bridge, or the network of a NIC with an undescribed address.
 # Prints "NAME: ADDRESSES AND PORTS" for each interface that has such a network.

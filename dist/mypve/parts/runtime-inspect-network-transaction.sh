@@ -52,7 +52,7 @@ predict_network() {
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_conflicts='
-# --- awk/running/conflicts.awk
+# --- network/running/conflicts.awk
 # Prints the running state of undescribed interfaces that conflicts with the
 # description: a described address, a second default route, or a described VLAN.
 #
