@@ -7,19 +7,6 @@ BEGIN {
     NONE = 0
     SOME = 1
     ALL = 2
-    # The macros and services that include a port about which this program is asked ($pve_fw_macros in PVE::Firewall).
-    Macro["bgp"] = "tcp 179"
-    Macro["bittorrent"] = "tcp 6881:6889"
-    Macro["bittorrent32"] = "tcp 6881:6999"
-    Macro["ceph"] = "tcp 3300,6789,6800:7300"
-    Macro["ospf"] = "ospf"
-    Macro["pmg"] = "tcp 8006"
-    Macro["ssh"] = "tcp 22"
-    Service["bgp"] = 179
-    Service["ssh"] = 22
-    ProtocolName[6] = "tcp"
-    ProtocolName[17] = "udp"
-    ProtocolName[89] = "ospf"
 }
 
 # Sets Chain[1] to Chain[ChainSize] to the enabled rules of a node and the cluster for the direction "IN" or "OUT",
@@ -55,26 +42,6 @@ function get_local_network() {
     return "local_network" in Network ? Network["local_network"] : LocalNetwork
 }
 
-# Returns a rule's coverage of a protocol and a port or range. PORTS is "-" for a protocol without ports.
-function cover_service(entry, protocol, ports,    service, own, coverage) {
-    service = Rule[entry, "proto"] " " Rule[entry, "dport"]
-    if (Rule[entry, "macro"] != "") service = Rule[entry, "macro"] in Macro ? Macro[Rule[entry, "macro"]] : "other"
-    own = get_first_word(service)
-    if (own != "" && (own in ProtocolName ? ProtocolName[own] : tolower(own)) != protocol) return NONE
-    coverage = drop_first_word(service) == "" ? ALL : cover_ports(drop_first_word(service), ports)
-    return Rule[entry, "sport"] == "" ? coverage : get_lower(coverage, SOME)
-}
-
-function cover_ports(list, ports,    wanted, last, items, i, range, end, coverage) {
-    last = split(ports, wanted, ":")
-    for (i = split(list, items, ","); i > 0; i--) {
-        end = split(items[i] in Service ? Service[items[i]] : items[i], range, ":")
-        if (range[1] + 0 <= wanted[1] + 0 && range[end] + 0 >= wanted[last] + 0) return ALL
-        if (range[1] + 0 <= wanted[last] + 0 && range[end] + 0 >= wanted[1] + 0) coverage = SOME
-    }
-    return coverage + 0
-}
-
 # Returns the coverage of a network by the source or destination of a rule. PREFIX is a result of format_prefix.
 function cover_addresses(text, prefix,    items, i, own, coverage) {
     if (text == "") return ALL
@@ -91,15 +58,22 @@ function cover_addresses(text, prefix,    items, i, own, coverage) {
 }
 
 # In an IP set, the smallest matching network decides.
-function cover_by_ipset(name, prefix,    list, i, is_member, smallest, has_inside) {
-    list = "have" SUBSEP "cluster" SUBSEP "ipset " name
-    for (i = 1; i <= Size[list]; i++) is_member[Key[list, i]] = Value[list, i] !~ /^!/
-    if (name == "management") is_member[format_prefix(get_local_network())] = 1
+function cover_by_ipset(name, prefix,    i, is_member, smallest, has_inside) {
+    read_members(name, is_member)
     for (i in is_member)
         if (contains(i, prefix) && length(i) > length(smallest)) smallest = i
         else if (contains(prefix, i)) has_inside[is_member[i]] = 1
     if (smallest != "" && is_member[smallest]) return 0 in has_inside ? SOME : ALL
     return 1 in has_inside ? SOME : NONE
+}
+
+# Fills IS_MEMBER with the present and the described networks of an IP set: 1 for a member, and 0 for an exception.
+function read_members(name, is_member,    sides, side, list, i) {
+    for (side = split("want have", sides, " "); side > 0; side--) {
+        list = sides[side] SUBSEP "cluster" SUBSEP "ipset " name
+        for (i = 1; i <= Size[list]; i++) is_member[Key[list, i]] = Value[list, i] !~ /^!/
+    }
+    if (name == "management") is_member[format_prefix(get_local_network())] = 1
 }
 
 function cover_by_range(first, last, prefix,    lowest, highest) {

@@ -25,28 +25,46 @@ function is_accepting(entry) {
     return Rule[entry, "type"] != "GROUP" && Rule[entry, "action"] == "ACCEPT" && Value[entry] !~ /^[|]/
 }
 
-# Reports an undescribed rule that comes before a described one. A node's rules and the group pvegen come before all
-# rules of the cluster (enable_host_firewall in PVE::Firewall).
-function report_precedence(entry, following,    effect, other) {
-    if (Value[entry] ~ /^[|]/) return
-    effect = compare_with_rules(entry, Want, following)
-    if (File != "cluster" || Section == "group pvegen") {
-        other = compare_with_rules(entry, "want" SUBSEP "cluster" SUBSEP "rules", 1)
-        if (effect != "overrides" && other != "") effect = other
+# Returns "overrides" if an undescribed rule can change the verdict of a described one, "precedes" if it only comes
+# before one, or "". FOLLOWING is the number of the first described rule after it.
+function find_precedence(entry, following,    rules, i, is_decided) {
+    Precedence = ""
+    for (i = expand_rule(entry, rules); i > 0 && Precedence != "overrides"; i--) {
+        is_decided = compare_with_list(entry, rules, i, Want, following)
+        # The rules of a node and the group pvegen precede those of the cluster (enable_host_firewall).
+        if (!is_decided && (File != "cluster" || Section == "group pvegen"))
+            compare_with_list(entry, rules, i, "want" SUBSEP "cluster" SUBSEP "rules", 1)
     }
-    if (effect != "") print effect, format_entry_name(entry)
+    return Precedence
 }
 
-# Returns "overrides", "precedes" or "" for the rules of a list from number FIRST on.
-function compare_with_rules(entry, list, first,    i, other, effect, has_group) {
-    for (i = first; i <= Size[list]; i++) {
-        other = list SUBSEP i
-        has_group = Rule[entry, "type"] == "GROUP" || Rule[other, "type"] == "GROUP"
-        if (Value[other] ~ /^[|]/ || !has_group && Rule[entry, "type"] != Rule[other, "type"]) continue
-        if (Rule[entry, "action"] != Rule[other, "action"] && !are_disjoint(entry, other)) return "overrides"
-        effect = "precedes"
+# Compares RULES[NUMBER] of an entry with the described rules of a list, and sets Precedence. Returns whether the rules
+# of later lists no longer matter: one is overridden, or one matches all of its packets.
+function compare_with_list(entry, rules, number, list, following,    i, others, count, at, coverage) {
+    for (i = list in HasOwnGroup ? 0 : 1; i <= Size[list]; i++) {
+        if (Rule[entry, "type"] == "GROUP" && Rule[entry, "action"] == Rule[list, i, "action"]) continue
+        count = expand_rule(list SUBSEP i, others)
+        for (at = 1; at <= count; at++) {
+            if (Rule[others[at], "type"] != Rule[rules[number], "type"]) continue
+            coverage = cover_rule(others, at, rules, number)
+            if (i >= following) {
+                Precedence = "precedes"
+                if (coverage != NONE && Rule[others[at], "action"] != Rule[rules[number], "action"])
+                    Precedence = "overrides"
+            }
+            if (coverage == ALL || Precedence == "overrides") return 1
+        }
     }
-    return effect
+    return 0
+}
+
+# Returns whether a rule of one entry may block packets that a rule of the other accepts.
+function may_block(one, other,    rules, others, i, count, at) {
+    count = expand_rule(other, others)
+    for (i = expand_rule(one, rules); i > 0; i--)
+        for (at = 1; at <= count && !is_accepting(rules[i]); at++)
+            if (is_accepting(others[at]) && cover_rule(rules, i, others, at) != NONE) return 1
+    return 0
 }
 
 # Remembers an undescribed rule that may accept connections. FOLLOWING is as for put_undescribed.
@@ -60,26 +78,16 @@ function remember_kept_rule(entry, following) {
 
 # Reports each remembered rule that follows a rule in IsNewBlock. A trial cannot detect that loss: it tests only logins,
 # and established connections, such as Ceph's, continue.
-function report_shadowed_rules(    i, entry, block, part, is_before, has_group) {
+function report_shadowed_rules(    i, entry, block, part, is_before) {
     for (i = 1; i <= KeptCount; i++) {
         entry = Kept[i]
         for (block in IsNewBlock) {
             split(block, part, SUBSEP)
             is_before = part[2] != "cluster" && KeptList[entry] == "want" SUBSEP "cluster" SUBSEP "rules"
             if (KeptList[entry] SUBSEP part[4] == block) is_before = part[4] + 0 < KeptBefore[entry]
-            has_group = Rule[entry, "type"] == "GROUP" || Rule[block, "type"] == "GROUP"
-            if (!is_before || !has_group && Rule[entry, "type"] != Rule[block, "type"]) continue
-            if (are_disjoint(entry, block)) continue
+            if (!is_before || !may_block(block, entry)) continue
             print "shadowed", KeptName[entry]
             break
         }
     }
-}
-
-# Returns whether two rules are known to match different packets.
-function are_disjoint(one, other,    protocols, ports) {
-    protocols = Rule[one, "proto"] " " Rule[other, "proto"]
-    ports = Rule[one, "dport"] " " Rule[other, "dport"]
-    if (protocols ~ /^(tcp|udp|icmp) (tcp|udp|icmp)$/ && Rule[one, "proto"] != Rule[other, "proto"]) return 1
-    return ports ~ /^[0-9]+ [0-9]+$/ && Rule[one, "dport"] != Rule[other, "dport"]
 }

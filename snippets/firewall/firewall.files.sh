@@ -3,9 +3,9 @@
 # shellcheck disable=SC2016 # awk text
 awk_firewall_addresses={{ awk("shared/words", "shared/addresses") }}
 # shellcheck disable=SC2016 # awk text
-awk_firewall_model={{ awk("firewall/model") }}
+awk_firewall_model={{ awk("firewall/model", "firewall/chains", "firewall/services") }}
 # shellcheck disable=SC2016 # awk text
-awk_firewall_merge={{ awk("firewall/merge", "firewall/effects") }}
+awk_firewall_merge={{ awk("firewall/merge", "firewall/effects", "firewall/overlap") }}
 
 # read_firewall_state: sets $enabled to the cluster's option "enable", or to nothing if the option is unset.
 read_firewall_state() {
@@ -33,7 +33,8 @@ merge_firewall() {
     vital_ports="22 8006 $(print_login_connection | cut -d ' ' -f 4)"
     if [ -s /etc/pve/ceph.conf ]; then vital_ports="$vital_ports 3300 6789 6800"; fi
     firewall_records=$(print_firewall_input |
-        awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" "$awk_firewall_addresses$awk_firewall_model$awk_firewall_merge") ||
+        awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" -v LocalNetwork="$(get_detected_network)" \
+            "$awk_firewall_addresses$awk_firewall_model$awk_firewall_merge") ||
         stop {{ m("firewall.unreadable") }}
 }
 

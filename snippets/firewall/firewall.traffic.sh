@@ -2,8 +2,6 @@
 # expire after it has ended
 
 # shellcheck disable=SC2016 # awk text
-awk_firewall_chains={{ awk("firewall/chains") }}
-# shellcheck disable=SC2016 # awk text
 awk_firewall_flows={{ awk("firewall/flows") }}
 # shellcheck disable=SC2016 # awk text
 awk_firewall_overlays={{ awk("firewall/overlays") }}
@@ -17,7 +15,9 @@ need_ceph_not_blocked() {
 
 # keeps_no_ceph [unless-off]: returns whether the lines described so far cannot block a Ceph on these nodes.
 keeps_no_ceph() {
-    keeps_flows_open "$(list_ceph_flows)" "${1:-}"
+    keeps_flows_open "$(list_ceph_flows)" "${1:-}" || return 1
+    # A network that was open only to some hosts has the same verdict after it has lost one of them.
+    if [ "${enabled:-}" = 1 ]; then keeps_flows_open "$(list_ceph_peer_flows)"; fi
 }
 
 # need_overlays_not_blocked DESCRIBED [unless-off]: requires that the firewall cannot block VXLAN or a routing protocol.
@@ -32,7 +32,7 @@ keeps_overlays_open() {
 }
 
 # keeps_flows_open FLOWS [unless-off]: returns whether the change lets the flows pass, and sets $actual to the missing
-# rules. A change that needs no trial only must not make matters worse.
+# rules. If the firewall is already enabled, only a verdict that gets worse counts.
 keeps_flows_open() {
     if [ -z "$1" ]; then return 0; fi
     new_enable='' is_removing=''
@@ -44,11 +44,11 @@ keeps_flows_open() {
     if may_remove_firewall_objects; then is_removing=1; fi
     merge_firewall
     actual=$(judge_flows merged "$1")
-    if [ -n "$actual" ] && ! needs_firewall_trial; then
+    if [ -n "$actual" ] && [ -z "$new_enable" ]; then
         known_verdicts=$(judge_flows present "$1" | sed 'p; s/^blocked/limited/')
         actual=$(printf '%s\n' "$actual" | grep -v -x -F -e "$known_verdicts")
     fi
-    actual=$(printf '%s\n' "$actual" | cut -d ' ' -f 2- | sort -u)
+    actual=$(printf '%s\n' "$actual" | cut -d ' ' -f 3- | sort -u)
     [ -z "$actual" ]
 }
 
@@ -62,12 +62,17 @@ will_enable_firewall() {
 # be unused, or work because this node opens the connection.
 verify_open_traffic() {
     look_member
-    missing_rules=$(judge_flows present "$(list_ceph_flows)" | sed -n 's/^blocked //p')
+    missing_rules=$(judge_flows present "$(list_ceph_flows)" | list_blocked_rules)
     if [ -n "$missing_rules" ] && has_ceph_monitor && [ "$(echo "$member_nodes" | wc -w)" -gt 1 ]; then
         failed {{ fault("firewall.blocks_ceph") }} found "$missing_rules" help {{ m("firewall.ceph_do") }}
     fi
-    missing_rules=$(judge_flows present "$(list_overlay_flows '')" | sed -n 's/^blocked //p' | paste -s -d ';' -)
+    missing_rules=$(judge_flows present "$(list_overlay_flows '')" | list_blocked_rules | paste -s -d ';' -)
     if [ -n "$missing_rules" ]; then note "also: "{{ m("firewall.blocks_overlay", rules=v("$missing_rules")) }}; fi
+}
+
+# list_blocked_rules <VERDICTS: prints the rule that each blocked flow lacks.
+list_blocked_rules() {
+    sed -n 's/^blocked [^ ]* //p' | sort -u
 }
 
 # judge_flows present|merged FLOWS: prints the output of firewall/flows.awk for that version of the files.
@@ -78,8 +83,8 @@ judge_flows() {
         ip -o address show | awk '{ print "@address", $2, $4 }'
         print_firewall_files "$1"
     } | awk -v OwnFile="node/$node" -v LocalNetwork="$(get_detected_network)" \
-        "$awk_firewall_flows$awk_firewall_addresses$awk_firewall_model$awk_firewall_chains" ||
-        echo "limited "{{ m("firewall.unreadable") }}
+        "$awk_firewall_flows$awk_firewall_addresses$awk_firewall_model" ||
+        echo "limited $1 "{{ m("firewall.unreadable") }}
 }
 
 # list_ceph_flows: prints the connections of the Ceph in ceph.conf, in the format of firewall/overlays.awk.
@@ -100,6 +105,34 @@ list_ceph_flows() {
                 else print_public_flows($i)
         }
         END { if (!is_known) print_public_flows("*") }'
+}
+
+# list_ceph_peer_flows: prints the flows of the single hosts that are known to use Ceph: the monitors, and the peers of
+# this node's connections.
+list_ceph_peer_flows() {
+    if [ ! -s /etc/pve/ceph.conf ]; then return 0; fi
+    { read_ceph_conf && ss -n -t state established | sed 's/^/socket /'; } | awk '
+        function print_flow(direction, peer, port) {
+            gsub(/\[|\]|::ffff:|%.*/, "", peer)
+            if (port >= 6800 && port <= 7300) port = "6800:7300"
+            if (port ~ /^(3300|6789|6800:7300)$/) print direction, "* *", peer, "tcp", port
+        }
+        function cut_port(endpoint) { return sub(/:[0-9]+$/, "", endpoint) ? endpoint : "" }
+        function get_port(endpoint) { return substr(endpoint, length(cut_port(endpoint)) + 2) + 0 }
+        $1 == "socket" {
+            print_flow("IN", cut_port($5), get_port($4))
+            print_flow("OUT", cut_port($5), get_port($5))
+        }
+        $2 == "mon_host" {
+            gsub(/[,;]|\[?v[12]:/, " ")
+            for (i = 3; i <= NF; i++) {
+                if ($i ~ /[].]/) sub(/:[0-9]+(\/[0-9]+)?\]?$/, "", $i)
+                if ($i !~ /^[0-9.]+$|:/) continue
+                print_flow("IN", $i, 3300)
+                print_flow("IN", $i, 6789)
+                print_flow("IN", $i, 6800)
+            }
+        }' | sort -u
 }
 
 # list_overlay_flows DESCRIBED: prints the output of firewall/overlays.awk.
@@ -127,7 +160,7 @@ print_management_access() {
     if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then has_nftables=1; fi
     print_firewall_files "$1" | subnet_label={{ m("firewall.subnet") }} awk -v OwnFile="node/$node" \
         -v HasNftables="$has_nftables" -v LocalNetwork="$(get_detected_network)" \
-        "$awk_firewall_addresses$awk_firewall_model$awk_firewall_chains$awk_firewall_access" |
+        "$awk_firewall_addresses$awk_firewall_model$awk_firewall_access" |
         while read -r open_ports open_sources; do
             printf '%s\n' {{ m("firewall.access", ports=v("$open_ports"), sources=v("$open_sources")) }}
         done

@@ -3,8 +3,8 @@
 #   @flow DIRECTION NODES INTERFACE PEER PROTOCOL PORTS    see overlays.awk
 #   @address INTERFACE CIDR                                an address of this node, whose file is OwnFile
 # For each flow that is not known to pass on a managed node, it prints the rule that would accept it:
-#   blocked RULE     no connection of the flow passes
-#   limited RULE     some may not
+#   blocked FILE RULE     no connection of the flow passes
+#   limited FILE RULE     some may not
 
 /^@flow / { Flows[++FlowCount] = substr($0, 7); next }
 /^@address / { InterfaceOf[$3] = $2; IsOwn[format_prefix(strip_prefix($3))] = 1; next }
@@ -23,7 +23,7 @@ function report_flows(file,    i, field, verdict, rule) {
         rule = field[1] " ACCEPT" (field[3] == "*" ? "" : " -i " field[3])
         if (field[4] != "*") rule = rule (field[1] == "IN" ? " -source " : " -dest ") format_network(field[4])
         rule = rule " -p " field[5] (field[6] == "-" ? "" : " -dport " field[6])
-        if (verdict != "open" && !IsReported[verdict, rule]++) print verdict, rule
+        if (verdict != "open" && !IsReported[verdict, file, rule]++) print verdict, file, rule
     }
 }
 

@@ -9,7 +9,7 @@
 #   shadowed NAME        an undescribed rule that stays, but a new rule before it may block what it accepts
 #   undescribed NAME     an exclusive object; with IsRemoving, the resulting file lacks it
 #   used NAME            an exclusive object that stays, because something else refers to it
-# VitalPorts lists the ports of SSH, the web interface and Ceph.
+# VitalPorts lists the ports of SSH, the web interface and Ceph. LocalNetwork is as in chains.awk.
 
 END {
     for (Number = 1; Number <= FileCount; Number++) parse_file(Files[Number])
@@ -27,20 +27,21 @@ END {
     for (Number = 1; Number <= FileCount; Number++) print_file(Files[Number])
 }
 
-# Makes "GROUP pvegen" the wanted rule 0 of the cluster, and of each node that has rules.
-function add_own_group(file,    have, want, i, has_rules) {
+# Makes "GROUP pvegen" the wanted rule 0 of the cluster, and of each node whose rules are described or may block it.
+function add_own_group(file,    have, want, i, is_needed) {
     have = "have" SUBSEP file SUBSEP "rules"
     want = "want" SUBSEP file SUBSEP "rules"
+    parse_rule(want SUBSEP 0, Text[want, 0] = "GROUP pvegen")
+    is_needed = file == "cluster" || Size[want]
     for (i = 1; i <= Size[have]; i++) {
-        if (Key[have, i] != "") has_rules = 1
         # An administrator's limit to one interface stays, unless a described rule could block the other interfaces.
         if (Value[have, i] ~ /^GROUP pvegen -i / && !HasDescribedRules) Key[have, i] = Value[have, i] = "GROUP pvegen"
+        if (Key[have, i] != "" && may_block(have SUBSEP i, want SUBSEP 0)) is_needed = 1
     }
-    if (!Size["want", "cluster", "group pvegen"] || file != "cluster" && !has_rules && !Size[want]) return
+    if (!Size["want", "cluster", "group pvegen"] || !is_needed) return
     if (!((file, "rules") in IsListed)) Sections[file, ++SectionCount[file]] = "rules"
     Header[want] = "[RULES]"
     HasOwnGroup[want] = 1
-    parse_rule(want SUBSEP 0, Text[want, 0] = "GROUP pvegen")
 }
 
 function merge_sections(file, pattern,    i) {
@@ -92,9 +93,14 @@ function match_entries(    i, number, key) {
 
 # An undescribed rule stays after the described rules that are before it now. A new rule directly follows its described
 # predecessor, so that it takes effect before an older version of itself.
-function merge_in_order(    i, last, followers, numbers, count, at, has_rules) {
+function merge_in_order(    i, last, followers, numbers, count, at, has_rules, leading) {
+    leading = count_harmless_leaders()
     for (i = 1; i <= Size[Have]; i++) {
         if (Key[Have, i] != "") Position[Have, i] = RuleCount[Have]++
+        if (i <= leading) {
+            put_undescribed(i, 0)
+            continue
+        }
         if ((Have, i) in Match) {
             IsMoved[Have, i] = Match[Have, i] == 0 ? has_rules : Match[Have, i] < last + 0
             if (Match[Have, i] > last + 0) last = Match[Have, i]
@@ -110,6 +116,15 @@ function merge_in_order(    i, last, followers, numbers, count, at, has_rules) {
         count = split(followers[at], numbers, " ")
         for (i = 1; i <= count; i++) put_undescribed(numbers[i], at + 1)
     }
+}
+
+# Returns the number of entries before "GROUP pvegen" if all may stay there, and otherwise 0. The web interface adds
+# each new rule at the top.
+function count_harmless_leaders(    i) {
+    if (!((Want, 0) in Match)) return 0
+    for (i = 1; i < Match[Want, 0]; i++)
+        if ((Have, i) in Match || Key[Have, i] != "" && find_precedence(Have SUBSEP i, 0) == "overrides") return 0
+    return i - 1
 }
 
 # Returns an entry as a difference shows it. Like Proxmox VE, it counts the rules of a list from 0.
@@ -150,7 +165,7 @@ function spell_as_local_network(entry,    list, i, cidr) {
 }
 
 # Keeps or removes an undescribed entry. FOLLOWING is the number of the first described rule after it.
-function put_undescribed(number, following,    entry, fate) {
+function put_undescribed(number, following,    entry, fate, effect) {
     entry = Have SUBSEP number
     if (Key[entry] == "GROUP pvegen") RuleCount[Want]++
     if (Key[entry] == "" || Section == "options" || Key[entry] == "GROUP pvegen") return put_line(Text[entry], 0)
@@ -163,7 +178,8 @@ function put_undescribed(number, following,    entry, fate) {
     if (fate == "pending" || Section == "aliases") return
     if (Section == "ipset management") print "extra", Value[entry]
     if (Section ~ /^ipset /) return
-    report_precedence(entry, Section == "group pvegen" ? 1 : following)
+    effect = find_precedence(entry, Section == "group pvegen" ? 1 : following)
+    if (effect != "") print effect, format_entry_name(entry)
     remember_kept_rule(entry, following)
 }
 

@@ -102,7 +102,8 @@ function parse_member(entry, line,    sign, cidr) {
     Value[entry] = sign (line in Network ? line : format_network(line))
 }
 
-# See parse_fw_rule. Rule[ENTRY, FIELD] has the fields type, action, macro, iface, source, dest, proto, dport and sport.
+# See parse_fw_rule. Rule[ENTRY, FIELD] has the fields type, action, macro, iface, source, dest, proto, dport, sport and
+# icmp_type.
 function parse_rule(entry, line,    mark, word, count, i, option, name, names, key) {
     mark = sub(/^[|]/, "", line) ? "|" : ""
     count = split(line, word, " ")
@@ -132,6 +133,7 @@ function parse_rule(entry, line,    mark, word, count, i, option, name, names, k
     Rule[entry, "proto"] = option["p"]
     Rule[entry, "dport"] = option["dport"]
     Rule[entry, "sport"] = option["sport"]
+    Rule[entry, "icmp_type"] = option["icmp-type"]
 }
 
 # Since Proxmox VE 8, an alias or IP set may have the scope "dc/". Only the name of an IP set is case-sensitive.

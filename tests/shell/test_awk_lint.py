@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import pytest
 from helpers import workstation
-from helpers.awk_support import AWKS, COMMON, get_awk_command
+from helpers.awk_support import AWKS, COMMON, FIREWALL_CHAINS, FIREWALL_MERGE, get_awk_command
 
 from pvegen.shell import layout
 from pvegen.shell.awk import quote_awk_program, read_awk_program
@@ -25,7 +25,6 @@ STATE = (*COMMON, "network/running/state_lines")
 HEIRS, MENTIONS = "network/running/heirs", "network/running/mentions"
 ETCNET_MODEL = ("network/etcnet/model", "network/etcnet/parse")
 ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "edit_comments", "print", "main")
-FIREWALL_CHAINS = ("shared/words", "shared/addresses", "firewall/model", "firewall/chains")
 REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
@@ -38,13 +37,7 @@ PROGRAMS = {
     "removals": ("shared/harmless", *(f"exclusive/{name}" for name in REMOVAL)),
     "unsafe-packages": ("packages/unsafe",),
     "lacking-components": ("packages/components",),
-    "pve-firewall": (
-        "shared/words",
-        "shared/addresses",
-        "firewall/model",
-        "firewall/merge",
-        "firewall/effects",
-    ),
+    "pve-firewall": FIREWALL_MERGE,
     "firewall-flows": ("firewall/flows", *FIREWALL_CHAINS),
     "firewall-access": (*FIREWALL_CHAINS, "firewall/access"),
     "firewall-overlays": ("shared/words", "shared/addresses", "firewall/overlays"),

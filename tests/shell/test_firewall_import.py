@@ -5,13 +5,12 @@ from __future__ import annotations
 import random
 
 import pytest
-from helpers.awk_support import run_awk
+from helpers.awk_support import FIREWALL_MERGE, run_awk
 from helpers.import_facts_support import extend_facts, import_as_toml
 from helpers.workstation import load_view_from_text
 
 from pvegen.tables.firewall.plan import plan_firewall_step
 
-PROGRAM = ("shared/words", "shared/addresses", "firewall/model", "firewall/merge", "firewall/effects")
 OBJECTS = ["[OPTIONS]", "enable: 1", "[ALIASES]", "lan 192.168.7.1/24", "[IPSET management]", "10.0.0.0/24"]
 # The model refuses the last three.
 MATCHES = [
@@ -44,5 +43,5 @@ def test_an_import_neither_changes_a_list_nor_leaves_a_rule_that_overrides_it(
     lines = ["@file cluster", *plan_firewall_step(view)["described"]]
     for file, present in (("cluster", cluster), ("node/pve1", host)):
         lines += [f"@manage {file}", f"@file {file}", *(f">{line}" for line in present)]
-    records = run_awk(PROGRAM, stdin="\n".join(lines) + "\n").splitlines()
+    records = run_awk(FIREWALL_MERGE, stdin="\n".join(lines) + "\n").splitlines()
     assert [record for record in records if record.startswith(("change", "overrides"))] == [], lines

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from helpers.awk_support import AWKS, run_awk
+from helpers.awk_support import AWKS, FIREWALL_MERGE, run_awk
 
-PROGRAM = ("shared/words", "shared/addresses", "firewall/model", "firewall/merge", "firewall/effects")
+from pvegen.pve.firewall import MACROS
+
 OWN = "[group pvegen];IN ACCEPT -p tcp -dport 9100"
 WEB, TELNET, OTHER = "IN ACCEPT -p tcp -dport 80", "IN DROP -p tcp -dport 23", "IN ACCEPT -source 10.9.0.1"
 
@@ -17,9 +18,9 @@ def merge(
     lines = ["@file cluster", *wanted.split(";"), f"?{guest}"]
     for file, text in (("cluster", present), ("node/pve1", host)):
         lines += [f"@manage {file}", f"@file {file}", *(f">{line}" for line in text.split(";"))]
-    variables = {"IsRemoving": removing, "VitalPorts": "22 8006"}
+    variables = {"IsRemoving": removing, "VitalPorts": "22 8006", "LocalNetwork": "10.0.0.0/24"}
     found: dict[str, list[str]] = {}
-    for record in run_awk(PROGRAM, stdin="\n".join(lines) + "\n", awk=awk, variables=variables).splitlines():
+    for record in run_awk(FIREWALL_MERGE, stdin="\n".join(lines) + "\n", awk=awk, variables=variables).splitlines():
         kind, _, rest = record.removeprefix("text ").partition(" ")
         if rest or kind == "risky":
             found.setdefault(kind, []).append(rest)
@@ -64,12 +65,65 @@ def test_the_own_group_returns_to_the_top_and_an_undescribed_rule_keeps_its_plac
         (f"{TELNET};{OTHER}", "", set()),
         (f"|{OTHER};OUT ACCEPT;{TELNET}", "", set()),
         (f"{WEB};{TELNET}", "", {"precedes"}),
-        (f"GROUP theirs;{TELNET}", "", {"overrides"}),
+        (f"GROUP theirs;{TELNET};[group theirs];{WEB};{OTHER}", "", {"overrides"}),
+        (f"GROUP theirs;{TELNET};[group theirs];{WEB};|{OTHER}", "", {"precedes"}),
         (TELNET, f"[RULES];{OTHER}", {"overrides"}),
     ],
 )
 def test_an_undescribed_rule_is_named_if_it_comes_first(present: str, host: str, kinds: set[str]) -> None:
     assert merge(f"[RULES];{TELNET}", f"[RULES];{present}", host=host).keys() & {"precedes", "overrides"} == kinds
+
+
+OBJECTS = "[ALIASES];office 10.1.0.0/24;[IPSET probes];10.2.0.0/24;!10.2.0.9;[IPSET management];10.0.5.0/24"
+
+
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize(
+    ("added", "described", "overrides"),
+    [
+        (WEB, "IN Ping(ACCEPT) -source +probes", False),
+        (WEB, "IN SSH(DROP);IN DROP -p udp;IN REJECT -p 6 -dport 1:79,telnet,81:90;OUT DROP", False),
+        ("IN Web(ACCEPT)", "IN Mail(DROP);IN Ping(DROP)", False),
+        ("IN Web(ACCEPT)", "IN DROP -p tcp -dport https", True),
+        ("IN DNS(ACCEPT)", "IN DROP -p udp -dport 1:1023", True),
+        (WEB, "IN DROP", True),
+        (WEB, "IN Web(ACCEPT);IN DROP", False),
+        (WEB, "IN Web(ACCEPT) -source office;IN DROP", True),
+        ("IN ACCEPT -p icmp", "IN Ping(ACCEPT);IN DROP", True),
+        ("IN ACCEPT -source office", "IN DROP -source +probes;IN DROP -source 10.1.1.0-10.1.1.9", False),
+        ("IN ACCEPT -source 10.2.0.9", "IN DROP -source +probes", False),
+        ("IN ACCEPT -source +probes", "IN DROP -source 10.2.0.8", True),
+        ("IN ACCEPT -source 10.1.0.250-10.1.1.5", "IN DROP -source office", True),
+        ("IN ACCEPT -source +sdn/net-all", "IN DROP -source office", True),
+        ("IN SSH(DROP) -source 192.0.2.1", "IN SSH(ACCEPT) -source +management", False),
+        ("IN SSH(DROP) -source 10.0.0.77", "IN SSH(ACCEPT) -source +management", True),
+        ("IN DROP -p tcp -dport 9000:9200", "IN SSH(ACCEPT)", True),
+    ],
+)
+def test_a_rule_from_the_web_interface_counts_only_if_it_can_change_a_described_verdict(
+    added: str, described: str, overrides: bool, awk: str
+) -> None:
+    """The web interface adds a rule at the top, even before the group pvegen."""
+    objects = f"{OBJECTS};{OWN};[group ours];{described};[RULES]"
+    for present, host in ((f"{added};GROUP pvegen;GROUP ours", ""), ("GROUP pvegen;GROUP ours", f"[RULES];{added}")):
+        found = merge(f"{objects};GROUP ours", f"{objects};{present}", host=host, awk=awk)
+        assert bool(found.keys() & {"change", "overrides"}) == overrides, found
+
+
+def test_each_macro_has_its_services() -> None:
+    names = run_awk(FIREWALL_MERGE, "BEGIN { for (Name in Macro) print Name }").split()
+    assert sorted(names) == sorted(name.lower() for name in MACROS)
+
+
+def test_rules_for_different_interfaces_do_not_overlap() -> None:
+    rules = f"[group ours];{TELNET};[RULES];{{}}GROUP ours -i vmbr0"
+    assert "overrides" not in merge(rules.format(""), rules.format("IN ACCEPT -i wg0;"))
+    assert "overrides" in merge(rules.format(""), rules.format("IN ACCEPT -i vmbr0;"))
+
+
+def test_a_new_blocking_rule_is_put_before_a_rule_that_was_harmless_at_the_top() -> None:
+    found = merge(f"{OWN};[RULES];IN DROP", f"[RULES];{WEB};GROUP pvegen;{OWN}")
+    assert found["cluster"][:4] == ["[RULES]", "GROUP pvegen", "IN DROP", WEB] and "shadowed" in found
 
 
 @pytest.mark.parametrize(
@@ -120,7 +174,8 @@ def test_the_files_of_released_scripts_are_only_added_to() -> None:
     ("wanted", "present", "names"),
     [
         ("[RULES];IN DROP", "IN Ceph(ACCEPT);OUT ACCEPT;|IN ACCEPT;IN REJECT", ["firewall/rule/IN_Ceph(ACCEPT)"]),
-        ("@file node/pve1;[RULES];IN DROP", "GROUP theirs", ["firewall/rule/GROUP_theirs"]),
+        ("@file node/pve1;[RULES];IN DROP", f"GROUP theirs;[group theirs];{WEB}", ["firewall/rule/GROUP_theirs"]),
+        (f"[RULES];GROUP ours;[group ours];{TELNET};IN SSH(ACCEPT)", WEB, []),
         (f"[RULES];{TELNET};|IN DROP;{OTHER}", WEB, []),
         ("[RULES];IN DROP", f"IN DROP;{WEB}", []),
         (f"[RULES];{OTHER};{TELNET};IN DROP", f"{OTHER};{WEB};{TELNET}", []),

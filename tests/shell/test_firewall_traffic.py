@@ -9,7 +9,7 @@ import shlex
 from pathlib import Path
 
 import pytest
-from helpers.awk_support import AWKS, run_awk
+from helpers.awk_support import AWKS, FIREWALL_CHAINS, run_awk
 from helpers.library_support import write_files
 from helpers.runtime_support import mock_output, read_chapters, run_runtime
 
@@ -168,11 +168,46 @@ def test_a_change_without_a_trial_is_refused_only_if_it_closes_what_was_open(tmp
     ]
 
 
+CEPH_BY_HOST = "[IPSET ceph];10.0.7.11;10.0.7.12;10.0.7.13;[RULES];IN Ceph(ACCEPT) -source +ceph"
+OSD_CONNECTION = "0 0 10.0.7.11:6801 10.0.7.13:40312\n0 0 10.0.7.11:22 10.0.7.99:50000\n"
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize("monitors", ["10.0.7.11 10.0.7.12", "[v2:10.0.7.12:3300/0,v1:10.0.7.12:6789/0] ceph.example"])
+@pytest.mark.parametrize(
+    ("rule", "missing"),
+    [
+        ("IN SSH(DROP) -source 10.0.0.99", []),
+        ("IN DROP -source 10.0.7.99", []),
+        ("IN DROP -source 10.0.7.12", [f"10.0.7.12 -p tcp -dport {ports}" for ports in (3300, 6789, "6800:7300")]),
+        ("IN DROP -source 10.0.7.13", ["10.0.7.13 -p tcp -dport 6800:7300"]),
+        ("IN DROP -p tcp -dport 3300", ["10.0.7.11/24 -p tcp -dport 3300"]),
+    ],
+    ids=["unrelated", "other-host", "monitor", "osd", "port"],
+)
+def test_an_enabled_firewall_is_refused_only_if_it_gets_worse_for_ceph(
+    tmp_path: Path, monitors: str, rule: str, missing: list[str]
+) -> None:
+    files = {
+        "ceph.conf": f"[global]\npublic_network = 10.0.7.11/24\nmon_host = {monitors}\n",
+        "firewall/cluster.fw": f"[OPTIONS];enable: 1;{CEPH_BY_HOST}",
+    }
+    found = list_missing_rules(tmp_path, files, f"[RULES];{rule}", mock_output("ss", OSD_CONNECTION))
+    assert found == [f"IN ACCEPT -source {rule}" for rule in missing]
+
+
+@pytest.mark.not_quick
+def test_a_node_that_blocks_ceph_does_not_hide_the_loss_on_another(tmp_path: Path) -> None:
+    files = CEPH | {"firewall/cluster.fw": f"[OPTIONS];enable: 1;[RULES];{ALLOW_CEPH}"}
+    files["nodes/pve2/host.fw"] = "[RULES];IN DROP"
+    assert len(list_missing_rules(tmp_path, files, "[RULES];IN DROP", "other_nodes=pve2=10.0.0.12\n")) == 4
+
+
 @pytest.mark.not_quick
 def test_the_verdict_on_a_network_agrees_with_that_on_each_of_its_addresses() -> None:
     chance = random.Random(1)
     subnets = [net for size in range(28, 33) for net in ipaddress.ip_network("10.0.0.0/28").subnets(new_prefix=size)]
-    program = ("firewall/flows", "shared/words", "shared/addresses", "firewall/model", "firewall/chains")
+    program = ("firewall/flows", *FIREWALL_CHAINS)
     for _ in range(25):
         members = {net: chance.random() < 0.6 for net in chance.sample(subnets, 4)}
         rules = [(chance.choice(["ACCEPT", "DROP"]), chance.choice([None, *subnets[:8]])) for _ in range(3)]
@@ -187,7 +222,7 @@ def test_the_verdict_on_a_network_agrees_with_that_on_each_of_its_addresses() ->
         lines += [f">{'' if is_member else '!'}{net}" for net, is_member in members.items()]
         lines += [">[RULES]", *(f">IN {action} -source {net or '+some'}" for action, net in rules)]
         output = run_awk(program, stdin="\n".join(lines) + "\n")
-        verdicts = {ipaddress.ip_network(line.split()[4]): line.split()[0] for line in output.splitlines()}
+        verdicts = {ipaddress.ip_network(line.split()[5]): line.split()[0] for line in output.splitlines()}
         for net in subnets:
             possible = {"open" if address in accepted else "blocked" for address in net}
             verdict = verdicts.get(net, "open")

@@ -240,7 +240,7 @@ def _drop_dependent_rules(rule_lists: Sequence[_RuleList], own_rules: list[Data]
 
 
 def _may_override(earlier: Data, later: Data) -> bool:
-    """This includes each case in which compare_with_rules in snippets/firewall/effects.awk says so."""
+    """This includes each case in which find_precedence in snippets/firewall/effects.awk says so."""
     types = {earlier["type"], later["type"]}
     are_enabled = earlier.get("enable", True) and later.get("enable", True)
     return bool(are_enabled and earlier["action"] != later["action"] and (len(types) == 1 or "group" in types))
