@@ -9,7 +9,7 @@ import click
 
 from pvegen.commands import options
 from pvegen.commands.workflow.application import Application, Approval
-from pvegen.commands.workflow.command_line import build_and_run, override_options, shared_options
+from pvegen.commands.workflow.command_line import build_and_run, override_options, shared_options, show_hidden_option
 from pvegen.commands.workflow.request import Request
 from pvegen.describe.load import DEFAULT
 from pvegen.remote.removals import can_ask
@@ -26,6 +26,7 @@ from pvegen.remote.removals import can_ask
 )
 @click.option("--yes", "-y", is_flag=True, help="Do not ask. The removals of [exclusive] stay pending.")
 @click.option("--allow-removals", is_flag=True, help="With --yes: also make the removals of [exclusive].")
+@show_hidden_option
 @override_options
 @shared_options
 def command(plan_folder: Path | None, yes: bool, allow_removals: bool, **given: Any) -> int:
@@ -40,6 +41,8 @@ def command(plan_folder: Path | None, yes: bool, allow_removals: bool, **given: 
         raise click.UsageError("--allow-removals is only for --yes. A plan that you confirm includes its removals.")
     if yes and plan_folder:
         raise click.UsageError("--plan does not ask, and applies the removals in its plans. Leave out --yes.")
+    if plan_folder and given["show_hidden"]:
+        raise click.UsageError("--show-hidden needs a new plan, whose line numbers fit. Use: pvegen plan --show-hidden")
     if not (yes or plan_folder or can_ask()):
         raise click.UsageError(
             "There is no terminal on which to confirm the changes. Apply reviewed plans with --plan DIR, or add --yes."

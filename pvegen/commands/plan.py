@@ -9,13 +9,13 @@ from typing import Any
 import click
 
 from pvegen.commands import options
-from pvegen.commands.workflow.command_line import build_and_run, override_options, shared_options
+from pvegen.commands.workflow.command_line import build_and_run, override_options, shared_options, show_hidden_option
 from pvegen.describe.load import DEFAULT
 from pvegen.messages.errors import EXIT_FAILURE, UserError
 from pvegen.results.built import find_build, get_build_folder, load_build
 from pvegen.results.plans import plan_message
 from pvegen.results.plans.parser import SUFFIX, SavedPlan, load_plan
-from pvegen.results.plans.reports import FORMATTERS
+from pvegen.results.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
 from pvegen.results.plans.summary import summarize_plans
 from pvegen.results.receipts.summary import Build
 from pvegen.review.stale_build import warn_of_stale_build
@@ -30,6 +30,7 @@ from pvegen.review.stale_build import warn_of_stale_build
     metavar="DIR",
     help="Save the plans in DIR. Default: plans/<cluster>.",
 )
+@show_hidden_option
 @override_options
 @shared_options
 @click.option(
@@ -38,7 +39,7 @@ from pvegen.review.stale_build import warn_of_stale_build
     metavar="FOLDER",
     help="For saved plans: the built folder to compare them with. Default: dist/<cluster>, if present.",
 )
-@options.make_format_option(*FORMATTERS)
+@options.make_format_option("text", "markdown", "json")
 def command(paths: tuple[Path, ...], built: Path | None, form: str, **given: Any) -> int:
     """Show what would change on the nodes, and save that plan.
 
@@ -49,9 +50,12 @@ def command(paths: tuple[Path, ...], built: Path | None, form: str, **given: Any
     or JSON. The exit status is then 1 if a plan is invalid, or was not made by the built script.
     """
     if paths and not (len(paths) == 1 and paths[0].suffix == ".toml" and not paths[0].is_dir()):
+        verbose = given.pop("verbose")
         if any(given.values()):
-            raise click.UsageError("Saved plans take only --built and --format. A description's name ends in .toml.")
-        return _show_saved_plans(paths, built, form)
+            raise click.UsageError(
+                "Saved plans take only --built, --format and -v. A description's name ends in .toml."
+            )
+        return _show_saved_plans(paths, built, form, verbose=verbose)
     if built or form != "text":
         raise click.UsageError("--built and --format are for saved plans. Name their folder: pvegen plan plans/CLUSTER")
     return _plan_description(str(paths[0]) if paths else DEFAULT, **given)
@@ -68,13 +72,16 @@ def _plan_description(file: str, plan_folder: Path | None, **given: Any) -> int:
     )
 
 
-def _show_saved_plans(paths: Sequence[Path], built: Path | None, form: str) -> int:
+def _show_saved_plans(paths: Sequence[Path], built: Path | None, form: str, *, verbose: bool) -> int:
     plans = _load_plans(paths)
     build = load_build(built) if built else _find_usable_build(plans[0].cluster)
     summary = summarize_plans(plans, build)
     if build:
         warn_of_stale_build(built or get_build_folder(build.cluster))
-    print(FORMATTERS[form](summary))
+    if form == "json":
+        print(format_plans_as_json(summary))
+    else:
+        print((format_plans_as_text if form == "text" else format_plans_as_markdown)(summary, verbose=verbose))
     return EXIT_FAILURE if summary.outdated_nodes else 0
 
 

@@ -238,7 +238,7 @@ def run_on_nodes(
         succeeded = _offer_removals(session, cluster, script_options, receipt_folder)
     complete = False
     if call == "plan" and plan_folder:
-        _save_and_summarize_plans(session, cluster, names, plan_folder)
+        _save_and_summarize_plans(session, cluster, names, plan_folder, verbose=verbose)
     else:
         complete = _summarize_receipts(session, cluster, names, receipt_folder, call)
     is_partial = len(chosen) < len(cluster.nodes)
@@ -278,14 +278,16 @@ def _offer_removals(
     return not any(session.statuses.values())
 
 
-def _save_and_summarize_plans(session: Session, cluster: nodes.Cluster, chosen: Sequence[str], folder: Path) -> None:
+def _save_and_summarize_plans(
+    session: Session, cluster: nodes.Cluster, chosen: Sequence[str], folder: Path, *, verbose: bool
+) -> None:
     """Saves the new plans and prints their summary. Earlier plans of nodes that failed are kept, with a warning."""
     if session.plans:
         plans.save_plans(session.plans, folder)
         summary = summarize_plans(list(session.plans.values()), load_build(cluster.folder))
         # Nodes that were not selected may have a plan in the folder from another run.
         summary = summary._replace(missing_nodes=[name for name in summary.missing_nodes if name in chosen])
-        print("", format_plans_as_text(summary, session.advice.convert), sep="\n")
+        print("", format_plans_as_text(summary, session.advice.convert, verbose=verbose), sep="\n")
         print_wrapped("", run_message("plans_saved", folder=folder))
     not_updated = [plans.get_plan_file(folder, name) for name in chosen if name not in session.plans]
     if files := [str(path) for path in not_updated if path.exists()]:

@@ -54,7 +54,8 @@ def remove_after_confirmation(
     # A removal that waits for a manual action is in no plan yet.
     if plans.keys() != set(names) or not count:
         return None
-    print("", format_plans_as_text(summarize_plans(list(plans.values()), None), advice.convert), "", sep="\n")
+    summary = summarize_plans(list(plans.values()), None)
+    print("", format_plans_as_text(summary, advice.convert, verbose="--quiet" not in options), "", sep="\n")
     return run("apply", plans) if _confirm(count) else None
 
 

@@ -119,13 +119,10 @@ class Application:
         if not _has_changes(plans):
             return
         print()
-        removal_count = sum(len(plan.removals) for plan in plans.values())
-        if removal_count and self._approval.withholds_removals:
+        if self._approval.withholds_removals and any(plan.removals for plan in plans.values()):
             print_wrapped(workflow_message("removals_withheld"))
         if self._approval.options:
             return
-        if removal_count:
-            print_wrapped(workflow_message("removal_count", count=removal_count))
         try:
             answer = input(workflow_message("question"))
         except (KeyboardInterrupt, EOFError):

@@ -32,7 +32,7 @@ def _combine(*decorators: Callable[[_Command], _Command]) -> Callable[[_Command]
 shared_options = _combine(
     click.option("--node", "only", multiple=True, metavar="NODE", help="Use only this node; can be repeated."),
     options.hosts,
-    click.option("--verbose", "-v", is_flag=True, help="Show every step of each script, the tables and the checksums."),
+    click.option("--verbose", "-v", is_flag=True, help="Show every step and note, the tables and the checksums."),
     options.snippets,
     options.targets,
     options.no_lint,
@@ -41,6 +41,20 @@ override_options = _combine(
     options.take_back,
     click.option("--overwrite", is_flag=True, help="Replace files that were edited on a node."),
     click.option("--new-cluster", is_flag=True, help="Create the cluster even if other nodes appear to be in one."),
+)
+
+
+def _require_terminal(_context: click.Context, _parameter: click.Parameter, is_given: bool) -> bool:
+    if is_given and not sys.stdout.isatty():
+        raise click.UsageError("--show-hidden prints only to a terminal, because the lines may be secret.")
+    return is_given
+
+
+show_hidden_option = click.option(
+    "--show-hidden",
+    is_flag=True,
+    callback=_require_terminal,
+    help="On a terminal, show the hidden lines of world-readable files, except for known secrets.",
 )
 
 

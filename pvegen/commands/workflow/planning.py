@@ -11,8 +11,10 @@ from pvegen.commands.workflow.failures import advise_without_absent_nodes, descr
 from pvegen.messages import errors
 from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
+from pvegen.remote.hidden_lines import fetch_hidden_lines
 from pvegen.remote.outcome import Outcome
 from pvegen.remote.session import CHANGES_PENDING, Session
+from pvegen.results.plans.hidden_lines import insert_hidden_lines, list_hidden_lines
 from pvegen.results.plans.parser import SavedPlan
 from pvegen.results.plans.reports import format_plans_as_text
 from pvegen.results.plans.summary import summarize_plans
@@ -51,10 +53,25 @@ def needs_manual_steps(session: Session) -> bool:
 
 def print_summary(deployment: Deployment, plans: Mapping[str, SavedPlan]) -> None:
     """Print all planned changes, each one once."""
-    summary = summarize_plans(list(plans.values()), deployment.build)
+    request = deployment.request
+    shown = [_add_hidden_lines(deployment, plan) if request.show_hidden else plan for plan in plans.values()]
+    summary = summarize_plans(shown, deployment.build)
     summary = summary._replace(missing_nodes=[name for name in summary.missing_nodes if name in deployment.names])
-    print(format_plans_as_text(summary, deployment.advice.convert, has_table=deployment.request.verbose), flush=True)
+    verbose = request.verbose or request.show_hidden
+    print(
+        format_plans_as_text(summary, deployment.advice.convert, has_table=request.verbose, verbose=verbose), flush=True
+    )
     deployment.mark_notes_as_printed(plans)
+
+
+def _add_hidden_lines(deployment: Deployment, plan: SavedPlan) -> SavedPlan:
+    """Return a copy of the plan for the terminal, with the hidden lines that its node may show."""
+    [node] = deployment.cluster.select_nodes([plan.node])
+    try:
+        return insert_hidden_lines(plan, fetch_hidden_lines(node, list_hidden_lines(plan, deployment.secret_paths)))
+    except errors.UserError as error:
+        print_wrapped(str(error))
+        return plan
 
 
 def load_reviewed_plans(deployment: Deployment, folder: Path) -> dict[str, SavedPlan]:

@@ -20,6 +20,7 @@ class Request:
     - `only`: the selected nodes; all if it is empty.
     - `hosts`: ssh destinations, as NODE=DESTINATION.
     - `take_back`, `overwrite`, `new_cluster`: the script options that override a refusal.
+    - `show_hidden`: whether the terminal shows more of the lines that plans hide.
     """
 
     file: str = DEFAULT
@@ -32,6 +33,7 @@ class Request:
     take_back: bool = False
     overwrite: bool = False
     new_cluster: bool = False
+    show_hidden: bool = False
 
     @property
     def overrides(self) -> list[str]:

@@ -3,26 +3,35 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator
-from itertools import groupby
+import sys
+from collections.abc import Callable, Iterator, Sequence
 
 from pvegen.messages.catalogue import escape_unprintable
-from pvegen.remote.secret_kinds import convert_secret_commands
+from pvegen.report import supports_colour
 from pvegen.results.plans import plan_message
-from pvegen.results.plans.parser import Change
-from pvegen.results.plans.summary import PlanSummary, SharedChange, SharedText, list_plan_mismatch_warnings
+from pvegen.results.plans.change_lines import COMMAND, COMMENT, Line
+from pvegen.results.plans.diffs import HIDDEN
+from pvegen.results.plans.effects import CATEGORIES
+from pvegen.results.plans.sections import (
+    StepSection,
+    list_change_counts,
+    list_decisions,
+    list_step_sections,
+    list_text_sections,
+)
+from pvegen.results.plans.summary import PlanSummary, SharedText, group_nodes_by_text, list_plan_mismatch_warnings
 from pvegen.support.markdown import escape_markdown, format_code_block, format_code_span
-from pvegen.support.wrapping import wrap_for_terminal
+from pvegen.support.wrapping import get_terminal_width, wrap_for_terminal, wrap_line
 
-_EXPLAINED_MARKS = ("conditional", "unknown", "grants-access")
-# The marker of the nodes' output filter.
-_HIDDEN = "(hidden)"
+# ANSI codes, by the kind of a line or the category of an effect.
+_COLOURS = {"heading": "1", "+": "32", "-": "31", COMMENT: "36"}
+_COLOURS |= {category: "1;31" if category in ("irreversible", "removes") else "1;33" for category in CATEGORIES}
 
 
 def format_plans_as_text(
-    summary: PlanSummary, convert_advice: Callable[[str], str] = str, *, has_table: bool = True
+    summary: PlanSummary, convert_advice: Callable[[str], str] = str, *, has_table: bool = True, verbose: bool = False
 ) -> str:
-    """Return the summary for a terminal. Lines from a plan are indented, so that they cannot pose as headings.
+    """Return the summary for standard output. Lines from a plan are indented, so that they cannot pose as headings.
 
     `convert_advice` replaces the commands in manual actions and notes. The table has each plan's counts and code.
     """
@@ -31,22 +40,57 @@ def format_plans_as_text(
         rows = [[escape_unprintable(cell) for cell in row] for row in _list_table_rows(summary)]
         widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
         lines += ["", *("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)]
-    lines += map(wrap_for_terminal, _list_legends(summary, has_table=has_table))
+    steps = list(list_step_sections(summary, verbose=verbose))
+    for step in steps:
+        lines += ["", _paint("heading", wrap_for_terminal(_format_for_nodes(SharedText(step.heading, step.nodes))))]
+        lines += map(_format_text_line, step.lines)
+    for legend in _list_legends(steps):
+        lines += ["", wrap_for_terminal(legend)]
+    for heading, texts in list_text_sections(summary, verbose=verbose):
+        lines += ["", _paint("heading", f"{heading}:")]
+        lines += [wrap_for_terminal(f"  {_format_for_nodes(text, convert_advice)}") for text in texts]
+    if conclusion := _list_conclusion_lines(summary, convert_advice):
+        lines += ["", *conclusion]
     for warning in list_plan_mismatch_warnings(summary):
         lines += ["", wrap_for_terminal(warning)]
-    for heading, changes in _group_by_risk(summary):
-        lines += ["", f"{heading}:"]
-        for change, _, nodes in changes:
-            lines += ["", _format_node_item(nodes, _format_change_title(change))]
-            details = [*_explain_warning_labels(change), *_list_change_detail_lines(change)]
-            lines += [f"      {escape_unprintable(line)}".rstrip() for line in details]
-    for heading, texts in _list_text_sections(summary):
-        lines += ["", f"{heading}:", ""]
-        lines += [_format_node_item(nodes, convert_advice(text)) for text, nodes in texts]
     return "\n".join(lines)
 
 
-def format_plans_as_markdown(summary: PlanSummary) -> str:
+def _list_conclusion_lines(summary: PlanSummary, convert_advice: Callable[[str], str]) -> list[str]:
+    """Return the numbers of changes, followed by the effects that need a decision."""
+    lines = [_paint("heading", wrap_for_terminal(_format_for_nodes(count))) for count in list_change_counts(summary)]
+    margin = " " * (4 + max(len(plan_message(f"effect_{category}")) for category in CATEGORIES))
+    for category, texts in list_decisions(summary):
+        label = plan_message(f"effect_{category}")
+        first = f"  {_paint(category, label)}{margin[len(label) + 2 :]}"
+        for text in texts:
+            lines += wrap_line(_format_for_nodes(text, convert_advice), get_terminal_width(), first, f"{margin}  ")
+            first = margin
+    return lines
+
+
+def _format_text_line(line: Line) -> str:
+    """Return a line of a step. Only a comment is wrapped, so that commands and diffs can be copied."""
+    text = escape_unprintable(line.text)
+    if line.kind == COMMENT:
+        return _paint(COMMENT, "\n".join(wrap_line(text, get_terminal_width(), "    # ", "    # ")))
+    shown = f"  {text}" if line.kind == COMMAND else _paint(line.kind, f"    {line.kind} {text}".rstrip())
+    return shown + _paint(COMMENT, escape_unprintable(_format_remarks(line)))
+
+
+def _format_remarks(line: Line) -> str:
+    return f"  # {', '.join(line.remarks)}" if line.remarks else ""
+
+
+def _format_for_nodes(shared: SharedText, convert_advice: Callable[[str], str] = str) -> str:
+    return f"{', '.join(shared.nodes)}: {escape_unprintable(convert_advice(shared.text))}"
+
+
+def _paint(kind: str, text: str) -> str:
+    return f"\x1b[{_COLOURS[kind]}m{text}\x1b[0m" if text and kind in _COLOURS and supports_colour(sys.stdout) else text
+
+
+def format_plans_as_markdown(summary: PlanSummary, *, verbose: bool = False) -> str:
     """Return the summary for a pull request comment. Text from a plan is shown as code, or else escaped."""
     header, *rows = _list_table_rows(summary)
     lines = [
@@ -56,21 +100,28 @@ def format_plans_as_markdown(summary: PlanSummary) -> str:
         "|---" * len(header) + "|",
     ]
     lines += [f"| {' | '.join(format_code_span(cell) if cell else '' for cell in row)} |" for row in rows]
-    for legend in _list_legends(summary):
-        lines += ["", escape_markdown(legend)]
     for warning in list_plan_mismatch_warnings(summary):
         lines += ["", f"> {escape_markdown(warning)}"]
-    for heading, changes in _group_by_risk(summary):
-        lines += ["", f"### {heading}"]
-        for change, _, nodes in changes:
-            lines += ["", f"**{escape_markdown(', '.join(nodes))}**: {format_code_span(_format_change_title(change))}"]
-            lines += [escape_markdown(explanation) for explanation in _explain_warning_labels(change)]
-            if details := _list_change_detail_lines(change):
-                lines += ["", format_code_block(details, "diff")]
-    for heading, texts in _list_text_sections(summary):
-        lines += ["", f"### {heading}", ""]
-        lines += [f"- **{escape_markdown(', '.join(nodes))}**: {format_code_span(text)}" for text, nodes in texts]
+    steps = list(list_step_sections(summary, verbose=verbose))
+    for step in steps:
+        lines += ["", _format_markdown_item(SharedText(step.heading, step.nodes))]
+        lines += ["", format_code_block([_format_markdown_line(line) for line in step.lines], "diff")]
+    for legend in _list_legends(steps):
+        lines += ["", escape_markdown(legend)]
+    decisions = [(plan_message(f"effect_{category}"), texts) for category, texts in list_decisions(summary)]
+    for heading, texts in [*list_text_sections(summary, verbose=verbose), *decisions]:
+        lines += ["", f"### {heading}", "", *(f"- {_format_markdown_item(text)}" for text in texts)]
     return "\n".join(lines)
+
+
+def _format_markdown_item(shared: SharedText) -> str:
+    return f"**{escape_markdown(', '.join(shared.nodes))}**: {format_code_span(shared.text)}"
+
+
+def _format_markdown_line(line: Line) -> str:
+    """Return a line of a step for a diff block, which is coloured by the first character of each line."""
+    start = "  " if line.kind == COMMAND else f"{line.kind}   "
+    return f"{start}{line.text}{_format_remarks(line)}".rstrip()
 
 
 def format_plans_as_json(summary: PlanSummary) -> str:
@@ -100,27 +151,17 @@ def format_plans_as_json(summary: PlanSummary) -> str:
         }
         for change, risk, nodes in summary.changes
     ]
+    warnings = group_nodes_by_text((plan.node, text) for plan in summary.plans for text in plan.warnings)
     document = {
         "cluster": summary.cluster,
         "plans": plans,
         "changes": changes,
         "manual": [action._asdict() for action in summary.manual_actions],
-        "notes": [note._asdict() for note in summary.notes],
+        "notes": [note._asdict() for note in (*warnings, *summary.notes)],
         "outdated": summary.outdated_nodes,
         "missing": summary.missing_nodes,
     }
     return json.dumps(document, indent=2)
-
-
-FORMATTERS: dict[str, Callable[[PlanSummary], str]] = {
-    "text": format_plans_as_text,
-    "markdown": format_plans_as_markdown,
-    "json": format_plans_as_json,
-}
-
-
-def _format_node_item(nodes: list[str], text: str) -> str:
-    return wrap_for_terminal(f"  {', '.join(nodes)}: {escape_unprintable(text)}")
 
 
 def _format_title(summary: PlanSummary) -> str:
@@ -142,70 +183,7 @@ def _list_table_rows(summary: PlanSummary) -> list[list[str]]:
     return rows if any(plan.options for plan in summary.plans) else [row[:-1] for row in rows]
 
 
-def _list_legends(summary: PlanSummary, *, has_table: bool = True) -> Iterator[str]:
-    """Yield the explanations that these plans need below the table."""
-    changes = [shared.change for shared in summary.changes]
-    if has_table and any("conditional" in change.marks for change in changes):
-        yield plan_message("legend_conditional")
-    if any(_HIDDEN in line for change in changes for line in change.details):
+def _list_legends(steps: Sequence[StepSection]) -> Iterator[str]:
+    """Yield the explanations that these steps need."""
+    if any(HIDDEN in line.text for step in steps for line in step.lines):
         yield plan_message("legend_hidden")
-
-
-def _group_by_risk(summary: PlanSummary) -> Iterator[tuple[str, Iterator[SharedChange]]]:
-    """Group the planned changes by risk level, and yield (heading, changes) for each level."""
-    for risk, changes in groupby(summary.changes, key=lambda shared: shared.risk):
-        yield plan_message(f"risk_{risk}"), changes
-
-
-def _list_text_sections(summary: PlanSummary) -> list[tuple[str, list[SharedText]]]:
-    sections = {"manual_actions": summary.manual_actions, "notes": summary.notes}
-    return [(plan_message(key), _merge_shared_secrets(texts)) for key, texts in sections.items() if texts]
-
-
-def _merge_shared_secrets(texts: list[SharedText]) -> list[SharedText]:
-    """Merge the requests for a cluster-wide secret, which differ only in the script that sets it."""
-    merged: dict[str, SharedText] = {}
-    for text, nodes in texts:
-        key = convert_secret_commands(text, scopes=("cluster",))
-        merged.setdefault(key, SharedText(text, [])).nodes.extend(nodes)
-    return list(merged.values())
-
-
-def _format_change_title(change: Change) -> str:
-    """Return the heading of a planned change: its step name and title, without any command shown in the details.
-
-    The node does not verify titles. The changed object is therefore added, unless the title or a command shows it.
-    """
-    title, subject = change.title, f"{change.kind} {change.object}"
-    commands = [line for line in change.details if line.startswith("run ")]
-    for command in commands:
-        title = title.partition(f": {command}")[0]
-    shows_object = f"{title}:".startswith((f"{change.object}:", f"{subject}:", f"{change.object} -> "))
-    if title and (shows_object or (change.kind == "command" and commands)):
-        return f"[{change.step}] {title}"
-    return f"[{change.step}] {subject}" + (f": {title}" if title else "")
-
-
-def _explain_warning_labels(change: Change) -> list[str]:
-    """Return an explanation for each warning label (mark) on a planned change.
-
-    The label "irreversible" is skipped, because such changes are listed under their own heading.
-    """
-    return [
-        plan_message(f"mark_{mark}") if mark in _EXPLAINED_MARKS else plan_message("mark_other", mark=mark)
-        for mark in change.marks
-        if mark != "irreversible"
-    ]
-
-
-def _list_change_detail_lines(change: Change) -> list[str]:
-    """Return the commands and diff lines of a planned change for display.
-
-    Tabs are expanded, and a diff header that only repeats the file name is dropped.
-    """
-    header = (f"--- {change.object}", f"+++ {change.object}")
-    lines = list(change.details)
-    start = next((index for index in range(len(lines)) if tuple(lines[index : index + 2]) == header), None)
-    if start is not None and not any(line.startswith("@@ ") for line in lines[:start]):
-        del lines[start : start + 2]
-    return [line[:1] + line[1:].expandtabs(4) for line in lines]

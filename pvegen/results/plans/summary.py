@@ -1,10 +1,10 @@
-"""Combines the plans of one cluster: identical changes are merged, and the riskiest come first."""
+"""Combines the plans of one cluster: identical changes and notes are merged."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
-from typing import NamedTuple
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple, TypeVar
 
 from pvegen.pve.host_paths import get_validating_program
 from pvegen.results.plans import plan_error, plan_message
@@ -13,7 +13,8 @@ from pvegen.results.receipts.summary import Build
 from pvegen.shell.steps import load_step_metadata
 
 RISK_LEVELS = ("irreversible", "disks", "network", "access", "kernel", "unknown", "cluster", "service", "low")
-"""From the highest risk to the lowest. Each has a message risk_NAME. "unknown" is for a step that is not built in."""
+"""From the highest risk to the lowest. The JSON report has them. "unknown" is for a step that is not built in."""
+_Item = TypeVar("_Item", bound=Hashable)
 _LEVEL_OF_STEP_RISK = {
     "erases": "disks",
     "link": "network",
@@ -47,7 +48,7 @@ class SharedChange(NamedTuple):
 
 
 class SharedText(NamedTuple):
-    """A warning or a task for the administrator, with all nodes whose plans contain it."""
+    """A note or a task for the administrator, with all nodes whose plans contain it."""
 
     text: str
     nodes: list[str]
@@ -56,6 +57,7 @@ class SharedText(NamedTuple):
 class PlanSummary(NamedTuple):
     """The planned changes of all nodes of one cluster.
 
+    - `changes`: the riskiest come first.
     - `outdated_nodes`: nodes whose plan was made by a script other than the currently built one.
     - `missing_nodes`: nodes that have a built script but no plan.
     """
@@ -88,8 +90,8 @@ def summarize_plans(plans: Sequence[SavedPlan], build: Build | None) -> PlanSumm
         cluster,
         ordered,
         sorted(_merge_changes(ordered), key=lambda shared: RISK_LEVELS.index(shared.risk)),
-        _group_nodes_by_identical_text((plan.node, text) for plan in ordered for text in plan.manual_actions),
-        _group_nodes_by_identical_text((plan.node, text) for plan in ordered for text in plan.notes),
+        group_nodes_by_text((plan.node, text) for plan in ordered for text in plan.manual_actions),
+        group_nodes_by_text((plan.node, text) for plan in ordered for text in plan.notes),
         [plan.node for plan in ordered if build and build.digests.get(plan.node) != plan.script],
         [node for node in built_nodes if node not in by_node],
     )
@@ -116,21 +118,35 @@ def assess_risk(change: Change) -> str:
 
 
 def _merge_changes(plans: Sequence[SavedPlan]) -> list[SharedChange]:
-    """Merge the changes that look the same on several nodes. A change that one node makes twice is listed twice."""
-    merged: dict[tuple[Change, int], SharedChange] = {}
-    for plan in plans:
-        occurrences = Counter[Change]()
-        for change in plan.changes:
-            # The same diff applies to files that differ elsewhere. Without a diff, only checksums show equality.
-            has_diff = any(line.startswith("@@ ") for line in change.details)
-            key = change._replace(checksums=()) if has_diff else change
-            occurrences[key] += 1
-            shared = merged.setdefault((key, occurrences[key]), SharedChange(key, assess_risk(key), []))
-            shared.nodes.append(plan.node)
-    return list(merged.values())
+    """Merge the changes that look the same on several nodes. Checksums are salted, so they always differ."""
+    changes = {plan.node: [change._replace(checksums=()) for change in plan.changes] for plan in plans}
+    return [SharedChange(change, assess_risk(change), nodes) for change, nodes in merge_in_order(changes)]
 
 
-def _group_nodes_by_identical_text(texts: Iterable[tuple[str, str]]) -> list[SharedText]:
+def merge_in_order(items_by_node: Mapping[str, Sequence[_Item]]) -> list[tuple[_Item, list[str]]]:
+    """Merge the nodes' lists into one that keeps their order, and return each item with the nodes that have it.
+
+    An item that one node has twice is listed twice.
+    """
+    order: list[tuple[_Item, int]] = []
+    nodes: dict[tuple[_Item, int], list[str]] = {}
+    for node, items in items_by_node.items():
+        occurrences = Counter[_Item]()
+        new_keys: list[tuple[_Item, int]] = []
+        for item in items:
+            occurrences[item] += 1
+            key = item, occurrences[item]
+            if key not in nodes:
+                new_keys.append(key)
+            elif new_keys:
+                position = order.index(key)
+                order[position:position], new_keys = new_keys, []
+            nodes.setdefault(key, []).append(node)
+        order += new_keys
+    return [(key[0], nodes[key]) for key in order]
+
+
+def group_nodes_by_text(texts: Iterable[tuple[str, str]]) -> list[SharedText]:
     """Merge (node, text) pairs that have the same text."""
     nodes_by_text: dict[str, list[str]] = {}
     for node, text in dict.fromkeys(texts):
