@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -108,4 +109,8 @@ def test_a_plan_of_a_release_opens_and_is_refused_by_a_newer_script(tmp_path: Pa
     (tmp_path / "pve1.plan").write_text(plan, "utf-8")
     summary = workstation.run_pvegen("plan", tmp_path / "pve1.plan")
     assert summary.stderr == "" and parse_changes(plan)
-    assert [change.title for change in parse_changes(plan) if change.title not in summary.stdout] == []
+    files = [change.name for change in parse_changes(plan) if change.kind == "file"]
+    commands = [line.removeprefix("run ") for line in plan.splitlines() if line.startswith("run ")]
+    # Enabling and starting a unit are shown as one command.
+    shown = re.sub(r"systemctl enable --now (\S+)", r"systemctl enable \1; systemctl start \1", summary.stdout)
+    assert files and [text for text in (*files, *commands) if text not in shown] == []

@@ -41,7 +41,7 @@ def test_plans_are_collected_and_summarized(admin_host: MockSshWorkstation) -> N
     assert (result.returncode, result.stderr) == (4, ""), result
     assert workstation.read_tree(admin_host.folder / FOLDER) == {f"{node}.plan": make_plan(node) for node in NODES}
     assert list_calls(admin_host, "pve2") == ["plan /root/pve2.plan --quiet --overwrite --take-back"]
-    assert "\n  pve1, pve2, pve3: [names] /etc/hosts: change\n" in result.stdout
+    assert "\npve1, pve2, pve3: names\n  edit /etc/hosts\n" in result.stdout
     assert result.stdout.endswith(f": pvegen run apply --plan {FOLDER} --take-back -- --overwrite\n")
     assert (
         not (admin_host.folder / "receipts").exists()

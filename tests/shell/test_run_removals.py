@@ -65,7 +65,9 @@ def test_apply_without_a_terminal_finishes_all_nodes_and_exits_with_4(admin_host
 def test_confirmed_plan_is_applied(admin_host: MockSshWorkstation) -> None:
     status, output = apply_on_terminal(admin_host, "yes")
     assert status == 0 and output.count("Type yes") == 1, output
-    assert output.index("grants access") < output.index("pveum acldel") < output.index("Type yes")
+    assert (
+        output.index("pveum acldel") < output.index("Warning") < output.rindex("grants access") < output.index("Type")
+    )
     assert list_actions(admin_host) == {
         "pve1": ["apply", "plan", "check --plan", "apply --plan"], "pve2": ["apply"], "pve3": ["apply"],
     }  # fmt: skip

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from pvegen.messages.errors import UserError
 from pvegen.results.plans.parser import MAX_SIZE, Change, parse_plan
-from pvegen.results.plans.reports import FORMATTERS
+from pvegen.results.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
 from pvegen.results.plans.summary import summarize_plans
 
 SEEDED = settings(max_examples=100, deadline=None, database=None, derandomize=True)
@@ -127,5 +127,5 @@ def test_any_bytes_with_a_valid_code_are_shown_without_control_characters(lines:
     body = build_plan("pve1").rpartition(b"\ncode ")[0] + b"\n".join(lines) + b"\n"
     body = b"\n".join(line.rstrip() for line in body.split(b"\n"))
     summary = summarize_plans([parse_plan("plan", sign_plan(body))], None)
-    for format_summary in FORMATTERS.values():
+    for format_summary in (format_plans_as_text, format_plans_as_markdown, format_plans_as_json):
         assert format_summary(summary).replace("\n", "").isprintable()

@@ -15,7 +15,7 @@ from pvegen.messages.errors import run_with_error_handling
 from pvegen.results.plans import plan_message
 from pvegen.results.plans.parser import Change, parse_plan
 from pvegen.results.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
-from pvegen.results.plans.summary import RISK_LEVELS, PlanSummary, assess_risk, summarize_plans
+from pvegen.results.plans.summary import PlanSummary, assess_risk, summarize_plans
 from pvegen.results.receipts.summary import Build
 from pvegen.shell.steps import load_step_metadata
 
@@ -23,9 +23,12 @@ UNIT = "change time unit chrony\ntitle chrony: enable\nrun systemctl enable chro
 USER = "change access object user/a@pve\ntitle user/a@pve: create\nmark unknown\n+enable=1"
 NETWORK = "change bridge network vmbr0\ntitle network: reload\nmark conditional\nrun ifreload -a"
 PRIVATE = "change ssh file /etc/private\ntitle /etc/private: change\nbefore none\nafter {}\ninfo not shown"
+TITLE = "step names host names of all nodes\n"
 PLANS = {
     "pve1": build_plan("pve1", HOSTS.format(before="1111"), UNIT, USER, header="manual access: set a password\n"),
-    "pve2": build_plan("pve2", HOSTS.format(before="2222"), NETWORK, JOIN, header="note join: keeps a backup\n"),
+    "pve2": build_plan(
+        "pve2", HOSTS.format(before="2222"), NETWORK, JOIN, header=f"{TITLE}note join: keeps a backup\n"
+    ),
 }
 TEXT = """\
 Planned changes for cluster mypve
@@ -33,45 +36,35 @@ Planned changes for cluster mypve
 node  changes  conditional  irreversible  code
 pve1  3        0            0             {pve1}
 pve2  3        1            1             {pve2}
-The changes include the conditional ones, which a node does not count as pending.
 
-Irreversible changes:
+pve1, pve2: names (host names of all nodes)
+  edit /etc/hosts
+      127.0.0.1   localhost
+    + 10.0.0.1 pve1.example.org pve1
 
-  pve2: [join] cluster mypve
-      run pvecm add 10.0.0.1
+pve1: time
+  systemctl enable chrony
 
-Network:
+pve1: access
+  edit user/a@pve  # the old values cannot be read yet
+    + enable=1
 
-  pve2: [bridge] network vmbr0: network: reload
-      (conditional: made only if it is needed by then)
-      run ifreload -a
+pve2: bridge
+  ifreload -a  # if needed
 
-Cluster membership and cluster-wide settings:
-
-  pve1: [access] user/a@pve: create
-      (the previous values cannot be read yet)
-      +enable=1
-
-Services and host settings:
-
-  pve1: [time] chrony: enable
-      run systemctl enable chrony
-
-Low risk:
-
-  pve1, pve2: [names] /etc/hosts: change
-      @@ -1,2 +1,3 @@
-       127.0.0.1   localhost
-      +10.0.0.1 pve1.example.org pve1
-
-
-Manual actions:
-
-  pve1: access: set a password
+pve2: join
+  pvecm add 10.0.0.1  # irreversible
 
 Notes:
-
   pve2: join: keeps a backup
+
+Manual actions:
+  pve1: access: set a password
+
+pve1: 3 changes
+pve2: 2 changes, and 1 more if needed
+  Irreversible  pve2: pvecm add 10.0.0.1
+  Interrupts    pve2: the network, which is restored if it fails its test (if needed)
 """
 
 
@@ -88,7 +81,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.mark.parametrize("paths", [["."], ["pve2.plan", "pve1.plan"], ["pve1.plan", "."]])
-def test_identical_changes_appear_once_and_the_riskiest_first(
+def test_identical_changes_appear_once_in_the_order_of_the_steps(
     folder: Path, capsys: pytest.CaptureFixture[str], paths: list[str]
 ) -> None:
     assert run(["plan", *paths]) == 0
@@ -116,12 +109,13 @@ def test_json_has_the_same_changes(folder: Path, capsys: pytest.CaptureFixture[s
     assert document["manual"] == [{"text": "access: set a password", "nodes": ["pve1"]}]
 
 
-def test_changes_that_may_differ_are_not_merged() -> None:
+def test_changes_are_merged_unless_they_look_different() -> None:
+    """Checksums are salted, so they differ between nodes even if the files do not."""
     other_hosts = HOSTS.format(before="1111").replace("+10.0.0.1", "+10.0.0.9")
     first = build_plan("pve1", HOSTS.format(before="1111"), PRIVATE.format("aaaa"), UNIT, UNIT)
     summary = summarize(first, build_plan("pve2", other_hosts, PRIVATE.format("bbbb"), UNIT))
     assert sorted((shared.change.object, *shared.nodes) for shared in summary.changes) == [
-        ("/etc/hosts", "pve1"), ("/etc/hosts", "pve2"), ("/etc/private", "pve1"), ("/etc/private", "pve2"),
+        ("/etc/hosts", "pve1"), ("/etc/hosts", "pve2"), ("/etc/private", "pve1", "pve2"),
         ("chrony", "pve1"), ("chrony", "pve1", "pve2"),
     ]  # fmt: skip
 
@@ -132,7 +126,6 @@ def test_every_built_in_step_has_a_risk_level() -> None:
 
     assert [step for step in load_step_metadata() if assess(step) == "unknown"] == ["site"]
     assert assess("site-step") == "unknown"
-    assert len({plan_message(f"risk_{level}") for level in RISK_LEVELS}) == len(RISK_LEVELS)
 
 
 def test_plans_are_compared_with_the_build() -> None:
@@ -147,7 +140,7 @@ def test_plans_are_compared_with_the_build() -> None:
 
 def test_a_title_cannot_hide_the_object() -> None:
     text = format_plans_as_text(summarize(build_plan("pve1", "change names file /etc/shadow\ntitle /etc/motd: change")))
-    assert "pve1: [names] file /etc/shadow: /etc/motd: change" in text
+    assert "\n  edit /etc/shadow\n" in text and "motd" not in text
 
 
 @pytest.mark.parametrize(
@@ -189,10 +182,8 @@ def test_all_unusable_paths_are_named(folder: Path, capsys: pytest.CaptureFixtur
     assert "empty contains no .plan files" in error and "cannot read missing.plan: No such file" in error
 
 
-@pytest.mark.parametrize(
-    ("change", "legend"), [(NETWORK, "legend_conditional"), (f"{USER}\n-a=(hidden)", "legend_hidden")]
-)
-def test_a_legend_appears_only_if_a_change_needs_it(change: str, legend: str) -> None:
+def test_the_legend_appears_only_if_a_line_is_hidden() -> None:
     for format_plans in (format_plans_as_text, format_plans_as_markdown):
-        needed, plain = (format_plans(summarize(build_plan("pve1", one))).replace("\\", "") for one in (change, UNIT))
-        assert plan_message(legend) in needed and plan_message(legend) not in plain
+        changes = (f"{USER}\n-a=(hidden)", UNIT)
+        needed, plain = (format_plans(summarize(build_plan("pve1", one))).replace("\\", "") for one in changes)
+        assert plan_message("legend_hidden") in needed and plan_message("legend_hidden") not in plain

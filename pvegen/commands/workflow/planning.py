@@ -11,10 +11,9 @@ from pvegen.commands.workflow.failures import advise_without_absent_nodes, descr
 from pvegen.messages import errors
 from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
-from pvegen.remote.hidden_lines import fetch_hidden_lines
+from pvegen.remote.hidden_lines import add_hidden_lines
 from pvegen.remote.outcome import Outcome
 from pvegen.remote.session import CHANGES_PENDING, Session
-from pvegen.results.plans.hidden_lines import insert_hidden_lines, list_hidden_lines
 from pvegen.results.plans.parser import SavedPlan
 from pvegen.results.plans.reports import format_plans_as_text
 from pvegen.results.plans.summary import summarize_plans
@@ -68,7 +67,7 @@ def _add_hidden_lines(deployment: Deployment, plan: SavedPlan) -> SavedPlan:
     """Return a copy of the plan for the terminal, with the hidden lines that its node may show."""
     [node] = deployment.cluster.select_nodes([plan.node])
     try:
-        return insert_hidden_lines(plan, fetch_hidden_lines(node, list_hidden_lines(plan, deployment.secret_paths)))
+        return add_hidden_lines(node, plan)
     except errors.UserError as error:
         print_wrapped(str(error))
         return plan

@@ -49,10 +49,10 @@ def format_plans_as_text(
     for heading, texts in list_text_sections(summary, verbose=verbose):
         lines += ["", _paint("heading", f"{heading}:")]
         lines += [wrap_for_terminal(f"  {_format_for_nodes(text, convert_advice)}") for text in texts]
-    if conclusion := _list_conclusion_lines(summary, convert_advice):
-        lines += ["", *conclusion]
     for warning in list_plan_mismatch_warnings(summary):
         lines += ["", wrap_for_terminal(warning)]
+    if conclusion := _list_conclusion_lines(summary, convert_advice):
+        lines += ["", *conclusion]
     return "\n".join(lines)
 
 

@@ -1,0 +1,35 @@
+"""Fetches lines that a plan hides, for --show-hidden. They travel only through memory and pipes."""
+
+from __future__ import annotations
+
+import re
+
+from pvegen.remote.nodes import Node
+from pvegen.remote.secret_kinds import list_secret_names
+from pvegen.remote.shell import build_remote_command
+from pvegen.results.plans import plan_error
+from pvegen.results.plans.hidden_lines import insert_hidden_lines, list_hidden_lines
+from pvegen.results.plans.parser import SavedPlan
+from pvegen.shell.awk import quote_awk_program
+
+_OUTPUT_MARKER = "pvegen-hidden\n"
+_LINE = re.compile(r"^(\d+) (\d+) (.*)$", re.MULTILINE)
+
+
+def add_hidden_lines(node: Node, plan: SavedPlan) -> SavedPlan:
+    """Return a copy of the node's new plan, with the hidden lines that its filter lets pass. It is only for a terminal.
+
+    Raises UserError if the node cannot be asked.
+    """
+    secrets = list_secret_names(node.script)
+    wanted = {path: numbers for path, numbers in list_hidden_lines(plan).items() if f"file{path}" not in secrets}
+    if not wanted:
+        return plan
+    arguments = [word for path, numbers in wanted.items() for word in (path, " ".join(map(str, numbers)))]
+    awk_program = quote_awk_program("secrets/text", "secrets/readable")
+    result = node.ssh.renew().run(f"filter={awk_program}\n{build_remote_command('hidden_lines', arguments=arguments)}")
+    if result.status:
+        raise plan_error("hidden_not_fetched", node=node.name, why=result.err.strip())
+    paths = list(wanted)
+    found = _LINE.findall(result.out.partition(_OUTPUT_MARKER)[2])
+    return insert_hidden_lines(plan, {(paths[int(index)], int(number)): text for index, number, text in found})
