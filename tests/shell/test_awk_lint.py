@@ -34,6 +34,7 @@ PROGRAMS = {
     "entry-faults": ("guard/entry_faults",),
     "text-options": ("guard/text_options",),
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter"),
+    "readable-lines": ("secrets/text", "secrets/readable"),
     "removals": ("shared/harmless", *(f"exclusive/{name}" for name in REMOVAL)),
     "unsafe-packages": ("packages/unsafe",),
     "lacking-components": ("packages/components",),

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import re
 import sys
-from pathlib import Path
 
 import pytest
 from helpers.saved_plan_support import build_plan
@@ -15,7 +14,8 @@ from pvegen.results.plans.hidden_lines import insert_hidden_lines, list_hidden_l
 from pvegen.results.plans.parser import parse_plan
 from pvegen.results.plans.reports import format_plans_as_json, format_plans_as_text
 from pvegen.results.plans.summary import summarize_plans
-from pvegen.shell.snippets import find_snippets_folder
+from pvegen.shell.layout import list_files
+from pvegen.shell.snippets import read_builtin_file
 
 MOTD = """change files file /etc/motd
 before 11
@@ -102,7 +102,7 @@ def test_verbose_adds_the_content_of_a_removed_file() -> None:
 
 
 def test_each_translated_call_is_a_function_of_the_scripts() -> None:
-    code = "".join(path.read_text("utf-8") for path in Path(find_snippets_folder()).rglob("*.sh"))
+    code = "".join(read_builtin_file(file).decode() for file in list_files(".sh"))
     for function in CALLS:
         assert f"\n{function}() {{\n" in code
         assert function not in show_change(f"change a command a\ncall {function} b c d")[0]
