@@ -46,11 +46,20 @@ def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
         "config_of": list(target.time["config"].items()),
         "servers": list(view.description.time.servers),
         "other_servers": {None: "", True: "disable", False: "enable"}[view.description.time.disable_other_servers],
+        "chrony_files": _format_chrony_files(view, node),
         "released": (released - EPOCH).days * 86400,
         "released_day": released.isoformat(),
     }
     # If the description has no time zone, the node's time zone is left unchanged.
     return Step("time", "time" if view.description.cluster.timezone else "time_service", values)
+
+
+def _format_chrony_files(view: View, node: NodeView) -> str:
+    if not (view.description.time.disable_other_servers and view.description.file):
+        return ""
+    from pvegen.tables.files.time_sources import format_chrony_files
+
+    return format_chrony_files(view, node)
 
 
 def plan_host_names(view: View, target: Target, node: NodeView) -> Step:

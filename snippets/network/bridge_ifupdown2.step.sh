@@ -12,7 +12,7 @@ step_bridge() {
     need_several_vlan_aware_bridges
 {% endif %}
 {% if nameservers %}
-    need_resolvconf_for {{ nameservers }}
+    prepare_resolvconf_for {{ nameservers }}
 {% endif %}
     need_no_pending_interfaces
 {% for name in made %}
@@ -48,6 +48,10 @@ step_bridge() {
 {% endif %}
 {% if nics %}
     expect_carriers {{ nics }}
+{% endif %}
+{% if nameservers %}
+    # Without resolvconf, missing DNS servers are written to /etc/resolv.conf.
+    want_resolv_conf_without_resolvconf {{ nameservers | join(" ") | string }} {{ search | string }} {{ domain }}
 {% endif %}
 {% include 'steps/bridge/reached.sh' %}
 {% if nameservers %}

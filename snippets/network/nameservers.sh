@@ -12,9 +12,9 @@ uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
 }
 
-# need_resolvconf_for ADDRESS...: requires that these DNS servers will get into /etc/resolv.conf.
-need_resolvconf_for() {
-    need {{ check("net.takes_servers") }} {{ m("net.takes_servers_do") }} takes_nameservers "$@"
+# prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one.
+prepare_resolvconf_for() {
+    if has_resolvconf; then takes_nameservers "$@"; fi
 }
 
 # takes_nameservers ADDRESS...: returns whether these DNS servers are in /etc/resolv.conf, or resolvconf will put them

@@ -1,8 +1,8 @@
 # ---------------------------------------------------------------------------
-# Described DNS servers on a node whose main bridge is not managed.
+# Described DNS servers that the main bridge does not pass on to /etc/resolv.conf.
 # CHAPTER resolv-conf {{ digest }}
 
-# want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these DNS servers and search domains.
+# want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these servers and search domains.
 # With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.
 want_resolv_conf() {
     if has_resolver_settings "$1" "$2"; then
@@ -17,6 +17,22 @@ want_resolv_conf() {
     elif is_changing; then
         stop {{ m("net.resolver_generated", found=v("$resolver_generator")) }} {{ m("net.resolver_generated_do") }}
     fi
+}
+
+# want_resolv_conf_without_resolvconf SERVERS SEARCH DOMAIN: writes the DNS servers to /etc/resolv.conf, unless the node
+# has resolvconf. A file that has them all and that we have never written is left unchanged.
+want_resolv_conf_without_resolvconf() {
+    # shellcheck disable=SC2086 # split into words
+    if has_resolvconf || { [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; }; then return 0; fi
+    on_change ''
+    want_resolv_conf "$@"
+}
+
+# uses_nameservers ADDRESS...: returns whether /etc/resolv.conf lists all of these DNS servers.
+uses_nameservers() {
+    for name_server in "$@"; do
+        uses_nameserver "$name_server" || return 1
+    done
 }
 
 # has_resolver_settings SERVERS SEARCH: returns whether the file has these servers, and these search domains unless

@@ -53,6 +53,23 @@ def test_the_other_time_servers_are_disabled_and_enabled_again(box: Sandbox) -> 
     assert box.read(CHRONY).partition("# BEGIN pvegen")[0] == before
 
 
+def test_described_source_files_and_the_options_of_described_servers_are_kept(box: Sandbox) -> None:
+    before, directory = box.read(CHRONY), "/etc/chrony/sources.d"
+    box.put(f"{directory}/own.sources", "server 10.0.0.5 key 1\nserver 10.0.0.9\n")
+    time = format_table("[time]", servers=["10.0.0.5", "10.0.0.6", "10.0.0.7"], disable_other_servers=True)
+    file = format_table("[[file]]", path=f"{directory}/site.sources", content="server 10.0.0.6 nts\npool a.example\n")
+    for tables, expected in (
+        (time, ["server 10.0.0.5 key 1", "server 10.0.0.6 iburst"]),
+        (time + file, [f"sourcedir {directory}", "server 10.0.0.5 key 1", "server 10.0.0.6 nts"]),
+    ):
+        describe(box, tables)
+        apply_by_plan(box, "time")
+        sources = [line for line in box.read(CHRONY).splitlines() if line.startswith(("pool", "server", "sourcedir"))]
+        assert sources == [*expected, "server 10.0.0.7 iburst"]
+    box.remove(f"{directory}/own.sources")
+    box.put(CHRONY, before)
+
+
 def test_dns_servers_are_written_and_rolled_back_unless_the_file_is_generated(box: Sandbox) -> None:
     box.switch.serve_dns("10.0.0.53")
     describe(box, format_table("[network]", nameservers=["10.0.0.53"]))

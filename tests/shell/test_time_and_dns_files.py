@@ -31,11 +31,15 @@ def test_another_time_service_is_refused() -> None:
     assert run_runtime(read_chapters("chrony") + commands) == "time.chrony|unit=ntpsec\n"
 
 
-def test_a_server_from_an_included_file_is_named() -> None:
-    commands = """phase=want call=verify time_service=chrony touched='' state_dir=/nonexistent chrony_servers='a.example.org '
+def test_a_server_from_an_included_file_is_named_unless_the_file_is_described(tmp_path: Path) -> None:
+    (tmp_path / "site.sources").write_text("pool b.example.org nts\n")
+    commands = f"chrony_described_files={tmp_path}/site.sources\n"
+    commands += """phase=want call=verify time_service=chrony touched='' state_dir=/nonexistent chrony_servers='a.example.org '
 leave_to_people() { echo "$actual"; }
 expect_no_other_time_servers"""
-    sources = mock_output("timeout", "^,*,a.example.org,2\n#,?,PHC0,0\n^,?,example.org,0\n^,?,example.org,0\n")
+    sources = mock_output(
+        "timeout", "^,*,a.example.org,2\n#,?,PHC0,0\n^,?,example.org,0\n^,?,example.org,0\n^,?,b.example.org,0\n"
+    )
     assert run_runtime(read_chapters("chrony") + sources + commands) == "example.org\n"
 
 

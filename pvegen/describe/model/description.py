@@ -98,6 +98,7 @@ class Time(Table):
     disable_other_servers: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether chrony uses only `servers`, without the distribution's pool and the servers from DHCP or `sources.d`. "
+        "A `[[file]]` in `sources.d` keeps that directory in use. "
         "`verify` names any other server that it still has. With false, they are enabled again. Other time services "
         "are refused.",
         "`chrony.conf`: the other `pool`, `server`, `peer` and `sourcedir` lines become comments",

@@ -356,7 +356,7 @@ class Network(Table):
     nameservers: tuple[Any, ...] = declare_toml_key(
         ListOf(kinds.IP),
         "The DNS servers, in the order in which they are queried.",
-        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`; without `nic`: `/etc/resolv.conf`",
+        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`; without `nic` or resolvconf: `/etc/resolv.conf`",
         '["10.0.0.1"]',
         default=(),
         unmanaged=True,
@@ -364,7 +364,7 @@ class Network(Table):
     search: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.DOMAIN),
         "The DNS search domains.",
-        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-search`; without `nic`: `/etc/resolv.conf`",
+        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-search`; without `nic` or resolvconf: `/etc/resolv.conf`",
         '["example.org"]',
         default=(),
         derived="the cluster's domain, if `nameservers` is set",

@@ -8,7 +8,7 @@
 {% endif %}
 {% if other_servers %}
     want_time_service {{ masked | string }} {{ services }} </dev/null
-    want_chrony_servers {{ other_servers }} {{ server_text | heredoc }}
+    want_chrony_servers {{ other_servers }} {{ (server_text ~ chrony_files) | heredoc }}
 {% elif server_text %}
     want_time_service {{ masked | string }} {{ services }} {{ server_text | heredoc }}
 {% else %}
