@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='606189ee83172312b2001ef47067f849cf8030b021e04d00d5148a8670dc3877'
+digest='1a06ee9466ceb66053f3ae8a5a1c26a26087fb474272d211ee342331cb8d79e1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1335,7 +1335,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 424e190f51204a714a585802f03ea68c5da049bf48613e8110fe5856a0a0819f
+# RUNTIME 0.7.0 etcnet cb8dede212a090b6e16d2ae39f6f7d2e22b35e0ab953450c94811fcbb3c0f368
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4990,7 +4990,8 @@ leave_to_people() {
     detail found "$actual" help "$task_advice"
 }
 
-# request_secret NAME ARGUMENT...: reports a manual task that "secret NAME" resolves, and marks it for pvegen.
+# request_secret NAME --fault ID TEXT CONDITION TASK ADVICE COMMAND...: reports a manual task that "secret NAME"
+# resolves, unless the command succeeds, and marks it for pvegen.
 request_secret() {
     requested_secret=$1 tasks_before=$points_todo
     shift

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a6a72ed953a3220df865e73d50b5a8b84921c05b12e2ab9a75b49a89bb142304'
+digest='444348220e78941c4d7c62310ffbe7f2e9f50529af6a964f409e374b7a57a5cd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1644,7 +1644,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 424e190f51204a714a585802f03ea68c5da049bf48613e8110fe5856a0a0819f
+# RUNTIME 0.7.0 etcnet cb8dede212a090b6e16d2ae39f6f7d2e22b35e0ab953450c94811fcbb3c0f368
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5299,7 +5299,8 @@ leave_to_people() {
     detail found "$actual" help "$task_advice"
 }
 
-# request_secret NAME ARGUMENT...: reports a manual task that "secret NAME" resolves, and marks it for pvegen.
+# request_secret NAME --fault ID TEXT CONDITION TASK ADVICE COMMAND...: reports a manual task that "secret NAME"
+# resolves, unless the command succeeds, and marks it for pvegen.
 request_secret() {
     requested_secret=$1 tasks_before=$points_todo
     shift

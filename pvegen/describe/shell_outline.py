@@ -13,10 +13,13 @@ MAX_NESTING = 50
 
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 _ASSIGNMENT = re.compile(rf"({_NAME.pattern})=")
-_HEREDOC = re.compile(r"""<<(-?)[ \t]*((?:[^\s;&|<>()'"]|'[^'\n]*'|"[^"\n]*")+)""")
+_HEREDOC = re.compile(r"""[0-9]?<<(-?)[ \t]*((?:[^\s;&|<>()'"]|'[^'\n]*'|"[^"\n]*")+)""")
 _REDIRECTION = re.compile(r"[0-9]?(?:[<>]&|>[>|]?|<>?)[ \t]*")
 _EMPTY_PARENTHESES = re.compile(r"\([ \t]*\)")
 _BLANKS_OR_COMMENT = re.compile(r"[ \t]+|#.*")
+_ESAC = re.compile(r"esac(?![^\s;&|<>()])")
+_PATTERN_SEPARATOR = re.compile(r"[ \t|]+")
+_OPENING_PARENTHESIS, _CLOSING_PARENTHESIS = re.compile(r"\("), re.compile(r"\)")
 _WORD_END = " \t\n;&|<>()"
 # The reserved words that a command may follow on the same line.
 _BEFORE_COMMAND = frozenset({"if", "then", "elif", "else", "while", "until", "do", "!", "{", "}"})
@@ -33,7 +36,7 @@ class Command(NamedTuple):
 
 
 class Name(NamedTuple):
-    """A variable that a script assigns, or a function that it defines."""
+    """A variable that a script assigns, a function that it defines, or a file that it redirects output to."""
 
     line: int
     name: str
@@ -45,6 +48,7 @@ class Outline(NamedTuple):
     commands: list[Command]
     variables: list[Name]
     functions: list[Name]
+    output_files: list[Name]
     code_lines: set[int]
 
 
@@ -71,7 +75,7 @@ class _Scanner:
     """Reads a script once, from left to right."""
 
     def __init__(self, text: str) -> None:
-        self.outline = Outline([], [], [], {1})
+        self.outline = Outline([], [], [], [], {1})
         self.line = 1
         self.open_braces: list[int] = []
         self.ends_in_continuation = False
@@ -92,11 +96,22 @@ class _Scanner:
                 self.outline.code_lines.add(self.line)
             elif heredoc := self._take(_HEREDOC):
                 self._heredocs.append(heredoc)
-            elif self._take(_REDIRECTION):
-                self._scan_word()
+            elif redirection := self._take(_REDIRECTION):
+                file = Name(self.line, self._scan_word())
+                if ">" in redirection[0] and "&" not in redirection[0]:
+                    self.outline.output_files.append(file)
             elif character not in _WORD_END:
                 line = line if words else self.line
                 words.append(self._scan_word())
+                if words[-3::2] == ["case", "in"] and _BEFORE_COMMAND.issuperset(words[:-3]):
+                    open_cases += self._record_command(line, words)
+                    words = []
+                    self._skip_case_pattern()
+            elif open_cases and self._text.startswith(";;", self._position):
+                open_cases += self._record_command(line, words)
+                words = []
+                self._advance(2)
+                self._skip_case_pattern()
             elif words and self._take(_EMPTY_PARENTHESES):
                 self.outline.functions.append(Name(line, words.pop()))
             else:
@@ -132,6 +147,19 @@ class _Scanner:
         named = words[1:2] if words[0] == "for" else words[1:] if words[0] in _ASSIGNING else []
         self.outline.variables.extend(Name(line, found[0]) for word in named if (found := _NAME.match(word)))
         return {"case": 1, "esac": -1}.get(words[0], 0)
+
+    def _skip_case_pattern(self) -> None:
+        """Skips the pattern that starts a branch of a `case`, unless `esac` comes first."""
+        while self._take(_BLANKS_OR_COMMENT) or self._peek() == "\n":
+            if self._peek() == "\n":
+                self._advance(1)
+                self._skip_heredocs()
+        if _ESAC.match(self._text, self._position):
+            return
+        self._take(_OPENING_PARENTHESIS)
+        while self._scan_word() or self._take(_PATTERN_SEPARATOR):
+            pass
+        self._take(_CLOSING_PARENTHESIS)
 
     def _count_brace(self, line: int, word: str) -> None:
         if word == "{":
@@ -192,15 +220,22 @@ class _Scanner:
             self._advance(1)
 
     def _skip_heredocs(self) -> None:
-        """Skips the here-documents that the previous line has announced."""
-        for heredoc in self._heredocs:
+        """Skips the here-documents that the previous line has announced, apart from their command substitutions."""
+        heredocs, self._heredocs = self._heredocs, []
+        for heredoc in heredocs:
             line, delimiter = self.line - 1, re.sub(r"""['"\\]""", "", heredoc[2])
             indent = "\t*" if heredoc[1] else ""
             end = re.compile(f"^{indent}{re.escape(delimiter)}$\n?", re.MULTILINE).search(self._text, self._position)
             if end is None:
                 raise Unbalanced(line, heredoc[0])
+            while delimiter == heredoc[2] and self._position < end.start():
+                if self._text.startswith(("\\", "$("), self._position):
+                    self._scan_part(is_in_double_quotes=True)
+                else:
+                    self._advance(1)
+            if self._position > end.start():
+                raise Unbalanced(line, heredoc[0])
             self._advance(end.end() - self._position)
-        self._heredocs = []
         self.outline.code_lines.add(self.line)
 
     def _skip_escape(self) -> None:

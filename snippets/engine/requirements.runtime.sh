@@ -54,7 +54,8 @@ leave_to_people() {
     detail found "$actual" help "$task_advice"
 }
 
-# request_secret NAME ARGUMENT...: reports a manual task that "secret NAME" resolves, and marks it for pvegen.
+# request_secret NAME --fault ID TEXT CONDITION TASK ADVICE COMMAND...: reports a manual task that "secret NAME"
+# resolves, unless the command succeeds, and marks it for pvegen.
 request_secret() {
     requested_secret=$1 tasks_before=$points_todo
     shift

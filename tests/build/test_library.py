@@ -6,7 +6,7 @@ import re
 
 import pytest
 from helpers import workstation
-from helpers.read_only_code_support import EXPANSION, PARSER, list_command_words, walk
+from helpers.shell_syntax import EXPANSION, PARSER, list_command_words, walk
 
 from pvegen.shell import layout, library
 from pvegen.shell.call_graph import split_functions

@@ -1,50 +1,95 @@
-"""Checks the syntax tree of the shared shell code: only the state-changing functions may modify the node."""
+"""Read-only shell code runs only commands that are known to be safe. All other code is in the files *.change.sh."""
 
 from __future__ import annotations
 
 import pytest
 from helpers import workstation
-from helpers.read_only_code_support import (
-    find_modifications,
-)
+from helpers.unsafe_commands import ADVICE, ShellCode
 
 from pvegen.shell import layout
-from pvegen.shell.call_graph import split_functions
+from pvegen.shell.runtime import MANAGERS
+
+READ_ONLY = """
+# need [--fault ID TEXT] CONDITION ADVICE COMMAND...: requires that the command succeeds.
+need() {
+    shift 2
+    "$@"
+}
+
+# want_state WHAT TEST COMMAND...: runs the command in apply, unless TEST succeeds.
+want_state() {
+    state_test=$2
+    shift 2
+    need '' '' "$state_test" || differs a b '' run a "$@"
+}
+
+differs() {
+    "$@"
+}
+"""
+CHANGING = "run() {\n    :\n}\n\nundo_pool() {\n    :\n}\n"
+
+
+def list_findings(body: str) -> list[str]:
+    return ShellCode([READ_ONLY, f"f() {{\n    {body}\n}}\n"], [CHANGING]).list_findings()
 
 
 @pytest.mark.parametrize(
-    ("shell", "is_change"),
+    "body",
     [
-        ("f() { echo x >/etc/x; }", True),
-        ('f() { : >>"$path"; }', True),
-        ("f() { x=$(rm -f y); }", True),
-        ("f() { [ -e x ] || { true && systemctl restart ssh; }; }", True),
-        ("f() { timeout -k 10 5 systemctl start ssh; }", True),
-        ("f() { LC_ALL=C sed -i s/a/b/ x; }", True),
-        ("f() { ip link set eth0 down; }", True),
-        ("f() { ip -o address show; }", False),
-        ("f() { systemctl is-active ssh >/dev/null 2>&1; }", False),
-        ("f() { printf x >&2; sed -n 1p <x | cat 2>/dev/null; }", False),
-        ("f() { say 'rm -rf /'; }", False),
-        ("# rm x\nf() { cat <<END\nrm x >y\nEND\n}", False),
+        "zfs destroy -r tank",
+        "zfs set atime=off tank",
+        "lvremove pve/data",
+        "useradd anna",
+        "run x rm -rf /x",
+        "echo x >/etc/x",
+        ': >>"$path"',
+        "x=$(rm -f y)",
+        "case $1 in a | b) ;; (c) rm x ;; esac",
+        "[ -e x ] || { true && systemctl restart ssh; }",
+        "timeout -k 10 5 systemctl start ssh",
+        "LC_ALL=C sed -i s/a/b/ x",
+        "find /etc -name x -delete",
+        "ip link set eth0 down",
+        "trap 'rm x' EXIT",
+        "cat <<END\n$(rm x)\nEND",
+        "need a b rm x",
+        "need --fault id text a b undo_pool",
+        "want_state a undo_pool true",
+        '"$@"',
+        '"undo_$1"',
     ],
 )
-def test_modifying_commands_are_detected(shell: str, is_change: bool) -> None:
-    assert bool(find_modifications(shell)) == is_change
+def test_a_command_that_is_not_known_to_be_safe_is_found(body: str) -> None:
+    assert [finding[:3] for finding in list_findings(body)] == ["f: "]
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "ip -o address show",
+        "zfs get -H atime tank",
+        "systemctl is-active ssh >/dev/null 2>&1",
+        "printf x >&2; sed -n 1p <x | cat 2>/dev/null",
+        "echo 'rm -rf /' # rm x",
+        "case $1 in\n rm | mv) ;;\n # a comment\n cp) true\n esac",
+        "cat 5<<END\nrm x >y\n}\nEND",
+        "need rm mv test -e x",
+        "differs a b '' undo_pool",
+        "want_state a true rm x",
+    ],
+)
+def test_a_safe_command_passes(body: str) -> None:
+    assert list_findings(body) == []
 
 
 @pytest.mark.not_quick
-@pytest.mark.parametrize("example", ["local", "office"])
-def test_only_state_changing_functions_modify_the_node(example: str) -> None:
-    """Code that modifies a node is in the files *.change.sh. Other code only requests changes."""
-    script = workstation.render_scripts(workstation.load_view(workstation.ROOT / f"examples/{example}.toml"))[0]
-    runtime = script.runtime
-    texts = {"steps": "\n".join(text for name, text in split_functions(script.head) if name.startswith("step_"))}
-    texts |= {piece.name: piece.text for piece in runtime.pieces if not layout.is_changing(piece.name)}
-    pieces = [piece for chapter in runtime.chapters for piece in chapter.pieces]
-    texts |= {piece.name: piece.text for piece in pieces if not layout.is_changing(piece.name)}
-    found = {
-        (name, function): what for name, shell in texts.items() for function, what in find_modifications(shell).items()
-    }
-    assert found == {}
-    assert any(find_modifications(piece.text) for piece in runtime.pieces if layout.is_changing(piece.name))
+def test_the_read_only_code_of_node_scripts_is_safe() -> None:
+    runtimes = [workstation.get_renderer().get_runtime(manager) for manager in MANAGERS]
+    pieces = [piece for runtime in runtimes for part in (runtime, *runtime.chapters) for piece in part.pieces]
+    examples = sorted([*workstation.ROOT.glob("examples/*.toml"), *workstation.ROOT.glob("examples/tables/*.toml")])
+    own_parts = [one.head for path in examples for one in workstation.render_scripts(workstation.load_view(path))[:2]]
+    read_only = [piece.text for piece in pieces if not layout.is_changing(piece.name)]
+    changing = [piece.text for piece in pieces if layout.is_changing(piece.name)]
+    findings = ShellCode([*read_only, *own_parts], changing).list_findings()
+    assert not findings, "\n".join([*findings, ADVICE])

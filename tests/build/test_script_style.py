@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import pytest
 from helpers import workstation
-from helpers.read_only_code_support import EXPANSION, PARSER, get_text, list_command_words, walk
+from helpers.shell_syntax import EXPANSION, PARSER, get_text, list_command_words, walk
 
 from pvegen.shell import layout
 from pvegen.shell.call_graph import split_functions

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from tree_sitter import Node
 
-from helpers.read_only_code_support import EXPANSION, PARSER, get_text
+from helpers.shell_syntax import EXPANSION, PARSER, get_text
 from pvegen.shell.call_graph import split_functions
 
 NAME = re.compile(r"[A-Za-z_]\w*")

@@ -78,3 +78,10 @@ def test_text_that_would_reach_beyond_its_function_is_reported_at_its_line(text:
     with pytest.raises(Unbalanced) as raised:
         outline_script(f"true\n{text}\n")
     assert (raised.value.line, raised.value.token) == (2, token)
+
+
+def test_case_patterns_and_here_documents_are_not_commands() -> None:
+    script = "case $1 in\n exit | cd) a ;;\n (trap) b >x 2>&1\nesac\nc 5<<END\nexit $(d)\nEND\ne <<'END'\n$(f)\nEND\n"
+    outline = outline_script(script)
+    assert [command.words[0] for command in outline.commands] == ["case", "a", "b", "esac", "c", "d", "e"]
+    assert [file.name for file in outline.output_files] == ["x"]

@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from helpers.read_only_code_support import find_modifications
+from helpers.unsafe_commands import ADVICE, ShellCode
 from helpers.update_support import build_script
 
 from pvegen.shell import lint
@@ -19,10 +19,11 @@ from pvegen.shell import lint
 def test_state_changing_functions_come_first_and_the_script_passes_shellcheck(tmp_path: Path, target: str) -> None:
     script = build_script(tmp_path, target=target)
     changing, read_only = script.split("# --- Read-only functions\n")
-    assert find_modifications(read_only) == {} and not re.search(r"^ +run ", read_only, re.M)
-    assert {"install_packages", "take_update_lock"} <= {
-        *find_modifications(changing)
-    } and "    run systemctl reboot" in changing
+    findings = ShellCode([read_only], [changing]).list_findings()
+    assert not findings, "\n".join([*findings, ADVICE])
+    assert all(
+        text in changing for text in ("\ninstall_packages()", "\ntake_update_lock()", "    run systemctl reboot")
+    )
     assert script.endswith('\nmain "$@"\n'), "a truncated copy would do something"
     assert max(map(len, script.splitlines())) <= 120 and script.isascii()
     done = subprocess.run(lint.build_shellcheck_command(), input=script, capture_output=True, text=True, check=False)

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a6a72ed953a3220df865e73d50b5a8b84921c05b12e2ab9a75b49a89bb142304'
+digest='444348220e78941c4d7c62310ffbe7f2e9f50529af6a964f409e374b7a57a5cd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # DNS servers that the description specifies.
-# CHAPTER nameservers a0ccc2c6488f0ed3b413a1ef52b6eebb3d4b8282d1f3514c9669cc28bbc0567a
+# CHAPTER nameservers 970ab6df2ed58e7f32cdc7ddbbf41af2a435b23114fbf39a863270db7b4ffef3
 
 # expect_nameserver ADDRESS: tests that the DNS server is in /etc/resolv.conf.
 expect_nameserver() {
@@ -13,10 +13,9 @@ uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
 }
 
-# need_resolvconf_for ADDRESS...: requires that these DNS servers will get into /etc/resolv.conf.
-need_resolvconf_for() {
-    need --fault 'net.takes_servers' 'nothing on this node would write the described DNS servers to /etc/resolv.conf' \
-        'the described DNS servers will be written to /etc/resolv.conf' 'Install resolvconf (apt-get install resolvconf; on ALT resolvconf-ifupdown2), or add the servers to /etc/resolv.conf manually; then run the script again. resolvconf copies dns-nameservers from /etc/network/interfaces; openresolv does that only for interfaces without IPv6.' takes_nameservers "$@"
+# prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one.
+prepare_resolvconf_for() {
+    if has_resolvconf; then takes_nameservers "$@"; fi
 }
 
 # takes_nameservers ADDRESS...: returns whether these DNS servers are in /etc/resolv.conf, or resolvconf will put them

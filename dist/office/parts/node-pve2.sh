@@ -77,7 +77,8 @@ END
 step_bridge() {
     need_interface nic1 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_interface nic0 'vmbr0'
-    need_resolvconf_for 192.168.10.1 # requires that these DNS servers will get into /etc/resolv.conf
+    # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
+    prepare_resolvconf_for 192.168.10.1
     need_no_pending_interfaces # requires that the web interface has no pending network changes
     on_change network # names the service to reload if one of the following files changes
     # Writes the file of network_files below. If it or the running network differs, it reloads the network:
@@ -86,6 +87,8 @@ step_bridge() {
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
     expect_carriers nic1 nic0 # fails verify for each of these NICs that has no carrier
+    # Without resolvconf, missing DNS servers are written to /etc/resolv.conf.
+    want_resolv_conf_without_resolvconf '192.168.10.1' '' example.org
     expect_gateway 192.168.10.1 # tests that the gateway responds
     expect_nameserver 192.168.10.1 # tests that the DNS server is in /etc/resolv.conf
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond

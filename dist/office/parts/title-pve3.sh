@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b8ea5f892d2a83310e0622719f424b129e895da36491ce75bce5f84c2302bee6'
+digest='d32b3047c0cb1cd19f7c121a709932f2f090609af53d72ce7b87ef99c0ed8566'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -356,7 +356,8 @@ class Network(Table):
     nameservers: tuple[Any, ...] = declare_toml_key(
         ListOf(kinds.IP),
         "The DNS servers, in the order in which they are queried.",
-        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`; without `nic` or resolvconf: `/etc/resolv.conf`",
+        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`; "
+        "without `nic` or resolvconf: `/etc/resolv.conf`",
         '["10.0.0.1"]',
         default=(),
         unmanaged=True,

@@ -88,7 +88,8 @@ step_bridge() {
     need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
-    need_resolvconf_for 10.20.0.1 2001:db8:20::1 # requires that these DNS servers will get into /etc/resolv.conf
+    # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
+    prepare_resolvconf_for 10.20.0.1 2001:db8:20::1
     need_no_pending_interfaces # requires that the web interface has no pending network changes
     # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -110,6 +111,8 @@ step_bridge() {
     want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
     expect_bond_ports # fails verify if a bond port has no link
     expect_carriers eno3 eno1 eno2 # fails verify for each of these NICs that has no carrier
+    # Without resolvconf, missing DNS servers are written to /etc/resolv.conf.
+    want_resolv_conf_without_resolvconf '10.20.0.1 2001:db8:20::1' 'example.org example.net' example.org
     expect_gateway 10.20.0.1 # tests that the gateway responds
     expect_gateway 2001:db8:20::1
     expect_nameserver 10.20.0.1 # tests that the DNS server is in /etc/resolv.conf

@@ -1,0 +1,72 @@
+# ---------------------------------------------------------------------------
+# Described DNS servers that the main bridge does not pass on to /etc/resolv.conf.
+# CHAPTER resolv-conf 2c21da631a29dd3722d52c32f6dbd66ea0d1e6f8e35daab88f6b16268a002af7
+
+# want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these servers and search domains.
+# With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.
+want_resolv_conf() {
+    if has_resolver_settings "$1" "$2"; then
+        if [ "$phase" = want ]; then same /etc/resolv.conf; fi
+        return 0
+    fi
+    resolver_generator=$(print_resolver_generator)
+    if [ -z "$resolver_generator" ]; then
+        want_content /etc/resolv.conf "$(print_resolv_conf "$@" && printf x)" '' edited
+    elif [ "$phase" = need ]; then
+        need_failed --fault "net.resolver_generated|found=$resolver_generator" "/etc/resolv.conf lacks the described DNS settings, and another program writes it: $resolver_generator" 'Set the same servers in that program, and run the script again. Or disable the program and make the file a regular one, without its header. With resolvconf or etcnet you can also set nic, so that the main bridge carries the servers.'
+    elif is_changing; then
+        stop "/etc/resolv.conf lacks the described DNS settings, and another program writes it: $resolver_generator" 'Set the same servers in that program, and run the script again. Or disable the program and make the file a regular one, without its header. With resolvconf or etcnet you can also set nic, so that the main bridge carries the servers.'
+    fi
+}
+
+# want_resolv_conf_without_resolvconf SERVERS SEARCH DOMAIN: writes the DNS servers to /etc/resolv.conf, unless the node
+# has resolvconf. A file that has them all and that we have never written is left unchanged.
+want_resolv_conf_without_resolvconf() {
+    # shellcheck disable=SC2086 # split into words
+    if has_resolvconf || { [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; }; then return 0; fi
+    on_change ''
+    want_resolv_conf "$@"
+}
+
+# uses_nameservers ADDRESS...: returns whether /etc/resolv.conf lists all of these DNS servers.
+uses_nameservers() {
+    for name_server in "$@"; do
+        uses_nameserver "$name_server" || return 1
+    done
+}
+
+# has_resolver_settings SERVERS SEARCH: returns whether the file has these servers, and these search domains unless
+# SEARCH is empty. Its last "search" or "domain" line counts (resolv.conf(5)).
+has_resolver_settings() {
+    awk -v servers=" $1" -v search="$2" '
+        /^nameserver[ \t]/ { found_servers = found_servers " " $2 }
+        /^(search|domain)[ \t]/ { $1 = ""; found_search = substr($0, 2) }
+        END { exit found_servers != servers || search != "" && found_search != search }' "$(existing /etc/resolv.conf)"
+}
+
+# print_resolv_conf SERVERS SEARCH DOMAIN: prints the new file. Like update_etc_resolv_conf in PVE/INotify.pm, it puts
+# these settings first, and keeps all other lines.
+print_resolv_conf() {
+    awk -v servers="$1" -v search="$2" -v domain="$3" '
+        /^(search|domain)[ \t]/ { own_search = $0; next }
+        !/^nameserver[ \t]/ { rest = rest $0 "\n" }
+        END {
+            print (search != "" ? "search " search : own_search != "" ? own_search : "search " domain)
+            count = split(servers, server, " ")
+            for (i = 1; i <= count; i++) print "nameserver", server[i]
+            printf "%s", rest
+        }' "$(existing /etc/resolv.conf)"
+}
+
+# print_resolver_generator: prints the sign that a program would overwrite /etc/resolv.conf, if there is one. dhclient
+# does so at each renewal, and leaves no comment in the file (make_resolv_conf in dhclient-script).
+print_resolver_generator() {
+    {
+        readlink /etc/resolv.conf
+        command -v resolvconf
+        grep -s -l -e '^nameserver' /etc/net/ifaces/*/resolv.conf
+        grep -s -i -o -E -e '^[#;].*(generated|created) by [a-z][a-z0-9_-]*' /etc/resolv.conf | sed 's/.* //'
+        ip -4 -o address show dynamic | awk '{ print "DHCP on " $2 }'
+    } | sed -n 1p
+}
+
