@@ -13,9 +13,11 @@ from helpers import workstation
 from history import RELEASES, build_with_release
 from sandbox import Sandbox
 
+from pvegen.results.plans.parser import parse_plan
+
 from . import support
 from .nodes import list_leftover_files
-from .plan_support import apply_plan, make_plan, parse_changes
+from .plan_support import PLAN, apply_plan, make_plan, parse_changes
 from .rollback_support import (
     FIRST_START,
     assert_same_files,
@@ -28,6 +30,7 @@ from .rollback_support import (
 
 pytestmark = pytest.mark.sandbox
 
+FIRST_WITH_PLANS = "b67237e8"
 TARGETS = ("pve-9", "alt-p8")
 
 
@@ -100,12 +103,16 @@ def test_rollback_completes_the_failed_rollback_of_a_released_script(next_step: 
         run_rollback(box).expect(0)
 
 
-def test_a_plan_of_a_release_opens_and_is_refused_by_a_newer_script(tmp_path: Path) -> None:
+@pytest.mark.parametrize("release", RELEASES[RELEASES.index(FIRST_WITH_PLANS) :])
+def test_a_plan_of_a_release_opens_and_binds_only_its_own_script(tmp_path: Path, release: str) -> None:
     with make_fresh_sandbox("pve-9") as box:
         box.put(support.PLACE, support.build(describe("pve-9"))["pve1"])
-        box.put("/run/released.sh", build_with_release("b67237e8", describe("pve-9"))["pve1"])
+        box.put("/run/released.sh", build_with_release(release, describe("pve-9"))["pve1"])
         plan = make_plan(box, path="/run/released.sh")
         assert "# id: plan.other_script" in apply_plan(box).expect(78).stdout
+        # pvegen uploads the content of the parsed plan.
+        box.put(PLAN, parse_plan("plan", plan.encode()).content)
+        support.run(box, "check", "--plan", PLAN, path="/run/released.sh").expect(2)
     (tmp_path / "pve1.plan").write_text(plan, "utf-8")
     summary = workstation.run_pvegen("plan", tmp_path / "pve1.plan")
     assert summary.stderr == "" and parse_changes(plan)

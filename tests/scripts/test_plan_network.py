@@ -8,6 +8,10 @@ import shlex
 import pytest
 from sandbox import Sandbox
 
+from pvegen.results.plans.parser import parse_plan
+from pvegen.results.plans.reports import format_plans_as_text
+from pvegen.results.plans.summary import summarize_plans
+
 from . import support
 from .conftest import Make
 from .plan_support import apply_exactly, make_plan, parse_changes
@@ -48,6 +52,14 @@ def test_etcnet_runs_the_planned_commands_and_names_the_other_interfaces(make: M
     lines, ran = plan_and_record(make(support.WIKI, nics=nics, files=ETCNET_NIC))
     assert ran == list_commands(lines) and ran[0] == ["systemctl", "stop", "network"]
     assert [line for line in lines if line.startswith("down ")] == ["down eth1"]
+
+
+def test_the_summary_of_the_wikis_first_node_is_short_and_ends_with_the_restart(make: Make) -> None:
+    summary = summarize_plans([parse_plan("plan", make_plan(make(support.WIKI)).encode())], None)
+    lines = format_plans_as_text(summary, has_table=False).splitlines()
+    assert len(lines) <= 120
+    assert {"pve1: bridge (Ethernet bridge vmbr0 over eth0)", "  systemctl stop network"} <= set(lines)
+    assert "pvecm create mypve" in lines[-3] and "corosync.conf" in lines[-2] and "the network" in lines[-1]
 
 
 def test_ifupdown2_runs_the_planned_commands(make: Make) -> None:
