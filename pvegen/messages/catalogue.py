@@ -1,5 +1,7 @@
 """Loads and formats the messages of the `pvegen` command from `messages/<language>/*.toml`.
 
+A table's package can add messages to any topic, in its `messages.toml`.
+
 An error or warning is an entry of `errors-*.toml`, or of the `errors.toml` of its table. The Python code uses the
 entry's name. The texts may contain {placeholders}:
 
@@ -23,7 +25,13 @@ from typing import Any, NamedTuple
 
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm, LineReference, VerbatimText
 from pvegen.messages.errors import UserError
-from pvegen.messages.files import ERROR_FILES, MESSAGES_FOLDER, read_english_errors, read_message_files
+from pvegen.messages.files import (
+    ERROR_FILES,
+    MESSAGES_FOLDER,
+    read_english_errors,
+    read_message_files,
+    read_table_messages,
+)
 
 _MAX_VALUE_LENGTH = 120
 FORMER = ("PVE007", "PVE008", "PVE155", "PVE668", "PVE843")
@@ -48,7 +56,7 @@ class Catalogue:
 
     def get_message_section(self, name: str) -> dict[str, Any]:
         """Returns the messages of one topic, such as the [run] table of run.toml."""
-        return self._merge_message_table(name, name)
+        return read_table_messages(name) | self._merge_message_table(name, name)
 
     @property
     def codes(self) -> list[str]:

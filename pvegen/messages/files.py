@@ -8,11 +8,11 @@ from functools import cache
 from typing import Any
 
 from pvegen.support.cache import parse_toml_cached
+from pvegen.support.table_files import list_table_files
 
 MESSAGES_FOLDER = os.path.dirname(__file__)
 ERROR_FILES = "errors-*"
 _ENGLISH = os.path.join(MESSAGES_FOLDER, "en")
-_TABLES = os.path.join(os.path.dirname(MESSAGES_FOLDER), "tables")
 
 
 def read_english_errors() -> dict[str, Any]:
@@ -25,10 +25,24 @@ def read_message_files(folder: str, files: str) -> dict[str, Any]:
     """Parses all message files in a folder whose names match a glob pattern."""
     paths = [os.path.join(folder, name) for name in fnmatch.filter(sorted(os.listdir(folder)), f"{files}.toml")]
     if (folder, files) == (_ENGLISH, ERROR_FILES):
-        of_tables = (os.path.join(_TABLES, name, "errors.toml") for name in sorted(os.listdir(_TABLES)))
-        paths += filter(os.path.isfile, of_tables)
+        paths += list_table_files("errors.toml")
     source = b""
     for path in paths:
         with open(path, "rb") as stream:
             source += stream.read() + b"\n"
     return parse_toml_cached(f"{os.path.basename(folder)}-{files.rstrip('-*')}", source)
+
+
+@cache
+def read_table_messages(topic: str) -> dict[str, Any]:
+    """Returns the English messages that the tables add to a topic, in the messages.toml of their packages."""
+    return {key: text for file in _parse_table_messages() for key, text in file.get(topic, {}).items()}
+
+
+@cache
+def _parse_table_messages() -> list[dict[str, Any]]:
+    files = []
+    for path in list_table_files("messages.toml"):
+        with open(path, "rb") as stream:
+            files.append(parse_toml_cached(f"{os.path.basename(os.path.dirname(path))}-messages", stream.read()))
+    return files

@@ -9,6 +9,7 @@ from functools import cache
 from typing import NamedTuple
 
 from pvegen.support.cache import parse_toml_cached
+from pvegen.support.table_files import list_table_files
 
 _UNIT_PATH = re.compile(r"(?:/etc|/usr/local/lib)/systemd/system(?:\.control)?/([^/]+?)(?:\.d)?(?:/.*)?")
 
@@ -23,9 +24,11 @@ class Reservation(NamedTuple):
 
 @cache
 def _load_reservations() -> list[Reservation]:
-    path = os.path.join(os.path.dirname(__file__), "reserved_paths.toml")
-    with open(path, "rb") as stream:
-        return [Reservation(**entry) for entry in parse_toml_cached("reserved-paths", stream.read())["reserved"]]
+    name, source = "reserved_paths.toml", b""
+    for path in (*list_table_files(name), os.path.join(os.path.dirname(__file__), name)):
+        with open(path, "rb") as stream:
+            source += stream.read() + b"\n"
+    return [Reservation(**entry) for entry in parse_toml_cached("reserved-paths", source)["reserved"]]
 
 
 def normalize_path(path: str) -> str:

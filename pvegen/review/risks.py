@@ -1,4 +1,4 @@
-"""The possible effects of a change on a running node. Their texts are the messages risk_NAME in review.toml."""
+"""The possible effects of a change on a running node. Their texts are the messages risk_NAME of [review]."""
 
 from __future__ import annotations
 

@@ -22,9 +22,9 @@ from pvegen.tables import (
     kernel,
     packages,
     qdevice,
-    services,
     site_steps,
     storage,
+    units,
     watch,
     web,
 )
@@ -40,7 +40,7 @@ class AllTableKeys(
     # Files precede the modules and services that read them.
     files.Keys,
     kernel.Keys,
-    services.Keys,
+    units.Keys,
     site_steps.Keys,
     web.Keys,
     disks.Keys,

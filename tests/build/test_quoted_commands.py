@@ -42,7 +42,12 @@ def list_strings(value: Any) -> Iterator[str]:
 
 def list_messages() -> Iterator[str]:
     """Yields the catalogues' messages, and the reports and runbooks in which their placeholders are filled in."""
-    for pattern in ("pvegen/messages/en/*.toml", "snippets/**/*messages.toml", "pvegen/pve/*.toml"):
+    for pattern in (
+        "pvegen/messages/en/*.toml",
+        "snippets/**/*messages.toml",
+        "pvegen/pve/*.toml",
+        "pvegen/tables/*/*.toml",
+    ):
         for path in sorted(ROOT.glob(pattern)):
             yield from list_strings(tomllib.loads(path.read_text("utf-8")))
     for path in [*sorted(ROOT.glob("tests/errors/*.txt")), *sorted(ROOT.glob("dist/*/RUNBOOK.md"))]:

@@ -1,4 +1,4 @@
-"""Tests that no shell function overwrites a variable of its callers, unless snippets/variables.toml shares it."""
+"""Tests that no shell function overwrites a variable of its callers, unless a variables.toml shares it."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from helpers.workstation import ROOT
 
 from pvegen.shell import layout
 
-SHARED = tomllib.loads((ROOT / "snippets/variables.toml").read_text("utf-8"))
+SHARED = tomllib.loads("\n".join(path.read_text("utf-8") for path in ROOT.glob("snippets/**/variables.toml")))
 NODE_FILES = ("script.sh", *layout.list_shell_files("step", "fragment", "runtime", "host", "chapter"))
 SCRIPT_FILES = {
     "node": [f"snippets/{path}" for path in NODE_FILES],
@@ -41,7 +41,7 @@ def test_no_function_overwrites_a_variable_of_its_callers(script: str) -> None:
         for one in list_overwrites(script)
         if not any(is_listed(one, entry) for entry in [*SHARED.get(script, []), *SHARED["library"]])
     }
-    assert not unlisted, "\n".join([*unlisted.values(), "Rename the variable, or list it in snippets/variables.toml."])
+    assert not unlisted, "\n".join([*unlisted.values(), "Rename the variable, or list it in a variables.toml."])
 
 
 @pytest.mark.not_quick
@@ -53,7 +53,7 @@ def test_every_listed_variable_and_function_is_still_shared(script: str) -> None
         names = {name for one in overwrites if is_listed(one, entry) for name in one}
         unused |= {*entry["variables"].split(), *entry["set_by"].split()} - names
         assert entry["meaning"].endswith(".")
-    assert not unused, f"Remove these names from snippets/variables.toml: {' '.join(sorted(unused))}"
+    assert not unused, f"Remove these names from variables.toml: {' '.join(sorted(unused))}"
 
 
 def test_the_list_covers_every_script() -> None:

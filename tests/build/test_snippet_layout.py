@@ -13,7 +13,7 @@ from pvegen.shell.snippets import read_builtin_file
 
 FILE_NAME = re.compile(
     r"""
-    \w+\.step\.(sh|toml) | [\w-]+\.fragment\.sh | ([\w-]+\.)?messages\.toml | \w+\.awk | README\.md
+    \w+\.step\.(sh|toml) | [\w-]+\.fragment\.sh | ([\w-]+\.)?messages\.toml | \w+\.awk | README\.md | variables\.toml
     | [\w-]+(\.[a-z-]+)?(\.change)?\.sh
     """,
     re.VERBOSE,

@@ -13,7 +13,7 @@ from pvegen.script import Step
 from pvegen.tables.files.content import encode_content
 from pvegen.tables.files.model import File
 from pvegen.tables.files.template import collect_values, fill_lines, fill_template
-from pvegen.tables.services.plan import list_node_services
+from pvegen.tables.units.plan import list_node_services
 from pvegen.targets import Target
 
 # The directory for the copy of a new file that `validate` tests. The copy has the name of the file.

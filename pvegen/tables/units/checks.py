@@ -5,7 +5,7 @@ from __future__ import annotations
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.node_scope import check_node_scope
 from pvegen.pve.units import NEEDED_UNITS, OPTIONAL_UNITS, SHUTDOWN_UNITS, matches_unit
-from pvegen.tables.services.model import Service
+from pvegen.tables.units.model import Service
 
 
 def check_services(context: CheckContext) -> None:

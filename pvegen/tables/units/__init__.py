@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep
-from pvegen.tables.services.model import Service
+from pvegen.tables.units.model import Service
 
 
 class Keys(TableKeys):

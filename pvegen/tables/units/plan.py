@@ -9,7 +9,7 @@ from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.host_paths import is_apt_path
 from pvegen.script import Step
 from pvegen.tables.files.model import File
-from pvegen.tables.services.model import Service
+from pvegen.tables.units.model import Service
 from pvegen.targets import Target
 
 # The directories of the system's unit files (systemd.unit(5)).

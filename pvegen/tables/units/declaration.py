@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner
-from pvegen.tables.services import checks, plan, probe
+from pvegen.tables.units import checks, plan, probe
 
 DECLARATION = Declaration(
     checks=(checks.check_services,),
