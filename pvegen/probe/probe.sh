@@ -308,7 +308,7 @@ print_options() {
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 {
-    awk_common={{ awk("shared/words", "shared/addresses", "network/commands", "network/ip_commands") }}
+    awk_common={{ awk("shared/words", "shared/addresses", "network/commands", "network/interfaces/ip_commands") }}
     awk_model={{ awk("network/interfaces/model", "network/interfaces/options", "network/interfaces/parse", "network/interfaces/ports") }}
     awk_queries={{ awk("network/interfaces/queries") }}
     awk_probe={{ awk("probe/routes", "probe/guest_routing") }}

@@ -3,30 +3,63 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 
 _FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*)\(\) \{$")
 _NAME = re.compile(r"[a-z_][a-z0-9_]*")
-# Text that cannot name a function: comments, "case" patterns and parameter expansions.
-_NO_NAME = re.compile(r"^\s*(?:#.*|[\w |*-]+\))|\$\{[^{}]*\}", re.MULTILINE)
-# The same within a function body, where quotes are balanced. It also matches quoted strings (except "trap" commands),
-# variable names, and values that are assigned or compared.
-_NO_CALL = re.compile(
-    r"^\s*#.*|(?<=\s)#\s.*|(?P<kept>trap '[^']*')|'[^']*'|"
-    r"^\s*[\w |*-]+\)|\$\{[^{}]*\}|\$\w+|\b\w+=(?!\$\()|= [\w-]+ \]|^\w+\(\)",
-    re.MULTILINE,
+# Text that cannot name a function: comments, "case" patterns, and parameter expansions without a command.
+_NO_NAME = re.compile(r"^\s*(?:#.*|[\w |*-]+\))|\$\{[^{}(]*\}", re.MULTILINE)
+# Words in a function that are no calls: its name, "case" patterns, variable names, and values that are compared.
+_NO_CALL = re.compile(r"^\w+\(\)|^\s*[\w |*-]+\)|\$\w+|\b\w+=|= [\w-]+ \]", re.MULTILINE)
+
+# The next token that matters in code, in double quotes and in a parameter expansion. Apostrophes and "#" are special
+# only in some of them. A "trap" command is quoted, but is code.
+_OPENINGS = r'\\.|\$\(|\$\{|"'
+_IN_CODE = re.compile(
+    rf"{_OPENINGS}|[()]|(?P<trap>trap '[^']*')|'[^']*'|(?<!\S)#[^\n]*|"
+    r"(?P<document><<-?'?(?P<end>[A-Z]+).*?\n(?P=end)\n)",
+    re.DOTALL,
 )
+_TOKENS = {
+    "(": _IN_CODE,
+    "$(": _IN_CODE,
+    '"': re.compile(_OPENINGS, re.DOTALL),
+    "${": re.compile(rf"{_OPENINGS}|\}}", re.DOTALL),
+}
+_CLOSINGS = {"(": ")", "$(": ")", '"': '"', "${": "}"}
 
 
 def build_call_graph(texts: dict[str, str]) -> dict[str, frozenset[str]]:
     """Maps each shell function's name to the functions that it may call. `texts` maps the names to their code."""
-    return {
-        name: frozenset((_find_identifiers(text, _NO_CALL) & texts.keys()) - {name}) for name, text in texts.items()
-    }
+    graph = {}
+    for name, text in texts.items():
+        code = _NO_CALL.sub(" ", "".join(_strip_literals(text)))
+        graph[name] = frozenset((_find_names(code) & texts.keys()) - {name})
+    return graph
+
+
+def _strip_literals(code: str) -> Iterator[str]:
+    """Yields the parts of shell code that are outside comments, single quotes and parameter expansions.
+
+    A command substitution within an expansion is yielded too, and so is a here-document.
+    """
+    opened, position = ["("], 0
+    while token := _TOKENS[opened[-1]].search(code, position):
+        if opened[-1] != "${":
+            yield code[position : token.start()]
+        if token[0] == _CLOSINGS[opened[-1]]:
+            # The parenthesis of a "case" pattern closes nothing.
+            opened = opened[:-1] or opened
+        elif token[0] in _CLOSINGS:
+            opened.append(token[0])
+        yield token[0] if token.lastgroup or token[0] in "()" else "'"
+        position = token.end()
+    yield code[position:]
 
 
 def find_reachable_functions(own: str, calls: dict[str, frozenset[str]]) -> set[str]:
     """Returns the shell functions that a piece of shell code may call, directly or indirectly."""
-    waiting, found = _find_identifiers(own) & calls.keys(), set[str]()
+    waiting, found = _find_names(_NO_NAME.sub("", own)) & calls.keys(), set[str]()
     while waiting:
         name = waiting.pop()
         found.add(name)
@@ -37,11 +70,6 @@ def find_reachable_functions(own: str, calls: dict[str, frozenset[str]]) -> set[
 def find_mentioned_names(text: str) -> set[str]:
     """Returns all words of shell code outside comment lines. It misses no call, however that is quoted."""
     return _find_names(" ".join(line for line in text.split("\n") if not line.lstrip().startswith("#")))
-
-
-def _find_identifiers(text: str, ignored: re.Pattern[str] = _NO_NAME) -> set[str]:
-    """Returns the words in shell code that could be function names, ignoring the matches of a pattern."""
-    return _find_names(ignored.sub(r"\g<kept>" if ignored.groupindex else "", text))
 
 
 def _find_names(code: str) -> set[str]:

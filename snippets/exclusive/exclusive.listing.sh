@@ -1,14 +1,15 @@
 # --- The list of undescribed objects. The step sets $exclusive_rules, and $exclusive_sources for cluster_values
 
 # shellcheck disable=SC1003,SC2016 # awk text
-awk_removals={{ awk("shared/harmless", "exclusive/model", "exclusive/undescribed", "exclusive/verdicts", "exclusive/storages", "exclusive/grants", "exclusive/print") }}
+awk_removals={{ awk("exclusive/model", "exclusive/undescribed", "exclusive/verdicts", "exclusive/storages", "exclusive/grants", "exclusive/print") }}
 
 # find_removals: sets $removals to the records of print.awk above. If anything cannot be read, it reports that and
 # fails.
 find_removals() {
     is_applying=''
     if [ "$phase $call" = 'want apply' ]; then is_applying=1; fi
-    if removals=$(list_removal_facts | declared=$harmless_options awk -v IsApplying="$is_applying" "$awk_removals"); then
+    if removals=$(list_removal_facts |
+        declared=$harmless_options awk -v IsApplying="$is_applying" "$awk_harmless$awk_removals"); then
         return 0
     fi
     failed {{ fault("exclusive.unreadable") }} found "$removals" help {{ m("exclusive.unreadable_do") }}

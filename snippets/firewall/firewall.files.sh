@@ -1,7 +1,10 @@
 # --- Reading the firewall's files, and merging the described lines into them
 
+{!# Other scripts have this in their network code. #!}
+{% if manager == "none" %}
 # shellcheck disable=SC2016 # awk text
-awk_firewall_addresses={{ awk("shared/words", "shared/addresses") }}
+awk_addresses={{ awk("shared/words", "shared/addresses") }}
+{% endif %}
 # shellcheck disable=SC2016 # awk text
 awk_firewall_model={{ awk("firewall/model", "firewall/chains", "firewall/services") }}
 # shellcheck disable=SC2016 # awk text
@@ -34,7 +37,7 @@ merge_firewall() {
     if [ -s /etc/pve/ceph.conf ]; then vital_ports="$vital_ports 3300 6789 6800"; fi
     firewall_records=$(print_firewall_input |
         awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" -v LocalNetwork="$(get_detected_network)" \
-            "$awk_firewall_addresses$awk_firewall_model$awk_firewall_merge") ||
+            "$awk_addresses$awk_firewall_model$awk_firewall_merge") ||
         stop {{ m("firewall.unreadable") }}
 }
 

@@ -83,7 +83,7 @@ judge_flows() {
         ip -o address show | awk '{ print "@address", $2, $4 }'
         print_firewall_files "$1"
     } | awk -v OwnFile="node/$node" -v LocalNetwork="$(get_detected_network)" \
-        "$awk_firewall_flows$awk_firewall_addresses$awk_firewall_model" ||
+        "$awk_firewall_flows$awk_addresses$awk_firewall_model" ||
         echo "limited $1 "{{ m("firewall.unreadable") }}
 }
 
@@ -146,7 +146,7 @@ list_overlay_flows() {
         bridge fdb show | sed -n '/ dst /s/^/fdb /p'
         ss -n -t state established '( sport = :179 or dport = :179 )' | sed 's/^/socket /'
         sed 's/^/raw /' /proc/net/raw /proc/net/raw6
-    } 2>/dev/null | awk -v Node="$node" -v Described="$1" "$awk_firewall_addresses$awk_firewall_overlays" | sort -u
+    } 2>/dev/null | awk -v Node="$node" -v Described="$1" "$awk_addresses$awk_firewall_overlays" | sort -u
 }
 
 # get_detected_network: prints the subnet that Proxmox VE trusts unless the alias local_network exists.
@@ -160,7 +160,7 @@ print_management_access() {
     if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then has_nftables=1; fi
     print_firewall_files "$1" | subnet_label={{ m("firewall.subnet") }} awk -v OwnFile="node/$node" \
         -v HasNftables="$has_nftables" -v LocalNetwork="$(get_detected_network)" \
-        "$awk_firewall_addresses$awk_firewall_model$awk_firewall_access" |
+        "$awk_addresses$awk_firewall_model$awk_firewall_access" |
         while read -r open_ports open_sources; do
             printf '%s\n' {{ m("firewall.access", ports=v("$open_ports"), sources=v("$open_sources")) }}
         done

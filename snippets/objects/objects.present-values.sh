@@ -4,7 +4,9 @@
 harmless_options={{ harmless_options | lines }}
 
 # shellcheck disable=SC2016 # awk text
-awk_present_values={{ awk("shared/harmless", "objects/present_values") }}
+awk_harmless={{ awk("shared/harmless") }}
+# shellcheck disable=SC2016 # awk text
+awk_present_values={{ awk("objects/present_values") }}
 
 # list_present_values OBJECT: prints "shown|hidden KEY VALUE" for each option of the object. Only a value that is marked
 # as shown may appear in output, a log or a plan.
@@ -17,7 +19,7 @@ list_present_values() {
         *.cfg/*) set -- "$1" "${1%%.cfg/*}.cfg" ;;
         *) set -- "$1" user.cfg ;;
     esac
-    cluster_values "$1" | declared=$harmless_options awk -v File="$2" "$awk_present_values"
+    cluster_values "$1" | declared=$harmless_options awk -v File="$2" "$awk_harmless$awk_present_values"
 }
 
 # list_default_values OBJECT: prints "default KEY VALUE" for each option that a built-in object has while it is missing

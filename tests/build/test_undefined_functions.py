@@ -6,26 +6,15 @@ import re
 
 import pytest
 from helpers import workstation
-from helpers.shell_syntax import EXPANSION, PARSER, list_command_words, walk
+from helpers.shell_syntax import find_called_commands
 
 from pvegen.shell import layout
-from pvegen.shell.call_graph import split_functions
 
 pytestmark = pytest.mark.not_quick
 
 SNIPPETS = workstation.ROOT / "snippets"
 DEFINED = re.compile(r"^(\w+) ?\(\)", re.MULTILINE)
 MANAGERS = ("etcnet", "ifupdown2")
-
-
-def find_called_commands(code: str) -> set[str]:
-    """Returns the commands and functions that the functions in CODE call."""
-    called = set()
-    for function in {text for _, text in split_functions(code)}:
-        tree = PARSER.parse(EXPANSION.sub("$x", function).encode())
-        commands = (list_command_words(node) for node in walk(tree.root_node) if node.type == "command")
-        called |= {words[0] for words in commands if words}
-    return called
 
 
 def assert_calls_are_defined(code: str, chapters: str = "") -> None:

@@ -12,7 +12,7 @@ from pvegen.shell.awk import read_awk_program
 # PVEGEN_AWKS adds further programs, such as mawk 1.3.3 of Proxmox VE 6, separated by colons.
 _CANDIDATES = ["mawk", "gawk", "original-awk", "busybox", *os.environ.get("PVEGEN_AWKS", "").split(":")]
 AWKS = [name for name in _CANDIDATES if name and shutil.which(name)] or ["awk"]
-COMMON = ("shared/words", "shared/addresses", "network/commands", "network/ip_commands")
+COMMON = ("shared/words", "shared/addresses", "network/commands")
 FIREWALL_CHAINS = (*COMMON[:2], *(f"firewall/{name}" for name in ("model", "chains", "services")))
 FIREWALL_MERGE = (*FIREWALL_CHAINS, *(f"firewall/{name}" for name in ("merge", "effects", "overlap")))
 

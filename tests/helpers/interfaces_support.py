@@ -12,6 +12,7 @@ from pvegen import network
 
 _MODEL = (
     *COMMON,
+    "network/interfaces/ip_commands",
     "network/interfaces/model",
     "network/interfaces/options",
     "network/interfaces/parse",

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 import tree_sitter_bash
 from tree_sitter import Language, Node, Parser
 
+from pvegen.shell.call_graph import split_functions
+
 PARSER = Parser(Language(tree_sitter_bash.language()))
 # Commands that run the command given as their argument.
 WRAPPER_COMMANDS = {"command", "env", "nice", "nohup", "setsid", "timeout", "time"}
@@ -37,3 +39,13 @@ def list_command_words(command: Node) -> list[str]:
         while found and (found[0].startswith("-") or found[0][:1].isdigit() or "=" in found[0]):
             found = found[1:]
     return found
+
+
+def find_called_commands(code: str) -> set[str]:
+    """Returns the commands and functions that the functions in CODE call."""
+    called = set()
+    for function in {text for _, text in split_functions(code)}:
+        tree = PARSER.parse(EXPANSION.sub("$x", function).encode())
+        commands = (list_command_words(node) for node in walk(tree.root_node) if node.type == "command")
+        called |= {words[0] for words in commands if words}
+    return called

@@ -15,6 +15,7 @@ from pvegen.shell import layout
 from pvegen.shell.awk import quote_awk_program, read_awk_program
 
 MODEL = (
+    "network/interfaces/ip_commands",
     "network/interfaces/model",
     "network/interfaces/options",
     "network/interfaces/parse",

@@ -67,7 +67,7 @@ def test_the_documented_command_reproduces_chapter_and_state_changing_code_diges
 @pytest.mark.not_quick
 def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_path: Path) -> None:
     """A script has every function that its node-specific part and its chapters call, and no unused chapter."""
-    texts: dict[str, set[str]] = {}
+    texts: dict[tuple[str, bool], set[str]] = {}
     more = 'join = "api"\n[qdevice]\naddress = "10.0.0.9"\n[web]\nallow = ["10.0.0.0/24"]\n[watch]\n[packages]\nsystem = "http://10.0.0.9/mirror"\n[network]'
     by_api = workstation.load_view_from_text(workstation.describe_small_cluster().replace("[network]", more), tmp_path)
     old_jobs = workstation.load_view_from_text(
@@ -145,7 +145,9 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
             assert ("admission" in names) == ("\n#   admit " in script.head)
             assert ("join-by-api" in names) == ("\n    want_joined_by_api " in script.head)
             for chapter in script.chapters:
-                texts.setdefault(chapter.name, set()).add(chapter.text)
+                # Without network code, the firewall brings the awk functions for addresses itself.
+                is_own_awk = chapter.name == "firewall" and "awk_addresses=" not in script.runtime.text
+                texts.setdefault((chapter.name, is_own_awk), set()).add(chapter.text)
                 called = {
                     name
                     for function, _ in split_functions(chapter.text)
@@ -154,7 +156,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
                 }
                 assert called <= {*DEFINED.findall(script.shared), *re.findall(r"(?m)^(awk_\w+)=", script.shared)}
     assert {len(found) for found in texts.values()} == {1}
-    written = {name for name in texts if not name.startswith("shared-")}
+    written = {name for name, _ in texts if not name.startswith("shared-")}
     assert written == {layout.get_stem(path) for path in layout.list_shell_files("chapter")} - {FOR_SITES}
 
 

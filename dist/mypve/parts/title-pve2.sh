@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='444348220e78941c4d7c62310ffbe7f2e9f50529af6a964f409e374b7a57a5cd'
+digest='404149fbe2fd75a7fe80279a96af8dc5912b731c987b1d66a8427a793b8c9ea2'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

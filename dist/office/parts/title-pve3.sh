@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d32b3047c0cb1cd19f7c121a709932f2f090609af53d72ce7b87ef99c0ed8566'
+digest='549d37902432c30c8498247e41fe67752b87259cf9c6f13e4fe95a097d154469'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -114,7 +114,8 @@ print_device_scripts() {
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_interfaces_model={{ awk("network/interfaces/model", "network/interfaces/options", "network/interfaces/parse", "network/interfaces/ports") }}
+awk_interfaces_model={{ awk("network/interfaces/ip_commands",
+    "network/interfaces/model", "network/interfaces/options", "network/interfaces/parse", "network/interfaces/ports") }}
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_interfaces_queries={{ awk("network/interfaces/queries") }}

@@ -183,7 +183,7 @@ report_etcnet_file() {
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
-awk_interfaces_model={{ awk("shared/words", "shared/addresses", "network/commands", "network/ip_commands",
+awk_interfaces_model={{ awk("shared/words", "shared/addresses", "network/commands", "network/interfaces/ip_commands",
     "network/interfaces/model", "network/interfaces/options", "network/interfaces/parse", "network/interfaces/ports") }}
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
