@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9e7c7c64592321acb52e70e36ce80b9f60458ed84da89652fdcbca89c74c978b'
+digest='9e6a1da815a49c734563fb9d5d37b3cf910d0271a3d2d5421ac56bc46908bd7e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1335,7 +1335,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 09a5a79e147fe5f08a219a9b3f6447f311f2bc3c13377fda9111dadcf64f9c80
+# RUNTIME 0.7.0 etcnet e06f3e4eef6d856873f83daf200b8971131a7672946f823b6387454898ab4bad
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4822,6 +4822,7 @@ with_commands_allowed() {
 # it had run. So it adds its results to $provided, one line "KIND NAME|" for each. The kinds are:
 #   package   APT will install it. Any program, unit, account, group, module or file may come with it
 #   command   a site's step will run it. Any unit may come with it
+#   site-change  any site's step will make this change. Any object of Proxmox VE may come with it
 #   removal   APT will remove this package
 #   account   it will be created, with its group and its home directory
 #   group     this Linux group will be created

@@ -6,6 +6,11 @@ step_access() {
 {% for one in lost %}
     need_privilege {{ one.role }} {{ one.privilege }} {{ one.gone }}
 {% endfor %}
+{% for one in undescribed_groups %}
+    need_user_group {{ one.user }} {{ one.group }}{% for row in groups | map(attribute="name") | rows %} \
+        {{ row }}{% endfor %}
+
+{% endfor %}
 {% for realm in realms %}
     want_realm_thing {{ "realm/" ~ realm.name }} {{ realm.create }} {{ realm.change }} \
         {{ "type=" ~ realm.type }}{{ " " | sh if realm.fixed }}{{ realm.fixed }} \

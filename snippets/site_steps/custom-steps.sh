@@ -33,6 +33,7 @@ want_user() {
 want_by_pveum() {
     by_pveum=$1 pveum_name=$2
     shift 2
+    provide site-change "$by_pveum/$pveum_name"
     want_thing "$by_pveum/$pveum_name" "pveum ${by_pveum}add $pveum_name" "pveum ${by_pveum}mod $pveum_name" "$@"
 }
 

@@ -13,6 +13,7 @@ want_state() {
     if [ "$#" -lt 3 ] || ! command -v "$2" >/dev/null; then stop {{ m("site.no_test", what=v("${1:-}")) }} {{ m("site.no_test_do") }}; fi
     # The command may install a unit, which [[service]] must not refuse as missing.
     if [ "${early_site_step:-}" = "$step" ] && ! works "$2"; then provide command "$1"; fi
+    if [ "$phase" = need ] && [ "$call" != verify ] && ! works "$2"; then provide site-change "$1"; fi
     if [ "$phase" != want ]; then return 0; fi
     state_what=$1 state_test=$2
     shift 2

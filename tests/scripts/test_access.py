@@ -208,3 +208,17 @@ def test_settings_that_are_not_described_are_left_unchanged(make: Make) -> None:
     assert "realm-sync: sync-corp-north\n" in box.read("/etc/pve/jobs.cfg")
     support.verify(box)
     assert support.apply(box).expect(0).changes == 0
+
+
+@pytest.mark.weekly
+def test_a_mistyped_group_of_a_user_is_refused_until_it_exists(make: Make) -> None:
+    tables = '[[group]]\nname = "admins"\n[[user]]\nname = "anna@pam"\ngroups = ["admin"]\n'
+    box = make(support.ONE.format(target="pve-9") + tables)
+    for step in ("bridge", "names", "services"):
+        support.apply(box, "--only", step).expect(0)
+    refused = support.run(box, "check", "--only", "access").expect(78)
+    assert refused.failure_ids == ["user.no_group|name=anna@pam|group=admin"]
+    assert "Did you mean admins?" in refused.stdout
+    box.run("pveum groupadd admin").check()
+    support.apply(box, "--only", "access").expect(0)
+    assert "group:admin:anna@pam:" in box.read("/etc/pve/user.cfg")

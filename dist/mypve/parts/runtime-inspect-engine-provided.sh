@@ -2,6 +2,7 @@
 # it had run. So it adds its results to $provided, one line "KIND NAME|" for each. The kinds are:
 #   package   APT will install it. Any program, unit, account, group, module or file may come with it
 #   command   a site's step will run it. Any unit may come with it
+#   site-change  any site's step will make this change. Any object of Proxmox VE may come with it
 #   removal   APT will remove this package
 #   account   it will be created, with its group and its home directory
 #   group     this Linux group will be created

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='549d37902432c30c8498247e41fe67752b87259cf9c6f13e4fe95a097d154469'
+digest='74804a4575baba8c3d950c809c2b6a787ce7e5058d69fd4bd440cceef898ad19'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -46,6 +46,7 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
         "syncs": [_plan_realm_sync(realm) for realm in description.realm if realm.sync_time],
         "roles": [{"name": one.name, "has": [f"privs={','.join(sorted(one.privileges))}"]} for one in description.role],
         "groups": [{"name": one.name, "has": _list_pve_options(one)} for one in description.group],
+        "undescribed_groups": _list_undescribed_groups(view),
         "users": [
             {
                 "name": escape_non_ascii(one.name),
@@ -65,6 +66,17 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
         ],
         "rights": _plan_acl_entries(description.acl),
     }
+
+
+def _list_undescribed_groups(view: View) -> list[dict[str, str]]:
+    """Return each group that must already exist, with one of its users."""
+    description = view.description
+    described = {group.name for group in description.group}
+    # A realm creates its groups NAME-REALM later, so they must not keep the script from creating the realm.
+    synced = tuple(f"-{realm.name}" for realm in description.realm if realm.type in ("ad", "ldap", "openid"))
+    users = {group: user.name for user in reversed(description.user) for group in user.groups or ()}
+    missing = sorted(group for group in users.keys() - described if not group.endswith(synced))
+    return [{"user": escape_non_ascii(users[group]), "group": group} for group in missing]
 
 
 def get_password_requirement(view: View, user: User) -> str:
