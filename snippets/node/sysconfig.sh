@@ -56,8 +56,8 @@ want_directory() {
 }
 
 # want_no_example [PATH]: deletes the file, but only if it is the package's unchanged example. At its first start
-# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy
-# the one that it belongs to.
+# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would
+# destroy the one that it belongs to.
 want_no_example() {
     example=${1:-/etc/corosync/corosync.conf}
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then

@@ -154,12 +154,12 @@ def test_a_snippet_with_a_captured_block_has_no_line_numbers(tmp_path: Path) -> 
 @pytest.mark.parametrize(
     ("line", "keys", "facts"),
     [
-        ("vmbr0/ipv4address:10.0.0.252/24 broadcast +", BRIDGE | {"node[pve2].address"}, set()),
-        ("vmbr0/options:HOST='eth0'", BRIDGE | {"node[pve2].nic", "node[pve2].ports", "network.ports"}, set()),
+        ("10.0.0.252/24 broadcast +", {"node[pve2].address"}, set()),
+        ("HOST='eth0'", {"node[pve2].nic", "node[pve2].ports", "network.ports"}, set()),
         ("ssh_dir='/etc/openssh'", set(), {"ssh.config"}),
         ("10.0.0.251 pve1.localdomain pve1", {"node[pve1].address", "node[pve1].name", "cluster.domain"}, set()),
         ("target='alt-p8'", {"cluster.target"}, set()),
-        ("vmbr0/brctl?stp AUTO off", BRIDGE, set()),
+        ("    network_lines /etc/net/ifaces/vmbr0/ipv4route <<'END'", BRIDGE | {"network.address_on"}, set()),
     ],
 )
 def test_exactly_the_keys_and_facts_that_set_a_line_are_reported(line: str, keys: set[str], facts: set[str]) -> None:
@@ -184,7 +184,7 @@ def find_line_number(project: Path, text: str) -> int:
 
 
 def test_trace_reports_the_source_file_and_line(project: Path) -> None:
-    line = find_line_number(project, "vmbr0/ipv4address:10.0.0.252/24 broadcast +")
+    line = find_line_number(project, "10.0.0.252/24 broadcast +")
     done = workstation.run_pvegen("trace", f"dist/mypve/pve2.sh:{line}", cwd=project)
     stated = (project / "cluster.toml").read_text("utf-8").split("\n").index('address = "10.0.0.252/24"') + 1
     assert (done.returncode, done.stderr) == (0, "")

@@ -5,11 +5,14 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from helpers import workstation
+from history import export_release
 
 from scripts.released_snippets_support import install_with_site_copy
 
 from . import support
 from .conftest import Make
+from .plan_support import make_plan, parse_changes
 
 pytestmark = pytest.mark.sandbox
 
@@ -29,3 +32,21 @@ def test_a_script_built_with_a_released_runtime_snippet_still_works(
     support.run(box, "rollback").expect(0)
     assert support.run(box, "--only", "nothing", tap=False).status == 64
     assert "time " in support.run(box, "steps", tap=False).expect(0).stdout
+
+
+@pytest.mark.weekly
+def test_released_steps_write_the_same_network_files_as_the_current_ones(make: Make, tmp_path: Path) -> None:
+    """Up to 0.6.0, the steps contained their checks, and etcnet's files were one list of marked lines."""
+    text = support.ONE.format(target="alt-p8")
+    site = export_release("0b56c44a", tmp_path, "snippets/steps") / "snippets"
+    [released] = workstation.render_scripts(support.load_view(text), workstation.Renderer(site))
+    assert "vmbr0/options~BOOTPROTO=static" in released.head
+    box = make(text)
+    box.put("/root/released.sh", released.text)
+
+    def plan_files(path: str) -> list[list[str]]:
+        return [change.lines for change in parse_changes(make_plan(box, path=path)) if change.kind == "file"]
+
+    assert plan_files("/root/released.sh") == plan_files(support.PLACE) != []
+    support.apply(box, path="/root/released.sh").expect(0)
+    support.verify(box).expect(0)

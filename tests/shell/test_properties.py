@@ -152,7 +152,7 @@ def test_builds_are_reproducible_across_environments(tmp_path: Path) -> None:
 # Text that validation would reject.
 
 # These keys select the lines of a script. Their values do not appear in those lines.
-_STRUCTURE = {"manager", "message", "trust", "policy", "config_of", "configs", "services", "kind"}
+_STRUCTURE = {"manager", "message", "trust", "policy", "config_of", "configs", "services", "kind", "function"}
 _STUB = "{name}() {{ printf '%s\\037' {name} \"$@\"; cat; }}\n"
 
 

@@ -92,7 +92,7 @@ def test_version_dependent_privilege_is_checked_on_the_node(tmp_path: Path) -> N
         view = load_description(path).view
         assert view is not None
         text = Renderer().render_script(plan_node_scripts(view, targets.load_builtin_target(name))[0]).text
-        assert ("package_older pve-manager 9.0\n" in text) == (name == "alt-p11")
+        assert ("need_privilege Old VM.Monitor 9.0" in text) == (name == "alt-p11")
 
 
 @pytest.mark.parametrize("name", targets.list_builtin_target_names())
