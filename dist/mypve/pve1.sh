@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9e6a1da815a49c734563fb9d5d37b3cf910d0271a3d2d5421ac56bc46908bd7e'
+digest='0c1c439590c1a20a5bb0e2870d5a461acbc3579a9692e93cc9e068c3d9fb86ee'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1052,7 +1052,7 @@ accepts_writes() {
 
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 03d522ce12e5370a2b75c9e103cc6d77f50bfedb5641dd930a1130287d30a288
+# CHAPTER sysconfig 2640f8ba801fb20001796c20889e5a09ff096b5a5cc3923f94c8fac4a56f8b28
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -1108,8 +1108,8 @@ want_directory() {
 }
 
 # want_no_example [PATH]: deletes the file, but only if it is the package's unchanged example. At its first start
-# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy
-# the one that it belongs to.
+# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would
+# destroy the one that it belongs to.
 want_no_example() {
     example=${1:-/etc/corosync/corosync.conf}
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then

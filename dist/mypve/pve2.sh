@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fa85c077bfc071d9de773ae0209b62122c23ed746d65f1d9d2b37db45a4507c6'
+digest='feb134905fe7437aac419366bf87c32f0fa64913d9ec48f81d7801c4a03d1daa'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1366,7 +1366,7 @@ accepts_writes() {
 
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 03d522ce12e5370a2b75c9e103cc6d77f50bfedb5641dd930a1130287d30a288
+# CHAPTER sysconfig 2640f8ba801fb20001796c20889e5a09ff096b5a5cc3923f94c8fac4a56f8b28
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -1422,8 +1422,8 @@ want_directory() {
 }
 
 # want_no_example [PATH]: deletes the file, but only if it is the package's unchanged example. At its first start
-# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy
-# the one that it belongs to.
+# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would
+# destroy the one that it belongs to.
 want_no_example() {
     example=${1:-/etc/corosync/corosync.conf}
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then

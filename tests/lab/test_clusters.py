@@ -114,6 +114,14 @@ def test_scripts_take_over_a_cluster_that_pvecm_formed(lab: MakeLab) -> None:
     assert_apply_changes_nothing(nodes)
 
 
+@pytest.mark.target("alt-p8")
+def test_the_wiki_example_forms_its_cluster(lab: MakeLab) -> None:
+    """Both nodes of examples/mypve.toml get a new bridge of the same name."""
+    nodes = lab((workdir.PROJECT / "examples" / "mypve.toml").read_text(), formed)
+    assert_healthy_and_as_described(nodes)
+    assert_apply_changes_nothing(nodes)
+
+
 @pytest.mark.target(PVE)
 def test_the_office_example_survives_the_loss_of_a_link(lab: MakeLab) -> None:
     """Two nodes of examples/office.toml: the cluster keeps its quorum without the preferred link, and verify fails."""

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 03d522ce12e5370a2b75c9e103cc6d77f50bfedb5641dd930a1130287d30a288
+# CHAPTER sysconfig 2640f8ba801fb20001796c20889e5a09ff096b5a5cc3923f94c8fac4a56f8b28
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -56,8 +56,8 @@ want_directory() {
 }
 
 # want_no_example [PATH]: deletes the file, but only if it is the package's unchanged example. At its first start
-# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would destroy
-# the one that it belongs to.
+# pve-cluster would treat that as a real cluster. Any other corosync.conf is refused, because a new cluster would
+# destroy the one that it belongs to.
 want_no_example() {
     example=${1:-/etc/corosync/corosync.conf}
     if [ ! -e "$example" ] || [ -e /etc/corosync/authkey ] || is_member; then

@@ -3,21 +3,19 @@
 import uuid
 
 from . import command, removal
-from .settings import die, say
+from .settings import die, era, say
 from .usercfg import Users
 
 FILE = "user.cfg"
 USAGE = "pveum <COMMAND> [ARGS] [OPTIONS]"
 USER = {"groups", "comment", "email", "firstname", "lastname", "expire", "enable", "append", "password"}
+# The built-in roles, by the major version that has added them (PVE/AccessControl.pm: create_roles).
 BUILT_IN = {
-    "Administrator",
-    "NoAccess",
-    "PVEAdmin",
-    "PVEAuditor",
-    "PVEVMAdmin",
-    "PVEVMUser",
-    "PVEDatastoreAdmin",
-    "PVEDatastoreUser",
+    4: """Administrator NoAccess PVEAdmin PVEAuditor PVEDatastoreAdmin PVEDatastoreUser PVEPoolAdmin PVESysAdmin
+        PVETemplateUser PVEUserAdmin PVEVMAdmin PVEVMUser""",
+    6: "PVESDNAdmin",
+    7: "PVEPoolUser PVESDNUser",
+    8: "PVEMappingAdmin PVEMappingUser",
 }
 LONG = {
     "user add": "useradd",
@@ -100,6 +98,10 @@ def _role(call: str, words: list[str]) -> None:
     _update_user_cfg("create role", change)
 
 
+def _is_built_in(role: str) -> bool:
+    return any(role in names.split() for major, names in BUILT_IN.items() if major <= era()[0])
+
+
 def _acl(call: str, words: list[str]) -> None:
     (path,), found = command.options(words, {"users", "groups", "tokens", "roles", "propagate"}, USAGE)
 
@@ -109,7 +111,7 @@ def _acl(call: str, words: list[str]) -> None:
                 if who not in getattr(users, key):
                     die(f"ACL update failed: {key[:-1]} '{who}' does not exist\n")
                 for role in found["roles"].split(","):
-                    if role not in users.roles and role not in BUILT_IN:
+                    if role not in users.roles and not _is_built_in(role):
                         die(f"ACL update failed: role '{role}' does not exist\n")
                     if call == "acldel":
                         users.acls.pop((path, at + who, role), None)
