@@ -123,6 +123,8 @@ def _normalize_for_hashing(value: Any) -> Any:
         return {name: item for name, item in found.items() if item != {}}
     if isinstance(value, SourceFile):
         return value.to_record()
+    if isinstance(value, Mapping) and list(value) != sorted(value):
+        return _normalize_for_hashing(list(value.items()))  # only a map whose order matters is unsorted
     if isinstance(value, Mapping):
         return {name: _normalize_for_hashing(item) for name, item in value.items()}
     if isinstance(value, (list, tuple)):

@@ -4,7 +4,11 @@
 
 # want_account NAME UID SHELL COMMENT: ensures that the account exists and is usable. An empty value is left unchanged.
 want_account() {
-    if ! is_regular_account "$1"; then provide account "$1"; fi
+    if ! is_regular_account "$1"; then
+        ask_once read_account_defaults
+        provide account "$1"
+        provide home "$default_home/$1"
+    fi
     if [ "$phase" = need ]; then
         need_account "$@"
     elif ! is_regular_account "$1"; then

@@ -81,10 +81,10 @@ describe_present_file() {
     fi
 }
 
-# may_be_created_earlier PATH: returns whether an earlier step may bring the file: with a package, or with the home
-# directory of a new account, which useradd fills from /etc/skel.
+# may_be_created_earlier PATH: returns whether an earlier step may bring the file: with a package, a site's command, or
+# the home directory of a new account.
 may_be_created_earlier() {
-    will_provide package || { will_provide account && [ ! -d "${1%/*}/" ]; }
+    will_provide package || will_provide command || { will_provide home "${1%/*}" && [ ! -d "${1%/*}/" ]; }
 }
 
 # is_unknown_in_plan PATH: returns whether the given plan could not know the content that apply finds in the file.

@@ -2,14 +2,41 @@
 # stands for none. The store's lines/PATH has "service NAME", followed by the record that lines.awk explains
 
 # shellcheck disable=SC2016 # awk text
-awk_lines={{ awk("files/lines") }}
+awk_lines={{ awk("files/lines", "files/line_matches", "files/line_findings") }}
 
-# print_line_edit content|diff|record|both PATH FUNCTION [COPY [IS-PACKAGED]]: prints the result of the edit for the
-# file, or for a copy of it.
+# print_line_edit content|diff|record|both|findings PATH FUNCTION [COPY [IS-PACKAGED]]: prints the result of the edit
+# for the file, or for a copy of it.
 print_line_edit() {
     case $1 in record | both) printf 'service %s\n' "${on_change:--}" ;; esac
-    "$3" | awk -v Output="$1" -v IsPackaged="${5:-}" "$awk_lines" \
+    "$3" | awk -v Output="$1" -v IsPackaged="${5:-}" -v Overwrite="$overwrite" \
+        -v IsChanging="$(if is_changing; then echo 1; fi)" "$awk_lines" \
         Part=wanted - Part=record "$(existing "$state_dir/lines$2")" Part=file "$(existing "${4:-$2}")"
+}
+
+# for_each_line_finding FUNCTION PATH FINDINGS: calls "FUNCTION PATH KIND NUMBERS KEY" for each refusal or finding.
+for_each_line_finding() {
+    if [ -z "$3" ]; then return 0; fi
+    while read -r finding_kind finding_numbers finding_key; do
+        "$1" "$2" "$finding_kind" "$(printf '%s' "$finding_numbers" | sed 's/,/, /g')" "$finding_key"
+    done <<END
+$3
+END
+}
+
+# report_line_finding PATH KIND NUMBERS KEY: reports what an edit cannot correct; see line_findings.awk.
+report_line_finding() {
+    actual={{ m("files.lines_found", numbers=v("$3"), key=v("$4")) }}
+    case $2 in
+        twins)
+            leave_to_people {{ fault("files.twin_lines", path=v("$1")) }} "$1" {{ m("files.twin_lines_todo") }} \
+                {{ m("files.twin_lines_do") }} false
+            ;;
+        overridden)
+            leave_to_people {{ fault("files.overridden_line", path=v("$1"), numbers=v("$3")) }} "$1" \
+                {{ m("files.overridden_line_todo") }} {{ m("files.overridden_line_do") }} false
+            ;;
+        *) if [ "$call" = check ]; then note "also: "{{ m("files.line_order", path=v("$1"), numbers=v("$3")) }}; fi ;;
+    esac
 }
 
 # hide_in_line_diff PATH FUNCTION <DIFF: filters the diff of the edit. It shows the lines that a description has given.
@@ -19,21 +46,43 @@ $({ "$2" && cat "$(existing "$state_dir/lines$1")"; } | sed -n 's/^line //p; s/^
 END
 }
 
+# list_files_with_lines: prints the paths whose lines the store has. Its entries are not asked, because a script of
+# 0.5.0 removes those that it does not know.
+list_files_with_lines() {
+    if [ -d "$state_dir/lines" ]; then (cd "$state_dir/lines" && find . -type f) | sed 's/^[.]//' | sort; fi
+}
+
+# undo_other_lines KEPT-KEY...: restores the lines of each file that has no "PATH|lines" among these keys.
+undo_other_lines() {
+    for edited_path in $(list_files_with_lines); do
+        if ! is_word "$edited_path|lines" "$*"; then undo_lines "$edited_path"; fi
+    done
+}
+
 # undo_lines PATH: restores the original lines of the file, as far as it still has ours.
 undo_lines() {
-    restored_lines=''
-    if [ -f "$1" ] && [ ! -L "$1" ]; then restored_lines=$(print_line_edit diff "$1" true) || stop_for_records; fi
-    if [ -z "$restored_lines" ]; then
-        if [ "$phase" = want ]; then same {{ m("files.lines_gone", path=v("$1")) }}; fi
-    elif [ "$phase" = need ]; then
+    restored_lines='' twin_lines=''
+    if [ -f "$1" ] && [ ! -L "$1" ]; then
+        restored_lines=$(print_line_edit diff "$1" true) || stop_for_records
+        twin_lines=$(print_line_edit findings "$1" true)
+    fi
+    if [ "$phase" = need ]; then
+        if [ -z "$restored_lines" ]; then return 0; fi
         need_replaceable "$1"
         remember_candidate "$1" print_line_edit content "$1" true
-    else
+        return 0
+    elif [ -n "$restored_lines" ]; then
         set -- "$1" "$(sed -n '1s/^service //p' "$state_dir/lines$1")"
         touched="$touched $2"
         differs {{ fault("undo.path", path=v("$1")) }} "$1" {{ m("files.restore_lines") }} \
             "$(printf '%s\n' "$restored_lines" | hide_in_line_diff "$1" true)" restore_lines "$1" "$2" || return 1
+    elif [ -n "$twin_lines" ]; then
+        # The record must go before someone removes our line, or a later undo would take its twin.
+        differs {{ fault("undo.path", path=v("$1")) }} "$1" {{ m("files.forget_lines") }} '' write_record "$1" true
+    else
+        same {{ m("files.lines_gone", path=v("$1")) }}
     fi
+    for_each_line_finding report_line_finding "$1" "$twin_lines"
     forget_lines "$1"
 }
 

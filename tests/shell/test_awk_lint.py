@@ -30,7 +30,7 @@ REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
     "kernel-cmdline": ("kernel/cmdline",),
-    "file-lines": ("files/lines",),
+    "file-lines": ("files/lines", "files/line_matches", "files/line_findings"),
     "grub-entries": ("guard/grub_entries",),
     "entry-faults": ("guard/entry_faults",),
     "text-options": ("guard/text_options",),

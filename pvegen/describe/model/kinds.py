@@ -57,17 +57,26 @@ class ListOf(NamedTuple):
 
 
 class MapOf(NamedTuple):
-    """A TOML table whose keys the user chooses. All keys are of one kind, and so are all values."""
+    """A TOML table whose keys the user chooses. All keys are of one kind, and so are all values.
+
+    Unless it `is_ordered`, it is sorted, so that the order in the description does not change the scripts.
+    """
 
     key: Kind
     value: Kind
+    is_ordered: bool = False
 
 
 class FrozenMap(Mapping[str, Any]):
-    """The value of a MapOf key. It is sorted, so that the order in the description does not change the scripts."""
+    """The value of a MapOf key. Two of them are equal only if they have the same order."""
 
     def __init__(self, entries: Mapping[str, Any] | None = None) -> None:
-        self._entries = dict(sorted((entries or {}).items()))
+        self._entries = dict(entries or {})
+
+    def __eq__(self, other: object) -> bool:
+        if isinstance(other, FrozenMap):
+            return list(self.items()) == list(other.items())
+        return super().__eq__(other)
 
     def __getitem__(self, name: str) -> Any:
         return self._entries[name]

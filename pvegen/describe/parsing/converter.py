@@ -369,7 +369,7 @@ class _Converter:
                 converted = self._convert_value(key, kind.value, here, item)
                 if len(self.diagnostics) == before:
                     entries[name] = converted
-        return FrozenMap(entries)
+        return FrozenMap(entries if kind.is_ordered else dict(sorted(entries.items())))
 
     def _convert_value(self, key: Key, kind: Kind, path: Path, value: Any) -> Any:
         if kind is SOURCE_FILE and (isinstance(value, str) or self._read_source is None):

@@ -127,9 +127,13 @@ class File(Table):
         default=False,
     )
     lines: FrozenMap | None = declare_toml_key(
-        MapOf(LINE, LINE),
-        "Single lines of an existing file. Each value replaces the line that starts with its key, or is appended. "
-        "Several matches are refused. The other lines stay as they are.",
+        MapOf(LINE, LINE, is_ordered=True),
+        "Single lines of an existing file. Each value is a whole line, and replaces the one active line that starts "
+        "with its key. Spaces around `=` and `:` do not count, and a longer first word matches only if the new line "
+        "has it. A key such as `#Port` matches the active line, or else that comment. Without a match the line is "
+        "appended, in the order of the description. Several matches, a continued line, and a match with another "
+        "indentation are refused, unless the file already has the new line; `--overwrite` then compares character "
+        "for character. `verify` fails if a later line in the same section has the key.",
         "the file",
         '{ "relayhost =" = "relayhost = [mail.example.org]:587" }',
         default=None,

@@ -1,0 +1,135 @@
+# Finds the line that a key of lines selects. A refusal is printed as "KIND NUMBERS KEY", with commas between the line
+# numbers, and the key in TOML. The kinds are:
+#   several    the key matches all of these lines
+#   indented   the line has another indentation; KEY is the key that would match it
+#   continued  the line continues on the next one
+
+# A line that we have written, or that is as described, needs no key to match.
+function find_own_line(key,    i, outdated, equal) {
+    for (i = 1; i <= OldCount; i++) {
+        if (!is_free(i)) continue
+        if (New[i] == Wanted[key]) equal = equal ? equal : i
+        else if ((key, New[i]) in IsWritten) outdated = add_number(outdated, i)
+    }
+    if (has_several(outdated)) refuse("several", outdated, key)
+    if (outdated != "") take_line(key, outdated)
+    else if (equal) take_line(key, equal)
+}
+
+function find_matching_line(key,    found, kind, indented) {
+    found = list_matches(key, 1)
+    if (has_several(found)) kind = "several"
+    else if (found != "" && is_continued(found + 0, Wanted[key])) kind = "continued"
+    else if (found == "" && (found = list_matches(key, 0)) != "") kind = "indented"
+    if (kind != "" && Overwrite) {
+        found = list_literal_matches(key)
+        kind = has_several(found) ? "several" : ""
+    }
+    if (kind == "indented") {
+        indented = New[found + 0]
+        refuse(kind, found + 0, get_indentation(indented) (is_comment(indented) ? unindent(key) : uncomment(key)))
+    } else if (kind != "") refuse(kind, found, key)
+    else if (found != "") take_line(key, found)
+}
+
+# Lists the matching lines that have the key's indentation, or those that have another one.
+function list_matches(key, is_aligned,    i, found) {
+    for (i = 1; i <= OldCount; i++) {
+        if (!is_free(i) || (get_indentation(New[i]) == get_indentation(key)) != is_aligned) continue
+        if (matches_key(New[i], key)) found = add_number(found, i)
+    }
+    return found
+}
+
+# With Overwrite, a key that would be refused selects the lines that start with it, character for character.
+function list_literal_matches(key,    i, found) {
+    for (i = 1; i <= OldCount; i++) if (is_free(i) && index(New[i], key) == 1) found = add_number(found, i)
+    return found
+}
+
+# Indentation is not compared. A comment needs the same comment sign, so that "#Port" skips "# Port to listen on".
+function matches_key(line, key,    name) {
+    if (!starts_with(unindent(line), is_comment(line) ? unindent(key) : uncomment(key))) return 0
+    name = get_name(line)
+    return name == get_name(key) || name == get_name(Wanted[key])
+}
+
+# The space at the end of "name " may be one that is left out before "=".
+function starts_with(text, start) {
+    if (index(text, start) == 1 || index(squeeze(text), squeeze(start)) == 1) return 1
+    return start ~ /[ \t]$/ && index(squeeze(text), squeeze(start "=")) == 1
+}
+
+function squeeze(text) {
+    gsub(/[ \t]+/, " ", text)
+    gsub(/ ?= ?/, "=", text)
+    gsub(/ ?: ?/, ":", text)
+    return text
+}
+
+function is_continued(number, new_line,    line, i) {
+    line = New[number]
+    if (is_comment(line)) return 0
+    if (line ~ /\\\r?$/ && new_line !~ /\\$/) return 1
+    if (substr(unindent(line), length(get_name(line)) + 1) !~ /^[ \t]*[=:]/) return 0
+    for (i = number + 1; i <= OldCount; i++)
+        if (i in New && is_active(New[i])) return length(get_indentation(New[i])) > length(get_indentation(line))
+    return 0
+}
+
+function refuse(kind, numbers, key) {
+    print kind, numbers, quote_key(key)
+    IsRefused = 1
+}
+
+function quote_key(key,    i, character, quoted) {
+    for (i = 1; i <= length(key); i++) {
+        character = substr(key, i, 1)
+        if (character == "\t") character = "\\t"
+        else if (character == "\\" || character == "\"") character = "\\" character
+        quoted = quoted character
+    }
+    return "\"" quoted "\""
+}
+
+function is_free(number) {
+    return number in New && !(number in Owner)
+}
+
+function add_number(numbers, number) {
+    return numbers (numbers == "" ? "" : ",") number
+}
+
+function has_several(numbers) {
+    return index(numbers, ",") > 0
+}
+
+function get_indentation(line) {
+    return substr(line, 1, length(line) - length(unindent(line)))
+}
+
+function unindent(line) {
+    sub(/^[ \t]+/, "", line)
+    return line
+}
+
+function is_comment(line) {
+    return line ~ /^[ \t]*([#;]|\/\/)/
+}
+
+function is_active(line) {
+    return !is_comment(line) && line ~ /[^ \t\r]/
+}
+
+# Removes the indentation and the comment sign, unless there is nothing else.
+function uncomment(line,    rest) {
+    rest = line = unindent(line)
+    sub(/^([#;]+|\/\/)[ \t]*/, "", rest)
+    return rest == "" ? line : rest
+}
+
+function get_name(line) {
+    line = uncomment(line)
+    sub(/[ \t\r=:].*/, "", line)
+    return line
+}
