@@ -13,9 +13,11 @@ want_secret_file() {
         want_secret_content "$1" print_given_secret "$(print_given_secret | sha256sum | cut -c -64)" "$2" "$3"
     elif has_given_secret "$1"; then
         want_secret_content "$1" cat "$(sum_of "$1")" "$2" "$3"
-    elif [ "$phase" = want ]; then
+    else
+        postpone_file_command
+        if [ "$phase" != want ]; then return 0; fi
         actual=''
-        if ! is_there "$1"; then units_without_secret="${units_without_secret:-} ${on_change#*+}"; fi
+        if ! is_there "$1"; then units_without_secret="${units_without_secret:-} $(print_unit_of_file)"; fi
         if [ -f "$1" ] && is_recorded_secret "$1"; then actual={{ m("files.secret_edited") }}; fi
         request_secret "file$1" {{ fault("secret.missing", thing=v("file$1")) }} \
             "file$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false

@@ -5,11 +5,16 @@
 write_host_file() {
     prepared_file=$state_dir/file.new
     rm -f "$prepared_file"
-    if [ -e "$1" ]; then copy_whole "$1" "$prepared_file" || cannot_write "$1"; fi
+    # The copy passes on the mode and the owner. Our link or removal may have displaced the file that has them.
+    if [ -e "$1" ] && ! is_own_link "$1"; then
+        copy_whole "$1" "$prepared_file" || cannot_write "$1"
+    elif [ -f "$state_dir/first$1" ] && [ ! -L "$state_dir/first$1" ] && has_path_record "$1"; then
+        copy_whole "$state_dir/first$1" "$prepared_file" || cannot_write "$1"
+    fi
     { [ ! -L "$prepared_file" ] && "$2" "$1" >"$prepared_file"; } || cannot_write "$1"
     has_checksum "$prepared_file" "$3" || cannot_write "$1"
     set_attributes "$prepared_file" "$4" "$5" || cannot_write "$1"
-    validate_prepared_file "$1" "$prepared_file"
+    validate_prepared_file "$1" "$prepared_file" || return 0
     if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
     keep_original "$1"
     mark_command_due "$1"
@@ -47,7 +52,7 @@ set_host_directory() {
     set_directory_attributes "$@"
 }
 
-# validate_prepared_file PATH NEW: stops the run unless the validator, if there is one, accepts the file NEW for PATH.
+# validate_prepared_file PATH NEW: returns whether the validator, if there is one, accepts the file NEW for PATH.
 validate_prepared_file() {
     if [ -z "${file_validator:-}" ]; then return 0; fi
     rm -rf "${validated_copy%/*}"
@@ -57,18 +62,21 @@ validate_prepared_file() {
     rm -rf "${validated_copy%/*}"
     if [ "$2" = 0 ]; then return 0; fi
     tidy
-    stop {{ m("files.invalid", path=v("$1")) }} {{ m("files.invalid_do") }} "$run_output"
+    report_rejected_file "$1"
+    return 1
 }
 
 # mark_command_due PATH: records that the file's command has to run, before the file is changed.
 mark_command_due() {
-    if [ -n "${has_file_command:-}" ]; then record_entry "$1|due"; fi
+    if [ -n "${file_with_command:-}" ]; then record_entry "$1|due"; fi
 }
 
 # run_due_command PATH shown|hidden COMMAND...: runs the file's command. It stays due until it has succeeded.
 run_due_command() {
     commanded_path=$1 typed_command=$(shift 2 && as_typed "$@")
     shift
+    record_entry "$commanded_path|due"
+    mark_pending "${on_change:--}"
     forget_entry "$commanded_path|run"
     record_entry "$commanded_path|run" "$typed_command"
     guard_site_code

@@ -14,30 +14,55 @@ call_validator() {
     if [ -n "${file_validator:-}" ]; then "$file_validator" "$1"; fi
 }
 
+# report_rejected_file PATH: reports that the validator has rejected the new content. That stops the run, unless the
+# validator may need a secret file that the same unit is waiting for.
+report_rejected_file() {
+    if ! is_word "$(print_unit_of_file)" "${units_without_secret:-}"; then
+        stop {{ m("files.invalid", path=v("$1")) }} {{ m("files.invalid_do") }} "$run_output"
+    fi
+    actual=$run_output
+    leave_to_people {{ fault("files.invalid_without_secret", path=v("$1")) }} "$1" {{ m("files.supply_secret") }} \
+        {{ m("files.invalid_do") }} false
+    postpone_file_command
+    differs_how='' differs_shown=''
+}
+
+# print_unit_of_file: prints the unit that the current file names, or "-".
+print_unit_of_file() {
+    set -- "${on_change#*+}"
+    printf '%s\n' "${1:--}"
+}
+
 # describe_validator shown|hidden COMMAND...: prints the validator as a detail of a change, for a plan.
 describe_validator() {
     shift
     print_plan_command run "$@"
 }
 
-# with_command COMMAND...: runs a function that may change a file. A change makes want_file_command due.
+# with_command FUNCTION PATH [ARGUMENT...]: runs a function that may change the file. A change makes its command due.
 with_command() {
-    has_file_command=yes
+    file_with_command=$2
     "$@"
-    has_file_command=''
+    file_with_command=''
 }
 
-# want_file_command PATH shown|hidden COMMAND...: runs the command if the file has changed, also in an interrupted run.
+# postpone_file_command: keeps the command of the current file from running, because the file is left as a task.
+postpone_file_command() {
+    postponed_commands="${postponed_commands:-} $phase:${file_with_command:-}"
+}
+
+# want_file_command PATH shown|hidden COMMAND...: runs the command if the file has changed, also in an interrupted run,
+# or if it has never run for the file. verify passes in that last case.
 want_file_command() {
-    if ! will_provide change "$1"; then
-        has_entry "$1|due" || return 0
-        # The run that was to write the secret has ended early.
-        if [ "$2" = hidden ] && [ ! -f "$1" ]; then return 0; fi
+    if is_word "$phase:$1" "${postponed_commands:-}"; then return 0; fi
+    due_command=$(shift 2 && as_typed "$@")
+    if ! will_provide change "$1" && ! has_entry "$1|due"; then
+        if [ "$call" = verify ] || [ "$(read_entry "$1|run")" = "$due_command" ]; then return 0; fi
     fi
     require_twice need_file_program "$2" "$3"
     if [ "$phase" != want ]; then return 0; fi
     # The unit must load what the command produces, even if it has been reloaded since the file changed.
-    touched="$touched $on_change" due_command=$(shift 2 && as_typed "$@")
+    touched="$touched $on_change"
     differs {{ fault("files.command_due", path=v("$1"), command=v("$due_command")) }} \
         "$1" {{ m("unit.to_run", command=v("$due_command")) }} '' run_due_command "$@"
 }

@@ -50,7 +50,7 @@ END
 
 # print_attribute_diff PATH MODE OWNER: prints how the mode and the owner of an existing path differ.
 print_attribute_diff() {
-    if [ ! -e "$1" ]; then return 0; fi
+    if [ ! -e "$1" ] || [ -L "$1" ]; then return 0; fi
     if ! has_attributes "$1" "$2" ''; then printf '\\ mode %04d -> %s\n' "$(stat -c %a "$1")" "$2"; fi
     if ! has_attributes "$1" '' "$3"; then printf '\\ owner %s -> %s\n' "$(stat -c %U:%G "$1")" "$3"; fi
 }

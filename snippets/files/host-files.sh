@@ -84,10 +84,17 @@ require_twice() {
 
 # need_host_file PATH OWNER: requires that the file can be written, and that its owner exists.
 need_host_file() {
-    if need_real_path "$1" && need_no_file_above "$1"; then need_safe "$1"; fi
+    if need_real_path "$1" && need_no_file_above "$1"; then
+        if is_own_link "$1"; then need_replaceable "$1"; else need_safe "$1"; fi
+    fi
     need_owner "$1" "$2"
     need_no_line_record "$1"
     call_validator need_file_program
+}
+
+# is_own_link PATH: returns whether PATH is the link that an earlier description has put there.
+is_own_link() {
+    [ -L "$1" ] && grep -q -s -e "^$step [^ ]* $(sum_of "$1")$(print_path_pattern "$1")" "$state_dir/paths"
 }
 
 # need_no_line_record PATH: requires that single lines of the file are undone before all of it is replaced.

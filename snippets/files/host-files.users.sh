@@ -3,7 +3,7 @@
 
 # report_user_file PATH SHA-256: returns whether a user may have made the file unsafe to replace, and reports that.
 report_user_file() {
-    if ! is_in_user_directory "$1"; then
+    if ! is_in_user_directory "$1" || is_own_link "$1"; then
         return 1
     elif [ -L "$1" ] || [ ! -f "$1" ]; then
         found_kind=$(stat -c %F "$1")
@@ -33,6 +33,7 @@ is_in_user_directory() {
 
 # leave_user_path --fault ID TEXT ADVICE [FOUND]: reports an entry that is left as it is. Only verify fails on it.
 leave_user_path() {
+    postpone_file_command
     if [ "$phase" != want ]; then return 0; fi
     actual=${5:-}
     leave_to_people "$1" "$2" "$3" "$3" {{ m("files.user_todo") }} "$4" false

@@ -3,7 +3,7 @@
 # write_host_lines PATH FUNCTION: sets the described lines, and restores those that are no longer described.
 write_host_lines() {
     prepare_lines "$1" "$2" || cannot_write "$1"
-    validate_prepared_file "$1" "$state_dir/file.new"
+    validate_prepared_file "$1" "$state_dir/file.new" || return 0
     guard_path "$1"
     record_lines both "$1" "$2" "$state_dir/unedited.new" "$(if is_packaged_file "$1"; then echo 1; fi)"
     mark_pending "${on_change:--}"

@@ -1,7 +1,7 @@
 # --- Undoing [[file]]. The entries of these steps are:
 #   PATH created, PATH MODE OWNER   a directory
 #   PATH|lines                      single lines of the file are set; a script of 0.6.0 needs this to undo them
-#   PATH|due                        the file has changed, and its command has yet to succeed
+#   PATH|due                        the file has changed or its command has started, and that has yet to succeed
 #   PATH|run COMMAND                this command has run for the file
 
 # undo_files: undoes all files and directories.

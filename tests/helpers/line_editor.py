@@ -31,7 +31,9 @@ class LineEditor:
 
     def ask(self, output: str, lines: dict[str, str], *flags: str) -> str:
         """Returns one output of the program. `flags` are the awk variables to set. Raises Refused."""
-        options = [word for setting in (f"Output={output}", *(f"{flag}=1" for flag in flags)) for word in ("-v", setting)]
+        options = [
+            word for setting in (f"Output={output}", *(f"{flag}=1" for flag in flags)) for word in ("-v", setting)
+        ]
         parts = ["Part=wanted", "-", "Part=record", str(self.record), "Part=file", str(self.file)]
         done = subprocess.run(
             [*get_awk_command(self.awk), *options, _PROGRAM, *parts],

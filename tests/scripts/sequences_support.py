@@ -19,11 +19,17 @@ SYSCTLS = ("net.core.somaxconn", "net.ipv4.tcp_fin_timeout")
 FIRST_FILES = {
     "/etc/hosts": "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n",
     "/etc/site/daemon.conf": "first\n",
+    "/etc/site/shared.conf": "# The settings\nlimit=1\n#port: 22\nlimit6 = 1\n",
+    "/etc/site/displaced": "first\n",
+    "/etc/site/map": "key = first\n",
     "/srv/data/present": "first\n",
     "/usr/lib/systemd/system/daemon.service": UNIT.format("/bin/cp /etc/site/daemon.conf /run/daemon.loaded"),
     "/usr/lib/systemd/system/spare.service": UNIT.format("/bin/true"),
     "/usr/lib/systemd/system/blocked.service": UNIT.format("/bin/true"),
 }
+COMMANDED_FILE = "/etc/site/map"
+PRODUCTS = ("/var/tmp/map.db", "/var/tmp/map.cdb")
+"""What the commands of that file produce. An undo leaves them, so they are not watched."""
 WATCHED_FOLDERS = (
     "/boot/grub/grub.cfg",
     "/etc/default/grub.d",
@@ -61,6 +67,28 @@ def _vary_file(path: str, **keys: str) -> list[str]:
     ]
 
 
+def _vary_kind(path: str, **keys: str) -> list[str]:
+    kinds: list[dict[str, str | bool]] = [{"link": "map"}, {"link": "/opt"}, {"absent": True}, {"content": "first\n"}]
+    return [format_file(path, **kind, **keys) for kind in kinds]
+
+
+def _vary_lines(path: str) -> list[str]:
+    """Returns entries that replace, uncomment and append lines."""
+    allow, deny = '"sshd: 10." = "sshd: 10."\n', '"ALL:" = "ALL: ALL"\n'
+    tables = (
+        f'limit = "limit = 2"\n{deny}',
+        f'"limit =" = "limit = 3"\n"#port" = "port: 2"\n{allow}{deny}',
+        f'limit = "limit=1"\n{allow}',
+    )
+    return [f"{format_file(path)}[file.lines]\n{table}" for table in tables]
+
+
+def _vary_command(path: str) -> list[str]:
+    """Returns entries whose command, if they have one, copies the file to one of the PRODUCTS."""
+    commands = ["", *(f"run = {json.dumps(['cp', path, product])}\n" for product in PRODUCTS)]
+    return [format_file(path, content=f"key = {word}\n") + run for word in ("first", "second") for run in commands]
+
+
 def _vary_directory(path: str) -> list[str]:
     return [format_file(path, directory=True, mode=mode) for mode in ("0755", "0700")]
 
@@ -77,6 +105,10 @@ _ENTRY_FORMS = [
     _vary_file("/opt/tool/etc/tool.conf"),
     _vary_file("/srv/data/present"),
     [format_file("/etc/apt/apt.conf.d/80site", content=f'Acquire::Retries "{count}";\n') for count in (1, 2)],
+    _vary_lines("/etc/site/shared.conf"),
+    _vary_kind("/etc/site/displaced", restart="daemon"),
+    _vary_kind("/opt/plugins/new"),
+    _vary_command(COMMANDED_FILE),
     _vary_directory("/srv/data"),
     _vary_directory("/srv/empty"),
     _vary_service("daemon", "running", "stopped", "masked"),

@@ -106,18 +106,19 @@ def test_links_and_absent_files_are_applied_as_planned_and_undone(box: Sandbox) 
 
 
 def test_entries_that_cannot_be_applied_are_refused_before_any_change(box: Sandbox) -> None:
-    box.run("cd /etc/agent && mkdir a b && ln -s main c && printf '\\0' >d").check()
+    box.run("cd /etc/agent && mkdir a b && ln -s main c && printf '\\0' >d && echo server=2 >>main").check()
     before = box.tree("/etc/agent")
     install(
         box,
         format_file("/etc/agent/a", absent=True),
         format_file("/etc/agent/b", link="main"),
         *(format_file(f"/etc/agent/{name}") + 'lines.a = "a"\n' for name in "cde"),
-        format_file("/etc/agent/main") + 'lines.server = "password = swordfish"\n',
+        format_file("/etc/agent/main") + 'lines.server = "server = new"\n',
         format_file("/etc/agent/f", content="") + 'run = ["stop"]\nvalidate = ["/etc/agent/main", "%s"]\n',
     )
     assert list_faults(run(box, "apply").expect(78)) == [
-        *["file.not_plain"] * 3, "files.no_file", *["files.no_program"] * 2, "files.not_text", "files.several_lines",
+        *["file.not_plain"] * 2, "files.linked", "files.no_file", *["files.no_program"] * 2, "files.not_text",
+        "files.several_lines",
     ]  # fmt: skip
     assert box.tree("/etc/agent") == before
 
@@ -148,6 +149,66 @@ def test_commands_run_only_for_a_change_and_stay_due_after_a_kill(box: Sandbox) 
     run(box, "apply").expect(0)
     assert f"'$(a) *' {path}" in run(box, "rollback").expect(0).stdout
     assert take_calls(box) == [] and not box.exists(path)
+
+
+def test_a_new_or_corrected_command_is_planned_and_runs_once(box: Sandbox) -> None:
+    entry = format_file("/etc/agent/main", content=ORIGINAL, reload="cron")
+    waiting = format_file("/etc/agent/password", secret=True) + 'run = ["/usr/local/bin/tool", "secret", "/dev/null"]\n'
+    for word in ("new", "corrected"):
+        install(box, entry + f'run = ["/usr/local/bin/tool", "{word}", "/dev/null"]\n', waiting)
+        assert list_faults(run(box, "verify").expect(1)) == ["secret.missing"]
+        box.forget_calls()
+        assert f"\nrun /usr/local/bin/tool {word} /dev/null\n" in apply_as_planned(box)
+        assert run(box, "apply").expect(0).changes == 0
+        assert take_calls(box) == [f"<{word}></dev/null>"]
+        assert support.list_unit_changes(box) == [["systemctl", "reload-or-try-restart", "cron"]]
+
+
+@pytest.mark.weekly
+def test_a_validator_waits_for_a_secret_file_of_the_same_unit(box: Sandbox) -> None:
+    path, key = "/etc/agent/main", "/etc/agent/zz.key"
+    commands = f'validate = ["cat", "%s", "{key}"]\nrun = ["/usr/local/bin/tool", "a", "{path}"]\n'
+    entry = format_file(path, content="new\n", reload="cron") + commands
+    secret = format_file(key, secret=True, restart="cron") + 'validate = ["cat", "%s"]\n'
+    install(box, entry, secret.replace("cron", "other"))
+    assert "relative names" in run(box, "apply").expect(1).stdout
+    install(box, entry, secret)
+    assert "while a secret file is missing" in apply_as_planned(box)
+    assert (box.read(path), take_calls(box), support.list_unit_changes(box)) == (ORIGINAL, [], [])
+    assert "file.differs" in list_faults(run(box, "verify").expect(1))
+    support.run(box, "secret", f"file{key}", "--data-file", "/dev/stdin", stdin=b"key\n").expect(0)
+    run(box, "apply").expect(0)
+    assert (box.read(path), len(take_calls(box))) == ("new\n", 1)
+
+
+@pytest.mark.parametrize("signal", ["TERM", "KILL"])
+def test_an_interrupted_validator_leaves_no_copy_of_a_secret(box: Sandbox, signal: str) -> None:
+    box.put("/usr/local/bin/interrupt", f"#!/bin/sh\nkill -{signal} $(cut -d ' ' -f 4 /proc/$PPID/stat)\n", 0o755)
+    path = "/etc/agent/password"
+    install(box, format_file(path, secret=True) + 'validate = ["/usr/local/bin/interrupt", "%s"]\n')
+    words = ["secret", f"file{path}", "--data-file", "/dev/stdin"]
+    assert box.run(["sh", support.PLACE, *words], stdin=b"hunter-two\n").status != 0
+    if signal == "KILL":
+        assert box.exists("/run/pvegen/validate/password")
+        support.wait_for_lock_release(box)
+        run(box, "apply").expect(0)
+    assert box.run("grep -r -l hunter-two /var/lib/pvegen /var/log /run /etc/agent").stdout == ""
+
+
+@pytest.mark.weekly
+def test_our_own_link_can_become_a_file_again(box: Sandbox) -> None:
+    box.run("cd /etc/agent && echo target >target && ln -s target foreign").check()
+    before = box.tree("/etc/agent")
+    install(box, format_file("/etc/agent/main", link="target"))
+    run(box, "apply").expect(0)
+    install(box, format_file("/etc/agent/foreign", content="a\n"))
+    assert list_faults(run(box, "check").expect(78)) == ["file.not_plain"]
+    install(box, format_file("/etc/agent/main", content="a\n"))
+    apply_as_planned(box)
+    assert box.run("cd /etc/agent && cat main target").stdout == "a\ntarget\n"
+    assert read_attributes(box, "/etc/agent/main") == ["640 root:root"]
+    run(box, "rollback").expect(0)
+    assert box.tree("/etc/agent") == before
 
 
 def test_the_commands_of_a_secret_show_no_output(box: Sandbox) -> None:
@@ -215,11 +276,13 @@ def test_what_an_upgrade_brings_back_becomes_the_original(box: Sandbox, tmp_path
 @pytest.mark.weekly
 def test_a_user_cannot_block_apply_in_their_own_directory(box: Sandbox) -> None:
     box.run("cd /etc/agent && chown daemon . && mkdir a b && ln -s main c").check()
-    entries = (format_file("/etc/agent/a", absent=True), format_file("/etc/agent/b", link="main"))
+    command = 'run = ["/usr/local/bin/tool", "a", "/dev/null"]\n'
+    entries = (format_file("/etc/agent/a", absent=True) + command, format_file("/etc/agent/b", link="main"))
     install(box, *entries, format_file("/etc/agent/c") + 'lines.a = "a"\n', format_file("/etc/agent/d", link="main"))
     run(box, "apply").expect(0)
     assert box.read("/etc/agent/d") == ORIGINAL
-    assert list_faults(run(box, "verify").expect(1)) == ["file.not_plain"] * 3
+    assert list_faults(run(box, "verify").expect(1)) == ["file.not_plain", "file.not_plain", "files.linked"]
+    assert take_calls(box) == []
 
 
 @pytest.mark.weekly

@@ -8,6 +8,7 @@
 6. Revocation: a key or group that has left the description is gone, even if it was there before.
 7. No history: the sequence leaves the same settings as its last description alone.
 8. Rollback: rollback restores the first settings, and leaves no access that the node did not have.
+9. Commands: a file's command has run for its present content, and runs only if the plan lists it.
 """
 
 from __future__ import annotations
@@ -19,8 +20,10 @@ from sandbox.harness import Saved
 from . import support
 from .plan_support import PLAN, apply_exactly, apply_plan, make_plan, parse_changes
 from .sequences_support import (
+    COMMANDED_FILE,
     FIRST_ACCESS,
     FIRST_FILES,
+    PRODUCTS,
     finish_boot,
     generate_sequence,
     read_access,
@@ -52,8 +55,9 @@ def first_state() -> Saved:
 
 
 def read_state(box: Sandbox) -> tuple[dict[str, str], set[str], set[str], str]:
-    """Returns the settings, the access, the cluster-wide objects and the records."""
+    """Returns the settings, the access, the cluster-wide objects, and the records with the times of the products."""
     records = box.run(f"cat {support.STATE}/*/paths {support.STATE}/*/entries").stdout
+    records += box.run(f"grep -r '' {support.STATE}/*/lines; stat -c '%n %y' {' '.join(PRODUCTS)}").stdout
     return read_settings(box), read_access(box), read_objects(box), records
 
 
@@ -113,6 +117,8 @@ def test_a_sequence_of_descriptions_obeys_the_laws(first_state: Saved, seed: int
             plan_and_apply(box, INTERRUPTIONS[(seed + number) % 3], writes=3 + seed * 7 % 40)
             ever_granted |= description.access
             assert read_access(box) & ever_granted == description.access
+            for product in (product for product in PRODUCTS if product in description.text):
+                assert box.read(product) == box.read(COMMANDED_FILE)
         if any("[kernel]" in description.text for description in sequence):
             box.reboot()
             finish_boot(box)

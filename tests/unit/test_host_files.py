@@ -115,7 +115,7 @@ def test_the_files_that_a_target_names_are_reserved(name: str) -> None:
         (format_file("/a", 'content = ""\nvalidate = ["postfix", "check"]'), "PVE799"),
         (format_file("/a", 'content = "{{ a | upper }}"\ntemplate = true'), "PVE767"),
         (format_file("/a", 'content = "{% if a %}"\ntemplate = true'), "PVE767"),
-        (format_file("/a", 'content = "{{ node.fqdn }}"\ntemplate = true'), "PVE768"),
+        (format_file("/a", 'content = "{{ node.domain }}"\ntemplate = true'), "PVE768"),
         (format_file("/a", f'content = "{"{{a}}" * 2000}"\ntemplate = true\n[values]\na = "{"x" * 600}"'), "PVE769"),
         (format_file("/a", 'lines = { a = "{{ a }}" }\ntemplate = true\n[values]\na = ""'), "PVE789"),
         (format_file("/a", 'content = "{{ a }}"\ntemplate = true\n[values]\na = true'), "PVE104"),
@@ -155,18 +155,78 @@ def test_every_kind_of_entry_is_refused_at_a_reserved_path(kind: str) -> None:
     ("path", "keys", "code"),
     [
         ("/a", 'content = "{{ a }}"', "PVE976"),
-        ("/a", 'lines = { a = "{{ a }}" }', "PVE976"),
+        ("/a", 'lines = { a = "a {{ a }}" }', "PVE976"),
         ("/a", 'content = "{{ a }}"\ntemplate = false', ""),
         ("/a", 'content = "\\u0000{{"', ""),
         ("/etc/cron.d/a", 'content = "@daily root true"', "PVE977"),
         ("/etc/sudoers.d/a", 'content = "anna ALL=ALL"', "PVE977"),
         ("/etc/cron.d/a", 'content = "@daily root true\\n"', ""),
         ("/etc/cron.d/a", 'content = ""', ""),
+        ("/a", 'lines = { "a " = "a=1", "# b:" = "  b : 2", c = "#c 1", d = "# no longer used" }', ""),
+        ("/a", 'lines = { "pve1" = "{{ node.name }} 1" }\ntemplate = true\nnodes = ["pve1"]', ""),
+        ("/a", 'content = ""\nrun = ["a", "{{ node.name }}"]', "PVE979"),
+        ("/a", 'content = ""\nvalidate = ["a", "%s", "-p{{port}}"]\n[values]\nport = 1', "PVE979"),
+        ("/a", 'lines = { "{{ node.fqdn }}" = "{{ node.fqdn }} 1" }\ntemplate = true', "PVE979"),
+        ("/a", 'content = ""\nrun = ["docker", "ps", "--format", "{{.Names}} {{ end }}"]', ""),
+        ("/a", 'content = "a\\n{# two\\nlines #}"\ntemplate = true', "PVE980"),
+        ("/a", 'content = "{%if a%}"\ntemplate = true', "PVE980"),
+        ("/a", 'content = "{%+ endfor %}"\ntemplate = true', "PVE980"),
+        ("/a", 'content = "${#a} {#FSNAME} ${#b[@]} ${#} %{%Y}t"\ntemplate = true', ""),
+        ("/a", 'content = "{# for another program #}"', ""),
+        ("/a", 'content = "#!/bin/sh\\r\\ntrue\\r\\n"', "PVE981"),
+        ("/etc/cron.d/a", 'content = "@daily root true\\r\\n"', "PVE981"),
+        ("/a", 'content = "#!/bin/sh\\ncat <<E\\nHELO\\r\\nE\\n"', ""),
+        ("/a", 'content = "a = 1\\r\\n"', ""),
     ],
 )
 def test_a_likely_oversight_in_a_text_is_a_warning(path: str, keys: str, code: str) -> None:
     found = load(format_file(path, keys)).diagnostics
     assert [(one.code, one.is_warning) for one in found if one.path[0] == "file"] == [(code, True)] * bool(code)
+
+
+@pytest.mark.parametrize(
+    ("entry", "corrected"),
+    [
+        ('relayhost = "[mail]:587"', '"relayhost" = "relayhost = [mail]:587"'),
+        ('"relayhost =" = "[mail]:587"', '"relayhost =" = "relayhost = [mail]:587"'),
+        ('"LANG=" = "C"', '"LANG=" = "LANG=C"'),
+        ('"#bwlimit:" = "5"', '"#bwlimit:" = "bwlimit: 5"'),
+        ('"^relayhost" = "relayhost = a"', '"relayhost" = "relayhost = a"'),
+        ('"^relayhost.*" = "a"', '"relayhost" = "relayhost = a"'),
+        (r"'^#?\s*net\.a\s*=' = 'net.a = 1'", '"net.a" = "net.a = 1"'),
+        ('"#Compress no" = "Compress yes"', '"#Compress" = "Compress yes"'),
+    ],
+)
+def test_a_line_that_does_not_match_its_key_gets_a_corrected_entry(entry: str, corrected: str) -> None:
+    def list_warnings(text: str) -> list[tuple[str, str]]:
+        found = load(format_file("/a", f"lines = {{ {text} }}")).diagnostics
+        return [(one.code, one.facts["right"]) for one in found if one.path[0] == "file"]
+
+    assert list_warnings(entry) == [("PVE978", corrected)]
+    assert list_warnings(corrected) == []
+
+
+def test_a_name_in_a_value_is_a_warning() -> None:
+    found = load(
+        'values.a = "{{ b }}"\n[values]\nb = "{{ node.name }}"\nbraces = "{{"\n' + format_file("/a")
+    ).diagnostics
+    assert sorted(one.path[-1] for one in found if one.code == "PVE979") == ["a", "b"]
+
+
+def test_lines_keep_the_order_of_the_description() -> None:
+    view = load(format_file("/a", 'lines = { b = "b 1", a = "a 1" }')).view
+    assert view is not None
+    [step] = [one for one in plan_node_scripts(view, load_builtin_target("pve-9"))[0].steps if one.name == "files"]
+    assert step.values["files"][0]["text"] == "| start b\n| line b 1\n| start a\n| line a 1\n"
+
+
+def test_a_template_knows_the_names_of_the_node_and_the_cluster() -> None:
+    text = 'content = "{{ node.fqdn }} {{ cluster.name }} {{ cluster.domain }}\\n"\ntemplate = true'
+    view = load(format_file("/a", text)).view
+    assert view is not None
+    [step] = [one for one in plan_node_scripts(view, load_builtin_target("pve-9"))[0].steps if one.name == "files"]
+    cluster = view.description.cluster
+    assert step.values["files"][0]["text"] == f"| pve1.{cluster.domain} {cluster.name} {cluster.domain}\n"
 
 
 def test_a_template_gets_the_values_of_each_node() -> None:

@@ -10,12 +10,10 @@ from pvegen.describe.document.source import Path
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.describe.model.source_file import MAX_SIZE
 from pvegen.pve import host_paths
-from pvegen.tables.files.content import is_binary
 from pvegen.tables.files.model import File
 from pvegen.tables.files.template import PLACEHOLDER, collect_values, fill_lines, fill_template, get_placeholder_name
 
 _PROGRAM = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]*|/[A-Za-z0-9_@+,:./-]+")
-_LINE_BASED_PATH = re.compile(r"/etc/crontab|/(etc/cron\.d|etc/sudoers\.d|var/spool/cron)/.+")
 
 
 def check_contents(context: CheckContext) -> None:
@@ -24,11 +22,6 @@ def check_contents(context: CheckContext) -> None:
     places: dict[File, Path] = {file: ("file", number) for number, file in enumerate(files)}
     for file, here in places.items():
         _check_commands(context, here, file)
-        has_braces = b"{{" in file.data and not is_binary(file.data)
-        if has_braces and file.template is None and context.is_valid((*here, "template")):
-            context.report("placeholder_outside_template", _locate_text(here, file), "key", value=file.path)
-        if file.content and not file.content.endswith("\n") and _LINE_BASED_PATH.fullmatch(file.path):
-            context.report("missing_final_newline", (*here, "content"), "key", value=file.path)
     for node in context.view.nodes if files else ():
         values = collect_values(context.view, node)
         for file in select_node_entries(files, node.name, "path"):
@@ -37,7 +30,8 @@ def check_contents(context: CheckContext) -> None:
                 _check_boot_file(context, places[file], file, values)
 
 
-def _locate_text(here: Path, file: File) -> Path:
+def locate_text(here: Path, file: File) -> Path:
+    """Return the position of the key that has the text of an entry."""
     return (*here, "lines" if file.lines else "source" if file.source else "content")
 
 
@@ -56,7 +50,7 @@ def _check_template(context: CheckContext, here: Path, file: File, node: NodeVie
     """Check that the template can be filled in for a node, and return whether it can."""
     if not context.is_valid(("values",), (*node.path, "values"), (*node.path, "address")):
         return False
-    place, size = _locate_text(here, file), len(file.data)
+    place, size = locate_text(here, file), len(file.data)
     for found in PLACEHOLDER.finditer(file.data):
         name = get_placeholder_name(found)
         if name in values:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Secrets
-from pvegen.tables.files import checks, content_checks, plan, risks, user_directories
+from pvegen.tables.files import checks, content_checks, content_warnings, plan, risks, user_directories
 
 DECLARATION = Declaration(
     checks=(
         checks.check_files,
         content_checks.check_contents,
+        content_warnings.warn_about_contents,
         user_directories.check_user_directories,
     ),
     planners=(

@@ -156,8 +156,8 @@ class File(Table):
     )
     template: bool | None = declare_toml_key(
         kinds.BOOLEAN,
-        "Whether the build fills in `{{ node.name }}`, `{{ node.address }}` and the names from `[values]`, in "
-        "`source`, `content` or the values of `lines`.",
+        "Whether the build fills in names in double braces, in `source`, `content` or the values of `lines`: "
+        "`node.name`, `node.fqdn`, `node.address`, `cluster.name`, `cluster.domain`, and those of `[values]`.",
         "the file",
         "true",
         default=None,
@@ -194,7 +194,8 @@ class File(Table):
     validate: tuple[str, ...] = declare_toml_key(
         ListOf(ARGUMENT, at_least=1),
         "A program and its arguments, which must accept the new content before the file is changed. `%s` stands for "
-        "a temporary copy. It runs as root, without a shell, and never in `check` or `plan`.",
+        "a copy in another folder. It runs as root, without a shell, and never in `check` or `plan`. If it fails "
+        "while a secret file with the same `reload` or `restart` is missing, the file is left as a TO DO.",
         "a command of `apply` and `secret`",
         '["logrotate", "--debug", "%s"]',
         default=(),
@@ -202,8 +203,9 @@ class File(Table):
     )
     run: tuple[str, ...] = declare_toml_key(
         ListOf(ARGUMENT, at_least=1),
-        "A program and its arguments, which run after the file has changed, and before `reload` or `restart`. It "
-        "runs as root, without a shell. An undo does not run it, and leaves what it has produced.",
+        "A program and its arguments, which run after the file has changed, and before `reload` or `restart`. A new "
+        "or changed command also runs once. It runs as root, without a shell. An undo does not run it, and leaves "
+        "what it has produced.",
         "a command of `apply` and `secret`",
         '["postmap", "/etc/postfix/sasl_passwd"]',
         default=(),

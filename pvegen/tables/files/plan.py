@@ -17,6 +17,7 @@ from pvegen.tables.units.plan import list_node_services
 from pvegen.targets import Target
 
 # The directory for the copy of a new file that `validate` tests. The copy has the name of the file.
+# The shell function tidy removes it after an interruption.
 _VALIDATION_DIRECTORY = "/run/pvegen/validate"
 
 
@@ -47,7 +48,7 @@ def list_file_secrets(view: View, node: NodeView) -> list[str]:
 def _list_files(view: View, node: NodeView) -> list[File]:
     """Return a node's entries. A directory precedes its contents, and a validated file follows those it may need."""
     files = select_node_entries(view.description.file, node.name, "path")
-    return sorted(files, key=lambda file: (bool(file.validate), file.path))
+    return sorted(files, key=lambda file: (bool(file.validate), bool(file.validate) and not file.secret, file.path))
 
 
 def _precedes_packages(file: File) -> bool:

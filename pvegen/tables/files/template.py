@@ -13,7 +13,10 @@ PLACEHOLDER = re.compile(rb"\{\{[ \t]*(?P<name>[A-Za-z0-9_.-]{1,60})[ \t]*\}\}|(
 
 def collect_values(view: View, node: NodeView) -> dict[str, str]:
     """Return what each name stands for on a node. "node.address" is missing if the description does not have it."""
-    values = {**(view.description.values or {}), **(node.node.values or {}), "node.name": node.name}
+    cluster = view.description.cluster
+    values = {**(view.description.values or {}), **(node.node.values or {})}
+    values |= {"node.name": node.name, "node.fqdn": node.fqdn}
+    values |= {"cluster.name": cluster.name, "cluster.domain": cluster.domain}
     if node.host:
         values["node.address"] = node.host
     return {name: str(value) for name, value in values.items()}

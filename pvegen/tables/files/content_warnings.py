@@ -1,0 +1,91 @@
+"""Warns about texts of [[file]] entries that are valid, but probably do not do what was meant."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.document.source import Path
+from pvegen.describe.document.toml import format_toml_value
+from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.messages.diagnostic import VerbatimText
+from pvegen.tables.files.content import is_binary
+from pvegen.tables.files.content_checks import locate_text
+from pvegen.tables.files.line_keys import correct_entry, matches_key
+from pvegen.tables.files.model import File
+from pvegen.tables.files.template import PLACEHOLDER, collect_values, fill_lines, get_placeholder_name
+
+_CRON_PATH = re.compile(r"/etc/crontab|/(etc/cron\.d|var/spool/cron)/.+")
+# The statements that PLACEHOLDER does not reject. "%{%Y}" is no Jinja.
+_JINJA_STATEMENT = re.compile(rb"\{%(?!-?[ \t])[-+]?\s*(?:end)?(?:if|elif|else|for|set|raw|include|block|macro)\b")
+# The shell has "${#name}", and Zabbix has "{#NAME}".
+_JINJA_COMMENT_START = re.compile(rb"(?<!\$)\{#(?![\w.]*\})")
+
+
+def warn_about_contents(context: CheckContext) -> None:
+    """Report the likely oversights in each entry, and in the values for templates."""
+    files = context.description.file
+    places: dict[File, Path] = {file: ("file", number) for number, file in enumerate(files)}
+    for file, here in places.items():
+        if not is_binary(file.data):
+            _check_template_syntax(context, here, file)
+            _check_line_endings(context, here, file)
+    for node in context.view.nodes if files else ():
+        values = collect_values(context.view, node)
+        _check_unfilled_names(context, _list_values(("values",), context.description.values), values)
+        _check_unfilled_names(context, _list_values((*node.path, "values"), node.node.values), values)
+        for file in select_node_entries(files, node.name, "path"):
+            _check_unfilled_names(context, _list_literal_texts(places[file], file), values)
+            _check_line_keys(context, places[file], file, values)
+
+
+def _check_template_syntax(context: CheckContext, here: Path, file: File) -> None:
+    """Check that the text has no template syntax that would reach the node unchanged."""
+    if file.template is None and b"{{" in file.data and context.is_valid((*here, "template")):
+        context.report("placeholder_outside_template", locate_text(here, file), "key", value=file.path)
+    if not file.template:
+        return
+    comment = _JINJA_COMMENT_START.search(file.data, 0, max(file.data.rfind(b"#}"), 0))
+    if found := comment or _JINJA_STATEMENT.search(file.data):
+        number = file.data.count(b"\n", 0, found.start()) + 1
+        context.report("jinja_in_template", locate_text(here, file), "key", value=file.path, number=number)
+
+
+def _check_line_endings(context: CheckContext, here: Path, file: File) -> None:
+    """Check that the kernel, cron and sudo can read the lines of a file that is meant for them."""
+    is_cron_table = bool(_CRON_PATH.fullmatch(file.path))
+    if re.match(rb"#!.*\r\n", file.data) or (is_cron_table and b"\r\n" in file.data):
+        context.report("script_with_crlf", locate_text(here, file), "key", value=file.path)
+    if (is_cron_table or file.path.startswith("/etc/sudoers.d/")) and file.data and not file.data.endswith(b"\n"):
+        context.report("missing_final_newline", locate_text(here, file), "key", value=file.path)
+
+
+def _list_values(here: Path, values: Mapping[str, str | int] | None) -> Iterator[tuple[Path, str]]:
+    return (((*here, name), str(value)) for name, value in (values or {}).items())
+
+
+def _list_literal_texts(here: Path, file: File) -> Iterator[tuple[Path, str]]:
+    """Yield the texts of an entry that are never filled in, with their positions."""
+    for key, command in (("validate", file.validate), ("run", file.run)):
+        yield (*here, key), " ".join(command)
+    for key in file.lines or {}:
+        yield (*here, "lines", key), key
+
+
+def _check_unfilled_names(context: CheckContext, texts: Iterator[tuple[Path, str]], values: dict[str, str]) -> None:
+    """Check that these texts have none of our names in braces. Other braces may be meant for another program."""
+    for place, text in texts:
+        for name in map(get_placeholder_name, PLACEHOLDER.finditer(text.encode())):
+            if name in values:
+                context.report("placeholder_never_filled", place, "key", value=name)
+
+
+def _check_line_keys(context: CheckContext, here: Path, file: File, values: dict[str, str]) -> None:
+    """Check that each new line matches its own key, unless it is a remark that takes the place of the setting."""
+    described = file.lines or {}
+    for key, line in fill_lines(file, values).items():
+        is_remark = line.startswith("# ") and not key.startswith("^")
+        if line.strip() and not is_remark and not matches_key(line, key) and not matches_key(described[key], key):
+            entry = " = ".join(map(format_toml_value, correct_entry(key, described[key])))
+            context.report("line_without_its_key", (*here, "lines", key), "key", value=key, right=VerbatimText(entry))
