@@ -35,7 +35,7 @@ report_line_finding() {
             leave_to_people {{ fault("files.overridden_line", path=v("$1"), numbers=v("$3")) }} "$1" \
                 {{ m("files.overridden_line_todo") }} {{ m("files.overridden_line_do") }} false
             ;;
-        *) if [ "$call" = check ]; then note "also: "{{ m("files.line_order", path=v("$1"), numbers=v("$3")) }}; fi ;;
+        *) if [ "$call" = check ]; then note_warning {{ m("files.line_order", path=v("$1"), numbers=v("$3")) }}; fi ;;
     esac
 }
 

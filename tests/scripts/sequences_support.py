@@ -107,7 +107,7 @@ _ENTRY_FORMS = [
     [format_file("/etc/apt/apt.conf.d/80site", content=f'Acquire::Retries "{count}";\n') for count in (1, 2)],
     _vary_lines("/etc/site/shared.conf"),
     _vary_kind("/etc/site/displaced", restart="daemon"),
-    _vary_kind("/opt/plugins/new"),
+    _vary_kind("/srv/new"),
     _vary_command(COMMANDED_FILE),
     _vary_directory("/srv/data"),
     _vary_directory("/srv/empty"),

@@ -98,7 +98,7 @@ def test_the_lines_and_commands_of_0_6_0_are_taken_as_they_are(box: Sandbox) -> 
     edited = box.read(PATH)
     install(box, entry)
     assert run(box, "plan", "/root/plan").expect(2).changes == 0
-    assert "\nnote files: the description has lines 7, 8 " in box.read("/root/plan")
+    assert "\nwarning files: the description has lines 7, 8 " in box.read("/root/plan")
     assert run(box, "apply").expect(0).changes == 0
     assert (box.read(PATH), box.read("/root/calls")) == (edited, "it ran\n")
     assert run(box, "verify").expect(1).failure_ids == [f"files.overridden_line|path={PATH}|numbers=5, 6"]

@@ -83,7 +83,7 @@ def _check_unfilled_names(context: CheckContext, texts: Iterator[tuple[Path, str
 
 def _check_line_keys(context: CheckContext, here: Path, file: File, values: dict[str, str]) -> None:
     """Check that each new line matches its own key, unless it is a remark that takes the place of the setting."""
-    described = file.lines or {}
+    described = dict(file.lines or {})
     for key, line in fill_lines(file, values).items():
         is_remark = line.startswith("# ") and not key.startswith("^")
         if line.strip() and not is_remark and not matches_key(line, key) and not matches_key(described[key], key):
