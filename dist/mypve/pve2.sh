@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='feb134905fe7437aac419366bf87c32f0fa64913d9ec48f81d7801c4a03d1daa'
+digest='a82e19ef9d81087259120e13fbbecd17f31b70f758a992180d6a77f9a35e79ae'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1644,7 +1644,7 @@ awk_users='
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet e06f3e4eef6d856873f83daf200b8971131a7672946f823b6387454898ab4bad
+# RUNTIME 0.7.0 etcnet 7be3e77fac630c20a394a467142767c1b941ed77b06ec3fff6cc7322c917b866
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1652,7 +1652,7 @@ awk_users='
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS bbcae7b5d471f49a3c291e8b11fe246783e56ab1e019b8c1d9ead816bd9872ae
+# HANDS 33d5528ee54b42d6625377e075a76f97df64537f9fb83582b942fd4b6e374a65
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2061,6 +2061,7 @@ tidy() {
         rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file
     done <"$(existing "$state_dir/paths")"
     rm -f "$state_dir"/*.new "$state_dir"/sed*
+    rm -rf /run/pvegen/validate # the copy that a file's validator tests may be a secret
 }
 
 # keep PATH CONTENT [edited]: backs up the original file to first/ (only once), and records CONTENT as about to be
@@ -5130,10 +5131,11 @@ with_commands_allowed() {
 # --- What this run will provide. A step that only tests or plans changes nothing, but later steps must be judged as if
 # it had run. So it adds its results to $provided, one line "KIND NAME|" for each. The kinds are:
 #   package   APT will install it. Any program, unit, account, group, module or file may come with it
-#   command   a site's step will run it. Any unit may come with it
+#   command   a site's step will run it. Any unit or file may come with it
 #   site-change  any site's step will make this change. Any object of Proxmox VE may come with it
 #   removal   APT will remove this package
-#   account   it will be created, with its group and its home directory
+#   account   it will be created, with its group
+#   home      this home directory will be created, with the files of /etc/skel
 #   group     this Linux group will be created
 #   key       the SSH key with this fingerprint will be able to log in
 #   file      a described file will be at this path
@@ -5662,6 +5664,7 @@ find_recorded_steps() {
         if [ ! -f "$record_file" ] || [ ! -r "$record_file" ]; then continue; fi
         while read -r record_owner _; do record_owners="$record_owners $record_owner"; done <"$record_file"
     done
+    if [ -n "$(list_files_with_lines)" ]; then record_owners="$record_owners files"; fi
     for undo_name in $undo_steps; do
         if ! is_word "$undo_name" "$record_owners"; then continue; fi
         recorded_steps="$recorded_steps $undo_name"
@@ -6464,75 +6467,114 @@ print_account_field() {
 awk_lines='
 # --- files/lines.awk
 # Sets single lines of a file, and restores those that are no longer described. It reads three parts:
-#   wanted   "start TEXT" and "line TEXT" for each described line
-#   record   "start TEXT" for each line that we have set, "first TEXT" unless we appended it, and "written TEXT" for
+#   wanted   "start KEY" and "line TEXT" for each described line, in the order of the description
+#   record   "start KEY" for each line that we have set, "first TEXT" unless we appended it, and "written TEXT" for
 #            each text that we may have given it
 #   file     the file
 # Output is one of:
-#   content  the new file
-#   diff     "-OLD" and "+NEW" for each line that changes
-#   record   the record for the new file
-#   both     a record that is right for the present file and for the new one
-# If several lines match one start, it prints only such starts, and exits with 3.
+#   content   the new file
+#   diff      "-OLD" and "+NEW" for each line that changes
+#   record    the record for the new file
+#   both      a record that is right for the present file and for the new one
+#   findings  what the edit cannot correct; see line_findings.awk
+# If a line is refused, it prints only the refusals, and exits with 3; see line_matches.awk.
+#
+# Old and New have the lines by their present number. An appended line has a number above OldCount, and Order lists the
+# numbers of the new file. Place[KEY] is the number of a key'\''s line, and Owner is the reverse.
 
-Part == "file" { Old[++Count] = $0 ""; next }
+Part == "file" { Old[++OldCount] = $0 ""; next }
 { Text = substr($0, length($1) + 2) }
 $1 == "start" {
-    Start = Text
-    if (!(Start in History)) Starts[++StartCount] = Start
-    History[Start] = History[Start] ""
-    if (Part == "record") IsRecorded[Start] = 1
+    Key = Text
+    if (!(Key in History)) Keys[++KeyCount] = Key
+    History[Key] = History[Key] ""
+    if (Part == "record") IsRecorded[Key] = 1
 }
-$1 == "line" { Wanted[Start] = Text }
-$1 == "first" { First[Start] = Text }
+$1 == "line" { Wanted[Key] = Text; WantedCount++ }
+$1 == "first" { First[Key] = Text }
 $1 == "written" {
-    IsWritten[Start, Text] = 1
-    History[Start] = History[Start] $0 "\n"
+    IsWritten[Key, Text] = 1
+    History[Key] = History[Key] $0 "\n"
 }
 
-END { edit_file() }
+END {
+    edit_file()
+    if (IsRefused) exit 3
+    print_output()
+}
 
+# The described keys come first in Keys.
 function edit_file(    i) {
-    for (i = 1; i <= Count; i++) New[i] = Old[i]
-    for (i = 1; i <= StartCount; i++) if (!(Starts[i] in Wanted)) restore_line(Starts[i])
-    for (i = 1; i <= StartCount; i++) if (Starts[i] in Wanted) set_line(Starts[i])
-    if (IsAmbiguous) exit 3
-    if (Output == "content") {
-        for (i = 1; i <= Count; i++) if (i in New) print New[i]
-    } else if (Output == "diff") {
-        for (i = 1; i <= Count; i++) print_change(i)
-    } else {
-        for (i = 1; i <= StartCount; i++) print_record(Starts[i])
+    for (Count = 0; Count < OldCount; Count++) New[Count + 1] = Old[Count + 1]
+    for (i = WantedCount + 1; i <= KeyCount; i++) restore_line(Keys[i])
+    for (i = 1; i <= WantedCount; i++) find_own_line(Keys[i])
+    for (i = 1; i <= WantedCount; i++) if (!(Keys[i] in Place)) find_matching_line(Keys[i])
+    for (i = 1; i <= WantedCount; i++) remember_original(Keys[i])
+    for (i = 1; i <= WantedCount; i++) if (!(Keys[i] in Place)) keep_vacated_place(Keys[i])
+    for (i = 1; i <= WantedCount; i++) if (!(Keys[i] in Place)) append_line(i)
+    for (i = 1; i <= WantedCount; i++) New[Place[Keys[i]]] = Wanted[Keys[i]]
+    for (i = 1; i <= OldCount; i++) {
+        order_appended_lines(i)
+        Order[++OrderCount] = i
+    }
+    order_appended_lines(0)
+}
+
+# A line that someone else has changed is no longer ours, and stays. So do identical lines: ours cannot be told apart.
+function restore_line(key,    i, found) {
+    for (i = 1; i <= OldCount; i++)
+        if ((key, Old[i]) in IsWritten && !(key in First && First[key] == Old[i])) found = add_number(found, i)
+    if (has_several(found)) Twins[key] = found
+    else if (found != "" && key in First) New[found] = First[key]
+    else if (found != "") {
+        delete New[found]
+        Vacated[Old[found]] = found
     }
 }
 
-# A line that someone else has changed is no longer ours, and stays.
-function restore_line(start,    i) {
-    for (i = 1; i <= Count; i++) {
-        if (!(i in New) || !((start, New[i]) in IsWritten)) continue
-        if (start in First) New[i] = First[start]
-        else delete New[i]
-    }
+function take_line(key, number) {
+    Place[key] = number + 0
+    Owner[number] = key
 }
 
 # If a package has replaced the file (IsPackaged), its line becomes the original one.
-function set_line(start,    i, at, matches) {
-    for (i = 1; i <= Count; i++) {
-        if (!(i in New)) continue
-        if (index(New[i], start) != 1 && New[i] != Wanted[start] && !((start, New[i]) in IsWritten)) continue
-        at = i
-        matches++
+function remember_original(key) {
+    if (key in IsRecorded && (!IsPackaged || key in Place && (key, New[Place[key]]) in IsWritten)) return
+    if (key in Place) First[key] = New[Place[key]]
+    else delete First[key]
+}
+
+# An appended line does not move if only its key has changed.
+function keep_vacated_place(key) {
+    if (Wanted[key] in Vacated) take_line(key, Vacated[Wanted[key]])
+}
+
+# The line goes before those that the description has after it, if we have appended them. Otherwise it goes at the end.
+function append_line(position,    key, i, later, before) {
+    key = Keys[position]
+    before = 0
+    for (i = position + 1; i <= WantedCount; i++) {
+        later = Keys[i]
+        if (later in Place && !(later in First) && (!before || Place[later] < before)) before = Place[later]
     }
-    if (matches > 1) {
-        print start
-        IsAmbiguous = 1
+    take_line(key, ++Count)
+    Before[Count] = before
+}
+
+function order_appended_lines(before,    i) {
+    for (i = OldCount + 1; i <= Count; i++) if (Before[i] == before) Order[++OrderCount] = i
+}
+
+function print_output(    i) {
+    if (Output == "content") {
+        for (i = 1; i <= OrderCount; i++) if (Order[i] in New) print New[Order[i]]
+    } else if (Output == "diff") {
+        for (i = 1; i <= OrderCount; i++) print_change(Order[i])
+    } else if (Output == "findings") {
+        print_findings()
+    } else {
+        for (i = 1; i <= (Output == "both" ? KeyCount : WantedCount); i++) print_record(Keys[i])
     }
-    if (!(start in IsRecorded) || IsPackaged && !(at && (start, New[at]) in IsWritten)) {
-        if (at) First[start] = New[at]
-        else delete First[start]
-    }
-    if (!at) at = ++Count
-    New[at] = Wanted[start]
 }
 
 function print_change(i) {
@@ -6541,21 +6583,244 @@ function print_change(i) {
     if (i in New) print "+" New[i]
 }
 
-function print_record(start) {
-    if (Output == "record" && !(start in Wanted)) return
-    print "start " start
-    if (start in First) print "first " First[start]
-    if (Output == "both") printf "%s", History[start]
-    if (start in Wanted) print "written " Wanted[start]
+function print_record(key) {
+    print "start " key
+    if (key in First) print "first " First[key]
+    if (Output == "both") printf "%s", History[key]
+    if (key in Wanted) print "written " Wanted[key]
+}
+
+# --- files/line_matches.awk
+# Finds the line that a key of lines selects. A refusal is printed as "KIND NUMBERS KEY", with commas between the line
+# numbers, and the key in TOML. The kinds are:
+#   several    the key matches all of these lines
+#   indented   the line has another indentation; KEY is the key that would match it
+#   continued  the line continues on the next one
+
+# A line that we have written, or that is as described, needs no key to match.
+function find_own_line(key,    i, outdated, equal) {
+    for (i = 1; i <= OldCount; i++) {
+        if (!is_free(i)) continue
+        if (New[i] == Wanted[key]) equal = equal ? equal : i
+        else if ((key, New[i]) in IsWritten) outdated = add_number(outdated, i)
+    }
+    if (has_several(outdated)) refuse("several", outdated, key)
+    if (outdated != "") take_line(key, outdated)
+    else if (equal) take_line(key, equal)
+}
+
+function find_matching_line(key,    found, kind, indented) {
+    found = list_matches(key, 1)
+    if (has_several(found)) kind = "several"
+    else if (found != "" && is_continued(found + 0, Wanted[key])) kind = "continued"
+    else if (found == "" && (found = list_matches(key, 0)) != "") kind = "indented"
+    if (kind != "" && Overwrite) {
+        found = list_literal_matches(key)
+        kind = has_several(found) ? "several" : ""
+    }
+    if (kind == "indented") {
+        indented = New[found + 0]
+        refuse(kind, found + 0, get_indentation(indented) (is_comment(indented) ? unindent(key) : uncomment(key)))
+    } else if (kind != "") refuse(kind, found, key)
+    else if (found != "") take_line(key, found)
+}
+
+# Lists the matching lines that have the key'\''s indentation, or those that have another one.
+function list_matches(key, is_aligned,    i, found) {
+    for (i = 1; i <= OldCount; i++) {
+        if (!is_free(i) || (get_indentation(New[i]) == get_indentation(key)) != is_aligned) continue
+        if (matches_key(New[i], key)) found = add_number(found, i)
+    }
+    return found
+}
+
+# With Overwrite, a key that would be refused selects the lines that start with it, character for character.
+function list_literal_matches(key,    i, found) {
+    for (i = 1; i <= OldCount; i++) if (is_free(i) && index(New[i], key) == 1) found = add_number(found, i)
+    return found
+}
+
+# Indentation is not compared. A comment needs the same comment sign, so that "#Port" skips "# Port to listen on".
+function matches_key(line, key,    name) {
+    if (!starts_with(unindent(line), is_comment(line) ? unindent(key) : uncomment(key))) return 0
+    name = get_name(line)
+    return name == get_name(key) || name == get_name(Wanted[key])
+}
+
+# The space at the end of "name " may be one that is left out before "=".
+function starts_with(text, start) {
+    if (index(text, start) == 1 || index(squeeze(text), squeeze(start)) == 1) return 1
+    return start ~ /[ \t]$/ && index(squeeze(text), squeeze(start "=")) == 1
+}
+
+function squeeze(text) {
+    gsub(/[ \t]+/, " ", text)
+    gsub(/ ?= ?/, "=", text)
+    gsub(/ ?: ?/, ":", text)
+    return text
+}
+
+function is_continued(number, new_line,    line, i) {
+    line = New[number]
+    if (is_comment(line)) return 0
+    if (line ~ /\\\r?$/ && new_line !~ /\\$/) return 1
+    if (substr(unindent(line), length(get_name(line)) + 1) !~ /^[ \t]*[=:]/) return 0
+    for (i = number + 1; i <= OldCount; i++)
+        if (i in New && is_active(New[i])) return length(get_indentation(New[i])) > length(get_indentation(line))
+    return 0
+}
+
+function refuse(kind, numbers, key) {
+    print kind, numbers, quote_key(key)
+    IsRefused = 1
+}
+
+function quote_key(key,    i, character, quoted) {
+    for (i = 1; i <= length(key); i++) {
+        character = substr(key, i, 1)
+        if (character == "\t") character = "\\t"
+        else if (character == "\\" || character == "\"") character = "\\" character
+        quoted = quoted character
+    }
+    return "\"" quoted "\""
+}
+
+function is_free(number) {
+    return number in New && !(number in Owner)
+}
+
+function add_number(numbers, number) {
+    return numbers (numbers == "" ? "" : ",") number
+}
+
+function has_several(numbers) {
+    return index(numbers, ",") > 0
+}
+
+function get_indentation(line) {
+    return substr(line, 1, length(line) - length(unindent(line)))
+}
+
+function unindent(line) {
+    sub(/^[ \t]+/, "", line)
+    return line
+}
+
+function is_comment(line) {
+    return line ~ /^[ \t]*([#;]|\/\/)/
+}
+
+function is_active(line) {
+    return !is_comment(line) && line ~ /[^ \t\r]/
+}
+
+# Removes the indentation and the comment sign, unless there is nothing else.
+function uncomment(line,    rest) {
+    rest = line = unindent(line)
+    sub(/^([#;]+|\/\/)[ \t]*/, "", rest)
+    return rest == "" ? line : rest
+}
+
+function get_name(line) {
+    line = uncomment(line)
+    sub(/[ \t\r=:].*/, "", line)
+    return line
+}
+
+# --- files/line_findings.awk
+# Prints what an edit of lines cannot correct, in the form of the refusals in line_matches.awk. The kinds are:
+#   twins       the key is no longer described, and its line is one of these identical ones
+#   overridden  our line, and another one that sets the same key
+#   order       two of our lines, which the description has in the opposite order
+# The numbers are those in the present file. With IsChanging, and for "order", they are those in the new file.
+
+function print_findings(    i, number) {
+    for (i = 1; i <= OrderCount; i++) if (Order[i] in New) NewNumber[Order[i]] = ++number
+    for (i = WantedCount + 1; i <= KeyCount; i++) if (Keys[i] in Twins) print_finding("twins", Twins[Keys[i]], Keys[i])
+    for (i = 1; i <= WantedCount; i++) if (Place[Keys[i]] <= OldCount) print_overriding_line(Keys[i])
+    print_wrong_order()
+}
+
+function print_finding(kind, numbers, key,    count, list, i, shown) {
+    count = split(numbers, list, ",")
+    for (i = 1; i <= count; i++) shown = add_number(shown, IsChanging || kind == "order" ? NewNumber[list[i]] : list[i])
+    print kind, shown, quote_key(key)
+}
+
+# Most programs use the last of several lines. If ours only disables the key, an earlier line is in effect as well.
+function print_overriding_line(key,    ours, other) {
+    ours = Place[key]
+    other = find_in_section(key, 1)
+    if (other) print_finding("overridden", ours "," other, key)
+    else if (!(is_active(New[ours]) && matches_key(New[ours], key)) && (other = find_in_section(key, -1)))
+        print_finding("overridden", other "," ours, key)
+}
+
+# Returns the number of the nearest active line in that direction that has the key and differs from ours, or 0.
+function find_in_section(key, direction,    i, indentation) {
+    indentation = get_indentation(Wanted[key])
+    for (i = Place[key] + direction; i >= 1 && i <= OldCount; i += direction) {
+        if (!(i in New) || !is_active(New[i])) continue
+        if (is_section_header(New[i]) || length(get_indentation(New[i])) < length(indentation)) return 0
+        if (i in Owner || get_indentation(New[i]) != indentation || squeeze(New[i]) == squeeze(Wanted[key])) continue
+        if (matches_key(New[i], key)) return i
+    }
+    return 0
+}
+
+# The forms are those of INI files, Apache, blocks in braces, and OpenSSH.
+function is_section_header(line) {
+    return line ~ /^[ \t]*(\[.*\]|<.*>|.*[{])[ \t\r]*([#;].*)?$/ || line ~ /^(Host|Match)[ \t]/
+}
+
+# A replaced line has its place from the file, not from us. It counts only while a line is appended after it.
+function print_wrong_order(    i, j, early, late) {
+    for (i = 1; i <= WantedCount; i++) {
+        if (Keys[i] in First) continue
+        for (j = i + 1; j <= WantedCount; j++) {
+            early = Place[Keys[i]]
+            late = Place[Keys[j]]
+            if (NewNumber[early] < NewNumber[late] || Keys[j] in First && early <= OldCount) continue
+            print_finding("order", late "," early, Keys[i])
+            return
+        }
+    }
 }
 '
 
-# print_line_edit content|diff|record|both PATH FUNCTION [COPY [IS-PACKAGED]]: prints the result of the edit for the
-# file, or for a copy of it.
+# print_line_edit content|diff|record|both|findings PATH FUNCTION [COPY [IS-PACKAGED]]: prints the result of the edit
+# for the file, or for a copy of it.
 print_line_edit() {
     case $1 in record | both) printf 'service %s\n' "${on_change:--}" ;; esac
-    "$3" | awk -v Output="$1" -v IsPackaged="${5:-}" "$awk_lines" \
+    "$3" | awk -v Output="$1" -v IsPackaged="${5:-}" -v Overwrite="$overwrite" \
+        -v IsChanging="$(if is_changing; then echo 1; fi)" "$awk_lines" \
         Part=wanted - Part=record "$(existing "$state_dir/lines$2")" Part=file "$(existing "${4:-$2}")"
+}
+
+# for_each_line_finding FUNCTION PATH FINDINGS: calls "FUNCTION PATH KIND NUMBERS KEY" for each refusal or finding.
+for_each_line_finding() {
+    if [ -z "$3" ]; then return 0; fi
+    while read -r finding_kind finding_numbers finding_key; do
+        "$1" "$2" "$finding_kind" "$(printf '%s' "$finding_numbers" | sed 's/,/, /g')" "$finding_key"
+    done <<END
+$3
+END
+}
+
+# report_line_finding PATH KIND NUMBERS KEY: reports what an edit cannot correct; see line_findings.awk.
+report_line_finding() {
+    actual="key $4: line $3"
+    case $2 in
+        twins)
+            leave_to_people --fault "files.twin_lines|path=$1" "a line of $1 is no longer described, but stays, because the file has an identical one" "$1" 'undo it manually' \
+                'After apply, delete or correct the line that the description had set. The script cannot tell which one that is.' false
+            ;;
+        overridden)
+            leave_to_people --fault "files.overridden_line|path=$1|numbers=$3" "lines $3 of $1 set the same key, so the described one may have no effect" "$1" \
+                'delete one of them' 'Delete one of the two lines. If the file needs both, make the key longer, so that it matches only the described one.' false
+            ;;
+        *) if [ "$call" = check ]; then note_warning "the description has lines $3 of $1 in the opposite order. No line is moved; if the order matters, move it manually"; fi ;;
+    esac
 }
 
 # hide_in_line_diff PATH FUNCTION <DIFF: filters the diff of the edit. It shows the lines that a description has given.
@@ -6565,21 +6830,43 @@ $({ "$2" && cat "$(existing "$state_dir/lines$1")"; } | sed -n 's/^line //p; s/^
 END
 }
 
+# list_files_with_lines: prints the paths whose lines the store has. Its entries are not asked, because a script of
+# 0.5.0 removes those that it does not know.
+list_files_with_lines() {
+    if [ -d "$state_dir/lines" ]; then (cd "$state_dir/lines" && find . -type f) | sed 's/^[.]//' | sort; fi
+}
+
+# undo_other_lines KEPT-KEY...: restores the lines of each file that has no "PATH|lines" among these keys.
+undo_other_lines() {
+    for edited_path in $(list_files_with_lines); do
+        if ! is_word "$edited_path|lines" "$*"; then undo_lines "$edited_path"; fi
+    done
+}
+
 # undo_lines PATH: restores the original lines of the file, as far as it still has ours.
 undo_lines() {
-    restored_lines=''
-    if [ -f "$1" ] && [ ! -L "$1" ]; then restored_lines=$(print_line_edit diff "$1" true) || stop_for_records; fi
-    if [ -z "$restored_lines" ]; then
-        if [ "$phase" = want ]; then same "$1 is no longer described, and has no lines to restore"; fi
-    elif [ "$phase" = need ]; then
+    restored_lines='' twin_lines=''
+    if [ -f "$1" ] && [ ! -L "$1" ]; then
+        restored_lines=$(print_line_edit diff "$1" true) || stop_for_records
+        twin_lines=$(print_line_edit findings "$1" true)
+    fi
+    if [ "$phase" = need ]; then
+        if [ -z "$restored_lines" ]; then return 0; fi
         need_replaceable "$1"
         remember_candidate "$1" print_line_edit content "$1" true
-    else
+        return 0
+    elif [ -n "$restored_lines" ]; then
         set -- "$1" "$(sed -n '1s/^service //p' "$state_dir/lines$1")"
         touched="$touched $2"
         differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'restore the original lines: no longer described' \
             "$(printf '%s\n' "$restored_lines" | hide_in_line_diff "$1" true)" restore_lines "$1" "$2" || return 1
+    elif [ -n "$twin_lines" ]; then
+        # The record must go before someone removes our line, or a later undo would take its twin.
+        differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'stop managing its lines: no longer described' '' write_record "$1" true
+    else
+        same "$1 is no longer described, and has no lines to restore"
     fi
+    for_each_line_finding report_line_finding "$1" "$twin_lines"
     forget_lines "$1"
 }
 
@@ -6689,8 +6976,8 @@ END
 
 # --- Undoing [[file]]. The entries of these steps are:
 #   PATH created, PATH MODE OWNER   a directory
-#   PATH|lines                      single lines of the file are set
-#   PATH|due                        the file has changed, and its command has yet to succeed
+#   PATH|lines                      single lines of the file are set; a script of 0.6.0 needs this to undo them
+#   PATH|due                        the file has changed or its command has started, and that has yet to succeed
 #   PATH|run COMMAND                this command has run for the file
 
 # undo_files: undoes all files and directories.
@@ -6706,9 +6993,7 @@ undo_apt_files() {
 
 # undo_other_files PATH...: restores the files and directories that are no longer described, which is all but these.
 undo_other_files() {
-    if [ "$phase" = need ] && [ -d "$state_dir/lines" ]; then
-        for_each_line undo_lines "$(list_gone_entries "$@" | sed -n 's/|lines $//p')"
-    fi
+    if [ "$step" = files ]; then undo_other_lines "$@"; fi
     undo_entries undo_file_entry "$@"
     undo_paths "$@"
 }
@@ -6716,8 +7001,7 @@ undo_other_files() {
 # undo_file_entry KEY DATA: undoes one entry of the store.
 undo_file_entry() {
     case $1 in
-        *'|lines') undo_lines "${1%'|'*}" ;;
-        *'|due') ;;
+        *'|lines' | *'|due') ;;
         *'|run') set -- "${1%'|'*}" "$2" && note "also: ""the undo does not remove or update what this command has produced from $1: $2" ;;
         *) undo_directory "$1" "$2" ;;
     esac

@@ -39,7 +39,7 @@ describe_validator() {
     print_plan_command run "$@"
 }
 
-# with_command FUNCTION PATH [ARGUMENT...]: runs a function that may change the file. A change makes its command due.
+# with_command COMMAND...: runs a function that may change the file in its first argument. That makes its command due.
 with_command() {
     file_with_command=$2
     "$@"

@@ -12,6 +12,7 @@ find_recorded_steps() {
         if [ ! -f "$record_file" ] || [ ! -r "$record_file" ]; then continue; fi
         while read -r record_owner _; do record_owners="$record_owners $record_owner"; done <"$record_file"
     done
+    if [ -n "$(list_files_with_lines)" ]; then record_owners="$record_owners files"; fi
     for undo_name in $undo_steps; do
         if ! is_word "$undo_name" "$record_owners"; then continue; fi
         recorded_steps="$recorded_steps $undo_name"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0c1c439590c1a20a5bb0e2870d5a461acbc3579a9692e93cc9e068c3d9fb86ee'
+digest='344845a22f63bd6a0b47d3d5154d216234d698a340b25d218c6a48b8d4689cf3'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='feb134905fe7437aac419366bf87c32f0fa64913d9ec48f81d7801c4a03d1daa'
+digest='a82e19ef9d81087259120e13fbbecd17f31b70f758a992180d6a77f9a35e79ae'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 41d0d2d3751d1b4f0f92867d0ed7be8f253141b5765fedce5634605b615f9170
+# HANDS 81f131c405bf4e5104a2efd1c82eef2013fd813e9456766e23803c38efa5826f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -37,6 +37,7 @@ tidy() {
         rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file
     done <"$(existing "$state_dir/paths")"
     rm -f "$state_dir"/*.new "$state_dir"/sed*
+    rm -rf /run/pvegen/validate # the copy that a file's validator tests may be a secret
 }
 
 # keep PATH CONTENT [edited]: backs up the original file to first/ (only once), and records CONTENT as about to be

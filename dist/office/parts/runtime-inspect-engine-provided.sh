@@ -1,10 +1,11 @@
 # --- What this run will provide. A step that only tests or plans changes nothing, but later steps must be judged as if
 # it had run. So it adds its results to $provided, one line "KIND NAME|" for each. The kinds are:
 #   package   APT will install it. Any program, unit, account, group, module or file may come with it
-#   command   a site's step will run it. Any unit may come with it
+#   command   a site's step will run it. Any unit or file may come with it
 #   site-change  any site's step will make this change. Any object of Proxmox VE may come with it
 #   removal   APT will remove this package
-#   account   it will be created, with its group and its home directory
+#   account   it will be created, with its group
+#   home      this home directory will be created, with the files of /etc/skel
 #   group     this Linux group will be created
 #   key       the SSH key with this fingerprint will be able to log in
 #   file      a described file will be at this path

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0833d25c2fb2e400ab34da06b26630b41fbdb895e10314ea8a3d30b759d412fc'
+digest='cecad107868e945d147d177fe9194b4539a00fbbf90eaad26e4bed90654c3786'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='26c2d4880de0d7cb024857f7039006407d82175a7999ebf436bad8a02e5da3e7'
+digest='6c899f52d8033a468818db777c916dc9b60cf01fa85d31a673cdc411bd072e4d'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

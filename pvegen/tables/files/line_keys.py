@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 
 _COMMENT_SIGN = re.compile(r"[ \t]*(?:(?:[#;]+|//)[ \t]*(?=.))?")
@@ -24,9 +23,9 @@ def correct_entry(key: str, line: str) -> tuple[str, str]:
         if matches_key(line, key):
             return key, line
     start = _uncomment(key)
-    shared = os.path.commonprefix([start, _uncomment(line)])
-    if words := re.match(r".*[ \t=:]", shared):  # the key also has the old value
-        return key.removesuffix(start) + words[0].rstrip(), line
+    beginnings = [start[: found.end()] for found in re.finditer(r"[ \t=:]", start)]
+    if shared := [words for words in beginnings if _uncomment(line).startswith(words)]:  # the key has the old value
+        return key.removesuffix(start) + shared[-1].rstrip(), line
     return key, start + _choose_separator(start) + line
 
 
