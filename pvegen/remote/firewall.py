@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from pvegen.remote import run_message
+from pvegen.remote.login_trial import describe_login_error
 from pvegen.remote.nodes import Node
 from pvegen.remote.shell import build_remote_command
 
@@ -13,16 +14,13 @@ TRIAL_MARKER = "pvegen-firewall-trial "
 
 
 def confirm_firewall_change(node: Node, affected: Sequence[Node], print_line: Callable[[str], None]) -> None:
-    """Confirm the change on `node` if all affected nodes accept a new login. Otherwise the nodes revert it.
-
-    Each command opens its own connection, because pvegen.remote.ssh turns connection sharing off.
-    """
+    """Confirm the change on `node` if all affected nodes accept a new login. Otherwise the nodes revert it."""
     for other in (one for one in affected if one.name != node.name):
-        if (result := other.ssh.run("true")).status:
-            print_line(run_message("firewall_locked_out", node=other.name, why=result.err.strip()))
+        if (result := other.ssh.run_in_new_login("true")).status:
+            print_line(run_message("firewall_locked_out", node=other.name, why=describe_login_error(result)))
             return
-    result = node.ssh.run(build_remote_command("confirm", file=node.script_path))
+    result = node.ssh.run_in_new_login(build_remote_command("confirm", file=node.script_path))
     if result.status:
-        print_line(run_message("firewall_locked_out", node=node.name, why=result.err.strip()))
+        print_line(run_message("firewall_locked_out", node=node.name, why=describe_login_error(result)))
     else:
         print_line(run_message("firewall_confirmed"))

@@ -8,6 +8,7 @@ import re
 import secrets
 import time
 from collections.abc import Callable, Sequence
+from typing import IO
 
 from pvegen.remote import run_message
 from pvegen.remote.shell import OTHER_RUN, build_remote_command
@@ -50,12 +51,16 @@ class ScriptRun:
         self._offset = 0
         self._partial_line = b""
         self._connected = self._stopped = self._ended = False
+        self._answers = b""
+        self._input: IO[bytes] | None = None
 
-    def run(self, arguments: Sequence[str], receipt: str = "", stdin: bytes = b"") -> int:
+    def run(self, arguments: Sequence[str], receipt: str = "", stdin: bytes = b"", *, answers: bool = False) -> int:
         """Run a script on the node and return its exit status. Raises RunLostError if contact with the run is lost.
 
         - `arguments`: the script's path, followed by its arguments.
         - `receipt`: the path to which the script writes its result. An older file there is removed first.
+        - `stdin`: complete lines for the script's standard input.
+        - `answers`: tells the script that the caller answers its requests for a new login, with `send_answer`.
         """
         if self._stopped:
             self._ended = True
@@ -70,6 +75,8 @@ class ScriptRun:
             receipt=receipt,
             checksums=self._checksums,
             offset=0,
+            input_lines=stdin.count(b"\n"),
+            answers="yes" if answers and not isinstance(self._ssh, DryRunSsh) else "",
         )
         if isinstance(self._ssh, DryRunSsh):
             return self._ssh.run(command, source=run_message("password") if stdin else "").status
@@ -86,6 +93,12 @@ class ScriptRun:
         if self._partial_line:
             self._print_complete_lines(b"\n")
         return status
+
+    def send_answer(self, line: str) -> None:
+        """Send a line to the script, over the connection that follows it. It is sent again after a reconnection."""
+        data = f"{line}\n".encode()
+        self._answers += data
+        self._write_input(data)
 
     def stop(self) -> None:
         """Ask the script to stop, as Ctrl+C would, or prevent its start. Its remaining output is still shown."""
@@ -113,24 +126,22 @@ class ScriptRun:
         for pause in itertools.chain(RETRY_DELAYS, itertools.repeat(RETRY_DELAYS[-1])):
             time.sleep(pause)
             self._ssh.try_other_address()
-            status = self._relay_output(build_remote_command("follow", id=self._id, offset=self._offset))
+            status = self._relay_output(build_remote_command("follow", id=self._id, offset=self._offset), self._answers)
             if status != LOST or self._connected:
                 return status
             if time.monotonic() > end:
                 break
         raise RunLostError(run_message("silent", node=self._name, minutes=round(RECONNECT_TIMEOUT / 60)))
 
-    def _relay_output(self, text: str, stdin: bytes = b"") -> int:
+    def _relay_output(self, text: str, stdin: bytes) -> int:
         """Run a command over ssh and print the script output that it streams. Return the exit status.
 
         This ends when either the script or the ssh command ends.
         """
         process = self._ssh.start(text)
-        assert process.stdin and process.stdout and process.stderr
-        with contextlib.suppress(OSError):
-            process.stdin.write(stdin)
-            process.stdin.close()
-        self._connected = False
+        assert process.stdout and process.stderr
+        self._input, self._connected = process.stdin, False
+        self._write_input(stdin)
         try:
             while line := process.stdout.readline():
                 if line == _OUTPUT_MARKER:
@@ -143,10 +154,18 @@ class ScriptRun:
             # If ssh was killed by a signal, the script's status is unknown.
             status = process.wait() if process.wait() >= 0 else LOST
         finally:
+            self._input = None
             self._ssh.close_process(process)
         if not self._connected and status not in (LOST, _UNKNOWN_RUN, OTHER_RUN):
             self._print_line(why)
         return status
+
+    def _write_input(self, data: bytes) -> None:
+        """Write to the connection that follows the script. If it is lost, the reader of its output notices that."""
+        if self._input:
+            with contextlib.suppress(OSError):
+                self._input.write(data)
+                self._input.flush()
 
     def _print_complete_lines(self, data: bytes) -> None:
         *lines, self._partial_line = (self._partial_line + data).split(b"\n")

@@ -17,6 +17,7 @@ from pvegen.remote.change import ManualChange, find_manual_change, forward_file
 from pvegen.remote.firewall import TRIAL_MARKER, confirm_firewall_change
 from pvegen.remote.join_access import grant_temporary_ssh_access
 from pvegen.remote.login import Login, check_login, explain_failed_logins
+from pvegen.remote.login_trial import LOGIN_TRIAL_MARKER, LoginTrials
 from pvegen.remote.monitor import Monitor, RoutineMessage
 from pvegen.remote.node_printer import NodePrinter
 from pvegen.remote.nodes import Cluster, Node
@@ -85,6 +86,7 @@ class Session:
         self._nodes_by_name = {node.name: node for node in cluster.nodes}
         self._logins: dict[str, Login] = {}
         self._active_runs: dict[str, ScriptRun] = {}
+        self._login_trials = {node.name: LoginTrials(node.ssh) for node in nodes}
         self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges=False))
         self._is_stopped = False
 
@@ -264,13 +266,18 @@ class Session:
             arguments = [node.script_path, self._action, *options, "--receipt", node.receipt_path]
             stdin = self._password if self._is_joining_through_api(node) else b""
             with self._mark_as_running(node):
-                self.statuses[node.name] = run.run(arguments, node.receipt_path, stdin)
-        self.receipts[node.name] = run.finish(node.receipt_path)
+                self.statuses[node.name] = run.run(arguments, node.receipt_path, stdin, answers=self._action == "apply")
+        trials = self._login_trials[node.name]
+        # Another rejected login could get the workstation banned.
+        self.receipts[node.name] = b"" if trials.is_locked_out else run.finish(node.receipt_path)
         # Access that remains on one node must not keep the others from revoking theirs. The receipt names it.
         if self._action == "apply" and self.statuses[node.name] == CHANGES_PENDING:
             with contextlib.suppress(BrokenReceipt):
                 if not parse_receipt(node.name, self.receipts[node.name]).has_failed:
                     self.statuses[node.name] = 0
+        # The script has gone on, so the answer has not reached it in time.
+        if trials.first_error and self.statuses[node.name] in _CHECK_STATUSES:
+            raise run_error("new_login_unheard", node=node.name, why=trials.first_error)
 
     def _generate_and_download_plan(self, node: Node, run: ScriptRun) -> None:
         """Run the script's `plan` action on a node, and download the plan file and the receipt, which has message IDs.
@@ -294,6 +301,8 @@ class Session:
         def handle_line(line: str) -> None:
             if self._action == "apply" and line.startswith(TRIAL_MARKER):
                 self._confirm_firewall_change(node, line.split()[1:], print_line)
+            elif self._action == "apply" and line.startswith(LOGIN_TRIAL_MARKER):
+                run.send_answer(self._login_trials[node.name].answer(line))
             else:
                 print_line(line)
 

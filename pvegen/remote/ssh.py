@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import shlex
 import shutil
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -16,6 +18,9 @@ OPTIONS = (
     "-T", "-o", "BatchMode=yes", "-o", "ControlPath=none", "-o", "ConnectTimeout=10",
     "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3",
 )  # fmt: skip
+# Recent versions of ssh say only at this log level that sshd has closed the connection before any authentication
+# (kex_exchange_identification in OpenSSH's kex.c).
+_NEW_LOGIN_OPTIONS = ("-o", "ControlPath=none", "-o", "LogLevel=VERBOSE")
 LOST = 255
 """The exit status of ssh if it cannot connect, or loses the connection."""
 
@@ -43,9 +48,9 @@ class Ssh:
         self._running: set[subprocess.Popen[bytes]] = set()
         self._is_disconnected = False
 
-    def build_command_line(self, program: str) -> list[str]:
-        """Return the ssh command line that runs a shell program on the node."""
-        return ["ssh", *OPTIONS, *self._address_options, self.destination, program]
+    def build_command_line(self, program: str, options: Sequence[str] = ()) -> list[str]:
+        """Return the ssh command line that runs a shell program on the node. `options` override the usual ones."""
+        return ["ssh", *options, *OPTIONS, *self._address_options, self.destination, program]
 
     def run(
         self, program: str, stdin: bytes = b"", source: Path | str = "", timeout: float | None = None
@@ -54,17 +59,23 @@ class Ssh:
 
         `source` says where the data in `stdin` comes from, and is used only in the output of `--dry-run`.
         """
-        process = self.start(program)
+        return self._wait_for_result(self.start(program), stdin, timeout)
+
+    def run_in_new_login(self, program: str, timeout: float | None = None) -> CommandResult:
+        """Work like `run`, for a login that must prove that the node accepts one now. It never shares a connection."""
+        return self._wait_for_result(self.start(program, _NEW_LOGIN_OPTIONS), b"", timeout)
+
+    def _wait_for_result(self, process: subprocess.Popen[bytes], stdin: bytes, timeout: float | None) -> CommandResult:
         try:
             out, err = process.communicate(stdin, timeout=timeout)
         finally:
             self.close_process(process)
         return CommandResult(process.returncode, out.decode("utf-8", "surrogateescape"), err.decode("utf-8", "replace"))
 
-    def start(self, program: str) -> subprocess.Popen[bytes]:
+    def start(self, program: str, options: Sequence[str] = ()) -> subprocess.Popen[bytes]:
         """Start a program on the node. ssh runs in its own session, so Ctrl+C on the workstation does not reach it."""
         process = subprocess.Popen(
-            [_find_ssh_executable(), *self.build_command_line(program)[1:]],
+            [_find_ssh_executable(), *self.build_command_line(program, options)[1:]],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
@@ -84,7 +95,8 @@ class Ssh:
             process.wait()
         for stream in (process.stdin, process.stdout, process.stderr):
             if stream:
-                stream.close()
+                with contextlib.suppress(OSError):  # closing flushes the input that ssh has not read
+                    stream.close()
 
     def disconnect(self) -> None:
         """Close all connections and allow no new ones. Scripts on the node keep running."""

@@ -11,17 +11,21 @@ case "$* " in *'.plan '*) if is_any_run_active; then exit 253; fi ;; esac
 find . -type f -name '*.status' -mmin +15 | while read -r ended; do rm -f "${ended%.status}".*; done
 find . -type f -mmin +1440 -exec rm -f '{}' +
 true >"$id.lines"
-# A background job has /dev/null as standard input unless it is redirected.
-exec 3<&0
+# The script asks for new logins only if this file exists.
+[ -z "$answers" ] || true >"$id.answers"
 # The script then leaves line wrapping and the access for a join to pvegen.
 export PVEGEN_RUN=yes
-# shellcheck disable=SC2016
-setsid sh -c '
-    id=$1
-    shift
-    trap : TERM
-    sh "$@"
-    echo "$?" >"$id.new" && mv -f "$id.new" "$id.status"
-' run "$id" "$@" <&3 3<&- 8<&- >>"$id.lines" 2>&1 &
-echo "$!" >"$id.pid"
-exec 3<&- 8<&-
+# The script gets only the first $input_lines lines of standard input; the rest is for follow.sh. A background job has
+# /dev/null as standard input unless it is redirected.
+head -n "$input_lines" | {
+    # shellcheck disable=SC2016
+    setsid sh -c '
+        id=$1
+        shift
+        trap : TERM
+        sh "$@"
+        echo "$?" >"$id.new" && mv -f "$id.new" "$id.status"
+    ' run "$id" "$@" <&3 3<&- 8<&- >>"$id.lines" 2>&1 &
+    echo "$!" >"$id.pid"
+} 3<&0
+exec 8<&-

@@ -1,0 +1,69 @@
+"""Proves by a new login that a node is still accessible, when its script asks for that after a host step."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import time
+
+from pvegen.messages.catalogue import escape_unprintable
+from pvegen.remote import run_message
+from pvegen.remote.login import LOGIN_TIMEOUT
+from pvegen.remote.ssh import CommandResult, Ssh
+
+LOGIN_TRIAL_MARKER = "pvegen-login-trial "
+"""Starts the line with which a script asks for a new login (try_workstation_login). The trial's number follows."""
+RETRY_PAUSES = (2.0, 8.0, 20.0)
+"""The seconds between the attempts to connect. They are few, because fail2ban also counts refused connections."""
+# The errors before any authentication: sshd may be restarting, or penalizing the address.
+_CONNECTION_ERROR = re.compile(
+    r"^(ssh: |(kex|ssh)_exchange_identification: |Connection (reset|timed out)|channel \d+: open failed)", re.MULTILINE
+)
+_SUCCESS_NOTICE = re.compile(r"Authenticated to |Transferred: |Bytes per second: ")
+_PROOF = "pvegen-login"
+
+
+class LoginTrials:
+    """Answers the requests of one script for a new login.
+
+    - `first_error`: ssh's error in the first trial that has failed, or "".
+    - `is_locked_out`: whether the latest trial has failed.
+    """
+
+    def __init__(self, ssh: Ssh) -> None:
+        self._ssh = ssh
+        self.first_error = ""
+        self.is_locked_out = False
+
+    def answer(self, request: str) -> str:
+        """Log in, and return the answer to the script's line: "NUMBER ok" or "NUMBER failed ERROR"."""
+        error = prove_login(self._ssh)
+        self.first_error, self.is_locked_out = self.first_error or error, bool(error)
+        number = request.removeprefix(LOGIN_TRIAL_MARKER)
+        return f"{number} failed {error}" if error else f"{number} ok"
+
+
+def prove_login(ssh: Ssh) -> str:
+    """Run a command in a new login, and return the error as one line, or "" if it works.
+
+    A failed connection is repeated for about 30 seconds. A rejected login is not, because sites run fail2ban.
+    """
+    end = time.monotonic() + sum(RETRY_PAUSES)
+    pauses = list(RETRY_PAUSES)
+    while True:
+        try:
+            result = ssh.run_in_new_login(f"echo {_PROOF}", LOGIN_TIMEOUT)
+        except subprocess.TimeoutExpired:
+            return run_message("new_login_hangs", seconds=round(LOGIN_TIMEOUT))
+        if result.status == 0 and _PROOF in result.out:
+            return ""
+        if not _CONNECTION_ERROR.search(result.err) or not pauses or time.monotonic() >= end:
+            return describe_login_error(result)
+        time.sleep(pauses.pop(0))
+
+
+def describe_login_error(result: CommandResult) -> str:
+    """Return the last two messages of a failed new login as one line. A banner may precede them."""
+    lines = [line.strip() for line in f"{result.out}\n{result.err}".splitlines()]
+    messages = [line[:300] for line in lines if line and not _SUCCESS_NOTICE.match(line)]
+    return escape_unprintable("; ".join(messages[-2:])) or run_message("new_login_silent", status=result.status)
