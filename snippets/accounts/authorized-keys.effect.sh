@@ -51,27 +51,5 @@ list_key_blockers() {
             printf '%s\n' "$owner_settings" | grep -m 1 -e '^authorizedkeysfile '
         return 0
     fi
-    # The size of an RSA key is tested by sshkey_check_rsa_length in OpenSSH.
-    case $2 in ssh-rsa\ *) key_bits=$(printf '%s\n' "$2" | ssh-keygen -l -f - 2>/dev/null) ;; *) key_bits='' ;; esac
-    printf '%s\n' "$owner_settings" | awk -v type="${2%% *}" -v bits="${key_bits%% *}" '
-        /^pubkeyaccepted/ {
-            setting = $1
-            gsub(/rsa-sha2-[0-9]+/, "ssh-rsa")
-            if (index("," $2 ",", "," type ",")) is_accepted = 1
-        }
-        /^requiredrsasize / && bits != "" { if (bits + 0 < $2 + 0) size = $0; else is_long = 1 }
-        END {
-            if (setting != "" && !is_accepted) print setting
-            if (size != "" && !is_long) print size
-        }'
-    revoked_list=$(printf '%s\n' "$owner_settings" | sed -n 's/^revokedkeys //p' | sort -u)
-    case $revoked_list in '' | none | *"$line_break"*) return 0 ;; esac
-    if is_key_revoked "$1" "$2" "$revoked_list"; then printf 'revokedkeys %s\n' "$revoked_list"; fi
-}
-
-# is_key_revoked FINGERPRINT KEY PATH: returns whether a RevokedKeys file, which is a KRL or text, rejects the key. A
-# missing file rejects all keys (auth_key_is_revoked in OpenSSH's auth.c).
-is_key_revoked() {
-    [ ! -r "$3" ] || read_authorized_keys <"$3" | grep -q -e "^$1 " ||
-        printf '%s\n' "$2" | ssh-keygen -Q -f "$3" /dev/stdin 2>/dev/null | grep -q -e ' REVOKED$'
+    list_key_rejections "$1" "$2" "$owner_settings"
 }

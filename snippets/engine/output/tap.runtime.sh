@@ -165,7 +165,7 @@ differs() {
         verify) point 'not ok' "$1: $2" ;;
         *)
             require_planned "$@"
-            begin_guard
+            begin_guard "$@"
             shift 3
             if ! with_commands_allowed "$@"; then
                 set -- {{ m("run.hand_failed", what=v("$differs_what"), how=v("$differs_how")) }}

@@ -1,0 +1,76 @@
+# --- What the guard does when a step has broken something: it puts the step's files back, tests again, and stops
+
+# revert_guarded_step LOST-SUBJECTS [KEPT-FILES]: puts back the step's other files, reports the result, and exits.
+revert_guarded_step() {
+    trap '' HUP INT TERM
+    step=$guarded_step guarded_step='' is_reverting=yes phase=want on_change=''
+    if [ -z "$subtest" ]; then subtest "$step"; fi
+    port_advice='' new_ports=${workstation_error:+$(print_sshd_ports)}
+    with_commands_allowed revert_journal "$(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq)" "${2:-}"
+    if [ -n "$new_ports" ] && [ "$new_ports" != "$(print_sshd_ports)" ]; then
+        port_advice=$line_break{{ m("login.port_do", ports=v("$new_ports")) }}
+    fi
+    put_back_summary=$(print_put_back_summary "${2:-}")
+    find_lost_subjects "$state_dir/journal"
+    if [ -n "$lost_subjects" ]; then
+        failed {{ fault("condition.lost") }} found "$(print_without_names "$lost_subjects")" \
+            help "$put_back_summary$line_break$(print_repairs "$lost_subjects" && print_package_repair)"
+        record_damage
+    elif is_workstation_still_locked_out; then
+        failed {{ fault("login.workstation_lost") }} found "$(print_without_names "$1")" \
+            help "$put_back_summary$line_break"{{ m("login.workstation_lost_do") }}"$port_advice"
+    else
+        failed {{ fault("condition.reverted") }} found "$(print_without_names "$1")" \
+            help "$put_back_summary$line_break"{{ m("condition.reverted_do") }}"$port_advice"
+    fi
+    close_journal
+    subtest_end
+    lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
+    abort_run 1 {{ m("end.stopped", step=v("$step"), why=v("$lost_subjects")) }}
+}
+
+# find_lost_subjects FOLDER: sets $lost_subjects to the verdicts and the logins between nodes that are worse than in
+# this journal, or record of damage.
+find_lost_subjects() {
+    judge_conditions
+    find_lost_node_login "$(cat "$(existing "$1/logins")")"
+    lost_subjects=$(list_lost_subjects "$(cat "$1/verdicts")" "$verdicts" && printf '%s\n' "$lost_login")
+}
+
+# is_workstation_still_locked_out: asks once more if the workstation's login has failed. Only its answer clears it.
+is_workstation_still_locked_out() {
+    if [ -z "${workstation_error:-}" ]; then return 1; fi
+    ! try_workstation_login || [ -n "$workstation_error" ]
+}
+
+# print_put_back_summary KEPT-FILES: prints which files were put back, and which changes of the step remain.
+print_put_back_summary() {
+    set -- "$(printf '%s\n' "$1" "${lasting_changes:-}" "${latest_change:-}" | print_as_list)" \
+        "$(printf '%s\n' "$reverted_paths" | print_as_list)"
+    if [ -n "$2" ]; then say {{ m("condition.put_back_list", paths=v("$2")) }}; else say {{ m("condition.put_back_none") }}; fi
+    if [ -n "$1" ]; then say {{ m("condition.not_put_back", changes=v("$1")) }}; fi
+}
+
+# print_as_list <LINES: prints the first ten lines that are not empty as one, and the number of the others.
+print_as_list() {
+    awk 'NF && ++count <= 10 { printf "%s%s", (count > 1 ? "; " : ""), $0 } END { if (count > 10) print "; +" (count - 10) }'
+}
+
+# print_package_repair: names the packages that the step has installed or removed, if there are any.
+print_package_repair() {
+    if [ "$step" != install ] || [ -z "${changing_packages:-}" ]; then return 0; fi
+    # shellcheck disable=SC2086 # split into words
+    set -- $changing_packages
+    say {{ m("condition.packages_do", names=v("$*")) }}
+}
+
+# report_earlier_damage: fails the step that is ending while something that it broke in an earlier run is still broken.
+# Otherwise the next apply would take the damage for an old fault, and pvegen would carry it to the next node.
+report_earlier_damage() {
+    set -- "$state_dir/damage/$subtest"
+    if [ "$phase $call ${is_reverting:-}" != 'want apply ' ] || [ ! -f "$1/verdicts" ]; then return 0; fi
+    find_lost_subjects "$1"
+    if [ -z "$lost_subjects" ]; then forget_damage "$subtest" && return 0; fi
+    failed {{ fault("condition.still_lost") }} found "$(print_without_names "$lost_subjects")" \
+        help "$(print_repairs "$lost_subjects")$line_break"{{ m("condition.still_lost_do", path=v("$1")) }}
+}
