@@ -76,7 +76,7 @@ class ScriptRun:
             checksums=self._checksums,
             offset=0,
             input_lines=stdin.count(b"\n"),
-            answers="yes" if answers and not isinstance(self._ssh, DryRunSsh) else "",
+            answers="yes" if answers else "",
         )
         if isinstance(self._ssh, DryRunSsh):
             return self._ssh.run(command, source=run_message("password") if stdin else "").status

@@ -26,6 +26,24 @@ want_no_password_login() {
     if [ -n "$1" ]; then failed {{ fault("ssh.password_override", found=v("$1")) }} help {{ m("ssh.password_override_do") }}; fi
 }
 
+# expect_key_with_shell OWNER=FINGERPRINT...: in verify, fails if the node forces a command on every one of these keys.
+# Cloud images do that to root's keys.
+expect_key_with_shell() {
+    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    for login_key in "$@"; do
+        has_forced_command "${login_key%%=*}" "${login_key#*=}" || return 0
+    done
+    failed {{ fault("ssh.only_forced_commands") }} help {{ m("ssh.only_forced_commands_do") }}
+}
+
+# has_forced_command OWNER FINGERPRINT: returns whether the owner has the key, and only with the option "command".
+has_forced_command() {
+    list_key_files_of "$1" | while read -r _ forcing_file; do print_key_lines "$1" "$2" "$forcing_file"; done | awk '
+        { gsub(/\\"/, ""); gsub(/"[^"]*"/, "") }
+        tolower($1) !~ /(^|,)command=/ { is_free = 1 }
+        END { exit is_free || !NR }'
+}
+
 # list_password_logins: prints the local users with a password whom a Match block lets use it, each with one connection.
 list_password_logins() {
     for password_user in root $(list_regular_accounts | cut -d ' ' -f 1); do

@@ -151,21 +151,21 @@ try_node_login() {
     if is_word "$1" "${failed_logins:-}"; then return 1; fi
     # All logins with a peer begin with the one to its main address.
     if [ "$login_peer" != "$node" ] && is_word "$login_peer,to,main" "${failed_logins:-}"; then return 1; fi
-    login_deadline=$(($(date +%s) + 30))
+    login_subject=$(describe_node_login "$1") login_deadline=$(($(date +%s) + 30))
     for login_pause in 2 8 20 ''; do
         login_messages=$(run_node_login "$1" 2>&1 | tr -d '\r')
         if printf '%s\n' "$login_messages" | grep -q -e 'pvegen-login$'; then return 0; fi
         if [ -z "$login_pause" ] || [ "$(date +%s)" -ge "$login_deadline" ]; then break; fi
         printf '%s\n' "$login_messages" |
             grep -q -E -e '^(ssh: |(kex|ssh)_exchange_identification: |Connection (reset|timed out))' || break
-        announce_progress {{ m("text.waits", what=v("$(describe_node_login "$1")"), seconds="30") }}
+        announce_progress {{ m("text.waits", what=v("$login_subject"), seconds="30") }}
         sleep "$login_pause"
     done
     failed_logins="${failed_logins:-} $1"
     case $login_messages in
         *"ssh: connect to host $(get_main_address "$login_peer") port "*) silent_peers="${silent_peers:-} $login_peer" ;;
     esac
-    login_fault="$(describe_node_login "$1"): $(printf '%s\n' "$login_messages" | print_ssh_error)"
+    login_fault="$login_subject: $(printf '%s\n' "$login_messages" | print_ssh_error)"
     return 1
 }
 

@@ -30,7 +30,7 @@ SECRET = b"hunter-two swordfish\r\n\0\xff\n\n"
 DROP_IN = "/etc/ssh/sshd_config.d/10-site.conf"
 
 
-def format_file(path: str, **keys: str | bool) -> str:
+def format_file(path: str, **keys: str | bool | list[str]) -> str:
     return "[[file]]\n" + "".join(f"{key} = {json.dumps(value)}\n" for key, value in {"path": path, **keys}.items())
 
 

@@ -12,6 +12,7 @@ from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind
 from pvegen.script import Step
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts, needs_password
+from pvegen.tables.accounts.key_options import parse_key_options
 from pvegen.tables.accounts.model import Account, compute_fingerprint, split_key_options
 from pvegen.targets import Target
 
@@ -30,8 +31,18 @@ def plan_login_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     if description.ssh.root_keys or "ssh.root_keys" in description.exclusive.tables:
         steps.append(Step("root-keys", "root_keys", _plan_root_keys(view)))
     if are_passwords_disabled(description, node.node):
-        steps.append(Step("password-login", "password_login", {"unit": target.ssh["unit"]}))
+        values = {"unit": target.ssh["unit"], "login_keys": _list_login_keys(description, accounts)}
+        steps.append(Step("password-login", "password_login", values))
     return steps
+
+
+def _list_login_keys(description: Description, accounts: list[Account]) -> list[str]:
+    """Return "OWNER=FINGERPRINT" for each described key, or nothing if the description itself forces a command."""
+    keys = [("root", key) for key in description.ssh.root_keys]
+    keys += [(account.name, key) for account in accounts for key in account.keys]
+    if any("command" in dict(parse_key_options(split_key_options(key)[0])) for _, key in keys):
+        return []
+    return [f"{owner}={compute_fingerprint(key)}" for owner, key in keys]
 
 
 def list_account_secrets(view: View, node: NodeView) -> list[str]:
