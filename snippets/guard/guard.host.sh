@@ -16,7 +16,7 @@ open_guard() {
     if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
     judge_conditions
     open_journal "$verdicts"
-    record_disproved_causes
+    record_disproved_causes "$disproved_causes"
     begin_foreign_code
     guarded_step=$step lasting_changes='' latest_change=''
 }

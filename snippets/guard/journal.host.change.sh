@@ -99,7 +99,7 @@ revert_journal() {
     done
 }
 
-# select_path_records PATHS 1|0 <RECORDS: prints the lines of the store's list "paths" that are, or are not, about these.
+# select_path_records PATHS 1|0 <RECORDS: prints the lines of the list "paths" that are, or are not, about these paths.
 select_path_records() {
     { printf '%s\n' "$1" . && cat; } | awk -v wanted="$2" '
         !is_list { listed[$0]; is_list = $0 == "."; next }

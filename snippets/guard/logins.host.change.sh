@@ -8,8 +8,7 @@ reload_condition_logins() {
     fi
 }
 
-# record_disproved_causes: keeps $disproved_causes for later runs in this login, which may find a changed configuration.
+# record_disproved_causes CAUSES: keeps them for later runs in this login, which may find a changed configuration.
 record_disproved_causes() {
-    if [ -z "${disproved_causes:-}" ]; then return 0; fi
-    printf '%s\n' "$disproved_causes" 2>/dev/null >"$(print_disproved_causes_path)"
+    if [ -n "$1" ]; then printf '%s\n' "$1" 2>/dev/null >"$(print_disproved_causes_path)"; fi
 }

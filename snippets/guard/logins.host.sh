@@ -68,7 +68,7 @@ judge_own_login() {
     esac
 }
 
-# print_login_verdict SUBJECT [DISPROVED-CAUSES] <FAULTS: prints the verdict for lines "broken CAUSE" and "unsure CAUSE".
+# print_login_verdict SUBJECT [DISPROVED-CAUSES] <FAULTS: prints the verdict for lines "broken|unsure CAUSE".
 print_login_verdict() {
     subject=$1 disproved=${2:-} awk '
         NF > 1 {
@@ -89,7 +89,10 @@ find_disproved_causes() {
     if [ -n "${disproved_causes+known}" ]; then return 0; fi
     disproved_causes=''
     if [ -z "$(print_login_connection)" ]; then return 0; fi
-    disproved_causes=$({ cat "$(print_disproved_causes_path)"; list_causes_against_login; } 2>/dev/null </dev/null | sort -u)
+    disproved_causes=$({
+        cat "$(print_disproved_causes_path)"
+        list_causes_against_login
+    } 2>/dev/null </dev/null | sort -u)
 }
 
 # print_disproved_causes_path: prints the file in which earlier runs in this login have left them.
@@ -191,7 +194,7 @@ END
     printf '%s %s\n' "$key_verdict" "$key_cause"
 }
 
-# list_rejected_key_faults USER FINGERPRINT|COMMENT SSHD-SETTINGS: prints a fault if sshd rejects each of the user's keys
+# list_rejected_key_faults USER FINGERPRINT|COMMENT SSHD-SETTINGS: prints a fault if sshd rejects each key of the user
 # that has this fingerprint or comment, or all of them if it is empty. Only a fingerprint makes that certain.
 list_rejected_key_faults() {
     printf '%s\n' "$3" | list_trusted_key_files "$1" | while read -r trusted_kind trusted_file; do
@@ -210,8 +213,8 @@ list_rejected_key_faults() {
     }
 }
 
-# list_key_rejections FINGERPRINT 'TYPE KEY' SSHD-SETTINGS: prints the settings for which sshd rejects the key on each of
-# the connections that these settings are for.
+# list_key_rejections FINGERPRINT 'TYPE KEY' SSHD-SETTINGS: prints the settings for which sshd rejects the key on each
+# of the connections that these settings are for.
 list_key_rejections() {
     # The size of an RSA key is tested by sshkey_check_rsa_length in OpenSSH.
     case $2 in ssh-rsa\ *) key_bits=$(printf '%s\n' "$2" | ssh-keygen -l -f - 2>/dev/null) ;; *) key_bits='' ;; esac

@@ -36,10 +36,10 @@ list_changed_access_files() {
 # --- The workstation's login
 
 # try_workstation_login: asks pvegen for a new login, and sets $workstation_error to ssh's error, or to nothing. Fails
-# if no answer comes. Only a workstation that answers creates the file into which the run's own session copies its input.
+# if no answer comes. Only a workstation that answers creates the file into which the run's session copies its input.
 try_workstation_login() {
     workstation_error=''
-    case ${first_output:-} in /run/pvegen/desk/*.lines) ;; *) return 1 ;; esac
+    case ${first_output:-} in *.lines) ;; *) return 1 ;; esac
     if [ ! -f "${first_output%.lines}.answers" ]; then return 1; fi
     # A workstation that has missed one request is asked again only after it has caught up.
     if [ -z "${is_workstation_silent:-}" ] || read_workstation_answer; then
@@ -56,8 +56,8 @@ try_workstation_login() {
 
 # read_workstation_answer: sets $workstation_answer to "ok" or "failed ERROR". Fails if the latest request has none.
 read_workstation_answer() {
-    workstation_answer=$(sed -n -E "s/^$login_trial (ok|failed .+)\$/\\1/p" "${first_output%.lines}.answers" 2>/dev/null |
-        head -n 1)
+    set -- "${first_output%.lines}.answers"
+    workstation_answer=$(sed -n -E "s/^$login_trial (ok|failed .+)\$/\\1/p" "$1" 2>/dev/null | head -n 1)
     [ -n "$workstation_answer" ]
 }
 
@@ -112,7 +112,8 @@ find_lost_node_login() {
             return 0
         fi
     done
-    if [ -n "$1" ] && [ "${failed_logins:-}" = "$earlier_failures" ]; then working_logins=$1 logins_tried_at=$changes; fi
+    if [ -z "$1" ] || [ "${failed_logins:-}" != "$earlier_failures" ]; then return 0; fi
+    working_logins=$1 logins_tried_at=$changes
 }
 
 # print_other_login LOGIN: prints the same login with a second peer. It may be offline, because the step may have cut
@@ -162,8 +163,9 @@ try_node_login() {
         sleep "$login_pause"
     done
     failed_logins="${failed_logins:-} $1"
-    case $login_messages in
-        *"ssh: connect to host $(get_main_address "$login_peer") port "*) silent_peers="${silent_peers:-} $login_peer" ;;
+    case $login_messages in *"ssh: connect to host $(get_main_address "$login_peer") port "*)
+        silent_peers="${silent_peers:-} $login_peer"
+        ;;
     esac
     login_fault="$login_subject: $(printf '%s\n' "$login_messages" | print_ssh_error)"
     return 1
@@ -221,7 +223,7 @@ run_in_new_login() {
     ssh_command=$(print_ssh_command "$1")
     shift
     # shellcheck disable=SC2086 # split into words
-    timeout --foreground "$((limit_ssh + 50))" $ssh_command "$@" 8>&- 9>&-
+    timeout --foreground 60 $ssh_command "$@" 8>&- 9>&-
 }
 
 # print_ssh_command NAME=ADDRESS: prints the command with which Proxmox VE logs in there (ssh_info_to_command in

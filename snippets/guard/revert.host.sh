@@ -53,7 +53,9 @@ print_put_back_summary() {
 
 # print_as_list <LINES: prints the first ten lines that are not empty as one, and the number of the others.
 print_as_list() {
-    awk 'NF && ++count <= 10 { printf "%s%s", (count > 1 ? "; " : ""), $0 } END { if (count > 10) print "; +" (count - 10) }'
+    awk '
+        NF && ++count <= 10 { printf "%s%s", (count > 1 ? "; " : ""), $0 }
+        END { if (count > 10) print "; +" (count - 10) }'
 }
 
 # print_package_repair: names the packages that the step has installed or removed, if there are any.

@@ -13,7 +13,10 @@ print_sshd_settings() {
 print_sshd_endpoint() {
     case "${other_nodes:-} =0.0.0.0 " in
         *"=$1 "*) ;;
-        *) print_login_connection | awk -v client="$1" '$1 == client { print "laddr=" $3 ",lport=" $4 }' | grep . && return 0 ;;
+        *)
+            print_login_connection | awk -v client="$1" '$1 == client { print "laddr=" $3 ",lport=" $4 }' |
+                grep . && return 0
+            ;;
     esac
     reached_at=$(ip route get "$1" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
     printf 'laddr=%s,lport=22\n' "${reached_at:-0.0.0.0}"

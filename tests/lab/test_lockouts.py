@@ -9,12 +9,12 @@ import pytest
 from helpers.account_support import format_table
 from scripts.workstation import SSHWorkstation
 
-from . import real, states
+from . import states
 from .cluster import Lab
 from .conftest import MakeLab
-from .descriptions import description
+from .descriptions import PVE, description
 
-pytestmark = [pytest.mark.lab, pytest.mark.real]
+pytestmark = [pytest.mark.lab, pytest.mark.target(PVE)]
 
 ADDRESSES = {"pve1": "10.0.0.11", "pve2": "10.0.0.12", "pve3": "10.0.0.13"}
 PRINT_FILES = "cat /etc/pam.d/common-account /etc/hosts.deny /etc/ssh/ssh_config.d/*.conf 2>/dev/null; true"
@@ -45,7 +45,7 @@ def list_failing_logins(nodes: Lab, folder: Path) -> list[str]:
 
 
 def test_a_lockout_is_put_back_and_reaches_no_other_node(lab: MakeLab, tmp_path: Path) -> None:
-    text = description(real.get_target(), 3)
+    text = description(PVE, 3)
     nodes = lab(text, states.formed_by_pvecm)
     nodes.until_whole()
     workstation = SSHWorkstation(nodes, tmp_path, lambda number: ADDRESSES[f"pve{number}"])

@@ -172,7 +172,7 @@ def test_damage_that_cannot_be_put_back_fails_each_apply_until_it_is_repaired(bo
 
 @pytest.mark.weekly
 def test_a_site_step_that_changes_nothing_makes_no_login(box: Sandbox, tmp_path: Path) -> None:
-    install_script(box, tmp_path, "true\n", OTHER_NODE)
+    install_script(box, tmp_path, "true\n", f"\n{OTHER_NODE}")
     support.apply(box, *ONLY).expect(0)
     assert count_logins(box) == 0
 
@@ -224,12 +224,13 @@ def test_an_unusual_login_is_predicted_to_work(box: Sandbox, settings: str, setu
 def test_a_running_login_overrules_the_prediction_and_is_still_guarded(box: Sandbox) -> None:
     """The prediction takes a space for the end of a group's name."""
     box.run("echo 'domain admins:x:5000:root' >>/etc/group").check()
-    configure_sshd(box, 'AllowGroups "domain admins" \nDenyGroups "domain"\n')
+    configure_sshd(box, "DenyGroups domain\n")
     install(box, format_file(DROP_IN, content="LoginGraceTime 30\n"))
     status, output = run_over_ssh(box, "SCRIPT apply --only files && SCRIPT verify --only files")
     assert status == 0 and "could not be confirmed: denygroups domain" in output, output
 
-    install(box, format_file(DROP_IN, content="LoginGraceTime 30\n"), format_file("/root", directory=True, mode="777"))
+    harm = f"echo 'DenyUsers root' >>{DROP_IN}"
+    install(box, format_file(DROP_IN, content="LoginGraceTime 40\n", run=["sh", "-c", harm]))
     status, output = run_over_ssh(box, "SCRIPT apply --only files")
     assert status == 1 and "# id: condition.reverted" in output and "denygroups" not in output, output
     assert is_key_accepted(box, "/root/admin", "root", ADDRESS)

@@ -36,7 +36,7 @@ def box() -> Iterator[Sandbox]:
 def install_script(box: Sandbox, folder: Path, script: str, more: str = "") -> None:
     values = f"values = {{ label = '''{LABEL}''' }}"
     view = load_description(str(write_description(folder, script, values + more))).view
-    [plan] = plan_node_scripts(view, get_builtin_targets().load("pve-9"))
+    plan = plan_node_scripts(view, get_builtin_targets().load("pve-9"))[0]
     box.put(support.PLACE, support.get_renderer().render_script(plan).text)
 
 
