@@ -160,6 +160,8 @@ def test_a_package_that_breaks_the_sources_stops_apply_and_fails_verify(fresh: N
     assert stopped.failure_ids == ["condition.lost"] and "Signed-By" in stopped.stdout
     [failure] = support.run(box, "verify", "--only", "install").expect(1).failure_ids
     assert failure.startswith("condition.broken|")
+    assert support.apply(box, "--only", "install").expect(1).failure_ids == ["condition.still_lost"]
+    box.run(f"rm -r {support.STATE}/*/damage/install").check()
     support.apply(box, "--only", "install").expect(0)
 
 
