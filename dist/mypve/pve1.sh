@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='344845a22f63bd6a0b47d3d5154d216234d698a340b25d218c6a48b8d4689cf3'
+digest='17ba0d26d1da1faebcc0d86e33d60f157c08a9364fdf3576396cf25a0da7b9f5'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1236,15 +1236,6 @@ is_quorate_view() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_member_nodes ec048d83e2a1420564e28c1d974d2d20e68393ec5f76f3fef136a8d7c171d918
-
-# list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
-list_member_nodes() {
-    read_members | awk -v wanted="${1:-}" '
-        $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
-}
-
-# ---------------------------------------------------------------------------
 # CHAPTER shared-parse_votes 089639fedff5016823a4768a11e673b6876bf2c0a85e2cf891302de1969e3a01
 
 # parse_votes <STATUS: reads the output of "corosync-quorumtool -s" or "pvecm status". It prints "expected VOTES",
@@ -1335,7 +1326,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 7be3e77fac630c20a394a467142767c1b941ed77b06ec3fff6cc7322c917b866
+# RUNTIME 0.7.0 etcnet 0475193cd42b02b40f79ce1319eb56d9672bc383f5e5817f09ffc2991e236a3f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1343,7 +1334,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 33d5528ee54b42d6625377e075a76f97df64537f9fb83582b942fd4b6e374a65
+# HANDS 0869744552871e2002e4f880f1c09cddb03b92ab23c6dd3ef50b2e5fea1759b8
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1724,6 +1715,7 @@ write_receipt() {
 #   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
 #   links            the interfaces that were down before the first network change, and all MTUs
 #   journal/         the state before the host step that is running, or that was killed
+#   damage/STEP/     what worked before this step broke something that could not be put back
 #   STEP/end         a script that a rollback runs to stop what the step has started
 #   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
 
@@ -2171,6 +2163,8 @@ reload_condition_boot() {
 #   step, verdicts   the step's name, and the verdicts of the conditions before it
 #   files            the paths that the step has changed
 #   trees            for a site's code: directories and files in which it may have changed anything
+#   checksum         the checksum of these trees before that code ran
+#   logins           the logins between nodes that worked; it exists once the step makes a change
 #   saved/PATH       the earlier file, for each of these and for their records in the store; absent if there was none
 #   directories      MODE OWNER PATH for each directory whose attributes the step has changed
 
@@ -2223,19 +2217,66 @@ add_trees_to_journal() {
         (cd / && xargs -0 -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
     sync -f "$state_dir/journal"
     save "$state_dir/journal/trees" "$1$line_break"
+    save "$state_dir/journal/checksum" "$(print_inputs_checksum restorable)"
 }
 
-# revert_journal CONDITIONS: puts back everything in the journal, and lets these conditions load the files again.
+# record_working_logins: tries the logins between nodes before the step's first change, and saves those that work.
+record_working_logins() {
+    if [ -f "$state_dir/journal/logins" ]; then return 0; fi
+    if have_journal_trees_changed; then working_logins=$(print_assumed_logins); else find_working_logins; fi
+    save "$state_dir/journal/logins" "$working_logins$line_break"
+}
+
+# record_damage: keeps the journal's verdicts and logins, until report_earlier_damage sees that they hold again.
+record_damage() {
+    set -- "$state_dir/damage/$step"
+    if [ -f "$1/verdicts" ]; then return 0; fi
+    mkdir -p "$1" || cannot_write
+    save "$1/logins" "$(cat "$(existing "$state_dir/journal/logins")")$line_break"
+    save "$1/verdicts" "$(cat "$state_dir/journal/verdicts")$line_break"
+}
+
+# forget_damage STEP: removes that record.
+forget_damage() {
+    rm -rf "$state_dir/damage/$1"
+}
+
+# revert_journal CONDITIONS KEPT-FILES: puts back everything else in the journal, and lists it in $reverted_paths. The
+# files' services and these conditions then load the files again.
 revert_journal() {
-    reverted_files=$(list_journal_files)
+    reverted_paths='' reverted_files=$(list_journal_files | grep -v -x -F -e "$2")
     for_each_line revert_file "$reverted_files"
     for_each_line revert_directory "$(tac "$state_dir/journal/directories")"
-    copy_from_journal "$state_dir/paths" || cannot_write
+    reverted_services=$(cat "$state_dir/paths" "$state_dir/journal/saved$state_dir/paths" |
+        select_path_records "$reverted_paths" 1 | cut -d ' ' -f 2 | sort -u)
+    # A file that stays keeps its new records.
+    save "$state_dir/paths" "$(select_path_records "$2" 0 <"$state_dir/journal/saved$state_dir/paths" &&
+        select_path_records "$2" 1 <"$state_dir/paths")$line_break"
     # The step's new entries stay, because they record changes other than files. An undo can be repeated.
     for_each_line restore_entry "$(cat "$(existing "$state_dir/journal/saved$state_dir/entries")")"
+    for_each_line reload_reverted_service "$reverted_services"
     for reloaded_condition in $1; do
         if command -v "reload_condition_$reloaded_condition" >/dev/null; then "reload_condition_$reloaded_condition"; fi
     done
+}
+
+# select_path_records PATHS 1|0 <RECORDS: prints the lines of the list "paths" that are, or are not, about these paths.
+select_path_records() {
+    { printf '%s\n' "$1" . && cat; } | awk -v wanted="$2" '
+        !is_list { listed[$0]; is_list = $0 == "."; next }
+        (substr($0, index($0, " /") + 1) in listed) == wanted'
+}
+
+# reload_reverted_service NAME: lets a service, as on_change names it, load the earlier files if it has loaded the new.
+reload_reverted_service() {
+    if [ -e "$state_dir/pending/$1" ]; then return 0; fi
+    case $1 in
+        -) ;;
+        initramfs | boot-entries) reload_condition_boot ;;
+        daemon-reload) load_unit_files "$1" ;;
+        daemon-reload+*) load_unit_files "$1" "${1#*+}" ;;
+        *) if systemctl is-active -q "$1" 2>/dev/null; then run "$1" systemctl reload-or-try-restart "$1"; fi ;;
+    esac
 }
 
 # revert_file PATH: puts back the file and its records.
@@ -2247,6 +2288,7 @@ revert_file() {
     fi
     if is_as_in_journal "$1"; then return 0; fi
     if copy_from_journal "$1"; then
+        reverted_paths=$reverted_paths$1$line_break
         point ok "$1: put back"
     else
         failed --fault "file.failed|path=$1" "cannot write $1" help 'Is the disk full or read-only? Does the file system support all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
@@ -2258,6 +2300,7 @@ revert_directory() {
     set -- "${1#* * }" "${1%% *}" "${1#* }"
     if [ "$(stat -c '%a %u:%g' "$1" 2>/dev/null)" = "$2 ${3%% *}" ]; then return 0; fi
     if set_directory_attributes "$1" "$2" "${3%% *}" 2>/dev/null; then
+        reverted_paths=$reverted_paths$1$line_break
         point ok "$1: put back"
     fi
 }
@@ -2279,13 +2322,19 @@ copy_from_journal() {
     fi
 }
 
-# reload_condition_logins: makes a running sshd load the files that were put back. Its unit is sshd on ALT.
+# reload_condition_logins: makes sshd load the files that were put back. The step's files may have made it exit.
 reload_condition_logins() {
-    for login_unit in ssh sshd; do
-        if ! systemctl is-active -q "$login_unit" 2>/dev/null; then continue; fi
+    if login_unit=$(find_sshd_unit active); then
         if run "$login_unit" systemctl reload "$login_unit"; then rm -f "$state_dir/pending/$login_unit"; fi
-        return 0
-    done
+    elif login_unit=$(find_sshd_unit failed); then
+        systemctl reset-failed "$login_unit" >/dev/null 2>&1
+        run "$login_unit" systemctl start "$login_unit"
+    fi
+}
+
+# record_disproved_causes CAUSES: keeps them for later runs in this login, which may find a changed configuration.
+record_disproved_causes() {
+    if [ -n "$1" ]; then printf '%s\n' "$1" 2>/dev/null >"$(print_disproved_causes_path)"; fi
 }
 
 # --- The condition "nic_names": the trial of udev, and the boot files after a step's files were put back
@@ -4066,7 +4115,7 @@ differs() {
         verify) point 'not ok' "$1: $2" ;;
         *)
             require_planned "$@"
-            begin_guard
+            begin_guard "$@"
             shift 3
             if ! with_commands_allowed "$@"; then
                 set -- "$differs_what: $differs_how failed"
@@ -7347,7 +7396,8 @@ rank_default_entries() {
 # that APT accepts. The program that consumes the configuration gives each answer. A condition NAME has these functions:
 #   list_NAME_inputs   prints the files and directories that the answer depends on
 #   judge_NAME         prints "VERDICT|SUBJECT|CAUSE" for each boot entry, NIC or login that it has an answer for. The
-#                      verdict is "works", "broken", or "unsure" if an unusual setup could make the subject work
+#                      verdict is "works", "broken", "unsure" if an unusual setup could make the subject work, or
+#                      "seen" if it is known to work in spite of the cause. That is guarded like "works"
 #   print_NAME_repair  prints the advice for a broken subject
 #   reload_condition_NAME  optional: loads the files again after they were put back
 
@@ -7362,6 +7412,7 @@ is_host_step() {
 # judge_conditions: updates $verdicts, whose lines are "NAME|VERDICT|SUBJECT|CAUSE". It asks only the conditions whose
 # inputs have changed since the last call.
 judge_conditions() {
+    find_disproved_causes
     present_inputs=''
     for condition in $condition_names; do
         set -- "$condition=$(print_inputs_checksum "$condition")"
@@ -7391,10 +7442,10 @@ print_inputs_checksum() {
 # broken subject counts if all others of its condition worked.
 list_lost_subjects() {
     printf '%s\n' "$1" = "$2" | awk -F '|' '
-        BEGIN { rank["works"] = 2; rank["unsure"] = 1; rank["broken"] = 0 }
+        BEGIN { rank["works"] = rank["seen"] = 2; rank["unsure"] = 1; rank["broken"] = 0 }
         $0 == "=" { is_after = 1 }
         NF < 3 { next }
-        !is_after { before[$1, $3] = rank[$2]; subjects[$1]++; working[$1] += $2 == "works"; next }
+        !is_after { before[$1, $3] = rank[$2]; subjects[$1]++; working[$1] += rank[$2] == 2; next }
         !(($1, $3) in before) && working[$1] && working[$1] == subjects[$1] { before[$1, $3] = rank["unsure"] }
         rank[$2] < before[$1, $3] + 0 { print $1 "|" $3 ": " substr($0, length($1 $2 $3) + 4) }'
 }
@@ -7412,14 +7463,15 @@ print_without_names() {
 # need_conditions: in verify, requires that the conditions hold. Otherwise it requires that the files of this run break
 # none of them.
 need_conditions() {
-    if [ "$call" != verify ]; then
-        if [ "$bad" = 0 ]; then need_harmless_candidates; fi
-        return 0
-    fi
     for host_step in $step_names; do
         if ! is_host_step "$host_step" || ! comes_to "$host_step"; then continue; fi
-        judge_conditions
-        for_each_line report_verdict "$verdicts"
+        if [ "$call" = verify ]; then
+            judge_conditions
+            for_each_line report_verdict "$verdicts"
+        elif [ "$bad" = 0 ]; then
+            if [ "$call" = apply ]; then find_disproved_causes; fi
+            need_harmless_candidates
+        fi
         return 0
     done
 }
@@ -7431,7 +7483,7 @@ $1
 END
     case $verdict in
         works) point ok "$step: ""$subject works" ;;
-        unsure) note "$subject could not be confirmed: $cause" ;;
+        unsure | seen) note "$subject could not be confirmed: $cause" ;;
         broken)
             need_failed --fault "condition.broken|subject=$subject" "$subject does not work" \
                 "$(print_repairs "$verdict_of")" '' "$cause"
@@ -7442,27 +7494,38 @@ END
 # --- The guard of the conditions: it judges them before a host step's first change, before a command can load the
 # step's files, and at the end of the step. $guarded_step is the step whose journal is open
 
-# begin_guard: records what works, before the current step changes anything.
+# begin_guard WHAT HOW DIFF FUNCTION...: records what works, before "differs" makes this change. $latest_change is
+# emptied if it turns out to be that of a file, and otherwise joins the $lasting_changes, which cannot be put back.
 begin_guard() {
+    open_guard
+    if [ -z "${guarded_step:-}" ] || [ "${4:-}" = write_record ]; then return 0; fi
+    record_working_logins
+    lasting_changes=$lasting_changes${latest_change:+$latest_change$line_break} latest_change="$1: $2"
+    case ${4:-} in reload_unit | load_unit_files | update_boot_files) latest_change='' ;; esac
+}
+
+# open_guard: opens the journal of the current step, if that is a host step.
+open_guard() {
     if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
     judge_conditions
     open_journal "$verdicts"
+    record_disproved_causes "$disproved_causes"
     begin_foreign_code
-    guarded_step=$step
+    guarded_step=$step lasting_changes='' latest_change=''
 }
 
 # guard_path PATH: lets the guard put back a file, or the attributes of a directory, that the step is about to change.
 guard_path() {
-    begin_guard
+    open_guard
     if [ -z "${guarded_step:-}" ]; then return 0; fi
     add_to_journal "$1"
-    has_unjudged_files=yes
+    has_unjudged_files=yes latest_change=''
 }
 
 # guard_site_code: starts the guard for a site's step or a file's command, which can write files without the runtime's
 # knowledge.
 guard_site_code() {
-    begin_guard
+    open_guard
     if [ -n "${guarded_step:-}" ]; then add_trees_to_journal "$(list_restorable_inputs)"; fi
 }
 
@@ -7483,12 +7546,15 @@ guard_before_command() {
     case ${has_unjudged_files:-}:${guarded_step:-} in yes:?* | *:site-*) guard_conditions ;; esac
 }
 
-# end_guard: tests the conditions at the end of a step, however it ends.
+# end_guard: tests the conditions and the logins at the end of a step, however it ends.
 end_guard() {
-    if [ -z "${guarded_step:-}" ]; then return 0; fi
-    guard_conditions
-    guarded_step=''
-    close_journal
+    if [ -n "${guarded_step:-}" ]; then
+        guard_conditions
+        guard_real_logins
+        guarded_step=''
+        close_journal
+    fi
+    report_earlier_damage
 }
 
 # guard_killed_step: tests the conditions for a step that an earlier run did not finish.
@@ -7505,36 +7571,8 @@ guard_conditions() {
     has_unjudged_files='' earlier_verdicts=$verdicts
     judge_conditions
     if [ "$verdicts" = "$earlier_verdicts" ]; then return 0; fi
-    set -- "$(list_lost_subjects "$earlier_verdicts" "$verdicts")" "$earlier_verdicts"
-    if [ -n "$1" ]; then revert_guarded_step "$@"; fi
-}
-
-# revert_guarded_step LOST-SUBJECTS EARLIER-VERDICTS: puts the step's files back, reports the result, and exits.
-revert_guarded_step() {
-    trap '' HUP INT TERM
-    step=$guarded_step guarded_step='' is_reverting=yes phase=want on_change=''
-    if [ -z "$subtest" ]; then subtest "$step"; fi
-    with_commands_allowed revert_journal "$(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq)"
-    judge_conditions
-    lost_subjects=$(list_lost_subjects "$2" "$verdicts")
-    if [ -z "$lost_subjects" ]; then
-        failed --fault 'condition.reverted' 'this step broke something that worked, so its files were put back' found "$(print_without_names "$1")" help 'The node works as before. Correct the description, or the node'\''s configuration that this change depends on, and run the script again.'
-    else
-        failed --fault 'condition.lost' 'this step broke something that worked, and putting its files back has not repaired it' found "$(print_without_names "$lost_subjects")" \
-            help "$(print_repairs "$lost_subjects" && print_package_repair)"
-    fi
-    close_journal
-    subtest_end
-    lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
-    abort_run 1 "STOPPED in step $step: $lost_subjects"
-}
-
-# print_package_repair: names the packages that the step has installed or removed, if there are any.
-print_package_repair() {
-    if [ "$step" != install ] || [ -z "${changing_packages:-}" ]; then return 0; fi
-    # shellcheck disable=SC2086 # split into words
-    set -- $changing_packages
-    say "Packages are not put back. This step has installed or removed: $*. Reverse that with apt-get, and correct [packages]."
+    set -- "$(list_lost_subjects "$earlier_verdicts" "$verdicts")"
+    if [ -n "$1" ]; then revert_guarded_step "$1"; fi
 }
 
 # list_journal_files: prints each file that the step may have changed, created or removed, before its directory.
@@ -7545,6 +7583,19 @@ list_journal_files() {
         sed "s|^|$state_dir/journal/saved|" "$state_dir/journal/trees" | list_files_below |
             sed "s|^$state_dir/journal/saved||"
     } | sort -r -u
+}
+
+# list_changed_journal_files: prints those of them that are not as they were.
+list_changed_journal_files() {
+    list_journal_files | while read -r listed_file; do
+        is_as_in_journal "$listed_file" || printf '%s\n' "$listed_file"
+    done
+}
+
+# have_journal_trees_changed: returns whether a site's code has changed any of the files that were saved for it.
+have_journal_trees_changed() {
+    [ -f "$state_dir/journal/checksum" ] &&
+        [ "$(cat "$state_dir/journal/checksum")" != "$(print_inputs_checksum restorable)" ]
 }
 
 # list_files_below <PATHS: prints the files and links at and below these paths.
@@ -7566,42 +7617,55 @@ is_as_in_journal() {
     [ "$(sum_of "$1" && stat -c '%f %u %g' "$1")" = "$(sum_of "$2" && stat -c '%f %u %g' "$2")" ]
 } 2>/dev/null
 
-# --- The condition "logins": the administrator can log in again, and so can the other nodes, with the tunnel that
-# migration needs. sshd and the account database answer. PAM's rules and sudo are not asked
+# --- The condition "logins" predicts that the administrator can log in again, and so can the other nodes, with the
+# tunnel that migration needs. It serves plans and runs by hand. sshd and the account database answer; only the real
+# logins test PAM's rules
 
 # list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
 list_logins_inputs() {
     printf '%s\n' "$ssh_dir" /usr/sbin/sshd /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/tcb /etc/nologin \
-        /root/.ssh
-    cat "$sshd_config" "$sshd_config".d/*.conf 2>/dev/null | awk 'tolower($1) ~ /^(include|authorizedkeysfile)$/ {
-        for (i = 2; i <= NF; i++) {
-            path = $i
-            sub("/[^/]*[*?%].*", "", path)
-            if (path ~ "^/.*/") print path
-        }
-    }'
+        /etc/nsswitch.conf /root/.ssh
+    list_sshd_paths 'include|authorizedkeysfile|revokedkeys' | sed 's|/[^/]*[*?%].*||' | grep -e '^/.*/'
     for login_uid in $(list_login_traces | sed -n 's/^\(SUDO_UID\|User\)=\([1-9][0-9]*\)$/\2/p' | sort -u); do
         get_account_field passwd "$login_uid" 6 | sed 's|$|/.ssh|'
     done
 }
 
-# judge_logins: judges the login of this run, and root's login and tunnel from each other node. On the console, root's
-# key login is tested instead of the first.
+# list_sshd_paths KEYWORDS: prints the values, in any Match block, of the sshd settings that this expression matches.
+list_sshd_paths() {
+    cat "$sshd_config" "$sshd_config".d/*.conf 2>/dev/null |
+        awk -v keywords="^($1)\$" 'tolower($1) ~ keywords { for (i = 2; i <= NF; i++) print $i }'
+}
+
+# find_sshd_unit STATE: prints sshd's unit, which is sshd on ALT. Fails unless it is in this state.
+find_sshd_unit() {
+    for sshd_name in ssh sshd; do
+        if [ "$(systemctl is-active "$sshd_name" 2>/dev/null)" = "$1" ]; then printf '%s\n' "$sshd_name" && return 0; fi
+    done
+    return 1
+}
+
+# judge_logins: judges the login of this run, root's login and tunnel from each other node, and the node's ssh client.
+# On the console, root's key login is tested instead of the first.
 judge_logins() {
     sshd_error=$(consult /usr/sbin/sshd -t 2>&1) && sshd_error=''
     own_logins=$(print_login | grep -e '^ssh ' || printf 'ssh root assumed\n')
     client_address=$(print_login_address | grep . || printf 0.0.0.0)
-    printf '%s\n' "$own_logins" | while read -r _ user method key _; do
+    printf '%s\n' "$own_logins" | while read -r _ user method key authority; do
         subject="the SSH login of $user from $client_address"
         if [ "$client_address" = 0.0.0.0 ]; then subject="the SSH login of $user"; fi
-        judge_own_login "$user" "$client_address" "$method" "$key" | print_login_verdict "$subject"
+        judge_own_login "$user" "$client_address" "$method" "$key" "$authority" |
+            print_login_verdict "$subject" "${disproved_causes:-}"
     done
     for other_node in $other_nodes; do
         other_name=${other_node%%=*}
-        list_login_faults root "${other_node#*=}" pubkey |
+        list_login_faults root "${other_node#*=}" pubkey '' "root@$other_name" |
             print_login_verdict "the SSH login of root from $other_name"
         list_tunnel_faults "${other_node#*=}" | print_login_verdict "the migration tunnel from $other_name"
     done
+    if [ -n "$other_nodes" ]; then
+        list_client_faults "${other_nodes##*=}" | print_login_verdict 'root'\''s SSH client configuration'
+    fi
 }
 
 # print_logins_repair: prints the advice for a broken login.
@@ -7609,11 +7673,11 @@ print_logins_repair() {
     say 'Keep this session open until a new login works. See: sshd -t; sshd -T -C user=NAME,addr=ADDRESS; chage -l NAME'
 }
 
-# judge_own_login USER ADDRESS METHOD [FINGERPRINT]: prints the faults of the administrator's login. If its method is
-# not known, either method will do, and no fault is certain.
+# judge_own_login USER ADDRESS METHOD [FINGERPRINT [CA-FINGERPRINT]]: prints the faults of the administrator's login. If
+# its method is not known, either method will do, and no fault is certain. For a certificate, the key file has the CA.
 judge_own_login() {
     case $3 in
-        publickey | relayed) list_login_faults "$1" "$2" pubkey "${4:-}" ;;
+        publickey | relayed) list_login_faults "$1" "$2" pubkey "${5:-${4:-}}" "${4:-}" ;;
         password) list_login_faults "$1" "$2" password ;;
         keyboard-interactive*) list_login_faults "$1" "$2" kbdinteractive ;;
         *)
@@ -7623,18 +7687,78 @@ judge_own_login() {
     esac
 }
 
-# print_login_verdict SUBJECT <FAULTS: prints the verdict for lines "broken CAUSE" and "unsure CAUSE".
+# print_login_verdict SUBJECT [DISPROVED-CAUSES] <FAULTS: prints the verdict for lines "broken|unsure CAUSE".
 print_login_verdict() {
-    subject=$1 awk '
-        NF > 1 { causes[$1] = causes[$1] "; " substr($0, length($1) + 2) }
+    subject=$1 disproved=${2:-} awk '
+        NF > 1 {
+            cause = substr($0, length($1) + 2)
+            kind = index("\n" ENVIRON["disproved"] "\n", "\n" cause "\n") ? "seen" : $1
+            causes[kind] = causes[kind] "; " cause
+        }
         END {
             verdict = ("broken" in causes) ? "broken" : ("unsure" in causes) ? "unsure" : "works"
+            if (verdict == "works" && ("seen" in causes)) verdict = "seen"
             print verdict "|" ENVIRON["subject"] "|" substr(causes[verdict], 3)
         }'
 }
 
-# list_login_faults USER ADDRESS pubkey|password|kbdinteractive [FINGERPRINT]: prints "broken CAUSE" for whatever blocks
-# this login, and "unsure CAUSE" for whatever may block it.
+# find_disproved_causes: sets $disproved_causes, once and before any change, to the faults that are predicted for the
+# login of this run, although it was accepted under the same configuration.
+find_disproved_causes() {
+    if [ -n "${disproved_causes+known}" ]; then return 0; fi
+    disproved_causes=''
+    if [ -z "$(print_login_connection)" ]; then return 0; fi
+    disproved_causes=$({
+        cat "$(print_disproved_causes_path)"
+        list_causes_against_login
+    } 2>/dev/null </dev/null | sort -u)
+}
+
+# print_disproved_causes_path: prints the file in which earlier runs in this login have left them.
+print_disproved_causes_path() {
+    printf '/run/pvegen/disproved.%s\n' "$(print_login_connection | tr -c '0-9A-Fa-f.\n' -)"
+}
+
+# list_causes_against_login: prints the predicted faults of the running login, if it is known which account it has used,
+# and no input has changed since. A configuration that sshd itself rejects cannot be the one that it runs with.
+list_causes_against_login() {
+    running_login=$(print_login | grep -e '^ssh ')
+    case $running_login in '' | *"$line_break"*) return 0 ;; esac
+    if has_input_changed_since "$(print_login_time)" || ! sshd_error=$(/usr/sbin/sshd -t 2>&1); then return 0; fi
+    sshd_error=''
+    printf '%s\n' "$running_login" | while read -r _ user method key authority; do
+        judge_own_login "$user" "$(print_login_address)" "$method" "$key" "$authority"
+    done | cut -d ' ' -f 2-
+}
+
+# print_login_time: prints when the first process of this login started, in seconds since 1970. /proc has that time in
+# hundredths of a second since the boot.
+print_login_time() {
+    timed_process=$$ start_ticks=0
+    while [ "${timed_process:-0}" -gt 1 ]; do
+        if tr '\0' '\n' <"/proc/$timed_process/environ" | grep -q -e '^SSH_CONNECTION=.'; then
+            start_ticks=$(sed 's/.*) //' "/proc/$timed_process/stat" | cut -d ' ' -f 20)
+        fi
+        timed_process=$(awk '$1 == "PPid:" { print $2 }' "/proc/$timed_process/status")
+    done
+    awk -v now="$(date +%s.%N)" -v ticks="$start_ticks" '{ printf "%.2f\n", now - $1 + ticks / 100 }' /proc/uptime
+}
+
+# has_input_changed_since TIME: returns whether an input of this condition has changed after that time.
+has_input_changed_since() {
+    list_logins_inputs | while read -r timed_input; do find -L "$timed_input" -maxdepth 2 -printf '%C@\n'; done |
+        awk -v since="$1" '$1 + 0 > since + 0 { is_newer = 1 } END { exit !is_newer }'
+}
+
+# list_client_faults ADDRESS: prints ssh's error if it rejects root's client configuration. With this shell, the command
+# of a "Match exec" line is not run (execute_in_shell in OpenSSH's readconf.c).
+list_client_faults() {
+    if client_error=$(consult env SHELL=/bin/false ssh -G "root@$1" 2>&1 >/dev/null); then return 0; fi
+    printf 'broken %s\n' "$client_error" | tr -d '\r' | head -n 1
+}
+
+# list_login_faults USER ADDRESS pubkey|password|kbdinteractive [FINGERPRINT [KEY]]: prints "broken CAUSE" for whatever
+# blocks this login, and "unsure CAUSE" for whatever may block it. See list_key_faults and list_rejected_key_faults.
 list_login_faults() {
     if [ -n "$sshd_error" ]; then
         # Only a running sshd has its directory in /run.
@@ -7648,7 +7772,10 @@ list_login_faults() {
         list_login_blockers "$1" "$2" "$3" | grep -v -e '^authorizedkeysfile ' -e '^listenaddress '
         list_account_faults "$1" "$3" "$login_settings"
     } | sed 's/^/broken /; s/^broken \(authenticationmethods .*,\)/unsure \1/' # a second factor may be at hand
-    if [ "$3" = pubkey ]; then list_key_faults "$1" "${4:-}" "$login_settings"; fi
+    if [ "$3" = pubkey ]; then
+        list_key_faults "$1" "${4:-}" "$login_settings"
+        list_rejected_key_faults "$1" "${5:-}" "$login_settings"
+    fi
     printf '%s\n' "$login_settings" | list_session_blockers | sed 's/^/unsure /'
 }
 
@@ -7684,6 +7811,53 @@ list_key_faults() {
 $(printf '%s\n' "$3" | list_trusted_key_files "$1")
 END
     printf '%s %s\n' "$key_verdict" "$key_cause"
+}
+
+# list_rejected_key_faults USER FINGERPRINT|COMMENT SSHD-SETTINGS: prints a fault if sshd rejects each key of the user
+# that has this fingerprint or comment, or all of them if it is empty. Only a fingerprint makes that certain.
+list_rejected_key_faults() {
+    printf '%s\n' "$3" | list_trusted_key_files "$1" | while read -r trusted_kind trusted_file; do
+        if [ "$trusted_kind" != unseen ]; then print_key_file "$1" "$trusted_file"; fi
+    done | read_authorized_keys | awk -v key="$2" 'key == "" || $1 == key || $NF == key' | {
+        key_rejection=''
+        while read -r tested_key _ _ tested_type tested_data _; do
+            key_rejection=$(list_key_rejections "$tested_key" "$tested_type $tested_data" "$3" | head -n 1)
+            if [ -z "$key_rejection" ]; then exit 0; fi
+        done
+        case $key_rejection:$2 in
+            :*) ;;
+            *:SHA256:*) printf 'broken %s\n' "$key_rejection" ;;
+            *) printf 'unsure %s\n' "$key_rejection" ;;
+        esac
+    }
+}
+
+# list_key_rejections FINGERPRINT 'TYPE KEY' SSHD-SETTINGS: prints the settings for which sshd rejects the key on each
+# of the connections that these settings are for.
+list_key_rejections() {
+    # The size of an RSA key is tested by sshkey_check_rsa_length in OpenSSH.
+    case $2 in ssh-rsa\ *) key_bits=$(printf '%s\n' "$2" | ssh-keygen -l -f - 2>/dev/null) ;; *) key_bits='' ;; esac
+    printf '%s\n' "$3" | awk -v type="${2%% *}" -v bits="${key_bits%% *}" '
+        /^pubkeyaccepted/ {
+            setting = $1
+            gsub(/rsa-sha2-[0-9]+/, "ssh-rsa")
+            if (index("," $2 ",", "," type ",")) is_accepted = 1
+        }
+        /^requiredrsasize / && bits != "" { if (bits + 0 < $2 + 0) size = $0; else is_long = 1 }
+        END {
+            if (setting != "" && !is_accepted) print setting
+            if (size != "" && !is_long) print size
+        }'
+    revoked_list=$(printf '%s\n' "$3" | sed -n 's/^revokedkeys //p' | sort -u)
+    case $revoked_list in '' | none | *"$line_break"*) return 0 ;; esac
+    if is_key_revoked "$1" "$2" "$revoked_list"; then printf 'revokedkeys %s\n' "$revoked_list"; fi
+}
+
+# is_key_revoked FINGERPRINT KEY PATH: returns whether a RevokedKeys file, which is a KRL or text, rejects the key. A
+# missing file rejects all keys (auth_key_is_revoked in OpenSSH's auth.c).
+is_key_revoked() {
+    ! consult test -r "$3" || consult cat "$3" | read_authorized_keys | grep -q -e "^$1 " ||
+        printf '%s\n' "$2" | consult ssh-keygen -Q -f "$3" /dev/stdin 2>/dev/null | grep -q -e ' REVOKED$'
 }
 
 # list_trusted_key_files USER <SSHD-SETTINGS: prints the records of list_matching_key_files for each AuthorizedKeysFile.
@@ -7886,6 +8060,322 @@ need_harmless_candidates() {
 # list_preview_losses: prints the subjects that are worse in the preview, as list_lost_subjects does.
 list_preview_losses() {
     list_lost_subjects "$verdicts" "$(for condition in $condition_names; do print_verdicts "$condition"; done)"
+}
+
+# --- Real logins. After a host step has changed something, the workstation logs in again, and the nodes log in to each
+# other. This finds what the condition "logins" cannot predict, such as PAM's rules and packet filters
+
+# guard_real_logins: ends the run, and puts the step's files back, if a login that worked before the step fails now.
+guard_real_logins() {
+    if [ -f "$state_dir/journal/logins" ]; then
+        read -r guarded_logins <"$state_dir/journal/logins"
+    elif have_journal_trees_changed; then
+        guarded_logins=$(print_assumed_logins)
+    else
+        return 0
+    fi
+    try_workstation_login
+    if [ -n "$workstation_error" ]; then
+        lost_login="logins|"'a new SSH login from the workstation'": $workstation_error"
+    else
+        find_lost_node_login "$guarded_logins"
+    fi
+    if [ -n "$lost_login" ]; then revert_guarded_step "$lost_login" "$(list_changed_access_files)"; fi
+}
+
+# list_changed_access_files: prints the step's changed files that hold accounts, groups, sudo rules or keys. A failed
+# login may have its cause elsewhere, so it must not bring back access that the step has revoked.
+list_changed_access_files() {
+    access_patterns=$(printf '%s\n' /etc/passwd /etc/shadow /etc/group /etc/gshadow '/etc/tcb/*' /etc/sudoers \
+        '/etc/sudoers.d/*' '*/authorized_keys*'
+        list_sshd_paths 'authorized(keys|principals)file|revokedkeys|trustedusercakeys' | sed 's/%./*/g; s|^[^/]|*&|')
+    list_changed_journal_files | while read -r changed_file; do
+        printf '%s\n' "$access_patterns" | while read -r access_pattern; do
+            # shellcheck disable=SC2254 # a pattern
+            case $changed_file in $access_pattern) printf '%s\n' "$changed_file" && break ;; esac
+        done
+    done
+}
+
+# --- The workstation's login
+
+# try_workstation_login: asks pvegen for a new login, and sets $workstation_error to ssh's error, or to nothing. Fails
+# if no answer comes. Only a workstation that answers creates the file into which the run's session copies its input.
+try_workstation_login() {
+    workstation_error=''
+    case ${first_output:-} in *.lines) ;; *) return 1 ;; esac
+    if [ ! -f "${first_output%.lines}.answers" ]; then return 1; fi
+    # A workstation that has missed one request is asked again only after it has caught up.
+    if [ -z "${is_workstation_silent:-}" ] || read_workstation_answer; then
+        login_trial=$((${login_trial:-0} + 1)) is_workstation_silent=''
+        printf 'pvegen-login-trial %s\n' "$login_trial"
+        wait_for 'a new SSH login from the workstation' 120 read_workstation_answer || is_workstation_silent=yes
+    fi
+    if [ -n "$is_workstation_silent" ]; then
+        note "also: "'The workstation has not confirmed that it can still log in. The changes stay.'
+        return 1
+    fi
+    if [ "$workstation_answer" != ok ]; then workstation_error=${workstation_answer#failed }; fi
+}
+
+# read_workstation_answer: sets $workstation_answer to "ok" or "failed ERROR". Fails if the latest request has none.
+read_workstation_answer() {
+    set -- "${first_output%.lines}.answers"
+    workstation_answer=$(sed -n -E "s/^$login_trial (ok|failed .+)\$/\\1/p" "$1" 2>/dev/null | head -n 1)
+    [ -n "$workstation_answer" ]
+}
+
+# print_sshd_ports: prints the ports on which sshd is configured to listen.
+print_sshd_ports() {
+    print_sshd_settings - 0.0.0.0 | sed -n 's/^listenaddress .*:\([0-9][0-9]*\).*/\1/p' | sort -n -u | paste -s -d ' ' -
+}
+
+# --- The logins between nodes. Each is a word "NODE,to|from,NETWORK". NODE is a peer, or this node itself. NETWORK is
+# "main" or a migration network. $failed_logins are not tried again, because sites run fail2ban
+
+# find_working_logins: sets $working_logins to those with the first of two peers that has any, or else to those to this
+# node's own addresses. They are still known if the run has changed nothing since they were tried.
+find_working_logins() {
+    if [ "${logins_tried_at:-}" = "$changes" ]; then return 0; fi
+    working_logins=''
+    if [ -z "$other_nodes" ]; then return 0; fi
+    for tried_node in $(list_peers online | head -n 2) "$node"; do
+        if [ "$tried_node" = "$node" ] && [ -z "$(find_sshd_unit active)" ]; then break; fi
+        for tried_login in $(list_node_logins "$tried_node"); do
+            if try_node_login "$tried_login"; then working_logins="$working_logins $tried_login"; fi
+        done
+        if [ -n "$working_logins" ]; then break; fi
+    done
+}
+
+# print_assumed_logins: prints the logins to guard if a site's step has written files before any could be tried. Trying
+# them before each such step would log in even if nothing changes. They are the ones that a cluster cannot do without.
+print_assumed_logins() {
+    set -- "$(list_peers online | head -n 1)"
+    if [ -n "${working_logins:-}${failed_logins:-}" ] || [ -z "$1" ]; then
+        printf '%s\n' "${working_logins:-}"
+    else
+        printf '%s\n' "$1,to,main $1,from,main"
+    fi
+}
+
+# find_lost_node_login LOGINS: sets $lost_login to "logins|SUBJECT: ERROR" for the first of them that fails, unless the
+# same login works with another node. The fault is then the peer's.
+find_lost_node_login() {
+    lost_login='' earlier_failures=${failed_logins:-}
+    for guarded_login in $1; do
+        if try_node_login "$guarded_login"; then continue; fi
+        lost_login=$login_fault
+        other_login=$(print_other_login "$guarded_login")
+        if [ -n "$other_login" ] && try_node_login "$other_login"; then
+            if [ -n "$lost_login" ]; then note "also: ""A login failed that works with another node, so the changes stay: $lost_login"; fi
+            lost_login=''
+        else
+            # Each is tried once more after the step's files have been put back.
+            lost_login="logins|${lost_login:-${login_fault:-$guarded_login}}" failed_logins=$earlier_failures
+            return 0
+        fi
+    done
+    if [ -z "$1" ] || [ "${failed_logins:-}" != "$earlier_failures" ]; then return 0; fi
+    working_logins=$1 logins_tried_at=$changes
+}
+
+# print_other_login LOGIN: prints the same login with a second peer. It may be offline, because the step may have cut
+# this node off. Without one, the node's own address stands in for a peer that no longer answers.
+print_other_login() {
+    if [ "${1%%,*}" = "$node" ]; then return 0; fi
+    for second_peer in $(list_peers online && list_peers offline); do
+        if [ "$second_peer" = "${1%%,*}" ] || is_word "$second_peer,to,main" "$failed_logins"; then continue; fi
+        printf '%s\n' "$second_peer,${1#*,}"
+        return 0
+    done
+    if is_word "${1%%,*}" "${silent_peers:-}"; then printf '%s\n' "$node,to,${1##*,}"; fi
+}
+
+# list_peers online|offline: prints the other described nodes that are members of this node's cluster in that state.
+list_peers() {
+    list_member_nodes "$1" 2>/dev/null | sort | while read -r listed_peer; do
+        case " $other_nodes" in *" $listed_peer="*) printf '%s\n' "$listed_peer" ;; esac
+    done
+}
+
+# list_node_logins NODE: prints the logins that Proxmox VE makes between this node and that one. Migration and
+# replication use their own networks (get_ssh_info in PVE/SSHInfo.pm).
+list_node_logins() {
+    for login_network in main $(sed -n -E 's#^(migration|replication):.*network=([0-9A-Fa-f:./]+).*#\2#p' \
+        /etc/pve/datacenter.cfg 2>/dev/null | sort -u); do
+        printf '%s\n' "$1,to,$login_network"
+        if [ "$1" != "$node" ]; then printf '%s\n' "$1,from,$login_network"; fi
+    done
+}
+
+# try_node_login LOGIN: returns whether it works, and sets $login_fault if it was tried and has failed. A connection
+# that fails before any authentication is repeated for 30 seconds: sshd may be restarting, or penalizing the address.
+try_node_login() {
+    login_fault='' login_peer=${1%%,*}
+    if is_word "$1" "${failed_logins:-}"; then return 1; fi
+    # All logins with a peer begin with the one to its main address.
+    if [ "$login_peer" != "$node" ] && is_word "$login_peer,to,main" "${failed_logins:-}"; then return 1; fi
+    login_subject=$(describe_node_login "$1") login_deadline=$(($(date +%s) + 30))
+    for login_pause in 2 8 20 ''; do
+        login_messages=$(run_node_login "$1" 2>&1 | tr -d '\r')
+        if printf '%s\n' "$login_messages" | grep -q -e 'pvegen-login$'; then return 0; fi
+        if [ -z "$login_pause" ] || [ "$(date +%s)" -ge "$login_deadline" ]; then break; fi
+        printf '%s\n' "$login_messages" |
+            grep -q -E -e '^(ssh: |(kex|ssh)_exchange_identification: |Connection (reset|timed out))' || break
+        announce_progress "waiting up to 30 s: $login_subject"
+        sleep "$login_pause"
+    done
+    failed_logins="${failed_logins:-} $1"
+    case $login_messages in *"ssh: connect to host $(get_main_address "$login_peer") port "*)
+        silent_peers="${silent_peers:-} $login_peer"
+        ;;
+    esac
+    login_fault="$login_subject: $(printf '%s\n' "$login_messages" | print_ssh_error)"
+    return 1
+}
+
+# print_ssh_error <MESSAGES: prints the last two messages of ssh as one line. A banner may precede them.
+print_ssh_error() {
+    grep -v -E -e '^(Authenticated to |Transferred: |Bytes per second: |$)' | tail -n 2 | cut -c -300 |
+        sed '$!s/$/;/' | paste -s -d ' ' - | grep . || printf '%s\n' 'the login has not run its command'
+}
+
+# describe_node_login LOGIN: prints the login as the subject of a message.
+describe_node_login() {
+    case $1 in *,to,*) set -- "$node" "${1%%,*}" "${1##*,}" ;; *) set -- "${1%%,*}" "$node" "${1##*,}" ;; esac
+    case $3 in
+        main) printf '%s\n' "the SSH login from $1 to $2" ;;
+        *) printf '%s\n' "the SSH login from $1 to $2 over $3" ;;
+    esac
+}
+
+# run_node_login LOGIN: makes the login, which prints "pvegen-login".
+run_node_login() {
+    case $1 in *,to,*) login_target=${1%%,*} ;; *) login_target=$node ;; esac
+    target_address=$(find_node_address "$login_target" "${1##*,}")
+    if [ -z "$target_address" ]; then say 'the node has no such address' && return 0; fi
+    case $1 in
+        *,to,*) run_in_new_login "$login_target=$target_address" echo pvegen-login ;;
+        *) run_in_new_login "${1%%,*}=$(get_main_address "${1%%,*}")" \
+            "$(print_ssh_command "$node=$target_address") echo pvegen-login" ;;
+    esac
+}
+
+# find_node_address NODE NETWORK: prints the node's address in that network (get_local_ip_from_cidr in PVE/Network.pm).
+find_node_address() {
+    if [ "$2" = main ]; then get_main_address "$1" && return 0; fi
+    if [ "$1" = "$node" ]; then
+        ip -o address show to "$2" up
+    else
+        run_in_new_login "$1=$(get_main_address "$1")" ip -o address show to "$2" up
+    fi | awk '$3 ~ /^inet6?$/ && !is_found++ { sub("/.*", "", $4); print $4 }'
+}
+
+# get_main_address NODE: prints the address of this node's name, or the described address of another node.
+get_main_address() {
+    if [ "$1" = "$node" ]; then
+        getent ahosts "$node" | awk 'NR == 1 { print $1 }'
+    else
+        # shellcheck disable=SC2086 # split into words
+        printf '%s\n' $other_nodes | sed -n "s/^$1=//p"
+    fi
+}
+
+# run_in_new_login NAME=ADDRESS COMMAND...: runs the command there. ssh's own time limit covers only the connection.
+run_in_new_login() {
+    ssh_command=$(print_ssh_command "$1")
+    shift
+    # shellcheck disable=SC2086 # split into words
+    timeout --foreground 60 $ssh_command "$@" 8>&- 9>&-
+}
+
+# print_ssh_command NAME=ADDRESS: prints the command with which Proxmox VE logs in there (ssh_info_to_command in
+# PVE/SSHInfo.pm), for a new connection. Only this log level always says whether sshd has closed the connection before
+# any authentication (kex_exchange_identification in OpenSSH).
+print_ssh_command() {
+    name_to_ssh "$1"
+    printf '%s\n' "ssh -n -e none -o BatchMode=yes $ssh_options -o ControlPath=none -o LogLevel=VERBOSE \
+-o ConnectTimeout=$limit_ssh root@${1#*=}"
+}
+
+# --- What the guard does when a step has broken something: it puts the step's files back, tests again, and stops
+
+# revert_guarded_step LOST-SUBJECTS [KEPT-FILES]: puts back the step's other files, reports the result, and exits.
+revert_guarded_step() {
+    trap '' HUP INT TERM
+    step=$guarded_step guarded_step='' is_reverting=yes phase=want on_change=''
+    if [ -z "$subtest" ]; then subtest "$step"; fi
+    port_advice='' new_ports=${workstation_error:+$(print_sshd_ports)}
+    with_commands_allowed revert_journal "$(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq)" "${2:-}"
+    if [ -n "$new_ports" ] && [ "$new_ports" != "$(print_sshd_ports)" ]; then
+        port_advice=$line_break"This step moved sshd to port $new_ports. Move it in two steps: apply with a Port line for the old and for the new port; then set the new port in the workstation's ssh configuration, and delete the old line."
+    fi
+    put_back_summary=$(print_put_back_summary "${2:-}")
+    find_lost_subjects "$state_dir/journal"
+    if [ -n "$lost_subjects" ]; then
+        failed --fault 'condition.lost' 'this step broke something that worked, and putting its files back has not repaired it' found "$(print_without_names "$lost_subjects")" \
+            help "$put_back_summary$line_break$(print_repairs "$lost_subjects" && print_package_repair)"
+        record_damage
+    elif is_workstation_still_locked_out; then
+        failed --fault 'login.workstation_lost' 'the workstation cannot log in after this step, and putting the step'\''s files back has not helped' found "$(print_without_names "$1")" \
+            help "$put_back_summary$line_break"'The cause may be on the workstation: check its key, SSH agent, ssh configuration and network. Otherwise, reverse the remaining changes on the node'\''s console.'"$port_advice"
+    else
+        failed --fault 'condition.reverted' 'this step broke something that worked, so its files were put back' found "$(print_without_names "$1")" \
+            help "$put_back_summary$line_break"'It works again. Correct the description, or the node'\''s configuration that this change depends on, and run the script again.'"$port_advice"
+    fi
+    close_journal
+    subtest_end
+    lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
+    abort_run 1 "STOPPED in step $step: $lost_subjects"
+}
+
+# find_lost_subjects FOLDER: sets $lost_subjects to the verdicts and the logins between nodes that are worse than in
+# this journal, or record of damage.
+find_lost_subjects() {
+    judge_conditions
+    find_lost_node_login "$(cat "$(existing "$1/logins")")"
+    lost_subjects=$(list_lost_subjects "$(cat "$1/verdicts")" "$verdicts" && printf '%s\n' "$lost_login")
+}
+
+# is_workstation_still_locked_out: asks once more if the workstation's login has failed. Only its answer clears it.
+is_workstation_still_locked_out() {
+    if [ -z "${workstation_error:-}" ]; then return 1; fi
+    ! try_workstation_login || [ -n "$workstation_error" ]
+}
+
+# print_put_back_summary KEPT-FILES: prints which files were put back, and which changes of the step remain.
+print_put_back_summary() {
+    set -- "$(printf '%s\n' "$1" "${lasting_changes:-}" "${latest_change:-}" | print_as_list)" \
+        "$(printf '%s\n' "$reverted_paths" | print_as_list)"
+    if [ -n "$2" ]; then say "Put back: $2"; else say 'No file was put back.'; fi
+    if [ -n "$1" ]; then say "Not put back: $1"; fi
+}
+
+# print_as_list <LINES: prints the first ten lines that are not empty as one, and the number of the others.
+print_as_list() {
+    awk '
+        NF && ++count <= 10 { printf "%s%s", (count > 1 ? "; " : ""), $0 }
+        END { if (count > 10) print "; +" (count - 10) }'
+}
+
+# print_package_repair: names the packages that the step has installed or removed, if there are any.
+print_package_repair() {
+    if [ "$step" != install ] || [ -z "${changing_packages:-}" ]; then return 0; fi
+    # shellcheck disable=SC2086 # split into words
+    set -- $changing_packages
+    say "Packages are not put back. This step has installed or removed: $*. Reverse that with apt-get, and correct [packages]."
+}
+
+# report_earlier_damage: fails the step that is ending while something that it broke in an earlier run is still broken.
+# Otherwise the next apply would take the damage for an old fault, and pvegen would carry it to the next node.
+report_earlier_damage() {
+    set -- "$state_dir/damage/$subtest"
+    if [ "$phase $call ${is_reverting:-}" != 'want apply ' ] || [ ! -f "$1/verdicts" ]; then return 0; fi
+    find_lost_subjects "$1"
+    if [ -z "$lost_subjects" ]; then forget_damage "$subtest" && return 0; fi
+    failed --fault 'condition.still_lost' 'this step broke something in an earlier run, and it is still broken' found "$(print_without_names "$lost_subjects")" \
+        help "$(print_repairs "$lost_subjects")$line_break""If that is intended, remove the directory $1."
 }
 
 # --- Undoing the step "sysctl". Its entries are the described keys, each with the value that it had before.
@@ -8369,9 +8859,22 @@ removed_do="If $node was removed from its cluster (the other nodes do not list i
 # connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
 # OpenSSH 7.9).
 print_sshd_settings() {
-    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
-    consult /usr/sbin/sshd -T -ddd -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
+    consult /usr/sbin/sshd -T -ddd -C "user=$1,host=$2,addr=$2,$(print_sshd_endpoint "$2")" \
         ${3:+"$3" "$4"} 2>&1 | read_sshd_settings 2>/dev/null # "grep -q" may close the pipe early
+}
+
+# print_sshd_endpoint ADDRESS: prints "laddr=ADDRESS,lport=PORT", where a client with that address reaches sshd. The
+# administrator does so where the login of this run did. Other nodes use port 22.
+print_sshd_endpoint() {
+    case "${other_nodes:-} =0.0.0.0 " in
+        *"=$1 "*) ;;
+        *)
+            print_login_connection | awk -v client="$1" '$1 == client { print "laddr=" $3 ",lport=" $4 }' |
+                grep . && return 0
+            ;;
+    esac
+    reached_at=$(ip route get "$1" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
+    printf 'laddr=%s,lport=22\n' "${reached_at:-0.0.0.0}"
 }
 
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
@@ -8391,8 +8894,9 @@ list_login_blockers() {
         # means_user(USER[@HOST,...]): returns whether the entry matches the user. A host name or an IPv6 network is
         # assumed to allow the login (OpenSSH, match_user in match.c).
         function means_user(entry,    part, host, i, is_meant) {
+            if ($1 ~ /groups$/) return groups ~ " " pattern(entry) " "
             split(entry, part, "@")
-            if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : user !~ "^" pattern(part[1]) "$") return 0
+            if (user !~ "^" pattern(part[1]) "$") return 0
             for (i = split(part[2], host, ","); i > 0; i--) {
                 is_excepted = sub(/^!/, "", host[i])
                 is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
@@ -8412,7 +8916,7 @@ list_login_blockers() {
             return 1
         }
         function pattern(text) {
-            gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
+            gsub(/[^A-Za-z0-9_@*?-]/, "[.]", text)
             gsub(/[?]/, "[^ ]", text)
             gsub(/[*]/, "[^ ]*", text)
             return text
@@ -13857,6 +14361,12 @@ parse_members() {
 # read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
 read_members() {
     [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+}
+
+# list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
+list_member_nodes() {
+    read_members | awk -v wanted="${1:-}" '
+        $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
 }
 
 # get_member_address NODE: prints the address that the member has announced, or nothing.

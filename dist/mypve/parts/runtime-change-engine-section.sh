@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 33d5528ee54b42d6625377e075a76f97df64537f9fb83582b942fd4b6e374a65
+# HANDS 0869744552871e2002e4f880f1c09cddb03b92ab23c6dd3ef50b2e5fea1759b8
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -2,7 +2,8 @@
 # that APT accepts. The program that consumes the configuration gives each answer. A condition NAME has these functions:
 #   list_NAME_inputs   prints the files and directories that the answer depends on
 #   judge_NAME         prints "VERDICT|SUBJECT|CAUSE" for each boot entry, NIC or login that it has an answer for. The
-#                      verdict is "works", "broken", or "unsure" if an unusual setup could make the subject work
+#                      verdict is "works", "broken", "unsure" if an unusual setup could make the subject work, or
+#                      "seen" if it is known to work in spite of the cause. That is guarded like "works"
 #   print_NAME_repair  prints the advice for a broken subject
 #   reload_condition_NAME  optional: loads the files again after they were put back
 
@@ -17,6 +18,7 @@ is_host_step() {
 # judge_conditions: updates $verdicts, whose lines are "NAME|VERDICT|SUBJECT|CAUSE". It asks only the conditions whose
 # inputs have changed since the last call.
 judge_conditions() {
+    find_disproved_causes
     present_inputs=''
     for condition in $condition_names; do
         set -- "$condition=$(print_inputs_checksum "$condition")"
@@ -46,10 +48,10 @@ print_inputs_checksum() {
 # broken subject counts if all others of its condition worked.
 list_lost_subjects() {
     printf '%s\n' "$1" = "$2" | awk -F '|' '
-        BEGIN { rank["works"] = 2; rank["unsure"] = 1; rank["broken"] = 0 }
+        BEGIN { rank["works"] = rank["seen"] = 2; rank["unsure"] = 1; rank["broken"] = 0 }
         $0 == "=" { is_after = 1 }
         NF < 3 { next }
-        !is_after { before[$1, $3] = rank[$2]; subjects[$1]++; working[$1] += $2 == "works"; next }
+        !is_after { before[$1, $3] = rank[$2]; subjects[$1]++; working[$1] += rank[$2] == 2; next }
         !(($1, $3) in before) && working[$1] && working[$1] == subjects[$1] { before[$1, $3] = rank["unsure"] }
         rank[$2] < before[$1, $3] + 0 { print $1 "|" $3 ": " substr($0, length($1 $2 $3) + 4) }'
 }
@@ -67,14 +69,15 @@ print_without_names() {
 # need_conditions: in verify, requires that the conditions hold. Otherwise it requires that the files of this run break
 # none of them.
 need_conditions() {
-    if [ "$call" != verify ]; then
-        if [ "$bad" = 0 ]; then need_harmless_candidates; fi
-        return 0
-    fi
     for host_step in $step_names; do
         if ! is_host_step "$host_step" || ! comes_to "$host_step"; then continue; fi
-        judge_conditions
-        for_each_line report_verdict "$verdicts"
+        if [ "$call" = verify ]; then
+            judge_conditions
+            for_each_line report_verdict "$verdicts"
+        elif [ "$bad" = 0 ]; then
+            if [ "$call" = apply ]; then find_disproved_causes; fi
+            need_harmless_candidates
+        fi
         return 0
     done
 }
@@ -86,7 +89,7 @@ $1
 END
     case $verdict in
         works) point ok "$step: ""$subject works" ;;
-        unsure) note "$subject could not be confirmed: $cause" ;;
+        unsure | seen) note "$subject could not be confirmed: $cause" ;;
         broken)
             need_failed --fault "condition.broken|subject=$subject" "$subject does not work" \
                 "$(print_repairs "$verdict_of")" '' "$cause"

@@ -1,39 +1,52 @@
-# --- The condition "logins": the administrator can log in again, and so can the other nodes, with the tunnel that
-# migration needs. sshd and the account database answer. PAM's rules and sudo are not asked
+# --- The condition "logins" predicts that the administrator can log in again, and so can the other nodes, with the
+# tunnel that migration needs. It serves plans and runs by hand. sshd and the account database answer; only the real
+# logins test PAM's rules
 
 # list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
 list_logins_inputs() {
     printf '%s\n' "$ssh_dir" /usr/sbin/sshd /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/tcb /etc/nologin \
-        /root/.ssh
-    cat "$sshd_config" "$sshd_config".d/*.conf 2>/dev/null | awk 'tolower($1) ~ /^(include|authorizedkeysfile)$/ {
-        for (i = 2; i <= NF; i++) {
-            path = $i
-            sub("/[^/]*[*?%].*", "", path)
-            if (path ~ "^/.*/") print path
-        }
-    }'
+        /etc/nsswitch.conf /root/.ssh
+    list_sshd_paths 'include|authorizedkeysfile|revokedkeys' | sed 's|/[^/]*[*?%].*||' | grep -e '^/.*/'
     for login_uid in $(list_login_traces | sed -n 's/^\(SUDO_UID\|User\)=\([1-9][0-9]*\)$/\2/p' | sort -u); do
         get_account_field passwd "$login_uid" 6 | sed 's|$|/.ssh|'
     done
 }
 
-# judge_logins: judges the login of this run, and root's login and tunnel from each other node. On the console, root's
-# key login is tested instead of the first.
+# list_sshd_paths KEYWORDS: prints the values, in any Match block, of the sshd settings that this expression matches.
+list_sshd_paths() {
+    cat "$sshd_config" "$sshd_config".d/*.conf 2>/dev/null |
+        awk -v keywords="^($1)\$" 'tolower($1) ~ keywords { for (i = 2; i <= NF; i++) print $i }'
+}
+
+# find_sshd_unit STATE: prints sshd's unit, which is sshd on ALT. Fails unless it is in this state.
+find_sshd_unit() {
+    for sshd_name in ssh sshd; do
+        if [ "$(systemctl is-active "$sshd_name" 2>/dev/null)" = "$1" ]; then printf '%s\n' "$sshd_name" && return 0; fi
+    done
+    return 1
+}
+
+# judge_logins: judges the login of this run, root's login and tunnel from each other node, and the node's ssh client.
+# On the console, root's key login is tested instead of the first.
 judge_logins() {
     sshd_error=$(consult /usr/sbin/sshd -t 2>&1) && sshd_error=''
     own_logins=$(print_login | grep -e '^ssh ' || printf 'ssh root assumed\n')
     client_address=$(print_login_address | grep . || printf 0.0.0.0)
-    printf '%s\n' "$own_logins" | while read -r _ user method key _; do
+    printf '%s\n' "$own_logins" | while read -r _ user method key authority; do
         subject="the SSH login of $user from $client_address"
         if [ "$client_address" = 0.0.0.0 ]; then subject="the SSH login of $user"; fi
-        judge_own_login "$user" "$client_address" "$method" "$key" | print_login_verdict "$subject"
+        judge_own_login "$user" "$client_address" "$method" "$key" "$authority" |
+            print_login_verdict "$subject" "${disproved_causes:-}"
     done
     for other_node in $other_nodes; do
         other_name=${other_node%%=*}
-        list_login_faults root "${other_node#*=}" pubkey |
+        list_login_faults root "${other_node#*=}" pubkey '' "root@$other_name" |
             print_login_verdict "the SSH login of root from $other_name"
         list_tunnel_faults "${other_node#*=}" | print_login_verdict "the migration tunnel from $other_name"
     done
+    if [ -n "$other_nodes" ]; then
+        list_client_faults "${other_nodes##*=}" | print_login_verdict 'root'\''s SSH client configuration'
+    fi
 }
 
 # print_logins_repair: prints the advice for a broken login.
@@ -41,11 +54,11 @@ print_logins_repair() {
     say 'Keep this session open until a new login works. See: sshd -t; sshd -T -C user=NAME,addr=ADDRESS; chage -l NAME'
 }
 
-# judge_own_login USER ADDRESS METHOD [FINGERPRINT]: prints the faults of the administrator's login. If its method is
-# not known, either method will do, and no fault is certain.
+# judge_own_login USER ADDRESS METHOD [FINGERPRINT [CA-FINGERPRINT]]: prints the faults of the administrator's login. If
+# its method is not known, either method will do, and no fault is certain. For a certificate, the key file has the CA.
 judge_own_login() {
     case $3 in
-        publickey | relayed) list_login_faults "$1" "$2" pubkey "${4:-}" ;;
+        publickey | relayed) list_login_faults "$1" "$2" pubkey "${5:-${4:-}}" "${4:-}" ;;
         password) list_login_faults "$1" "$2" password ;;
         keyboard-interactive*) list_login_faults "$1" "$2" kbdinteractive ;;
         *)
@@ -55,18 +68,78 @@ judge_own_login() {
     esac
 }
 
-# print_login_verdict SUBJECT <FAULTS: prints the verdict for lines "broken CAUSE" and "unsure CAUSE".
+# print_login_verdict SUBJECT [DISPROVED-CAUSES] <FAULTS: prints the verdict for lines "broken|unsure CAUSE".
 print_login_verdict() {
-    subject=$1 awk '
-        NF > 1 { causes[$1] = causes[$1] "; " substr($0, length($1) + 2) }
+    subject=$1 disproved=${2:-} awk '
+        NF > 1 {
+            cause = substr($0, length($1) + 2)
+            kind = index("\n" ENVIRON["disproved"] "\n", "\n" cause "\n") ? "seen" : $1
+            causes[kind] = causes[kind] "; " cause
+        }
         END {
             verdict = ("broken" in causes) ? "broken" : ("unsure" in causes) ? "unsure" : "works"
+            if (verdict == "works" && ("seen" in causes)) verdict = "seen"
             print verdict "|" ENVIRON["subject"] "|" substr(causes[verdict], 3)
         }'
 }
 
-# list_login_faults USER ADDRESS pubkey|password|kbdinteractive [FINGERPRINT]: prints "broken CAUSE" for whatever blocks
-# this login, and "unsure CAUSE" for whatever may block it.
+# find_disproved_causes: sets $disproved_causes, once and before any change, to the faults that are predicted for the
+# login of this run, although it was accepted under the same configuration.
+find_disproved_causes() {
+    if [ -n "${disproved_causes+known}" ]; then return 0; fi
+    disproved_causes=''
+    if [ -z "$(print_login_connection)" ]; then return 0; fi
+    disproved_causes=$({
+        cat "$(print_disproved_causes_path)"
+        list_causes_against_login
+    } 2>/dev/null </dev/null | sort -u)
+}
+
+# print_disproved_causes_path: prints the file in which earlier runs in this login have left them.
+print_disproved_causes_path() {
+    printf '/run/pvegen/disproved.%s\n' "$(print_login_connection | tr -c '0-9A-Fa-f.\n' -)"
+}
+
+# list_causes_against_login: prints the predicted faults of the running login, if it is known which account it has used,
+# and no input has changed since. A configuration that sshd itself rejects cannot be the one that it runs with.
+list_causes_against_login() {
+    running_login=$(print_login | grep -e '^ssh ')
+    case $running_login in '' | *"$line_break"*) return 0 ;; esac
+    if has_input_changed_since "$(print_login_time)" || ! sshd_error=$(/usr/sbin/sshd -t 2>&1); then return 0; fi
+    sshd_error=''
+    printf '%s\n' "$running_login" | while read -r _ user method key authority; do
+        judge_own_login "$user" "$(print_login_address)" "$method" "$key" "$authority"
+    done | cut -d ' ' -f 2-
+}
+
+# print_login_time: prints when the first process of this login started, in seconds since 1970. /proc has that time in
+# hundredths of a second since the boot.
+print_login_time() {
+    timed_process=$$ start_ticks=0
+    while [ "${timed_process:-0}" -gt 1 ]; do
+        if tr '\0' '\n' <"/proc/$timed_process/environ" | grep -q -e '^SSH_CONNECTION=.'; then
+            start_ticks=$(sed 's/.*) //' "/proc/$timed_process/stat" | cut -d ' ' -f 20)
+        fi
+        timed_process=$(awk '$1 == "PPid:" { print $2 }' "/proc/$timed_process/status")
+    done
+    awk -v now="$(date +%s.%N)" -v ticks="$start_ticks" '{ printf "%.2f\n", now - $1 + ticks / 100 }' /proc/uptime
+}
+
+# has_input_changed_since TIME: returns whether an input of this condition has changed after that time.
+has_input_changed_since() {
+    list_logins_inputs | while read -r timed_input; do find -L "$timed_input" -maxdepth 2 -printf '%C@\n'; done |
+        awk -v since="$1" '$1 + 0 > since + 0 { is_newer = 1 } END { exit !is_newer }'
+}
+
+# list_client_faults ADDRESS: prints ssh's error if it rejects root's client configuration. With this shell, the command
+# of a "Match exec" line is not run (execute_in_shell in OpenSSH's readconf.c).
+list_client_faults() {
+    if client_error=$(consult env SHELL=/bin/false ssh -G "root@$1" 2>&1 >/dev/null); then return 0; fi
+    printf 'broken %s\n' "$client_error" | tr -d '\r' | head -n 1
+}
+
+# list_login_faults USER ADDRESS pubkey|password|kbdinteractive [FINGERPRINT [KEY]]: prints "broken CAUSE" for whatever
+# blocks this login, and "unsure CAUSE" for whatever may block it. See list_key_faults and list_rejected_key_faults.
 list_login_faults() {
     if [ -n "$sshd_error" ]; then
         # Only a running sshd has its directory in /run.
@@ -80,7 +153,10 @@ list_login_faults() {
         list_login_blockers "$1" "$2" "$3" | grep -v -e '^authorizedkeysfile ' -e '^listenaddress '
         list_account_faults "$1" "$3" "$login_settings"
     } | sed 's/^/broken /; s/^broken \(authenticationmethods .*,\)/unsure \1/' # a second factor may be at hand
-    if [ "$3" = pubkey ]; then list_key_faults "$1" "${4:-}" "$login_settings"; fi
+    if [ "$3" = pubkey ]; then
+        list_key_faults "$1" "${4:-}" "$login_settings"
+        list_rejected_key_faults "$1" "${5:-}" "$login_settings"
+    fi
     printf '%s\n' "$login_settings" | list_session_blockers | sed 's/^/unsure /'
 }
 
@@ -116,6 +192,53 @@ list_key_faults() {
 $(printf '%s\n' "$3" | list_trusted_key_files "$1")
 END
     printf '%s %s\n' "$key_verdict" "$key_cause"
+}
+
+# list_rejected_key_faults USER FINGERPRINT|COMMENT SSHD-SETTINGS: prints a fault if sshd rejects each key of the user
+# that has this fingerprint or comment, or all of them if it is empty. Only a fingerprint makes that certain.
+list_rejected_key_faults() {
+    printf '%s\n' "$3" | list_trusted_key_files "$1" | while read -r trusted_kind trusted_file; do
+        if [ "$trusted_kind" != unseen ]; then print_key_file "$1" "$trusted_file"; fi
+    done | read_authorized_keys | awk -v key="$2" 'key == "" || $1 == key || $NF == key' | {
+        key_rejection=''
+        while read -r tested_key _ _ tested_type tested_data _; do
+            key_rejection=$(list_key_rejections "$tested_key" "$tested_type $tested_data" "$3" | head -n 1)
+            if [ -z "$key_rejection" ]; then exit 0; fi
+        done
+        case $key_rejection:$2 in
+            :*) ;;
+            *:SHA256:*) printf 'broken %s\n' "$key_rejection" ;;
+            *) printf 'unsure %s\n' "$key_rejection" ;;
+        esac
+    }
+}
+
+# list_key_rejections FINGERPRINT 'TYPE KEY' SSHD-SETTINGS: prints the settings for which sshd rejects the key on each
+# of the connections that these settings are for.
+list_key_rejections() {
+    # The size of an RSA key is tested by sshkey_check_rsa_length in OpenSSH.
+    case $2 in ssh-rsa\ *) key_bits=$(printf '%s\n' "$2" | ssh-keygen -l -f - 2>/dev/null) ;; *) key_bits='' ;; esac
+    printf '%s\n' "$3" | awk -v type="${2%% *}" -v bits="${key_bits%% *}" '
+        /^pubkeyaccepted/ {
+            setting = $1
+            gsub(/rsa-sha2-[0-9]+/, "ssh-rsa")
+            if (index("," $2 ",", "," type ",")) is_accepted = 1
+        }
+        /^requiredrsasize / && bits != "" { if (bits + 0 < $2 + 0) size = $0; else is_long = 1 }
+        END {
+            if (setting != "" && !is_accepted) print setting
+            if (size != "" && !is_long) print size
+        }'
+    revoked_list=$(printf '%s\n' "$3" | sed -n 's/^revokedkeys //p' | sort -u)
+    case $revoked_list in '' | none | *"$line_break"*) return 0 ;; esac
+    if is_key_revoked "$1" "$2" "$revoked_list"; then printf 'revokedkeys %s\n' "$revoked_list"; fi
+}
+
+# is_key_revoked FINGERPRINT KEY PATH: returns whether a RevokedKeys file, which is a KRL or text, rejects the key. A
+# missing file rejects all keys (auth_key_is_revoked in OpenSSH's auth.c).
+is_key_revoked() {
+    ! consult test -r "$3" || consult cat "$3" | read_authorized_keys | grep -q -e "^$1 " ||
+        printf '%s\n' "$2" | consult ssh-keygen -Q -f "$3" /dev/stdin 2>/dev/null | grep -q -e ' REVOKED$'
 }
 
 # list_trusted_key_files USER <SSHD-SETTINGS: prints the records of list_matching_key_files for each AuthorizedKeysFile.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a82e19ef9d81087259120e13fbbecd17f31b70f758a992180d6a77f9a35e79ae'
+digest='5933430ad6a71a3999a892d010ad520fad8c8c93f70c80904430bbfffd2a7909'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 81f131c405bf4e5104a2efd1c82eef2013fd813e9456766e23803c38efa5826f
+# HANDS bcd3c23ad1a4bbb8ed450111fa471827a7e0c6da9cb53fdb90f455c5da87c71e
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -9,6 +9,7 @@
 #   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
 #   links            the interfaces that were down before the first network change, and all MTUs
 #   journal/         the state before the host step that is running, or that was killed
+#   damage/STEP/     what worked before this step broke something that could not be put back
 #   STEP/end         a script that a rollback runs to stop what the step has started
 #   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
 

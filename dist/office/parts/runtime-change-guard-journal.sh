@@ -2,6 +2,8 @@
 #   step, verdicts   the step's name, and the verdicts of the conditions before it
 #   files            the paths that the step has changed
 #   trees            for a site's code: directories and files in which it may have changed anything
+#   checksum         the checksum of these trees before that code ran
+#   logins           the logins between nodes that worked; it exists once the step makes a change
 #   saved/PATH       the earlier file, for each of these and for their records in the store; absent if there was none
 #   directories      MODE OWNER PATH for each directory whose attributes the step has changed
 
@@ -54,19 +56,66 @@ add_trees_to_journal() {
         (cd / && xargs -0 -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
     sync -f "$state_dir/journal"
     save "$state_dir/journal/trees" "$1$line_break"
+    save "$state_dir/journal/checksum" "$(print_inputs_checksum restorable)"
 }
 
-# revert_journal CONDITIONS: puts back everything in the journal, and lets these conditions load the files again.
+# record_working_logins: tries the logins between nodes before the step's first change, and saves those that work.
+record_working_logins() {
+    if [ -f "$state_dir/journal/logins" ]; then return 0; fi
+    if have_journal_trees_changed; then working_logins=$(print_assumed_logins); else find_working_logins; fi
+    save "$state_dir/journal/logins" "$working_logins$line_break"
+}
+
+# record_damage: keeps the journal's verdicts and logins, until report_earlier_damage sees that they hold again.
+record_damage() {
+    set -- "$state_dir/damage/$step"
+    if [ -f "$1/verdicts" ]; then return 0; fi
+    mkdir -p "$1" || cannot_write
+    save "$1/logins" "$(cat "$(existing "$state_dir/journal/logins")")$line_break"
+    save "$1/verdicts" "$(cat "$state_dir/journal/verdicts")$line_break"
+}
+
+# forget_damage STEP: removes that record.
+forget_damage() {
+    rm -rf "$state_dir/damage/$1"
+}
+
+# revert_journal CONDITIONS KEPT-FILES: puts back everything else in the journal, and lists it in $reverted_paths. The
+# files' services and these conditions then load the files again.
 revert_journal() {
-    reverted_files=$(list_journal_files)
+    reverted_paths='' reverted_files=$(list_journal_files | grep -v -x -F -e "$2")
     for_each_line revert_file "$reverted_files"
     for_each_line revert_directory "$(tac "$state_dir/journal/directories")"
-    copy_from_journal "$state_dir/paths" || cannot_write
+    reverted_services=$(cat "$state_dir/paths" "$state_dir/journal/saved$state_dir/paths" |
+        select_path_records "$reverted_paths" 1 | cut -d ' ' -f 2 | sort -u)
+    # A file that stays keeps its new records.
+    save "$state_dir/paths" "$(select_path_records "$2" 0 <"$state_dir/journal/saved$state_dir/paths" &&
+        select_path_records "$2" 1 <"$state_dir/paths")$line_break"
     # The step's new entries stay, because they record changes other than files. An undo can be repeated.
     for_each_line restore_entry "$(cat "$(existing "$state_dir/journal/saved$state_dir/entries")")"
+    for_each_line reload_reverted_service "$reverted_services"
     for reloaded_condition in $1; do
         if command -v "reload_condition_$reloaded_condition" >/dev/null; then "reload_condition_$reloaded_condition"; fi
     done
+}
+
+# select_path_records PATHS 1|0 <RECORDS: prints the lines of the list "paths" that are, or are not, about these paths.
+select_path_records() {
+    { printf '%s\n' "$1" . && cat; } | awk -v wanted="$2" '
+        !is_list { listed[$0]; is_list = $0 == "."; next }
+        (substr($0, index($0, " /") + 1) in listed) == wanted'
+}
+
+# reload_reverted_service NAME: lets a service, as on_change names it, load the earlier files if it has loaded the new.
+reload_reverted_service() {
+    if [ -e "$state_dir/pending/$1" ]; then return 0; fi
+    case $1 in
+        -) ;;
+        initramfs | boot-entries) reload_condition_boot ;;
+        daemon-reload) load_unit_files "$1" ;;
+        daemon-reload+*) load_unit_files "$1" "${1#*+}" ;;
+        *) if systemctl is-active -q "$1" 2>/dev/null; then run "$1" systemctl reload-or-try-restart "$1"; fi ;;
+    esac
 }
 
 # revert_file PATH: puts back the file and its records.
@@ -78,6 +127,7 @@ revert_file() {
     fi
     if is_as_in_journal "$1"; then return 0; fi
     if copy_from_journal "$1"; then
+        reverted_paths=$reverted_paths$1$line_break
         point ok "$1: put back"
     else
         failed --fault "file.failed|path=$1" "cannot write $1" help 'Is the disk full or read-only? Does the file system support all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
@@ -89,6 +139,7 @@ revert_directory() {
     set -- "${1#* * }" "${1%% *}" "${1#* }"
     if [ "$(stat -c '%a %u:%g' "$1" 2>/dev/null)" = "$2 ${3%% *}" ]; then return 0; fi
     if set_directory_attributes "$1" "$2" "${3%% *}" 2>/dev/null; then
+        reverted_paths=$reverted_paths$1$line_break
         point ok "$1: put back"
     fi
 }

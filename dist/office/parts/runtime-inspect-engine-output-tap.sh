@@ -165,7 +165,7 @@ differs() {
         verify) point 'not ok' "$1: $2" ;;
         *)
             require_planned "$@"
-            begin_guard
+            begin_guard "$@"
             shift 3
             if ! with_commands_allowed "$@"; then
                 set -- "$differs_what: $differs_how failed"

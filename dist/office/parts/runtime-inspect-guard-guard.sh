@@ -1,27 +1,38 @@
 # --- The guard of the conditions: it judges them before a host step's first change, before a command can load the
 # step's files, and at the end of the step. $guarded_step is the step whose journal is open
 
-# begin_guard: records what works, before the current step changes anything.
+# begin_guard WHAT HOW DIFF FUNCTION...: records what works, before "differs" makes this change. $latest_change is
+# emptied if it turns out to be that of a file, and otherwise joins the $lasting_changes, which cannot be put back.
 begin_guard() {
+    open_guard
+    if [ -z "${guarded_step:-}" ] || [ "${4:-}" = write_record ]; then return 0; fi
+    record_working_logins
+    lasting_changes=$lasting_changes${latest_change:+$latest_change$line_break} latest_change="$1: $2"
+    case ${4:-} in reload_unit | load_unit_files | update_boot_files) latest_change='' ;; esac
+}
+
+# open_guard: opens the journal of the current step, if that is a host step.
+open_guard() {
     if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
     judge_conditions
     open_journal "$verdicts"
+    record_disproved_causes "$disproved_causes"
     begin_foreign_code
-    guarded_step=$step
+    guarded_step=$step lasting_changes='' latest_change=''
 }
 
 # guard_path PATH: lets the guard put back a file, or the attributes of a directory, that the step is about to change.
 guard_path() {
-    begin_guard
+    open_guard
     if [ -z "${guarded_step:-}" ]; then return 0; fi
     add_to_journal "$1"
-    has_unjudged_files=yes
+    has_unjudged_files=yes latest_change=''
 }
 
 # guard_site_code: starts the guard for a site's step or a file's command, which can write files without the runtime's
 # knowledge.
 guard_site_code() {
-    begin_guard
+    open_guard
     if [ -n "${guarded_step:-}" ]; then add_trees_to_journal "$(list_restorable_inputs)"; fi
 }
 
@@ -42,12 +53,15 @@ guard_before_command() {
     case ${has_unjudged_files:-}:${guarded_step:-} in yes:?* | *:site-*) guard_conditions ;; esac
 }
 
-# end_guard: tests the conditions at the end of a step, however it ends.
+# end_guard: tests the conditions and the logins at the end of a step, however it ends.
 end_guard() {
-    if [ -z "${guarded_step:-}" ]; then return 0; fi
-    guard_conditions
-    guarded_step=''
-    close_journal
+    if [ -n "${guarded_step:-}" ]; then
+        guard_conditions
+        guard_real_logins
+        guarded_step=''
+        close_journal
+    fi
+    report_earlier_damage
 }
 
 # guard_killed_step: tests the conditions for a step that an earlier run did not finish.
@@ -64,36 +78,8 @@ guard_conditions() {
     has_unjudged_files='' earlier_verdicts=$verdicts
     judge_conditions
     if [ "$verdicts" = "$earlier_verdicts" ]; then return 0; fi
-    set -- "$(list_lost_subjects "$earlier_verdicts" "$verdicts")" "$earlier_verdicts"
-    if [ -n "$1" ]; then revert_guarded_step "$@"; fi
-}
-
-# revert_guarded_step LOST-SUBJECTS EARLIER-VERDICTS: puts the step's files back, reports the result, and exits.
-revert_guarded_step() {
-    trap '' HUP INT TERM
-    step=$guarded_step guarded_step='' is_reverting=yes phase=want on_change=''
-    if [ -z "$subtest" ]; then subtest "$step"; fi
-    with_commands_allowed revert_journal "$(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq)"
-    judge_conditions
-    lost_subjects=$(list_lost_subjects "$2" "$verdicts")
-    if [ -z "$lost_subjects" ]; then
-        failed --fault 'condition.reverted' 'this step broke something that worked, so its files were put back' found "$(print_without_names "$1")" help 'The node works as before. Correct the description, or the node'\''s configuration that this change depends on, and run the script again.'
-    else
-        failed --fault 'condition.lost' 'this step broke something that worked, and putting its files back has not repaired it' found "$(print_without_names "$lost_subjects")" \
-            help "$(print_repairs "$lost_subjects" && print_package_repair)"
-    fi
-    close_journal
-    subtest_end
-    lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
-    abort_run 1 "STOPPED in step $step: $lost_subjects"
-}
-
-# print_package_repair: names the packages that the step has installed or removed, if there are any.
-print_package_repair() {
-    if [ "$step" != install ] || [ -z "${changing_packages:-}" ]; then return 0; fi
-    # shellcheck disable=SC2086 # split into words
-    set -- $changing_packages
-    say "Packages are not put back. This step has installed or removed: $*. Reverse that with apt-get, and correct [packages]."
+    set -- "$(list_lost_subjects "$earlier_verdicts" "$verdicts")"
+    if [ -n "$1" ]; then revert_guarded_step "$1"; fi
 }
 
 # list_journal_files: prints each file that the step may have changed, created or removed, before its directory.
@@ -104,6 +90,19 @@ list_journal_files() {
         sed "s|^|$state_dir/journal/saved|" "$state_dir/journal/trees" | list_files_below |
             sed "s|^$state_dir/journal/saved||"
     } | sort -r -u
+}
+
+# list_changed_journal_files: prints those of them that are not as they were.
+list_changed_journal_files() {
+    list_journal_files | while read -r listed_file; do
+        is_as_in_journal "$listed_file" || printf '%s\n' "$listed_file"
+    done
+}
+
+# have_journal_trees_changed: returns whether a site's code has changed any of the files that were saved for it.
+have_journal_trees_changed() {
+    [ -f "$state_dir/journal/checksum" ] &&
+        [ "$(cat "$state_dir/journal/checksum")" != "$(print_inputs_checksum restorable)" ]
 }
 
 # list_files_below <PATHS: prints the files and links at and below these paths.

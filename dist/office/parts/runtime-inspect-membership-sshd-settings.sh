@@ -4,9 +4,22 @@
 # connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
 # OpenSSH 7.9).
 print_sshd_settings() {
-    reached_at=$(ip route get "$2" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
-    consult /usr/sbin/sshd -T -ddd -C "user=$1,host=$2,addr=$2,laddr=${reached_at:-0.0.0.0},lport=22" \
+    consult /usr/sbin/sshd -T -ddd -C "user=$1,host=$2,addr=$2,$(print_sshd_endpoint "$2")" \
         ${3:+"$3" "$4"} 2>&1 | read_sshd_settings 2>/dev/null # "grep -q" may close the pipe early
+}
+
+# print_sshd_endpoint ADDRESS: prints "laddr=ADDRESS,lport=PORT", where a client with that address reaches sshd. The
+# administrator does so where the login of this run did. Other nodes use port 22.
+print_sshd_endpoint() {
+    case "${other_nodes:-} =0.0.0.0 " in
+        *"=$1 "*) ;;
+        *)
+            print_login_connection | awk -v client="$1" '$1 == client { print "laddr=" $3 ",lport=" $4 }' |
+                grep . && return 0
+            ;;
+    esac
+    reached_at=$(ip route get "$1" 2>/dev/null | sed -n 's/^[0-9].* src \([^ ]*\).*/\1/p')
+    printf 'laddr=%s,lport=22\n' "${reached_at:-0.0.0.0}"
 }
 
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
@@ -26,8 +39,9 @@ list_login_blockers() {
         # means_user(USER[@HOST,...]): returns whether the entry matches the user. A host name or an IPv6 network is
         # assumed to allow the login (OpenSSH, match_user in match.c).
         function means_user(entry,    part, host, i, is_meant) {
+            if ($1 ~ /groups$/) return groups ~ " " pattern(entry) " "
             split(entry, part, "@")
-            if ($1 ~ /groups$/ ? groups !~ " " pattern(entry) " " : user !~ "^" pattern(part[1]) "$") return 0
+            if (user !~ "^" pattern(part[1]) "$") return 0
             for (i = split(part[2], host, ","); i > 0; i--) {
                 is_excepted = sub(/^!/, "", host[i])
                 is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
@@ -47,7 +61,7 @@ list_login_blockers() {
             return 1
         }
         function pattern(text) {
-            gsub(/[^A-Za-z0-9_*?-]/, "[.]", text)
+            gsub(/[^A-Za-z0-9_@*?-]/, "[.]", text)
             gsub(/[?]/, "[^ ]", text)
             gsub(/[*]/, "[^ ]*", text)
             return text

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cecad107868e945d147d177fe9194b4539a00fbbf90eaad26e4bed90654c3786'
+digest='7662b31efbe1718b607e6586e2967d34af9b9fe366c3911850a1e02c038375cf'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
