@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import hashlib
 import sys
 from collections import deque
@@ -21,7 +20,8 @@ from pvegen.messages.diagnostic import VerbatimText
 from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
 from pvegen.output import Difference, Folder, collapsed, manifest, parts
 from pvegen.output.manifest import MANIFEST, SUMS
-from pvegen.review.built_folder import load_previous_description, open_built_folder
+from pvegen.review.built_folder import load_recorded_description, open_built_folder
+from pvegen.review.dropped_object import DroppedObject
 from pvegen.shell import layout
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.snippets import list_snippet_files
@@ -66,7 +66,7 @@ def build_clusters(
     - `snippets`: a folder of custom script templates.
     - `stream`: receives the summary; the default is standard output.
     - `parts_only`: keep the assembled scripts out of git, so that only their parts are committed.
-    - `brief`: a plan follows, so print only the entries that are no longer described and that no plan removes.
+    - `brief`: a plan follows, so print nothing.
 
     Raises UserError for a problem that the user can fix, and InternalError for a broken built-in snippet.
     """
@@ -82,35 +82,31 @@ def build_clusters(
         _warn_of_dropped_snippets(place / folder.name, _list_custom_snippets(snippets))
     if check:
         return _report_stale_files(place, folders, stream, diff=diff)
-    previous = [_load_replaced_description(place, folder, targets or get_builtin_targets()) for folder in folders]
+    if brief:
+        output.write_folders(place, folders)
+        return 0
+    dropped = [list_dropped_since_build(place, view, targets or get_builtin_targets()) for view in views]
     output.write_folders(place, folders)
-    for view, old, folder in zip(views, previous, folders, strict=True):
-        if not brief:
-            _print_build_summary(place / folder.name, view, folder, stream)
-        if old is not None:
-            _print_dropped_entries(old, view, stream, brief=brief)
+    for view, entries, folder in zip(views, dropped, folders, strict=True):
+        _print_build_summary(place / folder.name, view, folder, stream)
+        if entries:
+            from pvegen.review.dropped_report import format_dropped_objects_as_text
+
+            print("", format_dropped_objects_as_text(entries), sep="\n", file=stream)
     return 0
 
 
-def _load_replaced_description(place: Path, folder: Folder, targets: Targets) -> View | None:
-    """Returns the description of the build that this folder replaces, or None if there is none or it is the same."""
-    with contextlib.suppress(OSError):
-        if (place / folder.name / MANIFEST).read_bytes() == folder.files[MANIFEST]:
-            return None
-    return load_previous_description(place / folder.name, targets)
+def list_dropped_since_build(place: Path, view: View, targets: Targets) -> list[DroppedObject]:
+    """Returns the entries and options that only the cluster's present build in the folder `place` has."""
+    try:
+        previous = open_built_folder(place / view.description.cluster.name).manifest
+    except UserError:
+        return []
+    if previous.digest == manifest.hash_description(view) or not (old := load_recorded_description(previous, targets)):
+        return []
+    from pvegen.review.leftovers import list_dropped_entries, list_dropped_options
 
-
-def _print_dropped_entries(old: View, new: View, stream: TextIO | None, *, brief: bool) -> None:
-    """Prints the entries that only the old description has. With `brief`, only those that no plan removes."""
-    from pvegen.review.dropped import list_dropped_objects
-    from pvegen.review.dropped_host import list_dropped_host_entries
-    from pvegen.review.dropped_report import format_dropped_objects_as_text
-
-    dropped = [*list_dropped_host_entries(old, new), *list_dropped_objects(old, new)]
-    if dropped and not brief:
-        print("", format_dropped_objects_as_text(dropped), sep="\n", file=stream)
-    elif staying := [one for one in dropped if one.fate not in ("undone", "removed")]:
-        print(format_dropped_objects_as_text(staying), end="\n\n", file=stream)
+    return [*list_dropped_entries(old, view, targets), *list_dropped_options(old, view)]
 
 
 def _validate_snippets_folder(snippets: Path) -> None:

@@ -30,8 +30,7 @@ from pvegen.review.baseline import (
 from pvegen.review.change_report import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
 from pvegen.review.compare import Comparison, compare_clusters
 from pvegen.review.defaults import drop_legacy_defaults
-from pvegen.review.dropped import list_dropped_objects
-from pvegen.review.dropped_host import list_dropped_host_entries
+from pvegen.review.leftovers import list_dropped_entries
 from pvegen.review.reverts import find_reverted_scripts
 from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
@@ -113,7 +112,7 @@ def print_diff(
     is_built = before.kind == "folder" and not compared.changes
     reverted = find_reverted_scripts(described, now, None if is_built else compared.run, known)
     old = before.view
-    dropped = [*list_dropped_host_entries(old, now), *list_dropped_objects(old, now)] if old else []
+    dropped = list_dropped_entries(old, now, known) if old else []
     name = catalogue.escape_unprintable(new.source.name)
     added_code = find_added_code(old, now, known, Renderer(snippets)) if old and compared.changes else []
     report = DiffReport(before, name, compared, runbook_command, reverted, dropped, added_code)

@@ -1,4 +1,4 @@
-"""Lists the cluster-wide objects of a build, so that the plan of a later build can name those that it has dropped."""
+"""Lists the cluster-wide objects of a build, so that a later script can name those that it has dropped."""
 
 from __future__ import annotations
 
@@ -12,14 +12,16 @@ from pvegen.tables.declaration import load_declaration
 
 
 def list_described_object_lines(view: View) -> list[str]:
-    """Return the lines that the shell function `list_dropped_objects` compares.
+    """Return the lines that the shell function `judge_dropped_objects` compares.
 
     Each is the name of an object, or "all PREFIX" for a list that is described completely: apply removes the other
-    objects whose names have this prefix. There are no commands, because only [exclusive] brings any into a script.
+    objects whose names have this prefix. "except PATTERN" hands objects over to another tool.
+    There are no commands, because only [exclusive] brings any into a script.
     """
     lines = [*_list_object_lines(view), *_list_membership_lines(view.description)]
     for list_lines in filter(None, (load_declaration(table).list_objects for table in view.tables)):
         lines += list_lines(view)
+    lines += (f"except {escape_non_ascii(pattern)}" for pattern in view.description.exclusive.exceptions)
     return sorted(set(lines))
 
 

@@ -90,7 +90,7 @@ def render_manifest(
             "order": [f"{node.name}.sh" for node in sort_nodes_in_run_order(view.nodes)],
             "script": [_build_script_entry(node.name, node.member, digests) for node in view.nodes],
             "runbook": [{"file": name, "sha256": digests[name]} for name in runbook],
-            "stated": _normalize_for_hashing(view.description),
+            "stated": convert_to_plain_data(view.description),
         }
     )
 
@@ -106,17 +106,17 @@ def hash_description(view: View) -> str:
     import json
 
     text = json.dumps(
-        _normalize_for_hashing(view.description), sort_keys=True, separators=(",", ":"), ensure_ascii=False
+        convert_to_plain_data(view.description), sort_keys=True, separators=(",", ":"), ensure_ascii=False
     )
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def _normalize_for_hashing(value: Any) -> Any:
+def convert_to_plain_data(value: Any) -> Any:
     """Converts description tables to plain dicts and lists, and drops unset keys and empty tables."""
     if hasattr(value, "KEYS"):
         # An empty list is a setting, unless it is what an omitted key means.
         found = {
-            name: _normalize_for_hashing(item)
+            name: convert_to_plain_data(item)
             for name, item in vars(value).items()
             if item is not None and (item != () or value.KEYS[name].default is None)
         }
@@ -124,11 +124,11 @@ def _normalize_for_hashing(value: Any) -> Any:
     if isinstance(value, SourceFile):
         return value.to_record()
     if isinstance(value, Mapping) and list(value) != sorted(value):
-        return _normalize_for_hashing(list(value.items()))  # only a map whose order matters is unsorted
+        return convert_to_plain_data(list(value.items()))  # only a map whose order matters is unsorted
     if isinstance(value, Mapping):
-        return {name: _normalize_for_hashing(item) for name, item in value.items()}
+        return {name: convert_to_plain_data(item) for name, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_normalize_for_hashing(item) for item in value]
+        return [convert_to_plain_data(item) for item in value]
     return value if isinstance(value, (int, bool)) else str(value)
 
 

@@ -16,7 +16,7 @@ from pvegen.probe.facts import Facts
 from pvegen.probe.host import list_collected_tables
 from pvegen.probe.records import list_undo_warnings
 from pvegen.probe.validation import format_error_reason
-from pvegen.tables.exclusive.probe import add_exclusive_table
+from pvegen.tables.exclusive.probe import add_exclusive_table, except_recorded_access
 from pvegen.targets import Targets
 
 
@@ -35,7 +35,7 @@ def format_description(
     if exclusive:
         add_exclusive_table(nodes, data, notes, targets)
     else:
-        notes[("exclusive",)] = [import_message("exclusive_offer")]
+        except_recorded_access(nodes, data, notes, targets)
     view = _load_or_refuse(dump_commented_toml(data, notes), targets)
     warnings = list_undo_warnings(nodes, view)
     notes[()][:0] = warnings

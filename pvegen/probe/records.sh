@@ -11,6 +11,15 @@ print_records() {
         [ ! -e "$store/paths" ] || print_recorded_paths "$store" || fact record store "$store/paths"
         [ ! -e "$store/entries" ] || print_recorded_entries "$store" || fact record store "$store/entries"
     done
+    print_described_access | sort -u | sed 's/^/described-access /'
+}
+
+# print_described_access: prints the users, tokens and permissions that a node script would name if it lacked them.
+print_described_access() {
+    {
+        cat /etc/pve/pvegen-described /var/lib/pvegen/*/described
+        sed -n '/^    set_described_objects <</,/^END$/p' /var/lib/pvegen/*/newest.sh
+    } 2>/dev/null | grep -E '^(user|token|acl)/'
 }
 
 # print_recorded_paths STORE: prints the records of the files that the steps with an undo have written. Those of the

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Mapping
 from functools import cache
 from typing import Any, NamedTuple
+from urllib.parse import unquote
 
 from pvegen.pve import access, storage
 from pvegen.pve.collections import load_cluster_object_kinds
@@ -26,6 +28,9 @@ class RemovalKind(NamedTuple):
     also: str = ""
     built_in: tuple[str, ...] = ()
 
+
+ACCESS_KINDS = ("user", "token", "acl")
+"""The kinds of objects that give access to the cluster. They are reported for as long as they outlive their entry."""
 
 HOST_KINDS = {
     "account": RemovalKind("account", "account", "account/", "/etc/passwd", "", "NAME"),
@@ -79,6 +84,16 @@ def _split_id(kind: RemovalKind, object_id: str) -> dict[str, str]:
             "role": role,
         }
     return {}
+
+
+def parse_access_object(name: str) -> ClusterObject | None:
+    """Return the user, token or permission that has this name in plans, or None if the name is of anything else."""
+    kind, _, object_id = name.partition("/")
+    if kind not in ACCESS_KINDS or object_id.count(":") != (2 if kind == "acl" else 0):
+        return None
+    # Only the bytes of non-ASCII characters are escaped.
+    text = re.sub("(?:%[89A-F][0-9A-F])+", lambda found: unquote(found[0]), object_id)
+    return ClusterObject(load_removal_kinds()[kind], text)
 
 
 def get_holder_kind(holder: str) -> str:

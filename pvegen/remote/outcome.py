@@ -6,12 +6,15 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from pvegen.messages import errors
+from pvegen.messages.catalogue import escape_unprintable
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
-from pvegen.remote.remaining_access import list_members_left_behind, list_nodes_with_access
+from pvegen.remote.remaining_access import list_deleted_access, list_members_left_behind, list_nodes_with_access
 from pvegen.remote.session import CHANGES_PENDING, Session
 from pvegen.results.receipts import tasks
 from pvegen.results.receipts.parser import Receipt
+
+_MAX_NAMES = 5
 
 
 class Outcome(NamedTuple):
@@ -19,6 +22,11 @@ class Outcome(NamedTuple):
 
     text: str
     status: int
+
+    def start_last_line(self, sentence: str) -> Outcome:
+        """Return the outcome with a sentence at the start of its last line."""
+        *lines, last = self.text.split("\n")
+        return self._replace(text="\n".join([*lines, f"{sentence} {last}".rstrip()]))
 
 
 def list_failures(session: Session, chosen: Sequence[str], call: str, connection: str) -> Iterator[str]:
@@ -84,12 +92,23 @@ def add_remaining_access(outcome: Outcome, session: Session, nodes: Sequence[str
     receipts = session.parse_receipts()
     found, absent = list_nodes_with_access(receipts, nodes), list_members_left_behind(receipts, outdated)
     if not found and not absent:
-        return outcome
+        return add_deleted_access(outcome, list_deleted_access(receipts))
     lines = [*outcome.text.splitlines(), *(describe_absent_nodes(nodes, absent, list(receipts)) if absent else ())]
     if found:
         names = ", ".join(name for name in nodes if name in (*found, *absent, *session.unreachable))
         lines[-1:] = [" ".join([run_message("access_remains", nodes=names), *lines[-1:]])]
-    return Outcome("\n".join(lines), outcome.status or errors.EXIT_CHANGES)
+    outcome = Outcome("\n".join(lines), outcome.status or errors.EXIT_CHANGES)
+    return add_deleted_access(outcome, list_deleted_access(receipts))
+
+
+def add_deleted_access(outcome: Outcome, names: Sequence[str]) -> Outcome:
+    """Make the last line name these users, tokens and permissions, if there are any. It then never ends with 0."""
+    if not names:
+        return outcome
+    shown = escape_unprintable(", ".join(names[:_MAX_NAMES]))
+    key = "deleted_access_more" if len(names) > _MAX_NAMES else "deleted_access"
+    outcome = outcome.start_last_line(run_message(key, names=shown, count=len(names) - _MAX_NAMES))
+    return outcome._replace(status=outcome.status or errors.EXIT_CHANGES)
 
 
 def _list_nodes(session: Session, condition: Callable[[Receipt], bool]) -> list[str]:

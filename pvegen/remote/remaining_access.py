@@ -22,6 +22,11 @@ def list_nodes_with_access(receipts: Mapping[str, Receipt], nodes: Sequence[str]
     return [name for name, receipt in receipts.items() if receipt.remaining_access or tasks.is_of_other_build(receipt)]
 
 
+def list_deleted_access(receipts: Mapping[str, Receipt]) -> list[str]:
+    """Return the users, tokens and permissions that have left the description, but still give access."""
+    return list(dict.fromkeys(name for receipt in receipts.values() for name in receipt.deleted_access))
+
+
 def _has_cluster_wide_access(receipt: Receipt) -> bool:
     """Return whether a root key, user or token remains. Each of them is valid on all nodes."""
     undescribed = [

@@ -15,7 +15,6 @@ from pvegen.describe.document.source import Source
 from pvegen.describe.load import LoadResult, load_description
 from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.messages.catalogue import make_user_error
-from pvegen.messages.errors import UserError
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.support import textfile
 from pvegen.targets import Targets
@@ -47,14 +46,6 @@ def open_built_folder(place: Path) -> BuiltFolder:
         raise make_user_error("review", "not_beside", path=path) from error
     except (OSError, ValueError) as error:
         raise make_user_error("review", "no_manifest", path=path, why=error) from error
-
-
-def load_previous_description(place: Path, targets: Targets) -> View | None:
-    """Returns the description that a cluster's folder was built from, or None if the folder records no usable one."""
-    try:
-        return load_recorded_description(open_built_folder(place).manifest, targets)
-    except UserError:
-        return None
 
 
 def load_recorded_description(manifest: Manifest, targets: Targets) -> View | None:

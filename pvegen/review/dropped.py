@@ -43,6 +43,11 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
     return [*memberships, *dropped, *(one for find in filter(None, finders) for one in find(old, new))]
 
 
+def decide_fate(one: ClusterObject, view: View) -> DroppedObject:
+    """Return what happens to an existing object that the description does not have."""
+    return _decide_fate(one, view, view.description, {other.name for other in list_cluster_objects(view)})
+
+
 def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
     """Return whether the new target no longer has this kind of object, such as an HA group, which becomes a rule."""
     collection = load_cluster_object_kinds().get(one.kind.table)

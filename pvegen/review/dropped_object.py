@@ -8,19 +8,22 @@ MANAGEMENT = "management"
 """The kind of an entry in the firewall's management IP set."""
 OPEN_PORT = "firewall.allow"
 """The kind of a rule that the key `allow` gave."""
+FIREWALL = "firewall"
+"""The kind and the name of the firewall as a whole."""
 MEMBER = "member"
 """The kind of a user's membership in a group. It belongs to the table `group`."""
 
-Fate = Literal["removed", "stays", "excepted", "undone", "installed", "not-undone"]
+Fate = Literal["removed", "stays", "excepted", "undone", "installed", "not-undone", "keeps-value"]
 
 
 class DroppedObject(NamedTuple):
     """An object that only the old description has.
 
-    - `kind`: a name from removal.toml, MEMBER, MANAGEMENT, "firewall.TABLE", or the key of a host table.
+    - `kind`: a name from removal.toml, a constant above, "firewall.TABLE", "option", or the key of a host table.
     - `name`: its name in plans.
     - `fate`: "removed" by the next plan; "stays" until it is removed manually; or "excepted", which stays on purpose.
       A host entry is "undone" by the next apply, stays "installed", or is a site's step, which is "not-undone".
+      An option "keeps-value".
     - `command`: removes it; empty if only the node knows the command.
     - `exclusive_tables`: the value of `tables` in [exclusive] with which a plan would remove it; empty if none would.
     - `nodes`: the nodes that lose a host entry.

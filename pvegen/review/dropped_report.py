@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import json
 import shlex
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
 from pvegen.messages import catalogue
 from pvegen.pve.firewall import FIREWALL_RULE
 from pvegen.pve.removal import load_removal_kinds
-from pvegen.review.dropped_object import OPEN_PORT, DroppedObject
+from pvegen.review.dropped_object import FIREWALL, OPEN_PORT, DroppedObject
 from pvegen.support.markdown import format_code_span
 
 _format = partial(catalogue.format_message, "dropped")
@@ -19,7 +19,17 @@ _ADVICE_WITHOUT_COMMAND = {FIREWALL_RULE: "firewall_rule", OPEN_PORT: "open_port
 
 def format_dropped_objects_as_text(dropped: Sequence[DroppedObject]) -> str:
     """Formats the notice for a terminal."""
-    return "\n".join("  " * level + line for level, line in _list_lines(dropped, catalogue.escape_unprintable))
+    return _indent(_list_lines(dropped, catalogue.escape_unprintable))
+
+
+def format_deleted_access(staying: Sequence[DroppedObject]) -> str:
+    """Formats the advice about users, tokens and permissions that still give access, for a terminal."""
+    lines = _explain_staying_objects(staying, catalogue.escape_unprintable)
+    return _indent([(0, _format("access")), *lines, (0, _format("access_except"))])
+
+
+def _indent(lines: Iterable[tuple[int, str]]) -> str:
+    return "\n".join("  " * level + line for level, line in lines)
 
 
 def format_dropped_objects_as_markdown(dropped: Sequence[DroppedObject]) -> str:
@@ -37,20 +47,30 @@ def _list_lines(dropped: Sequence[DroppedObject], quote: Callable[[str], str]) -
         if entries := [one for one in dropped if one.fate == fate]:
             yield 0, _format(fate.replace("-", "_"))
             yield from ((1, _format("on_nodes", name=quote(one.name), nodes=", ".join(one.nodes))) for one in entries)
-    for fate in ("removed", "excepted"):
+    for fate in ("removed", "excepted", "keeps-value"):
         if names := [one.name for one in dropped if one.fate == fate]:
-            yield 0, _format(fate)
+            yield 0, _format(fate.replace("-", "_"))
             yield from ((1, quote(name)) for name in names)
         if fate == "removed" and any((one.kind, one.fate) == ("sync", fate) for one in dropped):
             yield 0, _format("after_sync")
     if staying := [one for one in dropped if one.fate == "stays"]:
         yield 0, _format("stays")
-        for one in staying:
-            yield 1, _format("stays_active", name=quote(one.name))
-            yield from ((2, line) for line in _explain_manual_removal(one, quote))
-        if tables := list(dict.fromkeys(table for one in staying for table in one.exclusive_tables)):
-            yield 0, _format("automatic", table=quote("[exclusive]"))
-            yield 1, quote(f"tables = {json.dumps(tables)}")
+        yield from _explain_staying_objects(staying, quote)
+
+
+def _explain_staying_objects(
+    staying: Sequence[DroppedObject], quote: Callable[[str], str]
+) -> Iterator[tuple[int, str]]:
+    for one in staying:
+        if one.kind == FIREWALL:
+            yield 1, _format("firewall_enabled", table=quote("[firewall]"))
+            yield 2, quote("enable = false")
+            continue
+        yield 1, _format("stays_active", name=quote(one.name))
+        yield from ((2, line) for line in _explain_manual_removal(one, quote))
+    if tables := list(dict.fromkeys(table for one in staying for table in one.exclusive_tables)):
+        yield 0, _format("automatic", table=quote("[exclusive]"))
+        yield 1, quote(f"tables = {json.dumps(tables)}")
 
 
 def _explain_manual_removal(one: DroppedObject, quote: Callable[[str], str]) -> Iterator[str]:

@@ -337,6 +337,7 @@ class Renderer:
         ]
         lines += [f"  {call:<12} {text}" for call, text in self.list_actions(script)]
         lines += [f"  {text}" for text in self.list_options(script)]
+        lines.append(self.messages.format_plain_message("usage.rollback_scope"))
         return "\n".join(lines) + "\n"
 
     def list_actions(self, script: Script) -> list[tuple[str, str]]:

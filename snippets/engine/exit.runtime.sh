@@ -75,7 +75,12 @@ abort_run() {
     end_guard
     out "Bail out! $2"
     if [ -n "$log" ] && [ "$changes" -gt 0 ] && [ "$call" = apply ]; then
-        remark {{ m("end.remains", count=v("$changes"), log=v("$log"), again=v("$again")) }}
+        # rollback goes back to before the first apply, so it would undo all earlier runs too.
+        if [ -n "${is_first_apply:-}" ]; then
+            remark {{ m("end.remains", count=v("$changes"), log=v("$log"), again=v("$again")) }}
+        else
+            remark {{ m("end.remains_later", count=v("$changes"), log=v("$log")) }}
+        fi
     fi
     end "$1" {{ m("text.again", again=v("$again"), call=v("$call_typed$repeated_options")) }}
 }

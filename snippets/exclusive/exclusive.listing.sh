@@ -9,7 +9,7 @@ find_removals() {
     is_applying=''
     if [ "$phase $call" = 'want apply' ]; then is_applying=1; fi
     if removals=$(list_removal_facts |
-        declared=$harmless_options awk -v IsApplying="$is_applying" "$awk_harmless$awk_removals"); then
+        declared=$harmless_options awk -v IsApplying="$is_applying" "$awk_harmless$awk_object_names$awk_removals"); then
         return 0
     fi
     failed {{ fault("exclusive.unreadable") }} found "$removals" help {{ m("exclusive.unreadable_do") }}

@@ -54,14 +54,6 @@ function add_word(words, word) {
     return words == "" ? word : words " " word
 }
 
-function starts_with(text, start) {
-    return substr(text, 1, length(start)) == start
-}
-
-function ends_with(text, end) {
-    return length(text) > length(end) && substr(text, length(text) - length(end) + 1) == end
-}
-
 function add_object(name,    part) {
     if (name in IsListed) return
     IsListed[name] = 1
@@ -80,12 +72,6 @@ function add_object(name,    part) {
     } else if (name ~ /^token\// && match(name, /![^!]*$/)) {
         Object[name, "user"] = "user/" substr(name, 7, RSTART - 7)
     }
-}
-
-# A user name may contain "@" and "!", but a realm may not (user_regex and realm_regex in PVE::Auth::Plugin).
-function name_holder(holder) {
-    if (holder ~ /^@[^@]*$/) return "group/" substr(holder, 2)
-    return (holder ~ /![^@]*$/ ? "token/" : "user/") holder
 }
 
 function read_option(name, key, value,    members, count, i) {

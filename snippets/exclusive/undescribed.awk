@@ -100,20 +100,6 @@ function matches_exception(name,    i) {
     return 0
 }
 
-# "*" matches any text. No other character is special.
-function matches_pattern(text, pattern,    parts, count, i, at) {
-    count = split(pattern, parts, "[*]")
-    if (!starts_with(text, parts[1])) return 0
-    text = substr(text, length(parts[1]) + 1)
-    for (i = 2; i < count; i++) {
-        if (parts[i] == "") continue
-        at = index(text, parts[i])
-        if (!at) return 0
-        text = substr(text, at + length(parts[i]))
-    }
-    return ends_with(" " text, parts[count])
-}
-
 # The tool that manages an excepted group also manages its members. They leave it only with their user.
 function is_in_excepted_group(name) {
     return name ~ /^member\// && matches_exception(Object[name, "group"])

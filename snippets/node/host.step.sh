@@ -18,7 +18,8 @@ step_host() {
     need_cluster_build {{ cluster_build }}
 {% endif %}
 {% if lists_objects %}
-    # The plan of a later script names those of these objects that it no longer describes.
+    # A later script names those that it no longer describes. Users, tokens and permissions are recorded in
+    # /etc/pve/pvegen-described.
     set_described_objects {{ (described_objects + [""]) | join("\n") | heredoc }}
 {% endif %}
 }

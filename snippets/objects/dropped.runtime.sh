@@ -1,48 +1,68 @@
-# --- Objects that the last applied script has described, and this one does not. "git revert" also reverts the built
-# scripts, so only the node knows them
+# --- Objects that an applied script has described, and this one does not. "git revert" also reverts the built scripts,
+# so only the nodes know them: the first node has its last script, and the cluster has a record of all users, tokens and
+# permissions that were described and still exist
+
+access_record=/etc/pve/pvegen-described
+
+# shellcheck disable=SC2016 # awk text
+awk_object_names={{ awk("shared/object_names") }}
+# shellcheck disable=SC2016 # awk text
+awk_dropped_objects={{ awk("objects/dropped") }}
 
 # set_described_objects <<END: reads the names of this script's cluster-wide objects. A line "all PREFIX" says that
-# apply removes the other objects with this prefix.
+# apply removes the other objects with this prefix, and "except PATTERN" leaves objects to another tool.
 set_described_objects() {
-    if [ -n "$plan_to" ]; then described_objects=$(cat); fi
+    described_objects=$(cat)
+    # apply replaces the last script before its first step.
+    last_objects=$(sed -n '/^    set_described_objects <</,/^END$/{ /^END$/q; /^ /!p; }' "$(existing "$state_dir/newest.sh")")
 }
 
-# list_dropped_objects: prints the name of each object that is no longer described, and that $planned_changes does not
-# remove. Only the first node's script has objects.
-list_dropped_objects() {
+# judge_dropped_objects: prints the verdicts of the awk program above. Only the first node's script has objects.
+judge_dropped_objects() {
     if [ -z "${described_objects+set}" ]; then return 0; fi
+    if [ -z "$described_objects$last_objects" ] && [ ! -e "$access_record" ] && [ ! -e "$state_dir/described" ]; then
+        return 0
+    fi
     {
-        printf '%s\n' "$described_objects"
-        printf '%s\n' "$planned_changes" | sed -n 's/^change [^ ]* removal /with /; s,/|,/,; /^with /p'
-    } | awk '
-        function has_covered_prefix(name,    prefix) {
-            for (prefix in is_covered) if (index(name, prefix) == 1) return 1
-            return 0
-        }
-        # An object stands for its parts, such as the rules of a firewall group, or the groups of a user.
-        part == "" && $1 == "with" {
-            is_handled[$2]
-            is_covered[$2 "/"]
-        }
-        part == "" && $1 == "all" { is_covered[$2] }
-        part == "" { is_handled[$0]; next }
-        /^    set_described_objects <</ { is_inside = 1; next }
-        is_inside && /^END$/ { exit }
-        is_inside && $1 != "all" && !($0 in is_handled) && !has_covered_prefix($0) {
-            print
-            is_covered[$0 "/"]    # the names are sorted, so its parts follow
-        }
-    ' - part=last "$(existing "$state_dir/newest.sh")"
+        printf '%s\n' "$described_objects" | sed 's/^/described /'
+        printf '%s\n' "$last_objects" | sed 's/^/last /'
+        sed 's/^/recorded /' "$(existing "$access_record")" "$(existing "$state_dir/described")"
+        printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
+        if list_present_objects; then echo complete; fi
+    } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" "$awk_object_names$awk_dropped_objects"
 }
 
-# explain_dropped_objects: prints a warning for each line of list_dropped_objects.
+# list_present_objects: prints the entries of user.cfg, and the sections of other files. Fails unless all could be read.
+list_present_objects() {
+    # While /etc/pve is not mounted, every file seems to be missing.
+    pmxcfs_is_up || return 1
+    user_entries=$(read_user_entries) || return 1
+    # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
+    printf '%s\n' "$user_entries" | perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' ||
+        return 1
+    for section_file in storage.cfg domains.cfg jobs.cfg; do
+        read_sections "/etc/pve/$section_file" | sed "s/^/$section_file /"
+    done
+    pmxcfs_is_up
+}
+
+# find_dropped_objects: sets $dropped_objects to the verdicts "access NAME" and "stays NAME", for the output, the plan
+# and the receipt. They are no results of a step, so they do not change the exit status.
+find_dropped_objects() {
+    dropped_objects=$(judge_dropped_objects | sed '/^record /d')
+}
+
+# explain_dropped_objects: prints a warning for each of them.
 explain_dropped_objects() {
-    list_dropped_objects | while read -r dropped_name; do
-        printf '%s\n' {{ m("plan.dropped", name=v("$dropped_name")) }}
+    printf '%s\n' "$dropped_objects" | while read -r dropped_verdict dropped_name; do
+        case $dropped_verdict in
+            access) printf '%s\n' {{ m("plan.dropped_access", name=v("$dropped_name")) }} ;;
+            stays) printf '%s\n' {{ m("plan.dropped", name=v("$dropped_name")) }} ;;
+        esac
     done
 }
 
-# warn_of_dropped_objects: outputs those warnings after a plan has been saved. With --quiet, only the plan has them.
+# warn_of_dropped_objects: outputs those warnings after the steps. With --quiet, only the plan and the receipt have them.
 warn_of_dropped_objects() {
-    if [ -z "$quiet" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
+    if [ -z "$quiet" ] && [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
 }

@@ -30,7 +30,7 @@ SOURCES = {
             FEEDS: f"""disks/empty-disks.guests.sh membership/join-storages.sh
                 membership/joining.sh objects/objects.values.sh storage/storage-health.sh
                 acme/acme-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh pvegen/probe/probe.sh
-                firewall/firewall.traffic.sh""",
+                firewall/firewall.traffic.sh objects/dropped.runtime.sh objects/dropped.awk""",
             "names objects by their file, for cluster_values": """acme/acme-credentials.sh
                 acme/acme-domains.sh acme/acme.sh objects/cluster.sh
                 objects/objects.present-values.sh collections/prerequisites.sh

@@ -12,6 +12,7 @@ from helpers import workstation
 from helpers.awk_support import AWKS, get_awk_command
 from helpers.runtime_support import read_chapters
 from pvegen.pve.removal import list_exclusive_tables
+from pvegen.shell.awk import quote_awk_program
 from pvegen.tables.exclusive.plan import plan_exclusive_step
 
 ACCESS = ("user", "group", "token", "role", "acl")
@@ -76,6 +77,7 @@ class Cluster:
         script = "\n".join(
             [
                 read_chapters("exclusive", "objects"),
+                f"awk_object_names={quote_awk_program('shared/object_names')}",
                 "pmxcfs_is_up() { [ -L /etc/pve/local ]; }",
                 "failed() { :; }",
                 f'awk() {{ command {shlex.join(get_awk_command(self.awk))} "$@"; }}',

@@ -85,7 +85,7 @@ def test_the_plan_of_a_reverted_build_names_the_user_that_stays(make: Make) -> N
     box = make(ONE + PETR)
     box.put(OLD, support.build(ONE)["pve1"])
     support.apply(box).expect(0)
-    [note] = [line for line in make_plan(box, path=OLD).splitlines() if line.startswith("note undescribed: ")]
+    [note] = [line for line in make_plan(box, path=OLD).splitlines() if line.startswith("warning undescribed: ")]
     assert "user/petr@pve" in note
     support.apply(box, "--take-back", path=OLD).expect(0)
     assert "petr@pve" in box.read("/etc/pve/user.cfg")

@@ -51,6 +51,11 @@ def test_check_apply_verify_and_rollback_print_readable_text_on_a_terminal() -> 
         assert "\nChanges already made: " in done.stdout
         assert "to undo them: sh /root/pve1.sh rollback" in " ".join(done.stdout.split())
         assert re.search(r"\nnot ok \d+ - create: create cluster mypve\nBail out! ", box.read(LOG))
+        # From the second apply on, rollback would undo more than this run.
+        box.run("echo Etc/UTC >/etc/timezone").check()
+        done = run_on_console(box, "apply --overwrite")
+        assert done.status == 1 and "\nChanges already made: " in done.stdout and "rollback" not in done.stdout
+        assert "Fix the problem or revert the description" in " ".join(done.stdout.split())
         box.run("mv /usr/bin/pvecm.real /usr/bin/pvecm").check()
 
         done = run_on_console(box, "apply")

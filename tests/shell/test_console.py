@@ -48,6 +48,7 @@ UNWRAPPED_MESSAGES = {
     "files.present_content",
     "lock.holder",
     "plan.dropped",
+    "plan.dropped_access",
     "plan.firewall_trial",
     "plan.join_finish",
     "plan.join_replaces",

@@ -7,7 +7,6 @@ import shlex
 from pathlib import Path
 
 import pytest
-from helpers import workstation
 from helpers.awk_support import AWKS
 from helpers.runtime_support import read_chapters, run_runtime
 
@@ -95,50 +94,3 @@ def test_described_values_of_an_object_are_not_hidden(step: str, differences: st
         make_thing; filter_recorded_changes; printf %s "$planned_changes\""""
     )
     assert plan.count("key=7") == shown and SECRET not in plan
-
-
-BASE = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
-GROUP = '[[group]]\nname = "ops"\n'
-USER = '[[user]]\nname = "ben@pve"\n'
-ACL = '[[acl]]\npath = "/"\ngroups = ["ops"]\nroles = ["PVEAuditor"]\n'
-FIREWALL = '[firewall]\nmanagement = ["10.0.0.0/24"]\n'
-PORT = "firewall/group/pvegen/IN_ACCEPT_-p_tcp_-dport_80"
-RULES = '[[firewall.group]]\nname = "web"\nrule = [{ type = "in", action = "ACCEPT" }]\n'
-
-
-def list_dropped(folder: Path, old: str, new: str, changes: str = "", node: int = 0) -> list[str]:
-    """Returns the objects that the plan of the new description names, after the old one has been applied."""
-    earlier = workstation.render_scripts(workstation.load_view_from_text(BASE + old, folder))[0].text
-    script = workstation.render_scripts(workstation.load_view_from_text(BASE + new, folder))[node].text
-    (folder / "newest.sh").write_text(earlier)
-    call = script.partition("\nstep_host() {")[2].partition("\n}\n")[0].partition("    set_described_objects")
-    setup = f"state_dir={folder} plan_to=x planned_changes={shlex.quote(changes)}\n"
-    return run_runtime(f"{setup}{call[1]}{call[2]}\nlist_dropped_objects").splitlines()
-
-
-@pytest.mark.not_quick
-@pytest.mark.parametrize(
-    ("old", "new", "dropped"),
-    [
-        (USER, "", ["user/ben@pve"]),
-        (USER, USER + GROUP, []),
-        (FIREWALL + 'allow = ["80/tcp"]\n', FIREWALL, [PORT]),
-        (FIREWALL + 'allow = ["80/tcp"]\n', FIREWALL + "allow = []\n", []),
-        (GROUP + ACL, GROUP, ["acl//:@ops:PVEAuditor"]),
-        (GROUP + ACL, GROUP + ACL.replace("Auditor", "VMUser"), []),
-        (GROUP + USER + 'groups = ["ops"]\n', GROUP + USER, ["user/ben@pve/group/ops"]),
-        (GROUP + USER + 'groups = ["ops"]\n', GROUP + USER + "groups = []\n", []),
-    ],
-)
-def test_objects_that_stay_active_are_named(tmp_path: Path, old: str, new: str, dropped: list[str]) -> None:
-    assert list_dropped(tmp_path, old, new) == dropped
-
-
-def test_objects_that_the_plan_removes_are_not_named(tmp_path: Path) -> None:
-    old, new = FIREWALL + RULES + GROUP + USER + 'groups = ["ops"]\n', FIREWALL + GROUP
-    changes = "change exclusive removal user/ben@pve\nchange firewall removal firewall/group/web\n"
-    assert len(list_dropped(tmp_path, old, new)) == 2 and list_dropped(tmp_path, old, new, changes) == []
-
-
-def test_a_node_that_is_no_longer_the_first_names_nothing(tmp_path: Path) -> None:
-    assert list_dropped(tmp_path, USER, USER, node=1) == []

@@ -115,6 +115,14 @@ def test_the_last_line_says_where_access_remains(
     assert all(host.list_calls().values()) and "apply failed" not in result.stdout
 
 
+@pytest.mark.parametrize(("call", "status"), [("apply", 4), ("verify", 1)])
+def test_the_last_line_names_a_deleted_permission(host: MockSshWorkstation, call: str, status: int) -> None:
+    set_result(host, "pve1", call, 0, "access acl//:@ops:PVEAdmin\nstays storage/data")
+    result = host.run(call)
+    assert result.returncode == status and "pveum acldel / --groups ops" in " ".join(result.stdout.split()), result
+    assert get_last_line(result).startswith("Access remains for: acl//:@ops:PVEAdmin.")
+
+
 def test_a_missing_password_is_no_remaining_access(tmp_path: Path) -> None:
     host = MockSshWorkstation(tmp_path)
     task = "point not ok - user/eve@pve # TODO by hand: sh pve1.sh secret user/eve@pve"

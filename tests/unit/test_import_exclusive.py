@@ -23,6 +23,12 @@ def test_table_is_only_offered_by_default(tmp_path: Path) -> None:
     assert "--exclusive" in (tmp_path / "cluster.toml").read_text("utf-8")
 
 
+def test_recorded_access_that_cannot_be_described_is_excepted_without_exclusive_tables(tmp_path: Path) -> None:
+    users = [f"account user:{name}:1:0::::" for name in ("anna@pve", "eva@gone", "ben@gone")]
+    recorded = [f"described-access user/{name}" for name in ("anna@pve", "eva@gone", "removed@pve")]
+    assert import_facts(tmp_path, *users, *recorded, exclusive=False)["exclusive"] == {"except": ["user/eva@gone"]}
+
+
 def test_described_and_built_in_objects_need_no_exception(tmp_path: Path) -> None:
     found = import_facts(
         tmp_path,

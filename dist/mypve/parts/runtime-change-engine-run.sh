@@ -34,10 +34,14 @@ begin_changes() {
     exec 8>>"$log"
     printf '\n# %s %s %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$node" "$call${overwrite:+ --overwrite}" >&8
     begin_network_run
+    if [ ! -e "$state_dir/index" ]; then is_first_apply=yes; fi
     open_store
     forget_receipts
     guard_killed_step
-    if [ "$call" = apply ]; then record_build; fi
+    if [ "$call" = apply ]; then
+        record_described_access
+        record_build
+    fi
 }
 
 # restore_output: reopens the log and the run's standard output in a signal handler, which inherits the redirections of

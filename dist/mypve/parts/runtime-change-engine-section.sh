@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0869744552871e2002e4f880f1c09cddb03b92ab23c6dd3ef50b2e5fea1759b8
+# HANDS 910fe20d9aa42df914cf6796579b2ed5a79a8b427b0716014851429df3384994
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

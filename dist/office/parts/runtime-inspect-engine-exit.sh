@@ -75,7 +75,12 @@ abort_run() {
     end_guard
     out "Bail out! $2"
     if [ -n "$log" ] && [ "$changes" -gt 0 ] && [ "$call" = apply ]; then
-        remark "Changes already made: $changes. Full log: $log; to undo them: sh $again rollback"
+        # rollback goes back to before the first apply, so it would undo all earlier runs too.
+        if [ -n "${is_first_apply:-}" ]; then
+            remark "Changes already made: $changes. Full log: $log; to undo them: sh $again rollback"
+        else
+            remark "Changes already made: $changes. Full log: $log. Fix the problem or revert the description, then apply again."
+        fi
     fi
     end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
 }

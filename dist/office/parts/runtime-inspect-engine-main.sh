@@ -73,7 +73,9 @@ END
     run_steps
     subtest_end
     out "1..$top"
-    if [ -n "$plan_to" ]; then save_plan; fi
+    # An object that this run has removed leaves the record.
+    if [ "$call" = apply ]; then record_described_access; fi
+    if [ -n "$plan_to" ]; then save_plan; else find_dropped_objects && warn_of_dropped_objects; fi
     finish
 }
 

@@ -18,7 +18,7 @@ print_plan() {
         TapKind == "summary" && sub(/: /, " ", TapText) { print "step", TapText }
         TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
-    explain_dropped_objects | sed 's/^/note undescribed: /'
+    explain_dropped_objects | sed 's/^/warning undescribed: /'
     printf '%s\n' "$planned_changes"
 }
 

@@ -1,49 +1,239 @@
-# --- Objects that the last applied script has described, and this one does not. "git revert" also reverts the built
-# scripts, so only the node knows them
+# --- Objects that an applied script has described, and this one does not. "git revert" also reverts the built scripts,
+# so only the nodes know them: the first node has its last script, and the cluster has a record of all users, tokens and
+# permissions that were described and still exist
+
+access_record=/etc/pve/pvegen-described
+
+# shellcheck disable=SC2016 # awk text
+awk_object_names='
+# --- shared/object_names.awk
+# The names of cluster-wide objects in plans, and the patterns of "except" in [exclusive].
+
+function starts_with(text, start) {
+    return substr(text, 1, length(start)) == start
+}
+
+function ends_with(text, end) {
+    return length(text) > length(end) && substr(text, length(text) - length(end) + 1) == end
+}
+
+# "*" matches any text. No other character is special.
+function matches_pattern(text, pattern,    parts, count, i, at) {
+    count = split(pattern, parts, "[*]")
+    if (count == 1) return text == pattern
+    if (!starts_with(text, parts[1])) return 0
+    text = substr(text, length(parts[1]) + 1)
+    for (i = 2; i < count; i++) {
+        if (parts[i] == "") continue
+        at = index(text, parts[i])
+        if (!at) return 0
+        text = substr(text, at + length(parts[i]))
+    }
+    return ends_with(" " text, parts[count])
+}
+
+# Returns the name of the group, token or user that holds a permission. A user name may contain "@" and "!", but a realm
+# may not (user_regex and realm_regex in PVE::Auth::Plugin).
+function name_holder(holder) {
+    if (holder ~ /^@[^@]*$/) return "group/" substr(holder, 2)
+    return (holder ~ /![^@]*$/ ? "token/" : "user/") holder
+}
+'
+# shellcheck disable=SC2016 # awk text
+awk_dropped_objects='
+# --- objects/dropped.awk
+# Judges the objects that earlier scripts have described. For each, it prints those of these lines that apply:
+#   record NAME   a user, token or permission that a later script must know
+#   access NAME   it is no longer described, and still gives access
+#   stays NAME    any other object that the last script has described, that this one does not, and that stays
+#
+# The input:
+#   described NAME, described all PREFIX, described except PATTERN    this script'\''s lines of set_described_objects
+#   last NAME, recorded NAME    the objects of the last script, in sorted order, and those of the record
+#   planned NAME                the plan removes this object
+#   TYPE:FIELD:...              an entry of user.cfg
+#   FILE ID TYPE [KEY VALUE]    a section of a file in /etc/pve
+#   complete                    these files could be read
+#
+# Now is the time in seconds. IsChecking is set if apply has yet to make its changes.
+
+$1 == "described" && $2 == "all" { IsReplaced[$3] = 1 }
+$1 == "described" && $2 == "except" { Patterns[++PatternCount] = $3 }
+$1 == "described" && NF == 2 { IsDescribed[$2] = 1 }
+$1 == "last" { IsLast[$2] = 1 }
+$1 ~ /^(described|last|recorded)$/ && NF == 2 && !($2 in IsListed) { IsListed[$2] = 1; Names[++NameCount] = $2 }
+$1 == "planned" { sub(/\/[|]/, "/"); IsPlanned[$2] = IsReplaced[$2 "/"] = 1 }
+$1 ~ /^[a-z]+:/ { read_entry($0) }
+$1 == "storage.cfg" { Exists["storage/" $2] = 1 }
+$1 == "domains.cfg" { Exists["realm/" $2] = 1 }
+$1 == "jobs.cfg" { Exists["job/" $2] = HasNamedJobs = 1 }
+$1 == "domains.cfg" && $4 == "sync-defaults-options" { IsSynced[$2] = 1 }
+$1 == "jobs.cfg" && $3 == "realm-sync" && $4 == "realm" { IsSynced[$5] = 1 }
+$0 == "complete" { IsComplete = 1 }
+
+# Follows parse_user_config in PVE::AccessControl.
+function read_entry(line,    field, name, items, count, i) {
+    split(line, field, ":")
+    name = field[1] "/" field[2]
+    Exists[name] = 1
+    if (field[1] == "user") IsEnabled[name] = field[3] !~ /^0?$/ && !has_expired(field[4])
+    if (field[1] == "token") {
+        IsEnabled[name] = !has_expired(field[3])
+        HasOwnPermissions[name] = field[4] !~ /^0?$/
+    }
+    if (field[1] == "group") Members[name] = field[3]
+    count = split(field[1] == "group" ? field[3] : field[1] == "acl" ? field[4] : "", items, /[,; ]+/)
+    for (i = 1; i <= count; i++) {
+        if (field[1] == "group") Exists["user/" items[i] "/" name] = 1
+        else add_permissions("acl/" field[3] ":" items[i], field[5])
+    }
+}
+
+function add_permissions(start, role_list,    roles, i) {
+    for (i = split(role_list, roles, /[,; ]+/); i > 0; i--) Exists[start ":" roles[i]] = 1
+}
+
+function has_expired(time) {
+    return time + 0 > 0 && time + 0 < Now + 0
+}
+
+# A user name contains no "/", so a longer name is that of a membership.
+function is_access_object(name) {
+    return name ~ /^(token|acl)\// || name ~ /^user\/[^\/]*$/
+}
+
+# Returns the user of a token, the holder of a permission, or "".
+function get_owner(name,    parts) {
+    if (name ~ /^token\// && match(name, /![^!]*$/)) return "user/" substr(name, 7, RSTART - 7)
+    return name ~ /^acl\// && split(name, parts, ":") == 3 ? name_holder(parts[2]) : ""
+}
+
+function is_excepted(name,    i) {
+    if (name == "") return 0
+    for (i = 1; i <= PatternCount; i++) if (matches_pattern(name, Patterns[i])) return 1
+    return is_excepted(get_owner(name))
+}
+
+# Before Proxmox VE 7.1, a backup job is in another file. The files of all further kinds are not read.
+function is_gone(name) {
+    if (!IsComplete || name in Exists) return 0
+    return name ~ /^(user|token|acl|group|role|pool|storage|realm)\// || name ~ /^job\// && HasNamedJobs
+}
+
+function is_replaced(name,    prefix) {
+    for (prefix in IsReplaced) if (starts_with(name, prefix)) return 1
+    return 0
+}
+
+# Follows check_user_enabled and verify_token in PVE::AccessControl. root@pam exists even without an entry.
+function can_log_in(name,    members, i) {
+    if (name ~ /^group\//) {
+        for (i = split(Members[name], members, /[,; ]+/); i > 0; i--) if (can_log_in("user/" members[i])) return 1
+        return 0
+    }
+    if (!(name in Exists)) return name == "user/root@pam"
+    return IsEnabled[name] && (name ~ /^user\// || can_log_in(get_owner(name)))
+}
+
+# root@pam has all privileges anyway, and a token without privilege separation has those of its user.
+function gives_access(name,    holder, realm) {
+    if (name ~ /^acl\//) {
+        holder = get_owner(name)
+        if (name ~ /:NoAccess$/ || holder == "user/root@pam") return 0
+        return can_log_in(holder) && (holder !~ /^token\// || HasOwnPermissions[holder])
+    }
+    realm = name
+    sub(/.*@/, "", realm)
+    return can_log_in(name) && !(name ~ /^user\// && realm in IsSynced)
+}
+
+function is_remaining_access(name) {
+    if (!(name in IsListed) || name in IsDescribed || !is_access_object(name) || !(name in Exists)) return 0
+    return gives_access(name)
+}
+
+# A user or token stands for its tokens and permissions, because they go with it.
+function goes_with_owner(name,    owner) {
+    owner = get_owner(name)
+    return owner != "" && (owner in IsPlanned || is_remaining_access(owner) || goes_with_owner(owner))
+}
+
+function judge(name) {
+    if (name in IsDescribed) {
+        if (is_access_object(name)) print "record", name
+        return
+    }
+    if (is_gone(name)) return
+    if (is_excepted(name)) {
+        IsReplaced[name "/"] = 1
+        return
+    }
+    if (is_access_object(name)) print "record", name
+    if (goes_with_owner(name) || IsChecking && (name in IsPlanned || is_replaced(name))) return
+    if (is_remaining_access(name)) print "access", name
+    else if (name in IsLast && !(name in IsPlanned) && !is_replaced(name)) print "stays", name
+    # An object stands for its parts, such as the rules of a firewall group, or the groups of a user. They follow it.
+    if (name !~ /^(acl|pool)\//) IsReplaced[name "/"] = 1
+}
+
+END { for (Number = 1; Number <= NameCount; Number++) judge(Names[Number]) }
+'
 
 # set_described_objects <<END: reads the names of this script's cluster-wide objects. A line "all PREFIX" says that
-# apply removes the other objects with this prefix.
+# apply removes the other objects with this prefix, and "except PATTERN" leaves objects to another tool.
 set_described_objects() {
-    if [ -n "$plan_to" ]; then described_objects=$(cat); fi
+    described_objects=$(cat)
+    # apply replaces the last script before its first step.
+    last_objects=$(sed -n '/^    set_described_objects <</,/^END$/{ /^END$/q; /^ /!p; }' "$(existing "$state_dir/newest.sh")")
 }
 
-# list_dropped_objects: prints the name of each object that is no longer described, and that $planned_changes does not
-# remove. Only the first node's script has objects.
-list_dropped_objects() {
+# judge_dropped_objects: prints the verdicts of the awk program above. Only the first node's script has objects.
+judge_dropped_objects() {
     if [ -z "${described_objects+set}" ]; then return 0; fi
+    if [ -z "$described_objects$last_objects" ] && [ ! -e "$access_record" ] && [ ! -e "$state_dir/described" ]; then
+        return 0
+    fi
     {
-        printf '%s\n' "$described_objects"
-        printf '%s\n' "$planned_changes" | sed -n 's/^change [^ ]* removal /with /; s,/|,/,; /^with /p'
-    } | awk '
-        function has_covered_prefix(name,    prefix) {
-            for (prefix in is_covered) if (index(name, prefix) == 1) return 1
-            return 0
-        }
-        # An object stands for its parts, such as the rules of a firewall group, or the groups of a user.
-        part == "" && $1 == "with" {
-            is_handled[$2]
-            is_covered[$2 "/"]
-        }
-        part == "" && $1 == "all" { is_covered[$2] }
-        part == "" { is_handled[$0]; next }
-        /^    set_described_objects <</ { is_inside = 1; next }
-        is_inside && /^END$/ { exit }
-        is_inside && $1 != "all" && !($0 in is_handled) && !has_covered_prefix($0) {
-            print
-            is_covered[$0 "/"]    # the names are sorted, so its parts follow
-        }
-    ' - part=last "$(existing "$state_dir/newest.sh")"
+        printf '%s\n' "$described_objects" | sed 's/^/described /'
+        printf '%s\n' "$last_objects" | sed 's/^/last /'
+        sed 's/^/recorded /' "$(existing "$access_record")" "$(existing "$state_dir/described")"
+        printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
+        if list_present_objects; then echo complete; fi
+    } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" "$awk_object_names$awk_dropped_objects"
 }
 
-# explain_dropped_objects: prints a warning for each line of list_dropped_objects.
+# list_present_objects: prints the entries of user.cfg, and the sections of other files. Fails unless all could be read.
+list_present_objects() {
+    # While /etc/pve is not mounted, every file seems to be missing.
+    pmxcfs_is_up || return 1
+    user_entries=$(read_user_entries) || return 1
+    # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
+    printf '%s\n' "$user_entries" | perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' ||
+        return 1
+    for section_file in storage.cfg domains.cfg jobs.cfg; do
+        read_sections "/etc/pve/$section_file" | sed "s/^/$section_file /"
+    done
+    pmxcfs_is_up
+}
+
+# find_dropped_objects: sets $dropped_objects to the verdicts "access NAME" and "stays NAME", for the output, the plan
+# and the receipt. They are no results of a step, so they do not change the exit status.
+find_dropped_objects() {
+    dropped_objects=$(judge_dropped_objects | sed '/^record /d')
+}
+
+# explain_dropped_objects: prints a warning for each of them.
 explain_dropped_objects() {
-    list_dropped_objects | while read -r dropped_name; do
-        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
+    printf '%s\n' "$dropped_objects" | while read -r dropped_verdict dropped_name; do
+        case $dropped_verdict in
+            access) printf '%s\n' "$dropped_name is no longer described, but still gives access. Remove it, or add it to except in [exclusive]." ;;
+            stays) printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface." ;;
+        esac
     done
 }
 
-# warn_of_dropped_objects: outputs those warnings after a plan has been saved. With --quiet, only the plan has them.
+# warn_of_dropped_objects: outputs those warnings after the steps. With --quiet, only the plan and the receipt have them.
 warn_of_dropped_objects() {
-    if [ -z "$quiet" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
+    if [ -z "$quiet" ] && [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7662b31efbe1718b607e6586e2967d34af9b9fe366c3911850a1e02c038375cf'
+digest='9f6f4d342322a03b711dcf59f71d10e9cace46f100d99c1633261df9f3c23df2'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ea7bfea12be6ad7a126f32b20113c1a2aaf7a75cb1137dcd58d400e06c7d4196'
+digest='09474746bbaa7dc0248d8b92ee9f25edba86c22f81b20f42178dbfe4e528a9e0'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

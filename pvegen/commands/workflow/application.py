@@ -188,11 +188,13 @@ def _has_changes(plans: Mapping[str, SavedPlan]) -> bool:
 
 
 def _merge_receipts(earlier: Mapping[str, Receipt], later: Mapping[str, Receipt]) -> dict[str, Receipt]:
-    """Return each node's latest receipt, with the changed steps of both runs."""
+    """Return each node's latest receipt, with the changed steps of both runs and the leftovers of the first."""
     merged = dict(earlier)
     for node, receipt in later.items():
-        steps = receipt.changed_steps | merged.get(node, receipt).changed_steps
-        merged[node] = replace(receipt, changed_steps=steps)
+        first = merged.get(node, receipt)
+        merged[node] = replace(
+            receipt, changed_steps=receipt.changed_steps | first.changed_steps, leftovers=first.leftovers
+        )
     return merged
 
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from pvegen.build import build_clusters
+from pvegen.build import build_clusters, list_dropped_since_build
 from pvegen.commands.member_password import prompt_member_password
 from pvegen.commands.workflow import workflow_error, workflow_message
 from pvegen.commands.workflow.findings import format_findings
@@ -18,6 +18,7 @@ from pvegen.messages.catalogue import escape_unprintable
 from pvegen.messages.errors import UserError
 from pvegen.output.manifest import MANIFEST, hash_description
 from pvegen.output.parts import GITIGNORE
+from pvegen.pve.removal import ACCESS_KINDS
 from pvegen.remote.nodes import Node, load_cluster
 from pvegen.remote.receipt_files import save_receipts
 from pvegen.remote.session import Session
@@ -25,6 +26,8 @@ from pvegen.remote.ssh import Ssh
 from pvegen.results.built import get_build_folder, load_build
 from pvegen.results.plans.parser import SavedPlan
 from pvegen.review.built_folder import open_built_folder
+from pvegen.review.dropped_object import DroppedObject
+from pvegen.review.dropped_report import format_dropped_objects_as_text
 from pvegen.support.wrapping import print_wrapped
 from pvegen.targets import Targets
 
@@ -40,11 +43,13 @@ class UnreachableNodes(UserError):
 class Deployment:
     """A cluster that has just been built, on whose nodes one command runs several actions.
 
-    `names` are the selected nodes, in run order.
+    `names` are the selected nodes, in run order. `dropped` is what only the previous build has.
     """
 
-    def __init__(self, request: Request, view: View, folder: Path) -> None:
-        self.request = request
+    def __init__(
+        self, request: Request, view: View, targets: Targets, folder: Path, dropped: Sequence[DroppedObject]
+    ) -> None:
+        self.request, self.view, self.targets, self.dropped = request, view, targets, dropped
         self._description_checksum = hash_description(view)
         self.cluster = load_cluster(folder, request.hosts, Ssh)
         self.build = load_build(folder)
@@ -141,6 +146,7 @@ def build_deployment(request: Request, view: View, targets: Targets) -> Deployme
         previous_snippets = open_built_folder(folder).manifest.snippets
     if previous_snippets and request.snippets is None:
         raise workflow_error("snippets_missing", folder=folder, files=", ".join(previous_snippets))
+    dropped = list_dropped_since_build(folder.parent, view, targets)
     build_clusters(
         [view],
         folder.parent,
@@ -151,4 +157,7 @@ def build_deployment(request: Request, view: View, targets: Targets) -> Deployme
         parts_only=(folder / GITIGNORE).is_file(),
         brief=True,
     )
-    return Deployment(request, view, folder)
+    # The plan shows what is undone or removed, and the nodes know what still gives access.
+    if staying := [one for one in dropped if one.fate not in ("undone", "removed") and one.kind not in ACCESS_KINDS]:
+        print(format_dropped_objects_as_text(staying), end="\n\n")
+    return Deployment(request, view, targets, folder, dropped)

@@ -6,15 +6,16 @@ from collections.abc import Mapping
 
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
+from pvegen.commands.workflow.leftovers import add_leftover_count, print_access_advice
 from pvegen.messages import errors
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
-from pvegen.remote.outcome import Outcome
+from pvegen.remote.outcome import Outcome, add_deleted_access
 from pvegen.remote.receipt_files import list_outdated_nodes
-from pvegen.remote.remaining_access import list_members_left_behind, list_nodes_with_access
+from pvegen.remote.remaining_access import list_deleted_access, list_members_left_behind, list_nodes_with_access
 from pvegen.results.receipts import tasks
 from pvegen.results.receipts.parser import Receipt
-from pvegen.results.receipts.summary import Summary, summarize_receipts
+from pvegen.results.receipts.summary import ACCESS_REMOVAL, Summary, summarize_receipts
 from pvegen.results.receipts.text_report import format_remarks, format_status_tables, format_verdict
 from pvegen.support.wrapping import print_wrapped
 
@@ -43,7 +44,11 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
     if outcome.status == 0 and deployment.is_description_edited():
         file, command = deployment.request.file, deployment.request.format_command("apply")
         outcome = Outcome(workflow_message("left_edit", file=file, command=command), errors.EXIT_CHANGES)
-    return _add_remaining_access(outcome, deployment, receipts, applied or {})
+    outcome = add_leftover_count(outcome, deployment, [*receipts.values(), *(applied or {}).values()])
+    outcome = _add_remaining_access(outcome, deployment, receipts, applied or {})
+    deleted = list_deleted_access(receipts)
+    print_access_advice(deployment, deleted)
+    return add_deleted_access(outcome, deleted)
 
 
 def _print_cluster_findings(deployment: Deployment, summary: Summary) -> None:
@@ -58,7 +63,7 @@ def _describe_healthy_nodes(deployment: Deployment, summary: Summary) -> Outcome
     """Return the outcome if the verified nodes have passed, but the cluster cannot be called complete."""
     if others := [name for name in summary.nodes if name not in deployment.names]:
         return Outcome(workflow_message("healthy_part", nodes=", ".join(deployment.names), others=", ".join(others)), 0)
-    for remark in format_remarks(summary.next_actions, summary):
+    for remark in format_remarks([one for one in summary.next_actions if one.code != ACCESS_REMOVAL], summary):
         print_wrapped(f"  {deployment.advice.convert(remark)}")
     return Outcome(format_verdict(summary), errors.EXIT_CHANGES)
 

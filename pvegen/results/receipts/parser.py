@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from pvegen.pve.removal import ACCESS_KINDS
 from pvegen.results.digest import compute_short_digest
 from pvegen.support import textfile
 
@@ -47,6 +48,8 @@ class Receipt:
     - `manual`: actions left to the administrator, such as entering a password.
     - `removals`: the undescribed objects that only a plan can remove.
     - `remaining_access`: the accounts and keys that are not described, but still work.
+    - `deleted_access`: the users, tokens and permissions that an earlier script described, and that still give access.
+    - `leftovers`: the other objects that only the previous script described, and that stay.
     - `missing_secrets`: the names of the secrets that the manual actions ask for. Since pvegen 0.6.0.
     - `changed_steps`: the steps in which the run has changed something.
     - `message_ids`: the message ID of each failure or manual action that has one, by its text. Since pvegen 0.5.0.
@@ -78,6 +81,8 @@ class Receipt:
     manual: list[str] = field(default_factory=list)
     removals: list[str] = field(default_factory=list)
     remaining_access: list[str] = field(default_factory=list)
+    deleted_access: list[str] = field(default_factory=list)
+    leftovers: list[str] = field(default_factory=list)
     missing_secrets: list[str] = field(default_factory=list)
     changed_steps: set[str] = field(default_factory=set)
     message_ids: dict[str, str] = field(default_factory=dict)
@@ -194,9 +199,10 @@ def _parse_test_point(receipt: Receipt, value: str, message_id: str) -> None:
 def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> None:
     """Store a key-value line whose key may occur many times in a receipt. Unknown and malformed lines are ignored."""
     words = value.split(maxsplit=20)
+    access = receipt.deleted_access if value.partition("/")[0] in ACCESS_KINDS else receipt.remaining_access
     counts: dict[str, Sized] = {
         "step": receipt.steps, "name": receipt.names, "reach": receipt.reach, "clock": receipt.clocks,
-        "access": receipt.remaining_access, "secret": receipt.missing_secrets,
+        "access": access, "secret": receipt.missing_secrets, "stays": receipt.leftovers,
     }  # fmt: skip
     if len(counts.get(key, ())) >= _MAX_ENTRIES:
         return
@@ -209,7 +215,9 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
     elif key == "clock" and len(words) == 2 and _WORD.fullmatch(words[0]) and _OFFSET.fullmatch(words[1]):
         receipt.clocks[words[0]] = int(words[1]) / 1000
     elif key == "access" and words:
-        receipt.remaining_access.append(value[:_MAX_VALUE_LENGTH])
+        access.append(value[:_MAX_VALUE_LENGTH])
+    elif key == "stays" and words:
+        receipt.leftovers.append(value[:_MAX_VALUE_LENGTH])
     elif key == "secret" and words:
         receipt.missing_secrets.append(value[:_MAX_VALUE_LENGTH])
     elif key == "members":

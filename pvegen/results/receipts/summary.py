@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import re
+import shlex
 import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
+from pvegen.pve.removal import parse_access_object
 from pvegen.results.receipts.history import PastBuild
 from pvegen.results.receipts.parser import Receipt
 from pvegen.results.receipts.tasks import ROOT_KEY
@@ -18,6 +20,7 @@ _NODE_CLOCK_TOLERANCE = 5.0
 _MIN_OVERDUE_AGE = 172800
 # A test point that needs a manual action contains the command for it. The words around the command do not matter.
 _MANUAL_COMMAND = re.compile(r"\bsh \S+\.sh (?=secret |apply --only )")
+ACCESS_REMOVAL = "next_access"
 
 
 class Build(NamedTuple):
@@ -101,6 +104,7 @@ def summarize_receipts(
     todo = _merge_duplicate_actions(
         [remark for node in nodes for remark in _list_next_actions(node, latest, built, past_builds)]
     )
+    todo += _list_access_removals(latest)
     ages = {node: max(0, now - receipt.ended) for node, receipt in latest.items() if receipt.every}
     todo += [
         _make_report_message("next_late", node=node, age=format_age(age))
@@ -323,6 +327,16 @@ def _list_next_actions(
     if not receipt.complete:
         return [_make_report_message("next_whole", node=node, call=receipt.call)]
     return [_make_report_message("next_verify", node=node)] if receipt.call == "apply" else []
+
+
+def _list_access_removals(latest: Mapping[str, Receipt]) -> list[Remark]:
+    """Return the command that removes each deleted object which still gives access, unless a plan removes it."""
+    names = [name for receipt in latest.values() for name in receipt.deleted_access if name not in receipt.removals]
+    return [
+        _make_report_message(ACCESS_REMOVAL, name=one.name, command=shlex.join(one.removal_command))
+        for one in map(parse_access_object, dict.fromkeys(names))
+        if one
+    ]
 
 
 def _are_failures_awaiting_manual_action(failures: Sequence[str], latest: Mapping[str, Receipt]) -> bool:

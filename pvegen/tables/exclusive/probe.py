@@ -63,6 +63,21 @@ def add_exclusive_table(
     notes[("exclusive",)] += [import_message("exclusive_pattern", pattern=one) for one in sorted(inexact)]
 
 
+def except_recorded_access(
+    all_facts: Sequence[Facts], data: dict[str, Any], notes: dict[Path, list[str]], targets: Targets
+) -> None:
+    """Add an exception for each user, token and permission that a script has described, and that the import lacks."""
+    notes[("exclusive",)] = [import_message("exclusive_offer")]
+    if not (recorded := {name for one in all_facts for name in one.lines["described-access"]}):
+        return
+    facts = next(one for one in all_facts if one.node == data["node"][0]["name"])
+    realms = read_realm_sources(facts.lines["realm"], facts.lines["job"])
+    missing = _list_undescribed_objects(facts, validate_imported_data(data, targets).view, realms)
+    if exceptions := {make_object_pattern(one.name) for one in missing if one.name in recorded}:
+        data["exclusive"] = {"except": sorted(exceptions)}
+        notes[("exclusive",)].append(import_message("exclusive_recorded"))
+
+
 def _list_undescribed_objects(facts: Facts, view: View, realms: Mapping[str, RealmSource]) -> Iterator[ClusterObject]:
     """Yield the objects and memberships that a plan would remove."""
     # The node leaves the users and groups of a synced realm alone, and the members of the groups of an OpenID realm.

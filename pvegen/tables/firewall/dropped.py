@@ -8,18 +8,31 @@ from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.pve.firewall import BLACKLIST, LOCAL_NETWORK, OWN
 from pvegen.pve.removal_patterns import matches_any_pattern
-from pvegen.review.dropped_object import MANAGEMENT, OPEN_PORT, DroppedObject
+from pvegen.review.dropped_object import FIREWALL, MANAGEMENT, OPEN_PORT, DroppedObject
 from pvegen.tables.firewall.objects import list_firewall_objects
-from pvegen.tables.firewall.plan import list_allowed_lines, list_management_networks, plan_firewall_step
+from pvegen.tables.firewall.plan import (
+    is_firewall_step_needed,
+    list_allowed_lines,
+    list_management_networks,
+    plan_firewall_step,
+)
 
 
 def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
     """Return all that only the old description's firewall has."""
     return [
+        *_list_enabled_firewall(old, new),
         *_list_dropped_management_networks(old, new),
         *_list_dropped_ports(old, new),
         *_list_dropped_firewall(old, new),
     ]
+
+
+def _list_enabled_firewall(old: View, new: View) -> Iterator[DroppedObject]:
+    """Yield the firewall itself, if it stays enabled without its table."""
+    was, now = old.description.firewall, new.description.firewall
+    if was.management and was.enable is not False and not is_firewall_step_needed(now):
+        yield DroppedObject(FIREWALL, FIREWALL, FIREWALL, "stays", ())
 
 
 def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedObject]:

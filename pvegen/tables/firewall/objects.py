@@ -8,6 +8,7 @@ from typing import NamedTuple
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.pve.firewall import FIREWALL_RULE, OWN
+from pvegen.review.dropped_object import FIREWALL
 from pvegen.tables.firewall.lines import format_rule
 from pvegen.tables.firewall.plan import list_allowed_lines, list_management_networks
 
@@ -45,8 +46,13 @@ def list_firewall_objects(description: Description, owners: Description) -> Iter
 def list_object_lines(view: View) -> Iterator[str]:
     """Yield the names of the described networks, ports, rules and objects, as a node records them."""
     description = view.description
+    if description.firewall.enable is False:
+        # Nothing stays active in a disabled firewall.
+        yield f"all {FIREWALL}"
+        return
     if not description.firewall.management:
         return
+    yield FIREWALL
     for network in list_management_networks(view):
         yield f"firewall/ipset/management/{network}"
     if description.firewall.allow is not None:

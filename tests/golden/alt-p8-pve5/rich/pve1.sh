@@ -56,7 +56,8 @@ step_host() {
     need_no_rival NetworkManager systemd-networkd networking
     # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
-    # The plan of a later script names those of these objects that it no longer describes.
+    # A later script names those that it no longer describes. Users, tokens and permissions are recorded in
+    # /etc/pve/pvegen-described.
     set_described_objects <<'END'
 END
 }

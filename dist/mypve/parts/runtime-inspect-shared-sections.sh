@@ -1,6 +1,3 @@
-# ---------------------------------------------------------------------------
-# CHAPTER shared-awk_sections 8ab4cce1d01b55ca3fa9a02abd1a201908f4db831310195ff7860b475b5955ae
-
 # awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key
 # is empty on a header. An option without a value is a boolean that is set, and an empty line ends a section
 # (parse_config and check_value in PVE::SectionConfig). A header is "TYPE: ID". A mapping has only the ID, and gets the
@@ -28,4 +25,11 @@ awk_sections='
         if (SectionId == "") SectionId = SectionType
     }
 '
+
+# read_sections FILE: prints "ID TYPE" for each section, followed by "ID TYPE KEY VALUE" for each of its options. A
+# missing file has no sections.
+read_sections() {
+    [ -r "$1" ] || return 0
+    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+}
 

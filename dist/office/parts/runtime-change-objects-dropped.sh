@@ -1,0 +1,15 @@
+# --- The record of described access
+
+# record_described_access: updates the cluster's record of users, tokens and permissions. While /etc/pve is read-only or
+# not mounted, the store keeps their names for the next attempt.
+record_described_access() {
+    if stays_older || [ -z "${described_objects+set}" ]; then return 0; fi
+    set -- "$(judge_dropped_objects | sed -n 's/^record //p' | sort)"
+    if [ "$1" = "$(cat "$(existing "$access_record")")" ] ||
+        { pmxcfs_is_up && printf '%s\n' "$1" >"$access_record.new" && mv -f "$access_record.new" "$access_record"; } 2>/dev/null; then
+        rm -f "$state_dir/described"
+    else
+        save "$state_dir/described" "$1$line_break"
+    fi
+}
+

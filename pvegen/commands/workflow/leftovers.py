@@ -1,0 +1,29 @@
+"""Reports what has been deleted from the description, but is still there."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from pvegen.commands.workflow import workflow_message
+from pvegen.commands.workflow.deployment import Deployment
+from pvegen.remote.outcome import Outcome
+from pvegen.results.receipts.parser import Receipt
+from pvegen.review.dropped_report import format_deleted_access
+from pvegen.review.leftovers import describe_deleted_access
+
+# The fates of what stays, and is not in the nodes' receipts.
+_KNOWN_ONLY_FROM_BUILD = ("keeps-value", "installed", "not-undone")
+
+
+def print_access_advice(deployment: Deployment, names: Sequence[str]) -> None:
+    """Print how to remove these users, tokens and permissions. A plan lists those of exclusive tables instead."""
+    found = describe_deleted_access(names, deployment.view, deployment.targets)
+    if staying := [one for one in found if one.fate == "stays"]:
+        print("", format_deleted_access(staying), "", sep="\n")
+
+
+def add_leftover_count(outcome: Outcome, deployment: Deployment, receipts: Iterable[Receipt]) -> Outcome:
+    """Make the last line count what stays without giving access. The build or the plan has named it."""
+    names = {name for receipt in receipts for name in receipt.leftovers}
+    names |= {one.name for one in deployment.dropped if one.fate in _KNOWN_ONLY_FROM_BUILD}
+    return outcome.start_last_line(workflow_message("leftovers", count=len(names))) if names else outcome

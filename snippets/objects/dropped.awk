@@ -1,0 +1,135 @@
+# Judges the objects that earlier scripts have described. For each, it prints those of these lines that apply:
+#   record NAME   a user, token or permission that a later script must know
+#   access NAME   it is no longer described, and still gives access
+#   stays NAME    any other object that the last script has described, that this one does not, and that stays
+#
+# The input:
+#   described NAME, described all PREFIX, described except PATTERN    this script's lines of set_described_objects
+#   last NAME, recorded NAME    the objects of the last script, in sorted order, and those of the record
+#   planned NAME                the plan removes this object
+#   TYPE:FIELD:...              an entry of user.cfg
+#   FILE ID TYPE [KEY VALUE]    a section of a file in /etc/pve
+#   complete                    these files could be read
+#
+# Now is the time in seconds. IsChecking is set if apply has yet to make its changes.
+
+$1 == "described" && $2 == "all" { IsReplaced[$3] = 1 }
+$1 == "described" && $2 == "except" { Patterns[++PatternCount] = $3 }
+$1 == "described" && NF == 2 { IsDescribed[$2] = 1 }
+$1 == "last" { IsLast[$2] = 1 }
+$1 ~ /^(described|last|recorded)$/ && NF == 2 && !($2 in IsListed) { IsListed[$2] = 1; Names[++NameCount] = $2 }
+$1 == "planned" { sub(/\/[|]/, "/"); IsPlanned[$2] = IsReplaced[$2 "/"] = 1 }
+$1 ~ /^[a-z]+:/ { read_entry($0) }
+$1 == "storage.cfg" { Exists["storage/" $2] = 1 }
+$1 == "domains.cfg" { Exists["realm/" $2] = 1 }
+$1 == "jobs.cfg" { Exists["job/" $2] = HasNamedJobs = 1 }
+$1 == "domains.cfg" && $4 == "sync-defaults-options" { IsSynced[$2] = 1 }
+$1 == "jobs.cfg" && $3 == "realm-sync" && $4 == "realm" { IsSynced[$5] = 1 }
+$0 == "complete" { IsComplete = 1 }
+
+# Follows parse_user_config in PVE::AccessControl.
+function read_entry(line,    field, name, items, count, i) {
+    split(line, field, ":")
+    name = field[1] "/" field[2]
+    Exists[name] = 1
+    if (field[1] == "user") IsEnabled[name] = field[3] !~ /^0?$/ && !has_expired(field[4])
+    if (field[1] == "token") {
+        IsEnabled[name] = !has_expired(field[3])
+        HasOwnPermissions[name] = field[4] !~ /^0?$/
+    }
+    if (field[1] == "group") Members[name] = field[3]
+    count = split(field[1] == "group" ? field[3] : field[1] == "acl" ? field[4] : "", items, /[,; ]+/)
+    for (i = 1; i <= count; i++) {
+        if (field[1] == "group") Exists["user/" items[i] "/" name] = 1
+        else add_permissions("acl/" field[3] ":" items[i], field[5])
+    }
+}
+
+function add_permissions(start, role_list,    roles, i) {
+    for (i = split(role_list, roles, /[,; ]+/); i > 0; i--) Exists[start ":" roles[i]] = 1
+}
+
+function has_expired(time) {
+    return time + 0 > 0 && time + 0 < Now + 0
+}
+
+# A user name contains no "/", so a longer name is that of a membership.
+function is_access_object(name) {
+    return name ~ /^(token|acl)\// || name ~ /^user\/[^\/]*$/
+}
+
+# Returns the user of a token, the holder of a permission, or "".
+function get_owner(name,    parts) {
+    if (name ~ /^token\// && match(name, /![^!]*$/)) return "user/" substr(name, 7, RSTART - 7)
+    return name ~ /^acl\// && split(name, parts, ":") == 3 ? name_holder(parts[2]) : ""
+}
+
+function is_excepted(name,    i) {
+    if (name == "") return 0
+    for (i = 1; i <= PatternCount; i++) if (matches_pattern(name, Patterns[i])) return 1
+    return is_excepted(get_owner(name))
+}
+
+# Before Proxmox VE 7.1, a backup job is in another file. The files of all further kinds are not read.
+function is_gone(name) {
+    if (!IsComplete || name in Exists) return 0
+    return name ~ /^(user|token|acl|group|role|pool|storage|realm)\// || name ~ /^job\// && HasNamedJobs
+}
+
+function is_replaced(name,    prefix) {
+    for (prefix in IsReplaced) if (starts_with(name, prefix)) return 1
+    return 0
+}
+
+# Follows check_user_enabled and verify_token in PVE::AccessControl. root@pam exists even without an entry.
+function can_log_in(name,    members, i) {
+    if (name ~ /^group\//) {
+        for (i = split(Members[name], members, /[,; ]+/); i > 0; i--) if (can_log_in("user/" members[i])) return 1
+        return 0
+    }
+    if (!(name in Exists)) return name == "user/root@pam"
+    return IsEnabled[name] && (name ~ /^user\// || can_log_in(get_owner(name)))
+}
+
+# root@pam has all privileges anyway, and a token without privilege separation has those of its user.
+function gives_access(name,    holder, realm) {
+    if (name ~ /^acl\//) {
+        holder = get_owner(name)
+        if (name ~ /:NoAccess$/ || holder == "user/root@pam") return 0
+        return can_log_in(holder) && (holder !~ /^token\// || HasOwnPermissions[holder])
+    }
+    realm = name
+    sub(/.*@/, "", realm)
+    return can_log_in(name) && !(name ~ /^user\// && realm in IsSynced)
+}
+
+function is_remaining_access(name) {
+    if (!(name in IsListed) || name in IsDescribed || !is_access_object(name) || !(name in Exists)) return 0
+    return gives_access(name)
+}
+
+# A user or token stands for its tokens and permissions, because they go with it.
+function goes_with_owner(name,    owner) {
+    owner = get_owner(name)
+    return owner != "" && (owner in IsPlanned || is_remaining_access(owner) || goes_with_owner(owner))
+}
+
+function judge(name) {
+    if (name in IsDescribed) {
+        if (is_access_object(name)) print "record", name
+        return
+    }
+    if (is_gone(name)) return
+    if (is_excepted(name)) {
+        IsReplaced[name "/"] = 1
+        return
+    }
+    if (is_access_object(name)) print "record", name
+    if (goes_with_owner(name) || IsChecking && (name in IsPlanned || is_replaced(name))) return
+    if (is_remaining_access(name)) print "access", name
+    else if (name in IsLast && !(name in IsPlanned) && !is_replaced(name)) print "stays", name
+    # An object stands for its parts, such as the rules of a firewall group, or the groups of a user. They follow it.
+    if (name !~ /^(acl|pool)\//) IsReplaced[name "/"] = 1
+}
+
+END { for (Number = 1; Number <= NameCount; Number++) judge(Names[Number]) }
