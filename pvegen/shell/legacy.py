@@ -81,7 +81,9 @@ def _list_template_values(snippet: str) -> set[str]:
     """Returns the template values that a snippet reads, as "{name}", "{attribute}" and "{name.attribute}"."""
     tree = jinja2.Environment(**SYNTAX).parse(snippet)
     names = {kind: {node.name for node in tree.find_all(nodes.Name) if node.ctx == kind} for kind in ("load", "store")}
-    found = names["load"] - names["store"]
+    # A function such as m() exists even if no built-in step calls it.
+    functions = {call.node.name for call in tree.find_all(nodes.Call) if isinstance(call.node, nodes.Name)}
+    found = names["load"] - names["store"] - functions
     for part in tree.find_all(nodes.Getattr):
         found |= {part.attr, f"{getattr(part.node, 'name', '')}.{part.attr}"}
     return {f"{{{name}}}" for name in found}

@@ -12,6 +12,7 @@ note_unused_mailto() {
 # note_disabled_job ID: warns in check and verify if the backup job of the previous line is disabled. That is no
 # failure, because the description does not specify "enabled".
 note_disabled_job() {
-    if [ "$phase" != want ] || [ "$call" = apply ] || ! in_its_cluster '' || ! value_of "$thing" enabled; then return 0; fi
+    if [ "$phase" != want ] || [ "$call" = apply ] || ! in_its_cluster ''; then return 0; fi
+    if ! value_of "$thing" enabled; then return 0; fi
     case $value in 0 | no | off | false) note_warning {{ m("backup.disabled", id=v("$1")) }} ;; esac
 }

@@ -59,9 +59,15 @@ def views(release: Path) -> list[View]:
         alt_node = workstation.describe_small_cluster(target="alt-p11", nodes=["pve1"])
         texts["acme_renewal.toml"] = alt_node + BY_HTTP + ACCOUNT + EXAMPLE_CA
         texts["apt_files.toml"] = one_node + '[[file]]\npath = "/etc/apt/apt.conf.d/90site"\ncontent = ""\n'
+    if (release / "snippets/steps/resolver.sh").exists():
+        texts["resolver.toml"] = (
+            'format = 1\n[cluster]\nname = "alone"\ntarget = "pve-9"\n'
+            '[network]\nnameservers = ["10.0.0.53"]\n[[node]]\nname = "pve1"\naddress = "10.0.0.11/24"\n'
+        )
     for name, text in texts.items():
         (release / name).write_text(text, "utf-8")
     paths = [path for path in sorted(release.rglob("*.toml")) if "snippets" not in path.relative_to(release).parts]
+    paths = [path for path in paths if "format" in tomllib.loads(path.read_text("utf-8"))]  # no included files
     return [view for view in map(workstation.load_view, paths) if len(view.nodes) <= 5]
 
 

@@ -71,21 +71,14 @@ def test_only_incompatible_snippets_need_the_legacy_version(
     assert find_legacy_snippets(str(tmp_path)) == ([name] if needs else [])
 
 
-def test_a_copied_step_needs_the_legacy_version_unless_it_equals_the_current_step(tmp_path: Path) -> None:
+def test_a_copied_step_needs_the_legacy_version_unless_later_releases_had_the_same_step(tmp_path: Path) -> None:
     """The functions and values that the step uses may all still exist, but with a different meaning."""
-    copied = []
+    unchanged_until_0_6_0 = {"steps/address_ifupdown2.sh", "steps/address_etcnet.sh", "steps/bridge/reached.sh"}
     with zipfile.ZipFile(RELEASED) as archive:
-        for name in archive.namelist():
-            step = name.removeprefix("snippets/")
-            today = workstation.ROOT / "snippets" / layout.find_builtin_path(step)
-            if not (step.startswith("steps/") and step.endswith(".sh")):
-                continue
-            # A check without a failure text still works.
-            if archive.read(name) != today.read_bytes().replace(b"{{ check(", b"{{ m("):
-                (tmp_path / step).parent.mkdir(parents=True, exist_ok=True)
-                (tmp_path / step).write_bytes(archive.read(name))
-                copied.append(step)
-    assert "steps/access.sh" in copied and find_legacy_snippets(str(tmp_path)) == sorted(copied)
+        names = [name for name in archive.namelist() if name.startswith("snippets/steps/") and name.endswith(".sh")]
+        archive.extractall(tmp_path, names)
+    changed = {name.removeprefix("snippets/") for name in names} - unchanged_until_0_6_0
+    assert "steps/access.sh" in changed and find_legacy_snippets(str(tmp_path / "snippets")) == sorted(changed)
 
 
 @pytest.mark.not_quick
