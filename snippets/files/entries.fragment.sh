@@ -16,6 +16,9 @@ step_{{ function | sh }}() {
         {{ file.path }} {{ file.function | sh }}{% endfor %}{% for path in removed_sshd_files %} \
         {{ path }} ''{% endfor %}
 
+{% if has_firewall %}
+    need_open_ssh_port
+{% endif %}
 {% endif %}
 {% if validated.sudo %}
     need_valid_sudo_files{% for file in validated.sudo %} \

@@ -82,7 +82,7 @@ prepare_firewall_login_test() {
 
 # wait_for_firewall_confirmation: asks for a new login, and waits for it. "confirm" accepts no earlier login.
 wait_for_firewall_confirmation() {
-    date +%s >"$firewall_trial/ready" || return 1
+    date +%s.%N >"$firewall_trial/ready" || return 1
     if is_run_from_workstation; then
         announce {{ m("firewall.trying_remote") }}
         # pvegen/remote/firewall.py reads this line.
@@ -171,10 +171,7 @@ keep_firewall() {
     if [ ! -e "$firewall_trial/pending" ]; then
         end_call 1 {{ m("firewall.too_late", command=v("sh $again apply --only firewall"), script=v("$again")) }}
     fi
-    # The login is measured first, so that it cannot seem older than a trial that began just before it.
-    login_seconds=$(get_login_age)
-    rules_loaded=$(cat "$firewall_trial/ready" 2>/dev/null)
-    if [ -z "$rules_loaded" ] || [ "$login_seconds" -gt $(($(date +%s) - rules_loaded)) ]; then
+    if ! is_login_newer_than "$(cat "$firewall_trial/ready" 2>/dev/null)"; then
         end_call 1 {{ m("firewall.old_login", script=v("$again")) }}
     fi
     for other in $other_nodes; do

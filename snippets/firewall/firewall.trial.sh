@@ -29,14 +29,25 @@ is_run_from_workstation() {
     case $first_output in /run/pvegen/desk/*.lines) ;; *) return 1 ;; esac
 }
 
-# get_login_age: prints the age of this login in seconds; without sshd, that of the session leader. A window of tmux or
-# a similar program counts as old as that program, which outlives logins.
-get_login_age() {
-    ps -A -o pid= -o ppid= -o sid= -o etimes= -o comm= | awk -v pid=$$ '
-        { above[$1] = $2; leader[$1] = $3; age[$1] = $4; is_login[$1] = $5 ~ /^(sshd|tmux|screen|zellij|dtach|mosh)/ }
+# is_login_newer_than SECONDS: returns whether this login is known to have begun after that time since 1970.
+is_login_newer_than() {
+    login_ticks=$(sed 's/.*) //' "/proc/$(find_login_process)/stat" 2>/dev/null | cut -s -d ' ' -f 20)
+    [ -n "$1" ] && [ -n "$login_ticks" ] || return 1
+    # The clock is read last, so that the login cannot seem older than a trial that began just before it.
+    read -r uptime_seconds _ </proc/uptime
+    awk -v since="$1" -v ticks="$login_ticks" -v uptime="$uptime_seconds" -v now="$(date +%s.%N)" \
+        'BEGIN { exit now - uptime + (ticks + 1) / 100 < since + 0 }'
+}
+
+# find_login_process: prints the ID of this login's sshd; without one, that of the session leader, or "none" if that has
+# ended. For a window of tmux or a similar program it is that program, which outlives logins. In a container the leader
+# may be outside, and then the first visible process counts.
+find_login_process() {
+    ps -A -o pid= -o ppid= -o sid= -o comm= | awk -v pid=$$ '
+        { above[$1] = $2; leader[$1] = $3; is_login[$1] = $4 ~ /^(sshd|tmux|screen|zellij|dtach|mosh)/ }
         END {
-            for (up = pid; up > 1 && !is_login[up];) up = above[up]
-            if (up <= 1) up = leader[pid]
-            print age[up] + 0
+            for (up = pid; up > 1 && !is_login[up]; up = above[up]) first = up
+            if (up <= 1) up = leader[pid] ? leader[pid] : up ? "none" : first
+            print((up in above) ? up : "none")
         }'
 }

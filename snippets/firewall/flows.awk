@@ -1,5 +1,5 @@
-# Judges whether the firewall lets the connections of Ceph and of overlay networks pass. It precedes model.awk, and adds
-# these input lines:
+# Judges whether the firewall lets the connections of Ceph, overlay networks and SSH pass. It precedes model.awk, and
+# adds these input lines:
 #   @flow DIRECTION NODES INTERFACE PEER PROTOCOL PORTS    see overlays.awk
 #   @address INTERFACE CIDR                                an address of this node, whose file is OwnFile
 # For each flow that is not known to pass on a managed node, it prints the rule that would accept it:
@@ -38,6 +38,11 @@ function judge_flow(file, direction, interface, peer, protocol, ports,    i, cov
         coverage = get_lower(cover_service(Chain[i], protocol, ports), cover_peer(Chain[i], peer, is_accepted))
         coverage = get_lower(coverage, cover_interface(i, interface, peer, is_accepted))
         if (coverage != NONE) may[is_accepted] = 1
+    }
+    # The management networks come after all rules, and have SSH.
+    if (coverage != ALL && direction == "IN" && protocol == "tcp" && ports == 22) {
+        coverage = peer == "" ? ALL : cover_by_ipset("management", peer)
+        if (coverage != NONE) may[1] = 1
     }
     policy = get_option("cluster", "policy_" tolower(direction))
     if (coverage != ALL) may[policy == "ACCEPT" || policy == "" && direction == "OUT"] = 1

@@ -229,6 +229,40 @@ def test_the_verdict_on_a_network_agrees_with_that_on_each_of_its_addresses() ->
             assert possible == {verdict} or (verdict == "limited" and net.num_addresses > 1), (net, lines[31:])
 
 
+@pytest.mark.not_quick
+@pytest.mark.parametrize(
+    ("rules", "client", "before", "after", "advice"),
+    [
+        ("", "10.0.5.9", "22", "2222", "2222/tcp from 10.0.5.9"),
+        ("", "", "22", "2222", "2222/tcp from NETWORK"),
+        ("", "10.0.0.11", "22", "2222", "2222/tcp from NETWORK"),
+        ("IN ACCEPT -source 10.0.6.0/24 -p tcp -dport 2222", "10.0.5.9", "22", "2222", "2222/tcp from 10.0.5.9"),
+        ("IN ACCEPT -p tcp -dport 2222", "192.0.2.1", "2222", "22", "22/tcp from 192.0.2.1"),
+        ("IN ACCEPT -p tcp -dport 2222", "10.0.5.9", "2222", "22", ""),
+        ("IN ACCEPT -source +management -p tcp -dport 2222", "10.0.5.9", "22", "2222", ""),
+        ("IN HTTPS(ACCEPT)", "10.0.5.9", "22", "443", ""),
+        ("IN ACCEPT -source +management -p tcp -dport 2222", "100.64.0.1", "22", "2222", ""),
+        ("", "10.0.5.9", "22", "22 2222", ""),
+        ("[OPTIONS];enable: 0", "10.0.5.9", "22", "2222", ""),
+    ],
+    ids=["closed", "console", "local", "others", "back", "managed", "open", "macro", "tunnel", "second", "disabled"],
+)
+def test_sshd_cannot_move_to_a_port_that_the_firewall_blocks(
+    tmp_path: Path, rules: str, client: str, before: str, after: str, advice: str
+) -> None:
+    files = {
+        "firewall/cluster.fw": "[OPTIONS];enable: 1;[IPSET management];10.0.5.0/24",
+        "nodes/pve1/host.fw": f"[RULES];{rules}",
+    }
+    commands = f"""phase=need sshd_candidates='' firewall_lines='' ports='{before}'
+        print_sshd_settings() {{ printf 'listenaddress [::]:%s\\n' $ports; }}
+        with_preview() {{ (ports='{after}' && "$2"); }}
+        print_login_address() {{ echo {client}; }}
+        need_failed() {{ echo "$4"; }}
+        need_open_ssh_port"""
+    assert [line.split('"')[1] for line in run_chapter(tmp_path, files, "", commands)] == [advice] * bool(advice)
+
+
 SUBNET = "10.0.0.0/24 (this node's subnet)"
 ALIASES = "[ALIASES];local_network 10.0.0.11;office 198.51.100.7"
 

@@ -37,7 +37,10 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
         service.name == "pvebanner" and service.state != "running" for service in list_node_services(view, node)
     )
     owning_accounts = [name for name in accounts if name in owners]
-    return _plan_step("files", files, target, collect_values(view, node), owning_accounts, has_banner_conflict)
+    has_firewall = bool(view.description.firewall.management)
+    return _plan_step(
+        "files", files, target, collect_values(view, node), owning_accounts, has_banner_conflict, has_firewall
+    )
 
 
 def list_file_secrets(view: View, node: NodeView) -> list[str]:
@@ -63,6 +66,7 @@ def _plan_step(
     template_values: dict[str, str],
     accounts: list[str],
     has_banner_conflict: bool = False,
+    has_firewall: bool = False,
 ) -> list[Step]:
     if not files:
         return []
@@ -81,6 +85,7 @@ def _plan_step(
         "kept": [key for file in files for key in _list_record_keys(file)],
         "accounts": " ".join(accounts),
         "has_banner_conflict": has_banner_conflict,
+        "has_firewall": has_firewall,
     }
     return [Step(name, snippet, values)]
 

@@ -1,0 +1,35 @@
+# --- Whether the firewall lets logins reach sshd. Proxmox VE opens only port 22 for the management networks
+
+# need_open_ssh_port: requires that the firewall in effect does not block the ports that sshd has with $sshd_candidates.
+need_open_ssh_port() {
+    if [ "$phase" != need ] || [ "$call" = verify ]; then return 0; fi
+    if [ "$(get_firewall_option cluster enable)" != 1 ]; then return 0; fi
+    present_ports=$(list_sshd_ports)
+    next_ports=$(with_preview "$sshd_candidates" list_sshd_ports)
+    if [ -z "$next_ports" ] || [ "$next_ports" = "$present_ports" ]; then return 0; fi
+    for ssh_client in $(print_login_address) '*'; do
+        if has_open_port "$ssh_client" "$next_ports"; then continue; fi
+        # A login that works against the rules takes a way that they do not show.
+        if ! has_open_port "$ssh_client" "$present_ports"; then continue; fi
+        set -- "${next_ports%%"$line_break"*}" "$ssh_client"
+        if [ "$2" = '*' ]; then set -- "$1" NETWORK; fi
+        need_failed {{ fault("firewall.blocks_ssh", port=v("$1")) }} {{ m("firewall.blocks_ssh_do", port=v("$1"), source=v("$2")) }}
+        return 0
+    done
+}
+
+# list_sshd_ports: prints the ports that sshd is configured to listen on.
+list_sshd_ports() {
+    print_sshd_settings root 0.0.0.0 | sed -n 's/^listenaddress [^ ]*:\([0-9]*\).*/\1/p' | sort -n -u
+}
+
+# has_open_port ADDRESS|* PORTS: returns whether this node's firewall may let that client, or any, reach one of the TCP
+# ports.
+has_open_port() {
+    for tested_port in $2; do
+        # A node's own file is read only if lines are described.
+        port_verdict=$(want_firewall_lines && judge_flows present "IN $node * $1 tcp $tested_port")
+        if [ "${port_verdict%% *}" != blocked ]; then return 0; fi
+    done
+    return 1
+}
