@@ -51,11 +51,11 @@ def find_network_code(script: str) -> set[str]:
     """Return the network commands and files that a script mentions outside of comments and messages.
 
     The output filter is left out: it only lists them as harmless to show. So is the undo of [sysctl], which every
-    script has: it reads the network files, so that it leaves their settings alone.
+    script has: it reads the network files, so that it leaves their settings alone. So does the guard of NIC names.
     """
     code = re.sub(r"(?ms)^awk_secrets='$.*?^'$|^is_merged_file\(\) \{$.*?^\}$", "", script)
     code = re.sub(
-        r"(?ms)^(?:\w*sysctl\w*|is_set_by_network)\(\) \{$.*?^\}|^undo_steps=.*?$|\bsysctl\.[a-z_]+\b|systemd-sysctl",
+        r"(?ms)^(?:\w*sysctl\w*|is_set_by_network|is_rename_configured)\(\) \{$.*?^\}|^undo_steps=.*?$|\bsysctl\.[a-z_]+\b|systemd-sysctl",
         "",
         code,
     )

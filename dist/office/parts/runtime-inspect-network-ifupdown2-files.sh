@@ -3,7 +3,7 @@
 # need_no_pending_interfaces: requires that the web interface has no pending network changes.
 need_no_pending_interfaces() {
     need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
-        'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot.' test ! -e /etc/network/interfaces.new
+        'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot. If pve-network-interface-pinning has written them, reboot instead, and describe the new NIC names.' test ! -e /etc/network/interfaces.new
 }
 
 # need_several_vlan_aware_bridges: requires that ifupdown2.conf allows more than one VLAN-aware bridge.

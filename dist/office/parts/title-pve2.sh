@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='831cd416665f07bd145b8367c1923b94096fe0e5f7d95337ca945fdcde88c579'
+digest='ae28d7bfc2ae94bb4ddefee292835eee3c7e88d3cfb7721866afa8617b84003f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

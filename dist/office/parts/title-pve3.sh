@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='09474746bbaa7dc0248d8b92ee9f25edba86c22f81b20f42178dbfe4e528a9e0'
+digest='4e17a6c409c704a6f5e5ea92b15cd07005a0579fae43577eaeef5ece92f6df13'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
