@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2e2f5958efa80456b3436aeeb198342f505ad84fee3215e3b3b145e8af3e8cf3'
+digest='746fce2597a567863dc92809161ecac03a66b2b004eb0565fe948230dfa5e0b6'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1594,7 +1594,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet a482f68fce20190f3b26789a7c2f7615d4f3ea658825a7975a0df0b303492a6a
+# RUNTIME 0.7.0 etcnet 0167d9a3d6386cdbeb08334841487278f4c3d318d429ee1b1cfa21d1f4ab459f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -10996,7 +10996,7 @@ network_lines_if_unset() {
 
 # print_wanted_lines PATH MARK <<END: prints the lines as awk/etcnet/main.awk above reads them.
 print_wanted_lines() {
-    while IFS= read -r wanted_line; do printf '%s\n' "${1#/etc/net/ifaces/}$2$wanted_line"; done
+    while IFS= read -r wanted_line; do printf '%s\n' "${1#*/ifaces/}$2$wanted_line"; done
 }
 
 # sort_options <LINES: puts the wanted lines of each options file into the order in which they are written. Other lines

@@ -102,9 +102,11 @@ def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: 
             (workstation.ROOT / "snippets" / traced.snippet).read_text("utf-8").split("\n")[traced.snippet_line - 1]
         )
         word = source.split()[0] if source.split() else "-"
-        if of_steps and (re.match(rf" +# {re.escape(word)}[ :]", text) or text.startswith(f"{source} # ")):
+        call = next(below for below in one.lines[line - 1 :] if not re.match(" +#", below))
+        is_above_its_call = call != text and call.split()[:1] == [word]
+        if of_steps and (is_above_its_call or text.startswith(f"{source} # ")):
             source = text  # a comment that explains a keyword is added above its first use, or after it
-        if "{{" not in source and "}}" not in source:
+        if not re.search(r"\{\{|\}\}|\{%", source):
             assert source == text, (line, traced)
         printing.setdefault(traced.snippet, []).append(source)
         assert bool(traced.step) == of_steps

@@ -47,7 +47,7 @@ network_lines_if_unset() {
 
 # print_wanted_lines PATH MARK <<END: prints the lines as awk/etcnet/main.awk above reads them.
 print_wanted_lines() {
-    while IFS= read -r wanted_line; do printf '%s\n' "${1#/etc/net/ifaces/}$2$wanted_line"; done
+    while IFS= read -r wanted_line; do printf '%s\n' "${1#*/ifaces/}$2$wanted_line"; done
 }
 
 # sort_options <LINES: puts the wanted lines of each options file into the order in which they are written. Other lines
