@@ -16,12 +16,24 @@ want_secret_file() {
     else
         postpone_file_command
         if [ "$phase" != want ]; then return 0; fi
-        actual=''
-        if ! is_there "$1"; then units_without_secret="${units_without_secret:-} $(print_unit_of_file)"; fi
-        if [ -f "$1" ] && is_recorded_secret "$1"; then actual={{ m("files.secret_edited") }}; fi
-        request_secret "file$1" {{ fault("secret.missing", thing=v("file$1")) }} \
-            "file$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
+        request_secret_file "$1"
+        conditionally plan_secret_file "$@"
     fi
+}
+
+# request_secret_file PATH: reports that the file is waiting for its content.
+request_secret_file() {
+    actual=''
+    if ! is_there "$1"; then units_without_secret="${units_without_secret:-} $(print_unit_of_file)"; fi
+    if [ -f "$1" ] && is_recorded_secret "$1"; then actual={{ m("files.secret_edited") }}; fi
+    request_secret "file$1" {{ fault("secret.missing", thing=v("file$1")) }} \
+        "file$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
+}
+
+# plan_secret_file PATH MODE OWNER: reports the change that "secret" will make, with the file's validator and reload.
+plan_secret_file() {
+    differs "$1" {{ m("file.change") }} '' write_host_file "$1" true unknown "$2" "$3" secret
+    if [ -z "${file_with_command:-}" ]; then plan_file_reload; fi
 }
 
 # want_secret_content PATH FUNCTION SHA-256 MODE OWNER: works like want_host_file, but shows and stores no content.

@@ -54,7 +54,11 @@ postpone_file_command() {
 # want_file_command PATH shown|hidden COMMAND...: runs the command if the file has changed, also in an interrupted run,
 # or if it has never run for the file. verify passes in that last case.
 want_file_command() {
-    if is_word "$phase:$1" "${postponed_commands:-}"; then return 0; fi
+    if is_word "$phase:$1" "${postponed_commands:-}"; then
+        # "pvegen apply" goes on to set the missing secrets, which runs their commands.
+        if [ "$phase $2" = 'want hidden' ]; then conditionally plan_file_command "$@"; fi
+        return 0
+    fi
     due_command=$(shift 2 && as_typed "$@")
     if ! will_provide change "$1" && ! has_entry "$1|due"; then
         if [ "$call" = verify ] || [ "$(read_entry "$1|run")" = "$due_command" ]; then return 0; fi
@@ -65,6 +69,19 @@ want_file_command() {
     touched="$touched $on_change"
     differs {{ fault("files.command_due", path=v("$1"), command=v("$due_command")) }} \
         "$1" {{ m("unit.to_run", command=v("$due_command")) }} '' run_due_command "$@"
+}
+
+# plan_file_command PATH shown|hidden COMMAND...: reports the command and the reload that follow a later change.
+plan_file_command() {
+    planned_command=$(shift 2 && as_typed "$@")
+    differs "$1" {{ m("unit.to_run", command=v("$planned_command")) }} '' run_due_command "$@"
+    plan_file_reload
+}
+
+# plan_file_reload: reports the reload that follows a later change of the current file. It must run in a subshell.
+plan_file_reload() {
+    touched=$on_change units_without_secret=''
+    reload_after_files
 }
 
 # describe_run_due_command PATH shown|hidden COMMAND...: describes the command of a file, for a plan.

@@ -10,6 +10,7 @@ from lab import packages
 from sandbox import Sandbox
 
 from . import support
+from .plan_support import parse_changes
 from .test_host_files import format_file, install, list_faults, read_attributes, run
 
 pytestmark = pytest.mark.sandbox
@@ -296,3 +297,29 @@ def test_a_file_that_sshd_needs_cannot_be_absent(box: Sandbox) -> None:
     run(box, "apply").expect(0)
     assert ["systemctl", "reload-or-try-restart", "ssh"] in box.calls("systemctl") and not box.exists(second)
     box.remove(first)
+
+
+def test_a_plan_names_the_commands_of_a_missing_secret_file(box: Sandbox) -> None:
+    path = "/etc/agent/password"
+    install(box, format_file(path, secret=True, restart="cron") + format_commands(path))
+    run(box, "plan", "/root/plan").expect(2)
+    changes = parse_changes(box.read("/root/plan"))
+    assert [line for change in changes for line in change.lines if line.startswith("run ")] == [
+        "run /usr/local/bin/tool test /run/pvegen/validate/password",
+        f"run /usr/local/bin/tool '$(a) *' {path}",
+        "run systemctl daemon-reload",
+        "run systemctl try-restart cron",
+    ]
+    assert all(change.is_conditional for change in changes)
+    run(box, "apply", "--plan", "/root/plan").expect(0)
+    assert take_calls(box) == [] and not box.exists(path)
+
+
+def test_the_number_of_a_hidden_line_does_not_bind_the_plan(box: Sandbox) -> None:
+    path = "/etc/agent/numbered.conf"
+    box.put(path, ORIGINAL)
+    install(box, format_file(path) + 'lines = { "server =" = "server = new" }\n')
+    run(box, "plan", "/root/plan").expect(2)
+    assert "\n@@ -2 +2,0 @@\n-(hidden)\n+server = new\n" in box.read("/root/plan")
+    box.put(path, f"# Another line\n{ORIGINAL}")
+    run(box, "apply", "--plan", "/root/plan").expect(0)
