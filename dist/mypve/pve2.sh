@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='746fce2597a567863dc92809161ecac03a66b2b004eb0565fe948230dfa5e0b6'
+digest='3314fb4a08f7a3d7e681e65eda49733620fdac978e70132088bf96fe9f74c655'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1594,7 +1594,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 0167d9a3d6386cdbeb08334841487278f4c3d318d429ee1b1cfa21d1f4ab459f
+# RUNTIME 0.7.0 etcnet 5c61d53815fd46918b5a6a5d673f489044c425ad32ae361ffa3e6a812992247c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6912,10 +6912,22 @@ describe_restore_lines() {
     describe_line_edit "$1" true
 }
 
-# describe_line_edit PATH FUNCTION: prints the details of the edit. They do not depend on the file's other lines.
+# describe_line_edit PATH FUNCTION: prints the details of the edit. Those that bind apply do not depend on the file's
+# other lines. The number of a hidden line is only for the reader.
 describe_line_edit() {
     print_line_edit diff "$1" "$2" | sed -n '/^-/p' | print_value_checksums
-    printf '%s\n' "--- $1" "+++ $1" "$change_difference"
+    printf '%s\n' "--- $1" "+++ $1"
+    if [ -n "$plan_from" ]; then printf '%s\n' "$change_difference"; else number_hidden_lines "$@"; fi
+}
+
+# number_hidden_lines PATH FUNCTION: prints $change_difference, with a hunk header before each hidden line of the file.
+number_hidden_lines() {
+    { print_line_edit diff "$1" "$2" && printf '%s\n' filtered "$change_difference"; } | awk '
+        Part == "file" { if (!(("-" $0) in number)) number["-" $0] = FNR; next }
+        !is_filtered && $0 == "filtered" { is_filtered = 1; next }
+        !is_filtered { if (/^-/) removed[++count] = $0; next }
+        /^-/ && (at = number[removed[++seen]]) && index($0, "(hidden)") { print "@@ -" at " +" at ",0 @@" }
+        { print }' Part=file "$(existing "$1")" Part=diff -
 }
 
 # --- Undoing a [[file]] that a package has installed or upgraded since our first write. The stored original then

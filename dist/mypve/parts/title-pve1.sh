@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1e4288de1445ced481f104bb867f8ec3b8472d2837f202e21d6015ae9434a907'
+digest='5c31ad16957821efbb75ff879a652ff093403706dfe3ebaa68abca8a33cabc73'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -414,9 +414,21 @@ describe_restore_lines() {
     describe_line_edit "$1" true
 }
 
-# describe_line_edit PATH FUNCTION: prints the details of the edit. They do not depend on the file's other lines.
+# describe_line_edit PATH FUNCTION: prints the details of the edit. Those that bind apply do not depend on the file's
+# other lines. The number of a hidden line is only for the reader.
 describe_line_edit() {
     print_line_edit diff "$1" "$2" | sed -n '/^-/p' | print_value_checksums
-    printf '%s\n' "--- $1" "+++ $1" "$change_difference"
+    printf '%s\n' "--- $1" "+++ $1"
+    if [ -n "$plan_from" ]; then printf '%s\n' "$change_difference"; else number_hidden_lines "$@"; fi
+}
+
+# number_hidden_lines PATH FUNCTION: prints $change_difference, with a hunk header before each hidden line of the file.
+number_hidden_lines() {
+    { print_line_edit diff "$1" "$2" && printf '%s\n' filtered "$change_difference"; } | awk '
+        Part == "file" { if (!(("-" $0) in number)) number["-" $0] = FNR; next }
+        !is_filtered && $0 == "filtered" { is_filtered = 1; next }
+        !is_filtered { if (/^-/) removed[++count] = $0; next }
+        /^-/ && (at = number[removed[++seen]]) && index($0, "(hidden)") { print "@@ -" at " +" at ",0 @@" }
+        { print }' Part=file "$(existing "$1")" Part=diff -
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='38c6d9396f43421feae9002d1a18d38c3fbe249a6fd347a26ab3fc9aec3d1e8c'
+digest='925f5470d09883827be16d0f888cded40b571a0f2c2e3db924eedb707905d599'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

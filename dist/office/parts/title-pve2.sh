@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ae28d7bfc2ae94bb4ddefee292835eee3c7e88d3cfb7721866afa8617b84003f'
+digest='482bb6a5a984dae0f3c6de24ee5544f4f849ef401e5bdde36511d083cf9fb23e'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4e17a6c409c704a6f5e5ea92b15cd07005a0579fae43577eaeef5ece92f6df13'
+digest='24ebbf853f1c8692f61ebda66a501e9d38a530abfc67efbe72f556000f4a70b2'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
