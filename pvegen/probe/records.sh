@@ -61,67 +61,16 @@ print_written_settings() {
     ' "$2"
 }
 
-# print_recorded_entries STORE: prints the records of the store's list "entries".
+# print_recorded_entries STORE: prints the records of the store's list "entries". A table's records.sh can define
+# print_STEP_record STORE KEY, which then decides what is printed.
 print_recorded_entries() {
     recorded_entries=$(cut -d ' ' -f 1,2 "$1/entries") || return 1
     printf '%s\n' "$recorded_entries" | while read -r recorded_step recorded_key; do
-        case $recorded_step:$recorded_key in
-            : | kernel:* | sysctl:* | accounts:*/*) ;; # printed with their files and accounts
-            accounts:*) print_recorded_account "$1" "$recorded_key" ;;
-            root-keys:*) print_recorded_root_key "$recorded_key" ;;
-            files:* | apt-files:*) fact record "$recorded_step" "${recorded_key%%|*}" ;;
-            units:*) fact record units "$recorded_key" "$(get_service_state "$recorded_key")" ;;
-            install:*) fact record install "$recorded_key" "$(get_package_state "$recorded_key")" ;;
-            password-login:*)
-                ! grep -q -s -e '^# BEGIN pvegen .*: password login$' /etc/ssh/sshd_config /etc/openssh/sshd_config ||
-                    fact record password-login disabled
-                ;;
-            *) fact record "$recorded_step" "$recorded_key" ;;
-        esac
+        record_printer=print_$(printf '%s' "$recorded_step" | tr -c 'a-z0-9' _)_record
+        if command -v "$record_printer" >/dev/null; then
+            "$record_printer" "$1" "$recorded_key"
+        elif [ -n "$recorded_step" ]; then
+            fact record "$recorded_step" "$recorded_key"
+        fi
     done
-}
-
-# print_recorded_account STORE NAME: prints the account, with only those of its keys and groups that are recorded.
-print_recorded_account() {
-    list_regular_accounts | cut -d ' ' -f 1 | grep -q -x -F -e "$2" || return 0
-    print_linux_account "$2" | awk -v name="$2" '
-        !is_fact { if ($1 == "accounts") is_recorded[$2]; next }
-        $3 ~ /^(key|shared|group)$/ {
-            entry = name "/" ($3 == "group" ? "group" : "key") "/" $4
-            if (!(entry in is_recorded)) next
-            print "record accounts", entry
-        }
-        $3 == "uid" || $4 == "with-access" { print "record accounts", name }
-        { print }' "$1/entries" is_fact=1 -
-}
-
-# print_recorded_root_key FINGERPRINT: prints the record of one of root's keys, if it can still log in.
-print_recorded_root_key() {
-    root_keys=${root_keys:-$(print_user_keys root)}
-    printf '%s\n' "$root_keys" | awk -v key="$1" '
-        $2 == key && $1 == "cluster" { sub(/^cluster /, ""); print "record root-keys", $0 }
-        $2 == key && $1 ~ /^(own|shared)$/ { print "record root-keys", key }'
-}
-
-# get_service_state UNIT: prints the state of [[service]] that the unit has, or nothing if it has none of them.
-get_service_state() {
-    systemctl show -p UnitFileState,ActiveState,Type -- "$1" 2>/dev/null | awk -F = '
-        { unit[$1] = $2 }
-        END {
-            is_active = unit["ActiveState"] ~ /^(active|activating|reloading)$/
-            if (!("ActiveState" in unit)) exit
-            if (unit["UnitFileState"] == "masked") print (is_active ? "" : "masked")
-            else if (unit["UnitFileState"] == "enabled") print (is_active || unit["Type"] == "oneshot" ? "running" : "")
-            else if (!is_active) print "stopped"
-            else print (unit["UnitFileState"] == "disabled" ? "" : "running")
-        }'
-}
-
-# get_package_state NAME: prints the key of [packages] that describes the package as it is.
-get_package_state() {
-    if [ -e /etc/altlinux-release ]; then
-        rpm -q -- "$1"
-    else
-        dpkg-query -s -- "$1" | grep -q -e '^Status: .* installed$'
-    fi >/dev/null 2>&1 && echo install || echo remove
 }

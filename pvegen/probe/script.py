@@ -15,6 +15,7 @@ from pvegen.shell.library import insert_library
 from pvegen.tables import list_undo_steps
 
 _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
+_TABLES_FOLDER = Path(__file__).parents[1] / "tables"
 
 
 def build_probe_script(host_tables: Collection[str] = ()) -> str:
@@ -28,6 +29,7 @@ def build_probe_script(host_tables: Collection[str] = ()) -> str:
     tables = [*list_table_probes(optional=False), *list_host_probes(host_tables)]
     calls = [f"print_{probe.name}" for probe in tables] + [f"fact {FACT} {name}" for name in sorted(host_tables)]
     functions = [Path(__file__).with_name(name).read_text("utf-8") for name in ("logins.sh", "records.sh")]
+    functions += [path.read_text("utf-8") for path in sorted(_TABLES_FOLDER.glob("*/records.sh"))]
     functions += [probe.shell_code for probe in tables]
     template = template.replace("{{ table_functions }}\n", "\n".join(functions))
     template = template.replace("{{ table_calls }}", "\n        ".join(calls))

@@ -109,3 +109,13 @@ def test_skipped_kernel_settings_are_named_without_their_values(tmp_path: Path) 
         "sysctl-unsupported net.ipv4.conf.*.rp_filter",
         "sysctl-inactive vm.gone",
     ]
+
+
+def test_a_table_decides_how_its_entries_are_printed(tmp_path: Path) -> None:
+    entries = "files /etc/motd|line SECRET\naccounts anna/group/adm -\nnew-table a SECRET\nother-table b SECRET\n"
+    commands = f'print_new_table_record() {{ fact record new-table "$2" value; }}\nprint_recorded_entries {tmp_path}'
+    assert run_probe(tmp_path, {"entries": entries}, commands) == [
+        "record files /etc/motd",
+        "record new-table a value",
+        "record other-table b",
+    ]
