@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5c31ad16957821efbb75ff879a652ff093403706dfe3ebaa68abca8a33cabc73'
+digest='485b6b6f3ee58d7eb97749c62ace4e575cd91322717d13cf02c05f644089495e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1298,7 +1298,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 5c61d53815fd46918b5a6a5d673f489044c425ad32ae361ffa3e6a812992247c
+# RUNTIME 0.7.0 etcnet ea9215f653ab6866d82396c3dd025351e689db059d585484a34b84a4fb544c69
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6260,7 +6260,7 @@ function edit_file(    i) {
     order_appended_lines(0)
 }
 
-# A line that someone else has changed is no longer ours, and stays. So do identical lines: ours cannot be told apart.
+# A line that someone else has changed is no longer ours, and stays. So do identical lines: any of them may be ours.
 function restore_line(key,    i, found) {
     for (i = 1; i <= OldCount; i++)
         if ((key, Old[i]) in IsWritten && !(key in First && First[key] == Old[i])) found = add_number(found, i)

@@ -8,7 +8,7 @@ from __future__ import annotations
 import hashlib
 import re
 import tomllib
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pvegen import __version__
@@ -105,30 +105,32 @@ def hash_description(view: View) -> str:
     """Returns the SHA-256 of a description's values and source files, ignoring comments, key order and formatting."""
     import json
 
-    text = json.dumps(
-        convert_to_plain_data(view.description), sort_keys=True, separators=(",", ":"), ensure_ascii=False
-    )
+    data = convert_to_plain_data(view.description, _protect_order)
+    text = json.dumps(data, sort_keys=True, separators=(",", ":"), ensure_ascii=False)
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def convert_to_plain_data(value: Any) -> Any:
+def _protect_order(entries: dict[str, Any]) -> Any:
+    """Returns a map in a form whose order survives sorting. Only a map whose order is a setting can be unsorted."""
+    return entries if list(entries) == sorted(entries) else list(entries.items())
+
+
+def convert_to_plain_data(value: Any, convert_map: Callable[[dict[str, Any]], Any] = dict) -> Any:
     """Converts description tables to plain dicts and lists, and drops unset keys and empty tables."""
     if hasattr(value, "KEYS"):
         # An empty list is a setting, unless it is what an omitted key means.
         found = {
-            name: convert_to_plain_data(item)
+            name: convert_to_plain_data(item, convert_map)
             for name, item in vars(value).items()
             if item is not None and (item != () or value.KEYS[name].default is None)
         }
         return {name: item for name, item in found.items() if item != {}}
     if isinstance(value, SourceFile):
         return value.to_record()
-    if isinstance(value, Mapping) and list(value) != sorted(value):
-        return convert_to_plain_data(list(value.items()))  # only a map whose order matters is unsorted
     if isinstance(value, Mapping):
-        return {name: convert_to_plain_data(item) for name, item in value.items()}
+        return convert_map({name: convert_to_plain_data(item, convert_map) for name, item in value.items()})
     if isinstance(value, (list, tuple)):
-        return [convert_to_plain_data(item) for item in value]
+        return [convert_to_plain_data(item, convert_map) for item in value]
     return value if isinstance(value, (int, bool)) else str(value)
 
 

@@ -52,7 +52,7 @@ function edit_file(    i) {
     order_appended_lines(0)
 }
 
-# A line that someone else has changed is no longer ours, and stays. So do identical lines: ours cannot be told apart.
+# A line that someone else has changed is no longer ours, and stays. So do identical lines: any of them may be ours.
 function restore_line(key,    i, found) {
     for (i = 1; i <= OldCount; i++)
         if ((key, Old[i]) in IsWritten && !(key in First && First[key] == Old[i])) found = add_number(found, i)

@@ -95,13 +95,6 @@ def test_only_keys_without_which_the_scripts_are_the_same_are_without_effect(pat
         check_ineffective_keys(full, view)
 
 
-def test_another_order_of_lines_is_a_change(tmp_path: Path) -> None:
-    entry, first, second = '[[file]]\npath = "/etc/hosts.allow"\n[file.lines]\n', 'a = "a: 1"\n', 'b = "b: 1"\n'
-    old = load(BASE + entry + first + second, tmp_path)
-    shown = format_comparison(compare_views(old, load(BASE + entry + second + first, tmp_path)), old)
-    assert '+lines."b" = "b: 1"\n' in shown and '-lines."b" = "b: 1"\n' in shown
-
-
 def test_every_format_shows_the_text_of_a_changed_source_file(tmp_path: Path) -> None:
     (tmp_path / "sudo").write_text("%adm ALL=(ALL) NOPASSWD: /usr/bin/uptime\n")
     old = load(BASE + SUDO, tmp_path)

@@ -66,6 +66,17 @@ def test_an_empty_list_is_a_setting_also_in_the_manifest(tmp_path: Path) -> None
 
 
 @pytest.mark.not_quick
+def test_the_order_of_lines_is_a_setting_also_in_the_manifest(tmp_path: Path) -> None:
+    entry, first, second = '[[file]]\npath = "/etc/hosts.allow"\n[file.lines]\n', 'b = "b: 1"\n', 'a = "a: 1"\n'
+    (tmp_path / "cluster.toml").write_text(PLAIN + entry + first + second, "utf-8")
+    workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)
+    assert workstation.run_pvegen("diff", "--exit-code", cwd=tmp_path).returncode == 0
+    (tmp_path / "cluster.toml").write_text(PLAIN + entry + second + first, "utf-8")
+    [change] = json.loads(workstation.run_pvegen("diff", "--format", "json", cwd=tmp_path).stdout)["changes"]
+    assert '+lines."a" = "a: 1"' in change["lines"]
+
+
+@pytest.mark.not_quick
 def test_shared_code_that_enters_the_scripts_is_named(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(PLAIN, "utf-8")
     workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)

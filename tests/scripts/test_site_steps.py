@@ -86,3 +86,14 @@ def test_a_step_before_the_services_can_install_one(box: Sandbox, tmp_path: Path
     support.apply(box, "--plan", "/root/plan", *part).expect(0)
     assert box.run("systemctl is-active fan").stdout == "active\n"
     support.run(box, "verify", *part).expect(0)
+
+
+@pytest.mark.weekly
+def test_a_step_before_the_files_can_create_the_file_of_some_lines(box: Sandbox, tmp_path: Path) -> None:
+    box.put("/root/vendor/fan.conf", "speed = 1\n")
+    script = "site_is_there() { [ -d /etc/vendor ]; }\nwant_state installed site_is_there cp -r /root/vendor /etc\n"
+    entry = '\nbefore = "file"\n[[file]]\npath = "/etc/vendor/fan.conf"\nlines.speed = "speed = 2"\n'
+    install_script(box, tmp_path, script, entry)
+    support.run(box, "plan", "/root/plan", "--from", "site-fan-curve").expect(2)
+    support.apply(box, "--plan", "/root/plan", "--from", "site-fan-curve").expect(0)
+    assert box.read("/etc/vendor/fan.conf") == "speed = 2\n"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='925f5470d09883827be16d0f888cded40b571a0f2c2e3db924eedb707905d599'
+digest='5d1ead3516331edda2f855fe164a346d69709a9ae76b4bd709bd4016815d7328'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='24ebbf853f1c8692f61ebda66a501e9d38a530abfc67efbe72f556000f4a70b2'
+digest='ef22318f7da4e76a5a03be25e8afbd00e958418ee803622c47c1a57933a5f249'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
