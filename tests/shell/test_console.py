@@ -52,6 +52,7 @@ UNWRAPPED_MESSAGES = {
     "plan.firewall_trial",
     "plan.join_finish",
     "plan.join_replaces",
+    "plan.network_restored",
     "plan.private_file",
     "plan.qdevice_members",
     "switch.answer",
