@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='485b6b6f3ee58d7eb97749c62ace4e575cd91322717d13cf02c05f644089495e'
+digest='4a961ccd8b6d7f773d93351a9757d0d4a4d5c66d9a80ea14910c9a92d1b3ee33'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -116,10 +116,10 @@ step_host() {
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
-    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
+    # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
-    # A later script names those that it no longer describes. Users, tokens and permissions are recorded in
-    # /etc/pve/pvegen-described.
+    # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
+    # permissions are recorded in /etc/pve/pvegen-described.
     set_described_objects <<'END'
 END
 }
@@ -146,7 +146,7 @@ END
 # connectivity test.
 step_bridge() {
     need_etcnet # requires that etcnet is installed
-    need_not_disabled # requires that the files of the described interfaces have no Windows line endings
+    need_unix_line_endings # requires that the files of the described interfaces have no Windows line endings
     need_no_etcnet_profile # requires that no profile overrides the described files
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_commands brctl # requires that these commands are installed
@@ -314,13 +314,13 @@ step_trust() {
 
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
-    need_own_cluster 10.0.0.251 # requires that a member is in the described cluster
+    need_own_cluster 10.0.0.251 # requires that this node is in no other cluster
     need_earlier_steps 10.0.0.251 # requires that the steps which pvecm depends on are done
     # Unless this node is already a member, runs "pvecm create mypve". Irreversible.
     # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
     want_cluster mypve
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -596,7 +596,7 @@ remove_file() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 397f44f4dfd5c01588e4b289020e1000f0340be7c4e942bb1270a74df81fac91
+# CHAPTER membership a9a23b6576f3a94875e8dde689f8286f49674c3a751bb6a722d5242834fc8a94
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -644,7 +644,7 @@ in_quorum() {
     fi
 }
 
-# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen.
 expect_quorum() {
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
@@ -1298,7 +1298,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet ea9215f653ab6866d82396c3dd025351e689db059d585484a34b84a4fb544c69
+# RUNTIME 0.7.0 etcnet 8ed15db6bb49b875b676ca0cb53de5e0412676518a1acb7b876dc15cab33ea07
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8844,8 +8844,8 @@ is_member() {
     [ -n "$member_cluster" ]
 }
 
-# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
-# too.
+# need_own_cluster [ADDRESS]: requires that this node is in no other cluster. In the described one, its name and
+# address must match.
 need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
@@ -9542,9 +9542,14 @@ need_no_etcnet_profile() {
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
 }
 
-# need_not_disabled: requires that the files of the described interfaces have no Windows line endings. etcnet
-# cannot read such files.
+# need_not_disabled: the released name of need_unix_line_endings, for sites' snippets.
 need_not_disabled() {
+    need_unix_line_endings
+}
+
+# need_unix_line_endings: requires that the files of the described interfaces have no Windows line endings. etcnet
+# cannot read such files.
+need_unix_line_endings() {
     [ "$phase" = need ] || return 0
     windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
         for made_file in $etcnet_files; do set -- "$@" "$made/$made_file"; done

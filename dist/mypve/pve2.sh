@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f164bf700982642727ab21d08660780b825f858ccffbe957dc5948a618947c0e'
+digest='222e5d40099ea6a7e75e935031f4fc66daac501529ff996de4afc9f8947ac95e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -115,7 +115,7 @@ step_host() {
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
-    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
+    # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
 }
 
@@ -141,7 +141,7 @@ END
 # connectivity test.
 step_bridge() {
     need_etcnet # requires that etcnet is installed
-    need_not_disabled # requires that the files of the described interfaces have no Windows line endings
+    need_unix_line_endings # requires that the files of the described interfaces have no Windows line endings
     need_no_etcnet_profile # requires that no profile overrides the described files
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_commands brctl # requires that these commands are installed
@@ -313,11 +313,12 @@ step_trust() {
 # therefore hold no guests or settings. The member is checked first, and only one node joins at a time. pvecm exits
 # with 0 even if it fails, so the result is read from pmxcfs.
 step_join() {
-    need_own_cluster 10.0.0.252 # requires that a member is in the described cluster
+    need_own_cluster 10.0.0.252 # requires that this node is in no other cluster
     need_earlier_steps 10.0.0.252 # requires that the steps which pvecm depends on are done
-    # These are compared with the member's data before the join.
+    # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address='10.0.0.252' own_links='0'
     # Unless this node is already a member, runs "pvecm add 10.0.0.251". Irreversible.
+    # Refuses before any change if the local /etc/pve holds guests or settings.
     # pvecm restarts corosync, pve-cluster, pvedaemon and pveproxy, and writes /etc/corosync/authkey and
     # /etc/corosync/corosync.conf. After a backup, it replaces /var/lib/pve-cluster/config.db, and so all of /etc/pve.
     # During the join, /root/.ssh/authorized_keys.pvegen and /root/.ssh/authorized_keys2 keep root's keys valid.
@@ -325,9 +326,9 @@ step_join() {
     # Root's public key is added to /root/.ssh/authorized_keys there, if it is missing.
     want_joined 10.0.0.251 pve1
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
     # After the join: merges root's keys through /root/.ssh/authorized_keys.org by running "pvecm updatecerts", runs
-    # "systemctl try-restart pveproxy", and removes the lock and the two temporary files.
+    # "systemctl try-restart pveproxy", and removes the lock, authorized_keys.pvegen and authorized_keys2.
     want_join_finished
 }
 
@@ -862,7 +863,7 @@ remove_key_backup() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 397f44f4dfd5c01588e4b289020e1000f0340be7c4e942bb1270a74df81fac91
+# CHAPTER membership a9a23b6576f3a94875e8dde689f8286f49674c3a751bb6a722d5242834fc8a94
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -910,7 +911,7 @@ in_quorum() {
     fi
 }
 
-# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen.
 expect_quorum() {
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
@@ -1594,7 +1595,7 @@ parse_storages() {
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet ea9215f653ab6866d82396c3dd025351e689db059d585484a34b84a4fb544c69
+# RUNTIME 0.7.0 etcnet 8ed15db6bb49b875b676ca0cb53de5e0412676518a1acb7b876dc15cab33ea07
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9140,8 +9141,8 @@ is_member() {
     [ -n "$member_cluster" ]
 }
 
-# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
-# too.
+# need_own_cluster [ADDRESS]: requires that this node is in no other cluster. In the described one, its name and
+# address must match.
 need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
@@ -9838,9 +9839,14 @@ need_no_etcnet_profile() {
         test -z "$(grep -s -v -x -e default -e pvegen /etc/net/profile)"
 }
 
-# need_not_disabled: requires that the files of the described interfaces have no Windows line endings. etcnet
-# cannot read such files.
+# need_not_disabled: the released name of need_unix_line_endings, for sites' snippets.
 need_not_disabled() {
+    need_unix_line_endings
+}
+
+# need_unix_line_endings: requires that the files of the described interfaces have no Windows line endings. etcnet
+# cannot read such files.
+need_unix_line_endings() {
     [ "$phase" = need ] || return 0
     windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
         for made_file in $etcnet_files; do set -- "$@" "$made/$made_file"; done

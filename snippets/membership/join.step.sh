@@ -9,7 +9,7 @@ step_join() {
 {% if rsync_from and not by_api %}
     need_rsync_copies {{ rsync_from }}
 {% endif %}
-    # These are compared with the member's data before the join.
+    # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address={{ (own_address or "") | string }} own_links={{ link_numbers | string }}
 {% if storages %}
     described_storages={{ storages | string }}
@@ -18,6 +18,7 @@ step_join() {
     need_version_for_api_join 5.0.21
 {% endif %}
     # Unless this node is already a member, runs "pvecm add {{ address }}"{{ " with these options" | sh if options }}. Irreversible.
+    # Refuses before any change if the local /etc/pve holds guests or settings.
     # pvecm restarts corosync, pve-cluster, pvedaemon and pveproxy, and writes /etc/corosync/authkey and
     # /etc/corosync/corosync.conf. After a backup, it replaces /var/lib/pve-cluster/config.db, and so all of /etc/pve.
     # During the join, /root/.ssh/authorized_keys.pvegen and /root/.ssh/authorized_keys2 keep root's keys valid.
@@ -34,7 +35,7 @@ step_join() {
     if is_member; then want_units required run {{ boot }}; fi
     expect_quorum
     # After the join: merges root's keys through /root/.ssh/authorized_keys.org by running "pvecm updatecerts", runs
-    # "systemctl try-restart pveproxy", and removes the lock and the two temporary files.
+    # "systemctl try-restart pveproxy", and removes the lock, authorized_keys.pvegen and authorized_keys2.
     want_join_finished
 {% if links %}
     want_links {{ links }}

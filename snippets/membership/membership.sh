@@ -48,7 +48,7 @@ in_quorum() {
     fi
 }
 
-# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen.
 expect_quorum() {
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi

@@ -1,6 +1,6 @@
 step_bridge() {
     need_etcnet
-    need_not_disabled
+    need_unix_line_endings
 {% if bridge_options %}
     need_bridge_options
 {% endif %}

@@ -14,12 +14,12 @@ step_host() {
     need_no_rival {{ rivals }}
 {% endif %}
 {% if cluster_build %}
-    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
+    # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
     need_cluster_build {{ cluster_build }}
 {% endif %}
 {% if lists_objects %}
-    # A later script names those that it no longer describes. Users, tokens and permissions are recorded in
-    # /etc/pve/pvegen-described.
+    # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
+    # permissions are recorded in /etc/pve/pvegen-described.
     set_described_objects {{ (described_objects + [""]) | join("\n") | heredoc }}
 {% endif %}
 }

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 397f44f4dfd5c01588e4b289020e1000f0340be7c4e942bb1270a74df81fac91
+# CHAPTER membership a9a23b6576f3a94875e8dde689f8286f49674c3a751bb6a722d5242834fc8a94
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -48,7 +48,7 @@ in_quorum() {
     fi
 }
 
-# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve.
+# expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen.
 expect_quorum() {
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi

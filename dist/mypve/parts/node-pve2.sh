@@ -52,7 +52,7 @@ step_host() {
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
-    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
+    # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
 }
 
@@ -78,7 +78,7 @@ END
 # connectivity test.
 step_bridge() {
     need_etcnet # requires that etcnet is installed
-    need_not_disabled # requires that the files of the described interfaces have no Windows line endings
+    need_unix_line_endings # requires that the files of the described interfaces have no Windows line endings
     need_no_etcnet_profile # requires that no profile overrides the described files
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
     need_commands brctl # requires that these commands are installed
@@ -250,11 +250,12 @@ step_trust() {
 # therefore hold no guests or settings. The member is checked first, and only one node joins at a time. pvecm exits
 # with 0 even if it fails, so the result is read from pmxcfs.
 step_join() {
-    need_own_cluster 10.0.0.252 # requires that a member is in the described cluster
+    need_own_cluster 10.0.0.252 # requires that this node is in no other cluster
     need_earlier_steps 10.0.0.252 # requires that the steps which pvecm depends on are done
-    # These are compared with the member's data before the join.
+    # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address='10.0.0.252' own_links='0'
     # Unless this node is already a member, runs "pvecm add 10.0.0.251". Irreversible.
+    # Refuses before any change if the local /etc/pve holds guests or settings.
     # pvecm restarts corosync, pve-cluster, pvedaemon and pveproxy, and writes /etc/corosync/authkey and
     # /etc/corosync/corosync.conf. After a backup, it replaces /var/lib/pve-cluster/config.db, and so all of /etc/pve.
     # During the join, /root/.ssh/authorized_keys.pvegen and /root/.ssh/authorized_keys2 keep root's keys valid.
@@ -262,9 +263,9 @@ step_join() {
     # Root's public key is added to /root/.ssh/authorized_keys there, if it is missing.
     want_joined 10.0.0.251 pve1
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
     # After the join: merges root's keys through /root/.ssh/authorized_keys.org by running "pvecm updatecerts", runs
-    # "systemctl try-restart pveproxy", and removes the lock and the two temporary files.
+    # "systemctl try-restart pveproxy", and removes the lock, authorized_keys.pvegen and authorized_keys2.
     want_join_finished
 }
 

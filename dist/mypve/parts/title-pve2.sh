@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f164bf700982642727ab21d08660780b825f858ccffbe957dc5948a618947c0e'
+digest='222e5d40099ea6a7e75e935031f4fc66daac501529ff996de4afc9f8947ac95e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

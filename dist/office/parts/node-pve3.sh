@@ -49,7 +49,7 @@ step_host() {
     need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
-    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
+    # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
 }
 
@@ -183,11 +183,12 @@ step_trust() {
 # therefore hold no guests or settings. The member is checked first, and only one node joins at a time. pvecm exits
 # with 0 even if it fails, so the result is read from pmxcfs.
 step_join() {
-    need_own_cluster 192.168.10.13 # requires that a member is in the described cluster
+    need_own_cluster 192.168.10.13 # requires that this node is in no other cluster
     need_earlier_steps 192.168.10.13 # requires that the steps which pvecm depends on are done
-    # These are compared with the member's data before the join.
+    # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address='192.168.10.13' own_links='0 1'
     # Unless this node is already a member, runs "pvecm add 192.168.10.11" with these options. Irreversible.
+    # Refuses before any change if the local /etc/pve holds guests or settings.
     # pvecm restarts corosync, pve-cluster, pvedaemon and pveproxy, and writes /etc/corosync/authkey and
     # /etc/corosync/corosync.conf. After a backup, it replaces /var/lib/pve-cluster/config.db, and so all of /etc/pve.
     # During the join, /root/.ssh/authorized_keys.pvegen and /root/.ssh/authorized_keys2 keep root's keys valid.
@@ -195,9 +196,9 @@ step_join() {
     # Root's public key is added to /root/.ssh/authorized_keys there, if it is missing.
     want_joined 192.168.10.11 pve1 --use_ssh 1 --link0 192.168.10.13 --link1 192.168.20.13
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
     # After the join: merges root's keys through /root/.ssh/authorized_keys.org by running "pvecm updatecerts", runs
-    # "systemctl try-restart pveproxy", and removes the lock and the two temporary files.
+    # "systemctl try-restart pveproxy", and removes the lock, authorized_keys.pvegen and authorized_keys2.
     want_join_finished
     want_links '0=192.168.10.13 1=192.168.20.13' # checks that corosync.conf has these links for this node
     expect_links # reports each corosync link that is down

@@ -45,8 +45,8 @@ is_member() {
     [ -n "$member_cluster" ]
 }
 
-# need_own_cluster [ADDRESS]: requires that a member is in the described cluster. Its name and address there must match
-# too.
+# need_own_cluster [ADDRESS]: requires that this node is in no other cluster. In the described one, its name and
+# address must match.
 need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then

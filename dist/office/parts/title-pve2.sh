@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fb7b92d39a02fd2a6418fdc19068ce2ed5027d12fbcb8e9c2c8279c5ded968f4'
+digest='9c49bcb3dfb15b365d88cf825d006dfb0d0f5a74eec17b67279d8dc9912afbd0'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

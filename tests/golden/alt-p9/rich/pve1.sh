@@ -52,10 +52,10 @@ step_host() {
     need_packages pve-manager pve-cluster openssh-server openssh-clients
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
-    # Requires that the cluster has no other build. The first node records each build in /etc/pve/pvegen-builds.
+    # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
     need_cluster_build d7ca2f952df1a348 pve1
-    # A later script names those that it no longer describes. Users, tokens and permissions are recorded in
-    # /etc/pve/pvegen-described.
+    # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
+    # permissions are recorded in /etc/pve/pvegen-described.
     set_described_objects <<'END'
 END
 }
@@ -84,7 +84,7 @@ END
 # connectivity test.
 step_bridge() {
     need_etcnet # requires that etcnet is installed
-    need_not_disabled # requires that the files of the described interfaces have no Windows line endings
+    need_unix_line_endings # requires that the files of the described interfaces have no Windows line endings
     need_no_etcnet_profile # requires that no profile overrides the described files
     need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -488,14 +488,14 @@ step_trust() {
 
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
-    need_own_cluster 10.20.0.11 # requires that a member is in the described cluster
+    need_own_cluster 10.20.0.11 # requires that this node is in no other cluster
     need_earlier_steps 10.20.0.11 # requires that the steps which pvecm depends on are done
     need_version_for_many_links 6.1-5 # requires at least this version of pve-cluster
     # Unless this node is already a member, runs "pvecm create rich" with these options. Irreversible.
     # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
     want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20
     if is_member; then want_units required run corosync; fi
-    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
     want_links '0=10.20.0.11 2=10.30.0.11' # checks that corosync.conf has these links for this node
     expect_links # reports each corosync link that is down
 }
