@@ -30,11 +30,16 @@ def export_release(commit: str, folder: Path, *paths: str) -> Path:
 
 
 @functools.cache
-def build_with_release(commit: str, description: str) -> dict[str, str]:
-    """Builds a description with a released version of pvegen, and returns {name of the script without .sh: text}."""
+def build_with_release(commit: str, description: str, *files: tuple[str, bytes]) -> dict[str, str]:
+    """Builds a description with a released version of pvegen, and returns {name of the script without .sh: text}.
+
+    `files` are the names and contents of the files beside the description.
+    """
     with tempfile.TemporaryDirectory() as folder:
         export_release(commit, Path(folder), "pvegen", "snippets")
         Path(folder, "cluster.toml").write_text(description, "utf-8")
+        for name, content in files:
+            Path(folder, name).write_bytes(content)
         # "-m" imports from the working directory first. The cache must not outlive the sources that it describes.
         build = [sys.executable, "-m", "pvegen", "build", "--no-lint", "cluster.toml", "-o", "dist"]
         done = subprocess.run(

@@ -20,7 +20,7 @@ from pvegen.messages import catalogue, errors
 from pvegen.script import NO_NETWORK
 from pvegen.shell.call_graph import find_reachable_functions, split_functions
 from pvegen.shell.library import load_definitions
-from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.render import Renderer
 from pvegen.shell.runtime import END, MANAGERS, Runtime
 from pvegen.targets import Targets
 
@@ -41,8 +41,8 @@ _DESCRIPTION, _TARGET = "cluster.toml", "pve-9"
 def command(**given: Any) -> int:
     """Print the runtime, the code that all scripts share.
 
-    There is one runtime for each network manager, and one without network code. FILE selects the runtime, and
-    the chapters (optional shared modules) that its scripts include.
+    There is one runtime for each network manager, and one without network code; each exists with and without
+    host code. FILE selects the runtime, and the chapters (optional shared modules) that its scripts include.
     """
     for option in ("function", "chapter"):
         if given[option] is not None and (given["digest"] or given["form"] == "json"):
@@ -91,12 +91,14 @@ def print_shared_shell_library(
     if manager != NO_NETWORK and NO_NETWORK in used:
         print(catalogue.format_message("build", "runtime_without_network"), file=sys.stderr)
     scripts = [script for script in scripts if script.values["manager"] == manager]
-    runtime = renderer.get_runtime(manager)
     if function is not None:
-        return _print_function_with_callees(runtime, function)
+        return _print_function_with_callees(renderer.get_runtime(manager), function)
     if chapter is not None:
         return _print_chapters(renderer, manager, chapter.split(","))
-    needed = set().union(*(_list_optional_module_names(renderer.render_script(script)) for script in scripts))
+    rendered = [renderer.render_script(script) for script in scripts]
+    has_host_code = not rendered or any(script.runtime.host_functions for script in rendered)
+    runtime = renderer.get_runtime(manager, has_host_code=has_host_code)
+    needed = {chapter.name for script in rendered for chapter in script.chapters}
     chapters = [one for one in runtime.chapters if one.name in needed]
     text = "".join(one.text for one in chapters) + runtime.text + END
     if form == "json":
@@ -105,11 +107,6 @@ def print_shared_shell_library(
     else:
         print(runtime.digest if digest else text, end="\n" if digest else "")
     return 0
-
-
-def _list_optional_module_names(script: RenderedScript) -> set[str]:
-    """Returns the names of the optional shell modules (chapters) that a node script includes."""
-    return {chapter.name for chapter in script.chapters}
 
 
 def _print_chapters(renderer: Renderer, manager: str, names: list[str]) -> int:

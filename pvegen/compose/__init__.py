@@ -70,6 +70,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "cluster": description.cluster.name,
         "target": target.name,
         "manager": target.network["manager"] if node.managed_interfaces else NO_NETWORK,
+        "has_host_code": view.has_host_code,
         "title": target.title,
         "is_cluster": view.is_cluster,
         "creates": node.creates,

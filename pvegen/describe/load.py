@@ -10,9 +10,11 @@ from typing import TYPE_CHECKING, Any
 
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.document.source import MergedSource, Source
+from pvegen.describe.model.description import Description
 from pvegen.describe.parsing.reader import Read, UnreadableDescription, parse_description_bytes, read_description_file
 from pvegen.describe.parsing.source_folder import DiskFolder
 from pvegen.messages.diagnostic import Diagnostic, has_errors
+from pvegen.tables import has_host_table, list_host_keys
 from pvegen.targets import Targets
 
 if TYPE_CHECKING:
@@ -66,7 +68,9 @@ def load_unchecked_description(path: Path) -> View | None:
     except UnreadableDescription:
         return None
     converted = convert_to_description(source, data, None, read_source)
-    return None if has_errors(diagnostics + converted.diagnostics) else derive_cluster_settings(converted.description)
+    if has_errors(diagnostics + converted.diagnostics):
+        return None
+    return derive_cluster_settings(_keep_empty_host_table(converted.description, data))
 
 
 def load_description_text(
@@ -154,9 +158,26 @@ def validate_description(
     from pvegen.describe.parsing.converter import convert_to_description
 
     converted = convert_to_description(source, data, targets, read_source)
-    view = derive_cluster_settings(converted.description)
+    view = derive_cluster_settings(_keep_empty_host_table(converted.description, data))
     found = run_description_checks(view, source, converted.invalid_paths, targets, written=data)
     return view, converted.diagnostics + found
+
+
+def _keep_empty_host_table(description: Description, data: dict[str, Any]) -> Description:
+    """In format 2, an empty host table brings the host code. The model can express that only for [sysctl]."""
+    if description.format == 1 or has_host_table(description):
+        return description
+    if any(_is_written(data, path) for path in list_host_keys()):
+        return Description(**vars(description) | {"sysctl": {}})
+    return description
+
+
+def _is_written(data: object, path: str) -> bool:
+    """Return whether parsed TOML has the key at a dotted path. In an array of tables, any entry counts."""
+    if isinstance(data, list):
+        return any(_is_written(entry, path) for entry in data)
+    name, _, rest = path.partition(".")
+    return isinstance(data, dict) and name in data and (not rest or _is_written(data[name], rest))
 
 
 def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets | None = None) -> list[LoadResult]:

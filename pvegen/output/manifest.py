@@ -124,7 +124,8 @@ def convert_to_plain_data(value: Any, convert_map: Callable[[dict[str, Any]], An
             for name, item in vars(value).items()
             if item is not None and (item != () or value.KEYS[name].default is None)
         }
-        return {name: item for name, item in found.items() if item != {}}
+        # An empty [sysctl] or [values] is a host table.
+        return {name: item for name, item in found.items() if item != {} or getattr(value, name) == {}}
     if isinstance(value, SourceFile):
         return value.to_record()
     if isinstance(value, Mapping):

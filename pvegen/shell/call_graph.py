@@ -59,12 +59,17 @@ def _strip_literals(code: str) -> Iterator[str]:
 
 def find_reachable_functions(own: str, calls: dict[str, frozenset[str]]) -> set[str]:
     """Returns the shell functions that a piece of shell code may call, directly or indirectly."""
-    waiting, found = _find_names(_NO_NAME.sub("", own)) & calls.keys(), set[str]()
+    waiting, found = find_possible_calls(own) & calls.keys(), set[str]()
     while waiting:
         name = waiting.pop()
         found.add(name)
         waiting |= calls[name] - found
     return found
+
+
+def find_possible_calls(own: str) -> set[str]:
+    """Returns the words in a node's own part that may name a function."""
+    return _find_names(_NO_NAME.sub("", own))
 
 
 def find_mentioned_names(text: str) -> set[str]:

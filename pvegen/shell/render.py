@@ -24,7 +24,7 @@ from pvegen.shell import awk, layout, quote, site_code, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
 from pvegen.shell.library import insert_library
-from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder
+from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder, Variant
 from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, locate_snippet, make_snippet_error
 from pvegen.support.bytecode import TemplateCache
 from pvegen.tables import list_undo_steps
@@ -191,7 +191,11 @@ class Renderer:
         added_steps = [step for step in script.steps if step.snippet == site_steps.SNIPPET]
         for step in added_steps:
             site_code.reject_unknown_functions(step.values["script"], step.values["code"], runtime.calls)
-        chapters = runtime.select_required_shell_modules("\n".join([bare, *called]))
+        callers = "\n".join([bare, *called])
+        # A custom snippet, or a key such as zfs_arc_max, may rely on the host code too.
+        if not script.values["has_host_code"] and not runtime.calls_host_code(callers):
+            runtime = self.get_runtime(script.values["manager"], has_host_code=False)
+        chapters = runtime.select_required_shell_modules(callers)
         ours = insert_script_digest(
             quote.remove_internal_markers(head), "".join([*(chapter.text for chapter in chapters), runtime.text, END])
         )
@@ -228,13 +232,13 @@ class Renderer:
             "\n"
         )[:-1]
 
-    def get_runtime(self, manager: str) -> Runtime:
+    def get_runtime(self, manager: str, *, has_host_code: bool = True) -> Runtime:
         """Returns the shared shell library (runtime) for nodes with this network manager, such as ifupdown2."""
-        return self._runtimes.get_runtime(manager)
+        return self._runtimes.get_runtime(Variant(manager, has_host_code))
 
-    def _render_shared_file(self, name: str, manager: str, digest: str = NO_DIGEST) -> str:
+    def _render_shared_file(self, name: str, variant: Variant, digest: str = NO_DIGEST) -> str:
         """Renders one template file of the shared shell library or of an optional shell module."""
-        values: dict[str, Any] = {"version": __version__, "manager": manager, "digest": digest}
+        values: dict[str, Any] = {"version": __version__, "digest": digest, **variant._asdict()}
         values["limits"] = _LIMITS
         values["undo_steps"] = " ".join(list_undo_steps())
         values["needed_units"] = [quote.Sh(" | ".join(row)) for row in quote.wrap_words_into_rows(NEEDED_UNITS, 88)]
@@ -272,12 +276,12 @@ class Renderer:
         if snippet == "script.sh":
             made, _ = marked._render_node_specific_code(script)
         else:
-            manager = script.values["manager"]
-            runtime = self.get_runtime(manager)
+            runtime = self.render_script(script).runtime
+            variant = Variant(script.values["manager"], bool(runtime.host_functions))
             pieces = [*runtime.pieces, *(piece for chapter in runtime.chapters for piece in chapter.pieces)]
             digest = _DIGEST.search(next(piece.text for piece in pieces if piece.name == snippet))
             digested = digest[0] if digest else NO_DIGEST
-            made = marked._render_shared_file(snippet, manager, digested)
+            made = marked._render_shared_file(snippet, variant, digested)
         lines = parse_lines_with_source_positions(quote.remove_internal_markers(made))
         return [line._replace(snippet=locate_snippet(self._site, line.snippet)) for line in lines]
 

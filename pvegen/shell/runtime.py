@@ -1,8 +1,8 @@
 """Builds the shell code that node scripts share: a common library (the runtime) and optional modules (chapters).
 
-The runtime is the same for all nodes with the same network manager. A chapter is an optional module that a script
-includes only if it calls one of its functions. The runtime, its state-changing part and each chapter have a marker line
-with the SHA-256 of the text below it.
+There is a runtime for each network manager, with and without the host code, which undoes and guards host tables. A
+chapter is an optional module that a script includes only if it calls one of its functions. The runtime, its
+state-changing part and each chapter have a marker line with the SHA-256 of the text below it.
 
 The functions of snippets/shared are linked one by one. Those that the runtime calls are part of it, and each of the
 others is a chapter of its own.
@@ -13,6 +13,7 @@ from __future__ import annotations
 import hashlib
 import os
 from collections.abc import Callable, Iterable, Iterator
+from functools import cached_property
 from itertools import groupby
 from typing import Any, NamedTuple
 
@@ -20,7 +21,7 @@ from pvegen import __version__
 from pvegen.script import NO_NETWORK
 from pvegen.shell import layout, library
 from pvegen.shell.call_comments import parse_function_comment
-from pvegen.shell.call_graph import build_call_graph, find_reachable_functions, split_functions
+from pvegen.shell.call_graph import build_call_graph, find_possible_calls, find_reachable_functions, split_functions
 from pvegen.shell.snippets import Messages, make_cache_key, read_builtin_file, read_normalized_bytes
 from pvegen.support.cache import Cache
 from pvegen.tables import list_undo_steps
@@ -38,10 +39,19 @@ _SECTION_HEADINGS = ("engine/section.runtime.change.sh", "engine/section.runtime
 # that is named after a network manager only for that manager.
 _NETWORK_FOLDER = "network"
 MANAGERS = ("etcnet", "ifupdown2", NO_NETWORK)
+# The runtime files in this folder take the place of the host code.
+_NO_HOST_CODE_FOLDER = "engine/no-host-code/"
 # The placeholder for a checksum that has not been computed yet.
 NO_DIGEST = "0" * 64
 # The last line of every script. The runtime's checksum includes it.
 END = 'main "$@"\n'
+
+
+class Variant(NamedTuple):
+    """What distinguishes the runtimes of one pvegen version. The fields are template values of the shared code."""
+
+    manager: str
+    has_host_code: bool = True
 
 
 class Piece(NamedTuple):
@@ -70,6 +80,7 @@ class Runtime(NamedTuple):
     - `calls`: the call graph of all functions.
     - `between`: the call graph of only the functions in optional modules.
     - `uses`: maps each function to its one-line documentation.
+    - `host_functions`: the functions of the host code.
     """
 
     text: str
@@ -80,6 +91,7 @@ class Runtime(NamedTuple):
     calls: dict[str, frozenset[str]]
     between: dict[str, frozenset[str]]
     uses: dict[str, str]
+    host_functions: frozenset[str]
 
     def select_required_shell_modules(self, own: str) -> list[Chapter]:
         """Returns the optional shell modules (chapters) that the given code uses, directly or indirectly."""
@@ -90,34 +102,44 @@ class Runtime(NamedTuple):
             callers = " ".join(name for name, chapter in self.inside.items() if chapter in added)
         return [chapter for chapter in self.chapters if chapter.name in found]
 
+    def calls_host_code(self, own: str) -> bool:
+        """Returns whether the given code, or a chapter that it needs, calls a function of the host code."""
+        chapters = {chapter.name for chapter in self.select_required_shell_modules(own)}
+        called = (self.calls[name] for name, chapter in self.inside.items() if chapter in chapters)
+        return not self.host_functions.isdisjoint(find_possible_calls(own).union(*called))
+
 
 class RuntimeBuilder:
-    """Builds and caches the shared shell library (runtime) of node scripts, once for each network manager."""
+    """Builds and caches the shared shell library (runtime) of node scripts, once for each variant."""
 
     def __init__(self, site: str | None, messages: Messages, render: Callable[..., str]) -> None:
         """Stores the inputs for building the shared shell library.
 
         - `site`: the custom snippets folder, if any.
-        - `render`: a function that renders one template file for a network manager.
+        - `render`: a function that renders one template file for a variant.
         """
         self._folders = [*filter(None, [site]), layout.find_snippets_folder()]
         self._messages, self._render = messages, render
-        self._made: dict[str, Runtime] = {}
+        self._made: dict[Variant, Runtime] = {}
 
-    def get_runtime(self, manager: str) -> Runtime:
-        """Returns the shared shell library (runtime) for a network manager, from the cache if possible."""
-        if manager not in self._made:
-            source = b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs()])
-            cached = Cache().get_or_compute(
-                make_cache_key(*self._folders, manager), source, lambda: self._build_shell_library(manager)
-            )
+    def get_runtime(self, variant: Variant) -> Runtime:
+        """Returns a variant of the shared shell library (runtime), from the cache if possible."""
+        if variant not in self._made:
+            key = make_cache_key(*self._folders, *map(str, variant))
+            cached = Cache().get_or_compute(key, self._source, lambda: self._build_shell_library(variant))
             pieces = [Piece(*one) for one in cached["pieces"]]
             chapters = [Chapter(name, text, [Piece(*one) for one in made]) for name, text, made in cached["chapters"]]
             text, inside, calls = "".join(piece.text for piece in pieces), cached["inside"], cached["calls"]
             between = {name: calls[name] & inside.keys() for name in inside}
-            made = Runtime(text, cached["digest"], pieces, chapters, inside, calls, between, cached["uses"])
-            self._made[manager] = made
-        return self._made[manager]
+            self._made[variant] = Runtime(
+                text, cached["digest"], pieces, chapters, inside, calls, between, cached["uses"], cached["host"]
+            )
+        return self._made[variant]
+
+    @cached_property
+    def _source(self) -> bytes:
+        """Everything that the rendered code depends on."""
+        return b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs()])
 
     def _read_cache_inputs(self) -> Iterator[bytes]:
         package = os.path.dirname(os.path.abspath(__file__))
@@ -126,13 +148,13 @@ class RuntimeBuilder:
         for name in (*layout.list_shell_files("runtime", "host", "chapter", "library"), *layout.list_files(".awk")):
             yield name.encode() + b"\0" + read_builtin_file(name)
 
-    def _build_shell_library(self, manager: str) -> dict[str, Any]:
+    def _build_shell_library(self, variant: Variant) -> dict[str, Any]:
         """Renders the shared shell library and its optional modules, and indexes their functions.
 
         The result consists of plain data types, so that it can be cached.
         """
         pieces = [
-            _make_rendered_file_record(name, self._render(name, manager)) for name in _list_runtime_files(manager)
+            _make_rendered_file_record(name, self._render(name, variant)) for name in _list_runtime_files(variant)
         ]
         changing = [piece for piece in pieces if layout.is_changing(piece.name)]
         pieces[1 : 1 + len(changing)] = _insert_checksum(changing)[0]
@@ -140,7 +162,7 @@ class RuntimeBuilder:
         pieces, digest = _insert_checksum([*pieces, *_group_by_file(linked.values())], END)
         optional = {name: one for name, one in library.load_definitions().items() if name not in linked}
         readers = {name: _make_library_chapter(name, one) for name, one in optional.items()}
-        chapters = [*self._render_optional_shell_modules(manager), *readers.values()]
+        chapters = [*self._render_optional_shell_modules(variant), *readers.values()]
         whole = "".join(piece.text for piece in pieces) + "".join(chapter.text for chapter in chapters)
         texts = {name: text for name, text in split_functions(whole) if name}
         inside = {name: chapter.name for chapter in chapters for name, _ in split_functions(chapter.text) if name}
@@ -148,8 +170,10 @@ class RuntimeBuilder:
             name: called | (library.find_library_names(texts[name]) - {name})
             for name, called in build_call_graph(texts).items()
         }
+        host_code = "".join(piece.text for piece in pieces if layout.get_kind(piece.name) == "host")
         return {
             "digest": digest,
+            "host": frozenset(name for name, _ in split_functions(host_code) if name),
             "pieces": [tuple(piece) for piece in pieces],
             "chapters": [(name, text, [tuple(piece) for piece in made]) for name, text, made in chapters],
             "inside": inside | {name: chapter.name for name, chapter in readers.items()},
@@ -159,29 +183,33 @@ class RuntimeBuilder:
             },
         }
 
-    def _render_optional_shell_modules(self, manager: str) -> Iterator[Chapter]:
+    def _render_optional_shell_modules(self, variant: Variant) -> Iterator[Chapter]:
         """Renders all optional shell modules (chapters), sorted by name."""
         made: dict[str, list[Piece]] = {}
         for name in sorted(layout.list_shell_files("chapter"), key=_rank_chapter_file):
             made.setdefault(layout.get_stem(name), []).append(
-                _make_rendered_file_record(name, self._render(name, manager))
+                _make_rendered_file_record(name, self._render(name, variant))
             )
         for name, pieces in made.items():
             pieces, _ = _insert_checksum(pieces)
             yield Chapter(name, "".join(piece.text for piece in pieces), pieces)
 
 
-def _list_runtime_files(manager: str) -> list[str]:
-    """Returns the files of a network manager's runtime: the header, the state-changing ones, the read-only ones."""
-    paths = [path for path in layout.list_shell_files("runtime", "host") if _is_linked_for_manager(path, manager)]
+def _list_runtime_files(variant: Variant) -> list[str]:
+    """Returns the files of a runtime: the header, the state-changing ones, the read-only ones."""
+    paths = [path for path in layout.list_shell_files("runtime", "host") if _is_linked(path, variant)]
     return sorted(paths, key=_rank_runtime_file)
 
 
-def _is_linked_for_manager(path: str, manager: str) -> bool:
+def _is_linked(path: str, variant: Variant) -> bool:
     subject, subfolder, *_ = path.split("/")
-    if subject != _NETWORK_FOLDER:
-        return True
-    return subfolder == manager if subfolder in MANAGERS else manager != NO_NETWORK
+    if layout.get_kind(path) == "host":
+        return variant.has_host_code
+    if path.startswith(_NO_HOST_CODE_FOLDER):
+        return not variant.has_host_code
+    if subject == _NETWORK_FOLDER:
+        return subfolder == variant.manager if subfolder in MANAGERS else variant.manager != NO_NETWORK
+    return True
 
 
 def _rank_runtime_file(path: str) -> tuple[bool, ...]:

@@ -131,3 +131,14 @@ want_key_lines() {
 describe_replace_key_lines() {
     describe_key_file "$1"
 }
+
+# note_unseen_keys OWNER: names the sources of the user's keys that no script can read, each once in a run.
+note_unseen_keys() {
+    for_each_line note_unseen_source "$(list_key_sources "$1" | sed -n 's/^unseen //p')"
+}
+
+# note_unseen_source SETTING: names one such source.
+note_unseen_source() {
+    set -- {{ m("key.unseen", found=v("$1")) }}
+    case $tap in *"$1"*) ;; *) note "also: $1" ;; esac
+}

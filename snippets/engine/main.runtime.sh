@@ -60,7 +60,11 @@ END
     need_database_log
     need_own_store
     need_newest
+{% if has_host_code %}
     need_conditions
+{% else %}
+    need_no_journal
+{% endif %}
     if [ -n "$plan_from" ]; then need_plan; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
@@ -94,7 +98,9 @@ step() {
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
     step=$1 touched='' on_change=''
+{% if has_host_code %}
     case $1 in site-*) guard_site_code ;; esac
+{% endif %}
 }
 
 # comes_to STEP: returns whether --only or --from select this step.

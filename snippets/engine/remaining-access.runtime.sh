@@ -29,14 +29,3 @@ end_if_access_remains() {
     if [ "$bad" -gt 0 ]; then end 1 "$1 "{{ m("text.bad", count=v("$bad"), again=v("$again")) }}; fi
     end 2 "$1 "{{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }}
 }
-
-# note_unseen_keys OWNER: names the sources of the user's keys that no script can read, each once in a run.
-note_unseen_keys() {
-    for_each_line note_unseen_source "$(list_key_sources "$1" | sed -n 's/^unseen //p')"
-}
-
-# note_unseen_source SETTING: names one such source.
-note_unseen_source() {
-    set -- {{ m("key.unseen", found=v("$1")) }}
-    case $tap in *"$1"*) ;; *) note "also: $1" ;; esac
-}

@@ -76,13 +76,3 @@ roll_back_edited_path() {
     mark_pending "$2"
     put_back "$1"
 }
-
-# roll_back_by_undo STEP: rolls back one of $undo_steps, which no cluster needs.
-roll_back_by_undo() {
-    if is_word "$1" "$recorded_steps"; then
-        subtest "$1"
-        touched='' on_change=''
-        undo_whole_step
-    fi
-    sed -i "/ $1 [a-z]*\$/d" "$state_dir/units" || cannot_write
-}

@@ -1,57 +1,10 @@
-# --- Undoing what has left the description. Each of these steps has a function undo_STEP [KEPT...], which reverts all
+# --- Undoing what has left the description. Each of $undo_steps has a function undo_STEP [KEPT...], which reverts all
 # that the store records for the step, except KEPT. The step itself passes what is still described. If the script has no
 # such step, and in a rollback, nothing is kept.
-
-undo_steps='{{ undo_steps | sh }}'
-
-# find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
-# script lacks are $absent_steps, and are appended to $step_names.
-find_recorded_steps() {
-    recorded_steps='' absent_steps='' record_owners=''
-    for record_file in "$state_dir/paths" "$state_dir/entries" "$state_dir/pending/"*; do
-        if [ ! -f "$record_file" ] || [ ! -r "$record_file" ]; then continue; fi
-        while read -r record_owner _; do record_owners="$record_owners $record_owner"; done <"$record_file"
-    done
-    if [ -n "$(list_files_with_lines)" ]; then record_owners="$record_owners files"; fi
-    for undo_name in $undo_steps; do
-        if ! is_word "$undo_name" "$record_owners"; then continue; fi
-        recorded_steps="$recorded_steps $undo_name"
-        if ! is_word "$undo_name" "$step_names"; then absent_steps="$absent_steps $undo_name"; fi
-    done
-    step_names=$step_names$absent_steps
-}
-
-# run_steps: runs the script's steps, and then undoes the absent ones, so that removals follow all additions.
-run_steps() {
-    if [ "$phase" = need ]; then need_readable_records; fi
-    provided='' provided_contents=''
-    each_step
-    for absent_step in $absent_steps; do
-        if step "$absent_step" {{ m("undo.title") }}; then undo_whole_step; fi
-    done
-}
 
 # undo_whole_step: calls the undo function of the current step, and keeps nothing.
 undo_whole_step() {
     "undo_$(printf '%s' "$step" | tr - _)"
-}
-
-# is_changing: returns whether the run is making changes now.
-is_changing() {
-    [ "$phase" = want ] && { [ "$call" = apply ] || [ "$call" = rollback ]; }
-}
-
-# stop_for_records: stops the run because the store's lists cannot be read. That must not pass for "nothing to undo".
-stop_for_records() {
-    stop {{ m("undo.unreadable", state=v("$state_dir")) }} {{ m("undo.unreadable_do", state=v("$state_dir")) }}
-}
-
-# need_readable_records: requires that the store's lists can be read to their end.
-need_readable_records() {
-    for record_file in "$state_dir/paths" "$state_dir/entries"; do
-        if ! is_there "$record_file"; then continue; fi
-        { [ -f "$record_file" ] && cat "$record_file" >/dev/null 2>&1; } || stop_for_records
-    done
 }
 
 # list_gone_entries [KEPT-KEY...]: prints "KEY DATA" for each other entry of the step, the newest first. Fails if they

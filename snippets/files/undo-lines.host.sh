@@ -46,12 +46,6 @@ $({ "$2" && cat "$(existing "$state_dir/lines$1")"; } | sed -n 's/^line //p; s/^
 END
 }
 
-# list_files_with_lines: prints the paths whose lines the store has. Its entries are not asked, because a script of
-# 0.5.0 removes those that it does not know.
-list_files_with_lines() {
-    if [ -d "$state_dir/lines" ]; then (cd "$state_dir/lines" && find . -type f) | sed 's/^[.]//' | sort; fi
-}
-
 # undo_other_lines KEPT-KEY...: restores the lines of each file that has no "PATH|lines" among these keys.
 undo_other_lines() {
     for edited_path in $(list_files_with_lines); do

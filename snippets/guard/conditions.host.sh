@@ -9,12 +9,6 @@
 
 condition_names='boot nic_names logins apt'
 
-# is_host_step STEP: returns whether the step comes from a host table.
-is_host_step() {
-    case $1 in packages | site-*) return 0 ;; esac
-    is_word "$1" "$undo_steps"
-}
-
 # judge_conditions: updates $verdicts, whose lines are "NAME|VERDICT|SUBJECT|CAUSE". It asks only the conditions whose
 # inputs have changed since the last call.
 judge_conditions() {

@@ -50,15 +50,3 @@ write_to_preview() {
         printf '%s' "$candidate_content" | base64 -d >"$candidate_path" || return 1
     done
 }
-
-# consult COMMAND...: runs a program that answers a condition. In the preview it sees the candidate files.
-consult() {
-    if [ -z "${preview_root:-}" ]; then
-        "$@"
-        return
-    fi
-    # shellcheck disable=SC2016 # for that shell
-    unshare -m --propagation private /bin/sh -c 'while read -r copy; do
-            mount -n --bind "$0$copy" "$copy" && mount -n -o remount,bind,exec "$copy" || exit 1
-        done <"$0/mounts" && exec "$@"' "$preview_root" "$@"
-}

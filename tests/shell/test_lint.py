@@ -57,15 +57,16 @@ def test_each_shape_is_checked_once(tmp_path: Path, monkeypatch: pytest.MonkeyPa
 
 
 def shared_part(script: RenderedScript) -> str:
-    """Returns all chapters and the runtime, with a stub function in place of all steps."""
+    """Returns all chapters and the runtime with its host code, with a stub function in place of all steps."""
     steps = [snippets.read_builtin_file(path).decode() for path in layout.list_shell_files("step", "fragment")]
     assigned, read, _ = scan_identifiers(
         "\n".join([script.head, (workstation.ROOT / "snippets/script.sh").read_text("utf-8"), *steps])
     )
     # A script defines only the limits that it needs.
     assigned = assigned | {f"limit_{name}" for name in Limits.KEYS}
-    chapters = "".join(chapter.text for chapter in script.runtime.chapters)
-    return "#!/bin/sh\n" + build_stub_function(assigned, read, [], "steps") + chapters + script.runtime.text + END
+    runtime = workstation.get_renderer().get_runtime(script.text.partition("\n# RUNTIME ")[2].split()[1])
+    chapters = "".join(chapter.text for chapter in runtime.chapters)
+    return "#!/bin/sh\n" + build_stub_function(assigned, read, [], "steps") + chapters + runtime.text + END
 
 
 @pytest.mark.core("shared_part-plain")

@@ -29,14 +29,14 @@ CONDITION_FUNCTIONS = ("list_{}_inputs", "judge_{}", "print_{}_repair", "reload_
 
 
 @pytest.mark.not_quick
-def test_the_runtime_is_identical_in_all_scripts_of_a_network_manager() -> None:
-    found: dict[str, set[str]] = {}
+def test_the_runtime_is_identical_in_all_scripts_of_a_variant() -> None:
+    found: dict[tuple[str, bool], set[str]] = {}
     for path in (*workstation.EXAMPLES, *workstation.FIXTURES):
         for script in workstation.render_scripts(workstation.load_view(path)):
             below = script.text.partition("\n# RUNTIME ")[2]
-            found.setdefault(below.split(" ")[1], set()).add(below)
-    assert found.keys() == {"etcnet", "ifupdown2", "none"}
-    assert [len(texts) for texts in found.values()] == [1, 1, 1]
+            found.setdefault((below.split(" ")[1], bool(script.runtime.host_functions)), set()).add(below)
+    assert {manager for manager, _ in found} == {"etcnet", "ifupdown2", "none"}
+    assert {len(texts) for texts in found.values()} == {1}
 
 
 @pytest.mark.not_quick

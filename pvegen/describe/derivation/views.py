@@ -17,7 +17,7 @@ from pvegen.describe.derivation.network import derive_interfaces
 from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.node import Node
-from pvegen.tables import list_used_tables
+from pvegen.tables import has_host_table, list_used_tables
 from pvegen.tables.keys import TableKeys
 
 # Corosync supports links 0 to 7. Higher numbers are reported by the target checks.
@@ -117,6 +117,11 @@ class View:
     def tables(self) -> list[type[TableKeys]]:
         """The tables that the description uses, in the order of their steps."""
         return list_used_tables(self.description)
+
+    @cached_property
+    def has_host_code(self) -> bool:
+        """Whether the scripts must be able to undo and guard host tables. This is all that the formats differ in."""
+        return self.description.format == 1 or has_host_table(self.description)
 
     def node(self, name: str) -> NodeView | None:
         """Return the node with this name, or None."""

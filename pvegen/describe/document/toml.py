@@ -1,4 +1,4 @@
-"""Parses and formats TOML 1.0, the syntax of format 1 descriptions, on every Python version.
+"""Parses and formats TOML 1.0, the syntax of descriptions, on every Python version.
 
 tomllib accepts TOML 1.1 from Python 3.15 on. A description must work on every workstation, so the new syntax is
 rejected everywhere, with the same messages that older versions of tomllib give.

@@ -1,4 +1,4 @@
-"""The top-level tables of a format 1 description.
+"""The top-level tables of a description.
 
 The tables in this package and in `pvegen.tables` are the only definition of the keys. The converter, the JSON Schema,
 `pvegen explain` and the reference in docs/ are all generated from them.
@@ -246,10 +246,11 @@ class Description(AllTableKeys):
     """An entire description as written in the file, without derived values."""
 
     format: int = declare_toml_key(
-        kinds.make_integer_value_type(1, 1, error_name="unknown_format"),
-        "Version of the description's format.",
-        "the available keys",
-        "1",
+        kinds.make_integer_value_type(1, 2, error_name="unknown_format"),
+        "Version of the description's format. In format 2, scripts have the undo and guard code only if the "
+        "description has a host table. In format 1, they always have it.",
+        "the shared code of the scripts",
+        "2",
     )
     include: tuple[SourceFile, ...] = declare_toml_key(
         ListOf(SOURCE_FILE),

@@ -61,7 +61,9 @@ def expand_description(view: View, targets: Targets | None = None) -> ExpandedDe
     }
     expanded.add_comment((), "stays")
     for name in stated.KEYS:
-        if (data := own[name]() if name in own else _dump_explicit_values(getattr(stated, name))) or name == "time":
+        data = own[name]() if name in own else _dump_explicit_values(getattr(stated, name))
+        # An empty [sysctl] or [values] is a host table.
+        if data or name == "time" or getattr(stated, name) == {}:
             expanded.data[name] = data
     return expanded
 

@@ -18,7 +18,7 @@ def build_json_schema(targets: Targets | None = None) -> dict[str, Any]:
     """
     made = {
         "$schema": "https://json-schema.org/draft/2020-12/schema",
-        "title": "pvegen: description of a Proxmox VE cluster, format 1",
+        "title": "pvegen: description of a Proxmox VE cluster",
         **_build_table_schema(Description),
     }
     made["properties"]["cluster"]["properties"]["target"]["enum"] = (targets or get_builtin_targets()).list_names()

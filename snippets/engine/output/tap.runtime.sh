@@ -64,8 +64,10 @@ subtest() {
 # subtest_end: ends the current section of the output.
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
+{% if has_host_code %}
     end_guard
     finish_foreign_code
+{% endif %}
     top=$((top + 1))
     case $points_bad-$points_todo in
         0-0) sum="ok $top - $subtest_title" ;;
@@ -165,7 +167,9 @@ differs() {
         verify) point 'not ok' "$1: $2" ;;
         *)
             require_planned "$@"
+{% if has_host_code %}
             begin_guard "$@"
+{% endif %}
             shift 3
             if ! with_commands_allowed "$@"; then
                 set -- {{ m("run.hand_failed", what=v("$differs_what"), how=v("$differs_how")) }}
