@@ -9,7 +9,8 @@ from pathlib import Path
 
 from helpers import workstation
 
-EXAMPLE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
+# In format 1, all releases can build it.
+EXAMPLE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8").replace("format = 2", "format = 1")
 REVIEW_PAGE = workstation.ROOT / "docs" / "reference" / "build.md"
 
 

@@ -19,7 +19,9 @@ from .tap import Tap, parse
 
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = ROOT / "examples"
-WIKI = (EXAMPLES / "mypve.toml").read_text("utf-8")
+WIKI_EXAMPLE = (EXAMPLES / "mypve.toml").read_text("utf-8")
+# In format 1, all releases can build it, and its scripts undo the host tables that a test has added and deleted.
+WIKI = WIKI_EXAMPLE.replace("format = 2", "format = 1")
 """The example description of the wiki's two nodes on alt-p8."""
 P11 = WIKI.replace('target = "alt-p8"', 'target = "alt-p11"')
 """The same two nodes on alt-p11."""

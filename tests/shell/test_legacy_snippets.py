@@ -14,7 +14,7 @@ from pvegen.messages.errors import EXIT_FAILURE
 from pvegen.shell import layout, legacy
 from pvegen.shell.legacy import RELEASED, find_legacy_snippets
 
-LOCAL = workstation.ROOT / "examples/local.toml"
+LOCAL = (workstation.ROOT / "examples/local.toml").read_text("utf-8").replace("format = 2", "format = 1")
 OWN = "own_helper() {\n    :\n}\n"
 # The archive holds the version as it was released, and must never change.
 SHA256 = "b205b58fc533347f9b63129a19e26ad446e0c3472ce17b0ab78e8b4fd93526b3"
@@ -103,21 +103,22 @@ def test_current_snippets_do_not_need_the_legacy_version(tmp_path: Path) -> None
 
 @pytest.mark.not_quick
 def test_a_legacy_build_works_and_explains_how_to_migrate(tmp_path: Path, site: Path) -> None:
-    done = workstation.run_pvegen(
-        "build", "--no-lint", LOCAL, "-o", tmp_path / "dist", "--snippets", site, cwd=tmp_path
-    )
+    (tmp_path / "cluster.toml").write_text(LOCAL, "utf-8")
+    done = workstation.run_pvegen("build", "--no-lint", "-o", tmp_path / "dist", "--snippets", site, cwd=tmp_path)
     assert done.returncode == 0 and "work only with pvegen 0.2.0: runtime/97-more.sh." in done.stderr, done.stderr
     assert "To migrate" in done.stderr
     script = (tmp_path / "dist/attic/pve.sh").read_text("utf-8")
     assert "\n# RUNTIME 0.2.0 " in script and OWN in script
     assert subprocess.run(["/bin/sh", "-n"], input=script, capture_output=True, text=True, check=False).stderr == ""
-    done = workstation.run_pvegen("trace", "dist/attic/pve.sh:names", "-d", LOCAL, "--snippets", site, cwd=tmp_path)
+    done = workstation.run_pvegen(
+        "trace", "dist/attic/pve.sh:names", "-d", "cluster.toml", "--snippets", site, cwd=tmp_path
+    )
     assert (done.returncode, "snippets/steps/names.sh" in done.stdout) == (0, True), done.stderr
 
 
 @pytest.mark.not_quick
 def test_a_legacy_build_refuses_a_table_that_the_old_version_does_not_know(tmp_path: Path, site: Path) -> None:
-    (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8") + '\n[packages]\nproxmox = "no-subscription"\n')
+    (tmp_path / "cluster.toml").write_text(LOCAL + '\n[packages]\nproxmox = "no-subscription"\n')
     done = workstation.run_pvegen("build", "--no-lint", "--snippets", site, cwd=tmp_path)
     assert done.returncode == EXIT_FAILURE and "packages" in done.stderr and not (tmp_path / "dist").exists()
 

@@ -44,11 +44,6 @@ path_differs() {
     case $phase$stage in
         need)
             need_safe "$5"
-            case $4:${7:-} in
-                write_file:link) ;;
-                write_file:*) remember_candidate "$5" printf %s "$6" ;;
-                remove_file:*) remember_candidate "$5" ;;
-            esac
             ;;
         want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
         *)

@@ -2,20 +2,27 @@
 
 # switch_network: ensures that the network files and the running network match the description.
 switch_network() {
-    if [ "$phase" = need ]; then
-        is_network_as_described
-        network_lacks=$actual
-        own_now=$(getent ahosts "$node")
-        own_now=${own_now%% *}
-        network_files
-        network_differs=$touched
-        need_ports_stay
-        if [ -n "$network_differs$network_lacks" ]; then
-            need_nothing_lost
-            need_safe_network_change
-        fi
-        return 0
+    if [ "$phase" = need ]; then need_switchable_network; else want_switched_network; fi
+}
+
+# need_switchable_network: finds what differs, and requires that a network change is safe if anything does. Sets
+# $network_lacks to the missing running state, $network_differs to the services of the files that differ, and $guests to
+# the running guests that a change would disconnect.
+need_switchable_network() {
+    network_lacks=$(list_missing_network_state)
+    own_now=$(getent ahosts "$node")
+    own_now=${own_now%% *}
+    network_files
+    network_differs=$touched
+    need_ports_stay
+    if [ -n "$network_differs$network_lacks" ]; then
+        need_nothing_lost
+        need_safe_network_change
     fi
+}
+
+# want_switched_network: reports or corrects the differences that need_switchable_network has found.
+want_switched_network() {
     if [ "$call" != apply ] && [ -e "$switch" ]; then report_earlier_network_change; fi
     # If only the files differ and guests are connected, the files are written without a network change. That does not
     # work for name servers, which take effect only through one.

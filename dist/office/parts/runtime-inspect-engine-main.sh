@@ -60,7 +60,7 @@ END
     need_database_log
     need_own_store
     need_newest
-    need_conditions
+    need_no_journal
     if [ -n "$plan_from" ]; then need_plan; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
@@ -94,7 +94,6 @@ step() {
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
     step=$1 touched='' on_change=''
-    case $1 in site-*) guard_site_code ;; esac
 }
 
 # comes_to STEP: returns whether --only or --from select this step.

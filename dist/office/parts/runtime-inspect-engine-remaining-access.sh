@@ -30,14 +30,3 @@ end_if_access_remains() {
     end 2 "$1 ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
 }
 
-# note_unseen_keys OWNER: names the sources of the user's keys that no script can read, each once in a run.
-note_unseen_keys() {
-    for_each_line note_unseen_source "$(list_key_sources "$1" | sed -n 's/^unseen //p')"
-}
-
-# note_unseen_source SETTING: names one such source.
-note_unseen_source() {
-    set -- "sshd may accept keys that this script cannot see or revoke: $1"
-    case $tap in *"$1"*) ;; *) note "also: $1" ;; esac
-}
-

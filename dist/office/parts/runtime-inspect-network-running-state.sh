@@ -485,11 +485,15 @@ are_route_sources_ready() {
 
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
-    actual=$(filter_missing <<END
+    actual=$(list_missing_network_state)
+    [ -z "$actual" ]
+}
+
+# list_missing_network_state: prints the described state lines that are not in effect.
+list_missing_network_state() {
+    filter_missing <<END
 $network_state
 END
-    )
-    [ -z "$actual" ]
 }
 
 # print_shadowed_routes INTERFACES: prints the routes of undescribed interfaces to a network for which one of these

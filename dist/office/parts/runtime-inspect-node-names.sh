@@ -5,23 +5,37 @@
 # address.
 want_hosts() {
     look_member
-    # check changes nothing, so it reuses the result of the first phase, unless apply would change addresses first.
-    if [ "$call-$phase" != check-want ]; then host_lines=$(cat); fi
-    if [ "$call-$phase" != check-want ] || [ -n "$future_addresses" ]; then
-        foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
-        hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
-    fi
+    host_lines=$(cat)
+    if [ "$phase" = need ]; then need_hosts_file; else want_hosts_file; fi
+}
+
+# need_hosts_file: requires that /etc/hosts can get the $host_lines, and will keep them.
+need_hosts_file() {
+    merge_host_lines
     need_hosts_kept
     note_removed_ipv6_entries
+    want_content /etc/hosts "$hosts_text" '' edited
+}
+
+# want_hosts_file: ensures that /etc/hosts has the $host_lines, and that the names resolve.
+want_hosts_file() {
+    # check changes nothing, so it reuses the result of the first phase, unless apply would change addresses first.
+    if [ "$call" != check ] || [ -n "$future_addresses" ]; then merge_host_lines; fi
     want_content /etc/hosts "$hosts_text" '' edited
     expect_names <<END
 $host_lines
 END
 }
 
+# merge_host_lines: sets $foreign_hosts, and $hosts_text to the new content of /etc/hosts, as want_content takes it.
+merge_host_lines() {
+    foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
+    hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
+}
+
 # note_removed_ipv6_entries: explains why $hosts_text no longer maps this node's name to an IPv6 address.
 note_removed_ipv6_entries() {
-    if [ "$phase" != need ] || [ "$call" = verify ] || [ -z "$hosts_text" ]; then return 0; fi
+    if [ "$call" = verify ] || [ -z "$hosts_text" ]; then return 0; fi
     if [ -z "$foreign_hosts" ] && allows_more_addresses "$node"; then return 0; fi
     kept_entries=$(printf '%s' "$hosts_text" | list_own_ipv6_entries)
     for removed in $(list_own_ipv6_entries <"$(existing /etc/hosts)" | grep -v -x -F -e "$kept_entries" |
