@@ -157,9 +157,9 @@ def compare_clusters(
     )
 
 
-def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, list[str]]:
-    """Returns (network manager, node-specific lines) for a script. Two scripts are equal if these are equal."""
-    return plan.values["manager"], renderer.render_node_lines(plan)
+def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, bool, list[str]]:
+    """Returns what selects a script's runtime, and its own lines. Two scripts are equal if these are equal."""
+    return plan.values["manager"], plan.values["has_host_code"], renderer.render_node_lines(plan)
 
 
 def _plan_scripts_by_node(view: View, target: Target) -> dict[str, Script]:
@@ -192,7 +192,9 @@ def _find_changed_steps(old: dict[str, Script], new: dict[str, Script]) -> list[
 
 
 def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
-    if old.values != new.values:
+    # The host code is worth a mention only if no step explains it, as with an empty host table.
+    explained = {"has_host_code": True} if old.steps != new.steps else {}
+    if old.values | explained != new.values | explained:
         yield ChangedStep(new.node, "", "harmless")
     before, after = _index_steps_by_name(old), _index_steps_by_name(new)
     for name in [*after, *(name for name in before if name not in after)]:

@@ -24,7 +24,9 @@ def list_dropped_host_entries(old: View, new: View) -> list[DroppedObject]:
             if (key := (one.kind, one.id)) not in kept:
                 nodes = dropped.get(key, one).nodes
                 dropped[key] = one._replace(nodes=nodes if node.name in nodes else (*nodes, node.name))
-    return list(dropped.values())
+    if new.has_host_code:
+        return list(dropped.values())
+    return [one._replace(fate="no-host-code") if one.fate == "undone" else one for one in dropped.values()]
 
 
 def _list_entries(view: View, node: NodeView) -> Iterator[DroppedObject]:

@@ -13,7 +13,7 @@ FIREWALL = "firewall"
 MEMBER = "member"
 """The kind of a user's membership in a group. It belongs to the table `group`."""
 
-Fate = Literal["removed", "stays", "excepted", "undone", "installed", "not-undone", "keeps-value"]
+Fate = Literal["removed", "stays", "excepted", "undone", "no-host-code", "installed", "not-undone", "keeps-value"]
 
 
 class DroppedObject(NamedTuple):
@@ -23,6 +23,7 @@ class DroppedObject(NamedTuple):
     - `name`: its name in plans.
     - `fate`: "removed" by the next plan; "stays" until it is removed manually; or "excepted", which stays on purpose.
       A host entry is "undone" by the next apply, stays "installed", or is a site's step, which is "not-undone".
+      It is "no-host-code" if the new scripts lack the code to undo it.
       An option "keeps-value".
     - `command`: removes it; empty if only the node knows the command.
     - `exclusive_tables`: the value of `tables` in [exclusive] with which a plan would remove it; empty if none would.

@@ -43,7 +43,7 @@ def format_dropped_objects_as_markdown(dropped: Sequence[DroppedObject]) -> str:
 
 def _list_lines(dropped: Sequence[DroppedObject], quote: Callable[[str], str]) -> Iterator[tuple[int, str]]:
     """Yields (level of indentation, line). `quote` formats a name or a command."""
-    for fate in ("undone", "installed", "not-undone"):
+    for fate in ("undone", "no-host-code", "installed", "not-undone"):
         if entries := [one for one in dropped if one.fate == fate]:
             yield 0, _format(fate.replace("-", "_"))
             yield from ((1, _format("on_nodes", name=quote(one.name), nodes=", ".join(one.nodes))) for one in entries)

@@ -40,7 +40,7 @@ _SECTION_HEADINGS = ("engine/section.runtime.change.sh", "engine/section.runtime
 _NETWORK_FOLDER = "network"
 MANAGERS = ("etcnet", "ifupdown2", NO_NETWORK)
 # The runtime files in this folder take the place of the host code.
-_NO_HOST_CODE_FOLDER = "engine/no-host-code/"
+NO_HOST_CODE_FOLDER = "engine/no-host-code/"
 # The placeholder for a checksum that has not been computed yet.
 NO_DIGEST = "0" * 64
 # The last line of every script. The runtime's checksum includes it.
@@ -205,7 +205,7 @@ def _is_linked(path: str, variant: Variant) -> bool:
     subject, subfolder, *_ = path.split("/")
     if layout.get_kind(path) == "host":
         return variant.has_host_code
-    if path.startswith(_NO_HOST_CODE_FOLDER):
+    if path.startswith(NO_HOST_CODE_FOLDER):
         return not variant.has_host_code
     if subject == _NETWORK_FOLDER:
         return subfolder == variant.manager if subfolder in MANAGERS else variant.manager != NO_NETWORK

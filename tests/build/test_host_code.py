@@ -23,6 +23,7 @@ pytestmark = pytest.mark.not_quick
 HOST_CODE = "".join(read_builtin_file(path).decode() for path in layout.list_shell_files("host"))
 HOST_FUNCTIONS = set(re.findall(r"(?m)^(\w+)\(\)", HOST_CODE))
 BARE = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]).replace("format = 1", "format = 2")
+ACCOUNT = '[[account]]\nname = "anna"\n'
 EMPTY_TABLES = [
     "[sysctl]",
     "[kernel]",
@@ -82,7 +83,8 @@ def test_of_the_examples_exactly_those_with_a_host_table_have_the_host_code() ->
         view = workstation.load_view(path)
         if any(script.runtime.host_functions for script in workstation.render_scripts(view)):
             found.add(path.stem)
-    assert found == {"account", "file", "kernel", "linux_group", "packages", "service", "step", "sysctl", "values"}
+    tables = {"account", "file", "kernel", "linux_group", "packages", "service", "step", "sysctl", "values"}
+    assert found == {*tables, "ssh", "node"}  # these two have root_keys and zfs_arc_max
 
 
 @pytest.mark.parametrize("manager", MANAGERS)
@@ -97,3 +99,27 @@ def test_a_runtime_without_host_code_uses_none_of_its_functions_and_variables(ma
     only_of_host = {*assignment.findall(HOST_CODE)} - {*assignment.findall(runtime.text)}
     constants = only_of_host & {*re.findall(r"(?m)^([a-z_]+)=", HOST_CODE)}
     assert len(constants) > 3 and constants & {*re.findall(r"\$\{?([a-z_]+)\b(?!:?[-+])", runtime.text)} == set()
+
+
+@pytest.mark.parametrize("command", ["build", "diff"])
+@pytest.mark.parametrize(
+    ("old", "new", "is_advised"),
+    [(ACCOUNT, "", True), (ACCOUNT, "[sysctl]\n", False), ("[sysctl]\n", "", False)],
+    ids=["deleted", "advice followed", "empty table removed"],
+)
+def test_the_empty_table_is_advised_when_the_last_host_entry_has_gone(
+    command: str, old: str, new: str, is_advised: bool, tmp_path: Path
+) -> None:
+    workstation.write_build(BARE + old, tmp_path)
+    (tmp_path / "cluster.toml").write_text(BARE + new, "utf-8")
+    done = workstation.run_pvegen(command, *(["--no-lint"] if command == "build" else []), cwd=tmp_path)
+    assert done.stderr == "" and ("Add the empty table [sysctl]" in done.stdout) == is_advised
+    assert ("account[anna] on pve1" in done.stdout) == (old == ACCOUNT)
+
+
+@pytest.mark.parametrize(("old", "new"), [("", "[sysctl]\n"), ("[sysctl]\n", "")], ids=["added", "removed"])
+def test_diff_shows_that_an_empty_table_changes_the_scripts(old: str, new: str, tmp_path: Path) -> None:
+    workstation.write_build(BARE + old, tmp_path)
+    (tmp_path / "cluster.toml").write_text(BARE + new, "utf-8")
+    shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
+    assert "Scripts to run, in this order: pve1.sh" in shown and ("runtime-" in shown) == bool(new)

@@ -230,16 +230,18 @@ def test_runtime_command_prints_the_runtime_of_the_described_scripts(tmp_path: P
     assert printed.returncode == 0 and script.endswith(printed.stdout) and "\nmain() {\n" in printed.stdout
     digest = workstation.run_pvegen("runtime", "--digest", LOCAL).stdout
     assert f"\n# RUNTIME {__version__} etcnet {digest}" in printed.stdout
+    (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8") + "[sysctl]\n", "utf-8")
+    printed = workstation.run_pvegen("runtime", cwd=tmp_path)
+    assert "\nbegin_guard() {\n" in printed.stdout and "\nbegin_guard() {\n" not in script
+    digest = workstation.run_pvegen("runtime", "--digest", cwd=tmp_path).stdout
     report = json.loads(workstation.run_pvegen("runtime", "--target", "alt-p9", "--format", "json").stdout)
     assert (report["manager"], report["sha256"]) == ("etcnet", digest.strip())
-    # Without a description, the output is the part that all scripts share.
+    # Without a description, the output is the part that all scripts with host code share.
     assert (
         printed.stdout.endswith(report["text"])
         and "\n# CHAPTER " in printed.stdout
         and "\n# CHAPTER " not in report["text"]
     )
-    (tmp_path / "cluster.toml").write_text(LOCAL.read_text("utf-8"), "utf-8")
-    assert workstation.run_pvegen("runtime", cwd=tmp_path).stdout == printed.stdout
 
 
 @pytest.mark.not_quick

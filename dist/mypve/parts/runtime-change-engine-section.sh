@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 910fe20d9aa42df914cf6796579b2ed5a79a8b427b0716014851429df3384994
+# HANDS 0b23446b6ac07b95138949dccd2f9569671569a8e7924649ff059d90ea0a2bc5
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -1,8 +1,9 @@
 # ---------------------------------------------------------------------------
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
-# all scripts that one pvegen version builds for the same network manager. To verify the SHA-256 in the RUNTIME line:
+# all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
+# host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 8ed15db6bb49b875b676ca0cb53de5e0412676518a1acb7b876dc15cab33ea07
+# RUNTIME 0.7.0 etcnet 6761640cb9fbba3a48f88cff7f2a2d288c8faa0df6959d062c9016061777ad30
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9c49bcb3dfb15b365d88cf825d006dfb0d0f5a74eec17b67279d8dc9912afbd0'
+digest='fb1412ee40d6cd037482a0b478fe5de7c3c6e0eb3d147b6154dcf95d7fbf5957'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

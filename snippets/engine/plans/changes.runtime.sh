@@ -14,7 +14,7 @@ record_change() {
 # filter_recorded_changes: moves the recorded changes to $planned_changes. Fails if the filter has lost any in this run.
 filter_recorded_changes() {
     if [ -n "${unfiltered_changes:-}" ]; then
-        set -- "$(described_details=$unfiltered_details && filter_changes "$unfiltered_changes" |
+        set -- "$(described_details=$unfiltered_details filter_changes "$unfiltered_changes" |
             awk '/^change / { print "" } { print }')"
         if [ -z "$1" ]; then has_lost_changes=yes; fi
         planned_changes=$planned_changes$1$line_break unfiltered_changes=''
