@@ -52,13 +52,14 @@ find_dropped_objects() {
     dropped_objects=$(judge_dropped_objects | sed '/^record /d')
 }
 
-# explain_dropped_objects: prints a warning for each of them.
+# explain_dropped_objects: prints one warning with up to twenty that give access, and one for each of the others.
 explain_dropped_objects() {
-    printf '%s\n' "$dropped_objects" | while read -r dropped_verdict dropped_name; do
-        case $dropped_verdict in
-            access) printf '%s\n' {{ m("plan.dropped_access", name=v("$dropped_name")) }} ;;
-            stays) printf '%s\n' {{ m("plan.dropped", name=v("$dropped_name")) }} ;;
-        esac
+    set -- "$(printf '%s\n' "$dropped_objects" | awk '
+        $1 == "access" && ++count <= 20 { names = names ", " $2 }
+        END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }')"
+    if [ -n "$1" ]; then printf '%s\n' {{ m("plan.dropped_access", names=v("$1")) }}; fi
+    printf '%s\n' "$dropped_objects" | sed -n 's/^stays //p' | while read -r dropped_name; do
+        printf '%s\n' {{ m("plan.dropped", name=v("$dropped_name")) }}
     done
 }
 

@@ -83,5 +83,5 @@ def test_shared_code_that_enters_the_scripts_is_named(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(PLAIN + 'nic = "eth0"\ngateway = "10.0.0.1"\n' + ADMINS, "utf-8")
     shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
     assert "runtime-ifupdown2" in shown
-    assert "permissions" in shown.partition("`pvegen runtime --chapter ")[2]
+    assert "permissions" in shown.partition("enters the scripts: ")[2]
     assert "is unchanged" not in shown

@@ -136,6 +136,13 @@ def test_the_names_survive_an_apply_while_the_cluster_files_are_missing(tmp_path
     assert (node.pve / "pvegen-described").read_text() == f"{BOB}\n" and not (tmp_path / "described").exists()
 
 
+def test_one_warning_names_the_access_and_one_each_other_object(tmp_path: Path) -> None:
+    node = Node(tmp_path)
+    node.apply(BOB, OPS, AUDITOR)
+    access, other = node.run([], "find_dropped_objects; explain_dropped_objects")
+    assert f": {AUDITOR}, {BOB}. " in access and other.startswith(f"{OPS} ")
+
+
 def test_a_cluster_without_described_access_gets_no_record(tmp_path: Path) -> None:
     node = Node(tmp_path)
     node.apply(OPS, "storage/data")
