@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7015229db2358eaf90c4e818ffc64bd87431d4d89f4ab801d8e603bde880a8d0'
+digest='4ad0ab75591b022cab22de1a004e50fa114f4d119156a985be4cdb143242482d'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 6761640cb9fbba3a48f88cff7f2a2d288c8faa0df6959d062c9016061777ad30
+# RUNTIME 0.7.0 etcnet 0eba9e05e890ca188d47c68433ae509434b9d9a425bc7b32f3e2ea1e5c04e5a4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1316,7 +1316,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0b23446b6ac07b95138949dccd2f9569671569a8e7924649ff059d90ea0a2bc5
+# HANDS 2771f468ee30ebb733ee5746b97e199bdc720a2a08945993e0a06878af2dc976
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2318,13 +2318,18 @@ roll_back_network() {
 # not mounted, the store keeps their names for the next attempt.
 record_described_access() {
     if stays_older || [ -z "${described_objects+set}" ]; then return 0; fi
-    set -- "$(judge_dropped_objects | sed -n 's/^record //p' | sort)"
-    if [ "$1" = "$(cat "$(existing "$access_record")")" ] ||
-        { pmxcfs_is_up && printf '%s\n' "$1" >"$access_record.new" && mv -f "$access_record.new" "$access_record"; } 2>/dev/null; then
+    access_verdicts=$(judge_dropped_objects) || cannot_write
+    set -- "$(printf '%s\n' "$access_verdicts" | sed -n 's/^record //p' | sort)"
+    if [ "$1" = "$(cat "$(existing "$access_record")")" ] || write_access_record "$1" 2>/dev/null; then
         rm -f "$state_dir/described"
     else
         save "$state_dir/described" "$1$line_break"
     fi
+}
+
+# write_access_record NAMES: replaces the cluster's record. Fails without pmxcfs or without quorum.
+write_access_record() {
+    pmxcfs_is_up && printf '%s\n' "$1" >"$access_record.new" && mv -f "$access_record.new" "$access_record"
 }
 
 # ---------------------------------------------------------------------------
@@ -9522,7 +9527,8 @@ END { for (Number = 1; Number <= NameCount; Number++) judge(Names[Number]) }
 set_described_objects() {
     described_objects=$(cat)
     # apply replaces the last script before its first step.
-    last_objects=$(sed -n '/^    set_described_objects <</,/^END$/{ /^END$/q; /^ /!p; }' "$(existing "$state_dir/newest.sh")")
+    last_objects=$(sed -n '/^    set_described_objects <</,/^END$/{ /^END$/q; /^ /!p; }' \
+        "$(existing "$state_dir/newest.sh")")
 }
 
 # judge_dropped_objects: prints the verdicts of the awk program above. Only the first node's script has objects.
@@ -9537,7 +9543,8 @@ judge_dropped_objects() {
         sed 's/^/recorded /' "$(existing "$access_record")" "$(existing "$state_dir/described")"
         printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
         if list_present_objects; then echo complete; fi
-    } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" "$awk_object_names$awk_dropped_objects"
+    } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" \
+        "$awk_object_names$awk_dropped_objects"
 }
 
 # list_present_objects: prints the entries of user.cfg, and the sections of other files. Fails unless all could be read.
@@ -9546,8 +9553,8 @@ list_present_objects() {
     pmxcfs_is_up || return 1
     user_entries=$(read_user_entries) || return 1
     # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
-    printf '%s\n' "$user_entries" | perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' ||
-        return 1
+    printf '%s\n' "$user_entries" |
+        perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
     for section_file in storage.cfg domains.cfg jobs.cfg; do
         read_sections "/etc/pve/$section_file" | sed "s/^/$section_file /"
     done
@@ -9557,16 +9564,19 @@ list_present_objects() {
 # find_dropped_objects: sets $dropped_objects to the verdicts "access NAME" and "stays NAME", for the output, the plan
 # and the receipt. They are no results of a step, so they do not change the exit status.
 find_dropped_objects() {
-    dropped_objects=$(judge_dropped_objects | sed '/^record /d')
+    dropped_objects=''
+    # A node that has missed a change would take the objects of the newer build for deleted ones.
+    if [ -z "${is_other_build:-}" ]; then dropped_objects=$(judge_dropped_objects | sed '/^record /d'); fi
 }
 
-# explain_dropped_objects: prints a warning for each of them.
+# explain_dropped_objects: prints one warning with up to twenty that give access, and one for each of the others.
 explain_dropped_objects() {
-    printf '%s\n' "$dropped_objects" | while read -r dropped_verdict dropped_name; do
-        case $dropped_verdict in
-            access) printf '%s\n' "$dropped_name is no longer described, but still gives access. Remove it, or add it to except in [exclusive]." ;;
-            stays) printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface." ;;
-        esac
+    set -- "$(printf '%s\n' "$dropped_objects" | awk '
+        $1 == "access" && ++count <= 20 { names = names ", " $2 }
+        END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }')"
+    if [ -n "$1" ]; then printf '%s\n' "No longer described, but still giving access: $1. Remove them, or add them to except in [exclusive]."; fi
+    printf '%s\n' "$dropped_objects" | sed -n 's/^stays //p' | while read -r dropped_name; do
+        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
     done
 }
 

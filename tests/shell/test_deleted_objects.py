@@ -143,6 +143,12 @@ def test_one_warning_names_the_access_and_one_each_other_object(tmp_path: Path) 
     assert f": {AUDITOR}, {BOB}. " in access and other.startswith(f"{OPS} ")
 
 
+def test_a_node_that_has_missed_a_change_names_nothing(tmp_path: Path) -> None:
+    node = Node(tmp_path)
+    node.apply(BOB)
+    assert node.run([], "is_other_build=yes; find_dropped_objects; explain_dropped_objects") == []
+
+
 def test_a_cluster_without_described_access_gets_no_record(tmp_path: Path) -> None:
     node = Node(tmp_path)
     node.apply(OPS, "storage/data")

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 0b23446b6ac07b95138949dccd2f9569671569a8e7924649ff059d90ea0a2bc5
+# HANDS 2771f468ee30ebb733ee5746b97e199bdc720a2a08945993e0a06878af2dc976
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

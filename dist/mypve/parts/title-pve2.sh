@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='557385e6e3c109cbb0adf9320b1f7ebec617035e20c6206b093d240cb9641622'
+digest='ec8ace70269a8c2a6327723648baf6af065fdc2ec396a9601a53f4c616f1113b'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

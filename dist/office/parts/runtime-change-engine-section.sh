@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify that they are the ones that were reviewed:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 5ab2fd4986decb5064987867e3804ca992424a6138894021fff99331fe1d4a02
+# HANDS b0ef51a963f242b62800c18db44e5a57135eacdff02fd322a3a8bf89c22232d6
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

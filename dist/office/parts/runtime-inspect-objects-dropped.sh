@@ -184,7 +184,8 @@ END { for (Number = 1; Number <= NameCount; Number++) judge(Names[Number]) }
 set_described_objects() {
     described_objects=$(cat)
     # apply replaces the last script before its first step.
-    last_objects=$(sed -n '/^    set_described_objects <</,/^END$/{ /^END$/q; /^ /!p; }' "$(existing "$state_dir/newest.sh")")
+    last_objects=$(sed -n '/^    set_described_objects <</,/^END$/{ /^END$/q; /^ /!p; }' \
+        "$(existing "$state_dir/newest.sh")")
 }
 
 # judge_dropped_objects: prints the verdicts of the awk program above. Only the first node's script has objects.
@@ -199,7 +200,8 @@ judge_dropped_objects() {
         sed 's/^/recorded /' "$(existing "$access_record")" "$(existing "$state_dir/described")"
         printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
         if list_present_objects; then echo complete; fi
-    } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" "$awk_object_names$awk_dropped_objects"
+    } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" \
+        "$awk_object_names$awk_dropped_objects"
 }
 
 # list_present_objects: prints the entries of user.cfg, and the sections of other files. Fails unless all could be read.
@@ -208,8 +210,8 @@ list_present_objects() {
     pmxcfs_is_up || return 1
     user_entries=$(read_user_entries) || return 1
     # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
-    printf '%s\n' "$user_entries" | perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' ||
-        return 1
+    printf '%s\n' "$user_entries" |
+        perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
     for section_file in storage.cfg domains.cfg jobs.cfg; do
         read_sections "/etc/pve/$section_file" | sed "s/^/$section_file /"
     done
@@ -219,16 +221,19 @@ list_present_objects() {
 # find_dropped_objects: sets $dropped_objects to the verdicts "access NAME" and "stays NAME", for the output, the plan
 # and the receipt. They are no results of a step, so they do not change the exit status.
 find_dropped_objects() {
-    dropped_objects=$(judge_dropped_objects | sed '/^record /d')
+    dropped_objects=''
+    # A node that has missed a change would take the objects of the newer build for deleted ones.
+    if [ -z "${is_other_build:-}" ]; then dropped_objects=$(judge_dropped_objects | sed '/^record /d'); fi
 }
 
-# explain_dropped_objects: prints a warning for each of them.
+# explain_dropped_objects: prints one warning with up to twenty that give access, and one for each of the others.
 explain_dropped_objects() {
-    printf '%s\n' "$dropped_objects" | while read -r dropped_verdict dropped_name; do
-        case $dropped_verdict in
-            access) printf '%s\n' "$dropped_name is no longer described, but still gives access. Remove it, or add it to except in [exclusive]." ;;
-            stays) printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface." ;;
-        esac
+    set -- "$(printf '%s\n' "$dropped_objects" | awk '
+        $1 == "access" && ++count <= 20 { names = names ", " $2 }
+        END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }')"
+    if [ -n "$1" ]; then printf '%s\n' "No longer described, but still giving access: $1. Remove them, or add them to except in [exclusive]."; fi
+    printf '%s\n' "$dropped_objects" | sed -n 's/^stays //p' | while read -r dropped_name; do
+        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
     done
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0de434ecf0284d26bd67caf2abc9ae9f02c011f62e54766d47ccf307aa2a74a6'
+digest='cd8961b72acd8832903aaa261a69cc073d87ff6eab600ce52241492f4d79f4df'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
