@@ -37,7 +37,7 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
         service.name == "pvebanner" and service.state != "running" for service in list_node_services(view, node)
     )
     owning_accounts = [name for name in accounts if name in owners]
-    has_firewall = bool(view.description.firewall.management)
+    has_firewall = bool(files and view.description.firewall.management)
     return _plan_step(
         "files", files, target, collect_values(view, node), owning_accounts, has_banner_conflict, has_firewall
     )
