@@ -52,6 +52,9 @@ fi
 set -u
 
 {{ t("head.words") | comment(116) }}
+{% if has_host_code %}
+{{ t("head.undoes") | comment(116) }}
+{% endif %}
 
 node={{ node | string }}
 cluster={{ cluster | string }}

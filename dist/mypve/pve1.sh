@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4ad0ab75591b022cab22de1a004e50fa114f4d119156a985be4cdb143242482d'
+digest='c0f4a2f2e26deafee8bd9105a400aa7c0b1d7f6c9f6e9f27b985b75a0603f1df'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -66,8 +66,7 @@ set -u
 # Every step runs twice. The "need" phase tests the need_... lines: if any of these requirements fails, nothing is
 # changed. The "want" phase handles the want_... lines, which declare the desired state: check shows the differences,
 # apply fixes them, verify fails on them. expect_... lines test the running system. A comment explains each function
-# at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen. It also undoes
-# the host settings of an earlier script that this one no longer describes; only the node knows those paths.
+# at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen.
 
 node='pve1'
 cluster='mypve'

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ec8ace70269a8c2a6327723648baf6af065fdc2ec396a9601a53f4c616f1113b'
+digest='ffae54bb1a56ca25111c866ce8f465e8a95de7ac2f6a42c01e6977a0d1ca409c'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -64,8 +64,7 @@ set -u
 # Every step runs twice. The "need" phase tests the need_... lines: if any of these requirements fails, nothing is
 # changed. The "want" phase handles the want_... lines, which declare the desired state: check shows the differences,
 # apply fixes them, verify fails on them. expect_... lines test the running system. A comment explains each function
-# at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen. It also undoes
-# the host settings of an earlier script that this one no longer describes; only the node knows those paths.
+# at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen.
 
 node='pve2'
 cluster='mypve'

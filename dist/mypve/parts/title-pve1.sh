@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4ad0ab75591b022cab22de1a004e50fa114f4d119156a985be4cdb143242482d'
+digest='c0f4a2f2e26deafee8bd9105a400aa7c0b1d7f6c9f6e9f27b985b75a0603f1df'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,8 +1,7 @@
 # Every step runs twice. The "need" phase tests the need_... lines: if any of these requirements fails, nothing is
 # changed. The "want" phase handles the want_... lines, which declare the desired state: check shows the differences,
 # apply fixes them, verify fails on them. expect_... lines test the running system. A comment explains each function
-# at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen. It also undoes
-# the host settings of an earlier script that this one no longer describes; only the node knows those paths.
+# at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen.
 
 node='pve1'
 cluster='office'
