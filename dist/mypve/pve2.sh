@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ffae54bb1a56ca25111c866ce8f465e8a95de7ac2f6a42c01e6977a0d1ca409c'
+digest='55ab18b7247c94817d0fe7cceaaf87cdaa18afc89324992c32b3cd5a8f0379cd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,22 +1604,23 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 0eba9e05e890ca188d47c68433ae509434b9d9a425bc7b32f3e2ea1e5c04e5a4
+# RUNTIME 0.7.0 etcnet 48d1948886df718a2bf5504e8f5e0a2a6b196b4bdfc70241b688eccbc8042b73
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
 
 # ---------------------------------------------------------------------------
-# The state-changing functions. To verify that they are the ones that were reviewed:
+# The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 2771f468ee30ebb733ee5746b97e199bdc720a2a08945993e0a06878af2dc976
+# HANDS 195a0f1273fdf6951cf0c97071cee1f5273c87417dd8c3de0923927ff1a9bd41
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
 #   from the store            recorded_steps, those of undo_steps that have something to undo
-#   paths                     script_file; state_dir (the store); switch (the directory of a network change)
+#   paths                     script_file; state_dir (the store); switch (the directory of a network change);
+#                             access_record (the cluster's record of described access)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"
 #   step      the current step; on_change is the service to reload if the step changes a file
@@ -2613,10 +2614,10 @@ roll_back_network() {
 # record_described_access: updates the cluster's record of users, tokens and permissions. While /etc/pve is read-only or
 # not mounted, the store keeps their names for the next attempt.
 record_described_access() {
-    if stays_older || [ -z "${described_objects+set}" ]; then return 0; fi
+    if stays_older || ! has_described_objects; then return 0; fi
     access_verdicts=$(judge_dropped_objects) || cannot_write
     set -- "$(printf '%s\n' "$access_verdicts" | sed -n 's/^record //p' | sort)"
-    if [ "$1" = "$(cat "$(existing "$access_record")")" ] || write_access_record "$1" 2>/dev/null; then
+    if [ "$1" = "$(cat "$(existing "$access_record")")" ] || write_access_record "$1"; then
         rm -f "$state_dir/described"
     else
         save "$state_dir/described" "$1$line_break"
@@ -2625,7 +2626,7 @@ record_described_access() {
 
 # write_access_record NAMES: replaces the cluster's record. Fails without pmxcfs or without quorum.
 write_access_record() {
-    pmxcfs_is_up && printf '%s\n' "$1" >"$access_record.new" && mv -f "$access_record.new" "$access_record"
+    pmxcfs_is_up && printf '%s\n' "$1" 2>/dev/null >"$access_record.new" && mv -f "$access_record.new" "$access_record"
 }
 
 # ---------------------------------------------------------------------------
@@ -9827,9 +9828,14 @@ set_described_objects() {
         "$(existing "$state_dir/newest.sh")")
 }
 
-# judge_dropped_objects: prints the verdicts of the awk program above. Only the first node's script has objects.
+# has_described_objects: returns whether this script lists its objects, which only the first node's does.
+has_described_objects() {
+    [ -n "${described_objects+set}" ]
+}
+
+# judge_dropped_objects: prints the verdicts of the awk program above.
 judge_dropped_objects() {
-    if [ -z "${described_objects+set}" ]; then return 0; fi
+    if ! has_described_objects; then return 0; fi
     if [ -z "$described_objects$last_objects" ] && [ ! -e "$access_record" ] && [ ! -e "$state_dir/described" ]; then
         return 0
     fi
@@ -9876,7 +9882,7 @@ explain_dropped_objects() {
     done
 }
 
-# warn_of_dropped_objects: outputs those warnings after the steps. With --quiet, only the plan and the receipt have them.
+# warn_of_dropped_objects: outputs those warnings after the steps, unless --quiet is given.
 warn_of_dropped_objects() {
     if [ -z "$quiet" ] && [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
 }

@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# The state-changing functions. To verify that they are the ones that were reviewed:
+# The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
 # HANDS {{ digest }}
 
@@ -8,7 +8,8 @@
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
 #   from the store            recorded_steps, those of undo_steps that have something to undo
-#   paths                     script_file; state_dir (the store); switch (the directory of a network change)
+#   paths                     script_file; state_dir (the store); switch (the directory of a network change);
+#                             access_record (the cluster's record of described access)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"
 #   step      the current step; on_change is the service to reload if the step changes a file

@@ -3,10 +3,10 @@
 # record_described_access: updates the cluster's record of users, tokens and permissions. While /etc/pve is read-only or
 # not mounted, the store keeps their names for the next attempt.
 record_described_access() {
-    if stays_older || [ -z "${described_objects+set}" ]; then return 0; fi
+    if stays_older || ! has_described_objects; then return 0; fi
     access_verdicts=$(judge_dropped_objects) || cannot_write
     set -- "$(printf '%s\n' "$access_verdicts" | sed -n 's/^record //p' | sort)"
-    if [ "$1" = "$(cat "$(existing "$access_record")")" ] || write_access_record "$1" 2>/dev/null; then
+    if [ "$1" = "$(cat "$(existing "$access_record")")" ] || write_access_record "$1"; then
         rm -f "$state_dir/described"
     else
         save "$state_dir/described" "$1$line_break"
@@ -15,5 +15,5 @@ record_described_access() {
 
 # write_access_record NAMES: replaces the cluster's record. Fails without pmxcfs or without quorum.
 write_access_record() {
-    pmxcfs_is_up && printf '%s\n' "$1" >"$access_record.new" && mv -f "$access_record.new" "$access_record"
+    pmxcfs_is_up && printf '%s\n' "$1" 2>/dev/null >"$access_record.new" && mv -f "$access_record.new" "$access_record"
 }

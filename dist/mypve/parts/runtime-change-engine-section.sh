@@ -1,14 +1,15 @@
 # ---------------------------------------------------------------------------
-# The state-changing functions. To verify that they are the ones that were reviewed:
+# The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 2771f468ee30ebb733ee5746b97e199bdc720a2a08945993e0a06878af2dc976
+# HANDS 195a0f1273fdf6951cf0c97071cee1f5273c87417dd8c3de0923927ff1a9bd41
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
 #   from the store            recorded_steps, those of undo_steps that have something to undo
-#   paths                     script_file; state_dir (the store); switch (the directory of a network change)
+#   paths                     script_file; state_dir (the store); switch (the directory of a network change);
+#                             access_record (the cluster's record of described access)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"
 #   step      the current step; on_change is the service to reload if the step changes a file

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ffae54bb1a56ca25111c866ce8f465e8a95de7ac2f6a42c01e6977a0d1ca409c'
+digest='55ab18b7247c94817d0fe7cceaaf87cdaa18afc89324992c32b3cd5a8f0379cd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

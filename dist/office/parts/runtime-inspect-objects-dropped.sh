@@ -188,9 +188,14 @@ set_described_objects() {
         "$(existing "$state_dir/newest.sh")")
 }
 
-# judge_dropped_objects: prints the verdicts of the awk program above. Only the first node's script has objects.
+# has_described_objects: returns whether this script lists its objects, which only the first node's does.
+has_described_objects() {
+    [ -n "${described_objects+set}" ]
+}
+
+# judge_dropped_objects: prints the verdicts of the awk program above.
 judge_dropped_objects() {
-    if [ -z "${described_objects+set}" ]; then return 0; fi
+    if ! has_described_objects; then return 0; fi
     if [ -z "$described_objects$last_objects" ] && [ ! -e "$access_record" ] && [ ! -e "$state_dir/described" ]; then
         return 0
     fi
@@ -237,7 +242,7 @@ explain_dropped_objects() {
     done
 }
 
-# warn_of_dropped_objects: outputs those warnings after the steps. With --quiet, only the plan and the receipt have them.
+# warn_of_dropped_objects: outputs those warnings after the steps, unless --quiet is given.
 warn_of_dropped_objects() {
     if [ -z "$quiet" ] && [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
 }

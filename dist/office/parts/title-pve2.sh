@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='02a6fe2d9a70fec316cf80965d59e6c4ca3e0078c8f6c724ab11be4f04cb4503'
+digest='c8b7f083101fb69c521f0760a3506309f4743b9e34e7168600f10765432df057'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

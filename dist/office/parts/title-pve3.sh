@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c4a6ec2bfc0dcfe837c75de1a969be54b8b43cd43481b1757c57c49075b70492'
+digest='f3610318f84e08d64980a9d610089638b8807b9f2795edeb260ed1bbfa09bc63'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
