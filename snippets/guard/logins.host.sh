@@ -203,7 +203,7 @@ list_rejected_key_faults() {
         key_rejection=''
         while read -r tested_key _ _ tested_type tested_data _; do
             key_rejection=$(list_key_rejections "$tested_key" "$tested_type $tested_data" "$3" | head -n 1)
-            if [ -z "$key_rejection" ]; then exit 0; fi
+            if [ -z "$key_rejection" ]; then break; fi
         done
         case $key_rejection:$2 in
             :*) ;;

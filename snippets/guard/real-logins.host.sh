@@ -117,7 +117,7 @@ find_lost_node_login() {
 }
 
 # print_other_login LOGIN: prints the same login with a second peer. It may be offline, because the step may have cut
-# this node off. Without one, the node's own address stands in for a peer that no longer answers.
+# this node off. Without one, the node's own address replaces a peer that no longer answers.
 print_other_login() {
     if [ "${1%%,*}" = "$node" ]; then return 0; fi
     for second_peer in $(list_peers online && list_peers offline); do
