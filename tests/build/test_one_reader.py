@@ -40,7 +40,8 @@ SOURCES = {
             "names GRUB's files": """kernel/kernel.sh secrets/filter.runtime.sh
                 kernel/undo.host.sh pvegen/tables/kernel/probe.sh kernel/kernel.effect.sh
                 guard/boot-entries.host.sh guard/boot.host.change.sh""",
-            "tests whether migration is insecure": "guard/logins.host.sh",
+            "reads how guests migrate from datacenter.cfg, which has no sections": """guard/logins.host.sh
+                guard/real-logins.host.sh""",
             "tests whether HA's command queue is empty": "update/inspect/ha.sh",
             "searches all files for an address": "network/users.runtime.sh",
             "reads other formats: cloud.cfg and shadow.cfg": "node/names.runtime.sh secrets/secrets.sh",
