@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import random
+import re
 import tomllib
 from collections.abc import Iterator
 from copy import deepcopy
@@ -135,11 +136,12 @@ def test_changed_lines_and_values_have_the_risk_of_their_file(tmp_path: Path) ->
 
 
 @pytest.mark.slow
-def test_the_command_for_new_shared_code_prints_that_code(tmp_path: Path) -> None:
+def test_the_runtime_command_prints_the_new_shared_code_that_diff_names(tmp_path: Path) -> None:
     workstation.write_build(BASE, tmp_path)
     (tmp_path / "cluster.toml").write_text(BASE + '[kernel]\nparameters = ["iommu=pt"]\n')
-    line = next(line for line in workstation.run_pvegen("diff", cwd=tmp_path).stdout.split("\n") if "--chapter" in line)
-    printed = workstation.run_pvegen(*line.split("`")[1].split()[1:], cwd=tmp_path).stdout
-    assert "# CHAPTER kernel " in printed and printed.count("\n") == int(line.split()[0])
+    shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
+    names = shown.partition("enters the scripts: ")[2].partition("\n")[0].split(", ")
+    printed = workstation.run_pvegen("runtime", "--chapter", ",".join(names), cwd=tmp_path).stdout
+    assert "kernel" in names and re.findall(r"^# CHAPTER (\S+)", printed, re.MULTILINE) == names
     wrong = workstation.run_pvegen("runtime", "--chapter", "kernal", cwd=tmp_path)
     assert wrong.returncode == 2 and "kernel" in wrong.stderr
