@@ -1,7 +1,7 @@
 """The JSON report format, for editors and scripts.
 
     {"format": 1, "pvegen": "0.5.0", "errors": 1, "warnings": 0, "files": ["cluster.toml"],
-     "mistakes": [{"code": "quoted_number_or_boolean", "severity": "error", "file": "cluster.toml",
+     "mistakes": [{"code": "PVE106", "severity": "error", "file": "cluster.toml",
                    "line": 14, "column": 7, "end_line": 14, "end_column": 13,
                    "path": ["node", 0, "mtu"], "title": "...", "what": "...", "do": "..."}]}
 
