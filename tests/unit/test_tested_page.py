@@ -1,4 +1,4 @@
-"""docs/development/tested.md has a row for each scenario file and contract file, and for no other file."""
+"""docs/development/tested.md names each scenario file and contract file in one row, and no other file."""
 
 import re
 from pathlib import Path
@@ -6,13 +6,23 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
+PAGE = ROOT / "docs" / "development" / "tested.md"
+
+
+def read_rows(heading: str) -> list[list[str]]:
+    """Returns the cells of all table rows in the section."""
+    section = PAGE.read_text("utf-8").split(f"\n## {heading}\n")[1].partition("\n## ")[0]
+    return [[cell.strip() for cell in line.split("|")[1:-1]] for line in section.splitlines() if line.startswith("| ")]
 
 
 @pytest.mark.parametrize(
-    ("heading", "pattern"), [("Scenarios", "lab/test_*.py"), ("Contracts", "contracts/*/test_*.py")]
+    ("heading", "pattern"), [("Features", "lab/test_*.py"), ("Contracts", "contracts/*/test_*.py")]
 )
-def test_the_table_names_each_test_file(heading: str, pattern: str) -> None:
-    page = (ROOT / "docs" / "development" / "tested.md").read_text("utf-8")
-    section = page.split(f"\n## {heading}\n")[1].partition("\n## ")[0]
-    listed = re.findall(r"(?m)^\| `(test_\w+\.py)` \|", section)
+def test_the_tables_name_each_test_file(heading: str, pattern: str) -> None:
+    listed = [name for *_, files in read_rows(heading) for name in re.findall(r"`(test_\w+\.py)`", files)]
     assert sorted(listed) == sorted(path.name for path in (ROOT / "tests").glob(pattern))
+
+
+@pytest.mark.parametrize("heading", ["Features", "Contracts"])
+def test_each_row_says_where_it_has_passed(heading: str) -> None:
+    assert [row for row in read_rows(heading) if len(row) != 4 or not row[1]] == []
