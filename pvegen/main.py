@@ -18,6 +18,9 @@ COMMANDS = {
     "plan": ("plan", "Show what would change on the nodes, and save that plan."),
     "apply": ("apply", "Make the nodes match the description, after one question."),
     "verify": ("verify", "Test that the nodes are as described and healthy."),
+    "status": ("status", "Show the result of each node's latest scheduled check."),
+    "update": ("update", "Install updates and reboot, one node at a time."),
+    "secret": ("secret", "Set a password, key or certificate, or create a token."),
     "check": ("check", "Report all errors and warnings in descriptions."),
     "build": ("build", "Compile descriptions to DIR/<cluster>/<node>.sh."),
     "run": ("run", "Run the built scripts on their nodes over ssh."),
@@ -38,13 +41,11 @@ COMMANDS = {
 }
 """Command name -> (module in `pvegen.commands`, first line of its help)."""
 
-COMMAND_GROUPS = {
-    "Every day": ("apply", "plan", "verify", "check", "diff", "build", "run"),
-    "Getting started": ("init", "import", "probe", "answer", "targets"),
-    "Air-gapped sites": ("bundle", "sign", "verify-bundle", "receipts"),
-    "Inspection": ("explain", "show", "trace", "runtime", "schema"),
-}
-"""The headings of `pvegen --help`, with their commands."""
+EVERYDAY_COMMANDS = (
+    *("init", "import", "check", "diff", "build", "plan", "apply", "verify"),
+    *("status", "update", "secret", "bundle", "explain"),
+)
+"""The commands that `pvegen --help` lists, in the order in which a new user meets them."""
 
 COMPLETION_VARIABLE = "_PVEGEN_COMPLETE"
 """The environment variable through which a shell requests completion, such as bash_source or bash_complete."""
@@ -56,6 +57,30 @@ def load_command(name: str) -> click.Command:
     return command
 
 
+def _write_commands(formatter: click.HelpFormatter, heading: str, names: Iterable[str]) -> None:
+    with formatter.section(heading):
+        formatter.write_dl([(name, COMMANDS[name][1]) for name in names])
+
+
+def _print_full_help(context: click.Context, _: click.Parameter, is_given: bool) -> None:
+    """Prints all commands, and the options that the commands' own help leaves out, and exits."""
+    if not is_given or context.resilient_parsing:
+        return
+    formatter = context.make_formatter()
+    _write_commands(formatter, "Commands", EVERYDAY_COMMANDS)
+    _write_commands(formatter, "Other commands", sorted(COMMANDS.keys() - EVERYDAY_COMMANDS))
+    hidden = {
+        f"{option.opts[0]} {option.metavar or ''}".rstrip(): option.help or ""
+        for name in COMMANDS
+        for option in load_command(name).params
+        if isinstance(option, click.Option) and option.hidden
+    }
+    with formatter.section("Developer options of the commands that read or build a description"):
+        formatter.write_dl(sorted(hidden.items()))
+    print(formatter.getvalue(), end="")
+    context.exit()
+
+
 class _LazyGroup(click.Group):
     """A click command group that imports only the selected subcommand, so that `pvegen --help` starts quickly."""
 
@@ -63,10 +88,7 @@ class _LazyGroup(click.Group):
         return list(self.commands)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        width = max(map(len, COMMANDS))
-        for heading, names in COMMAND_GROUPS.items():
-            with formatter.section(heading):
-                formatter.write_dl([(name.ljust(width), COMMANDS[name][1]) for name in names])
+        _write_commands(formatter, "Commands", EVERYDAY_COMMANDS)
 
     def resolve_command(
         self, ctx: click.Context, args: list[str]
@@ -83,6 +105,14 @@ class _LazyGroup(click.Group):
     "3 a bug in pvegen; 4 changes are pending, or something else is left to do.",
 )
 @click.version_option(__version__, prog_name="pvegen", message="%(prog)s %(version)s")
+@click.option(
+    "--help-all",
+    is_flag=True,
+    is_eager=True,
+    expose_value=False,
+    callback=_print_full_help,
+    help="List the other commands, and the developer options.",
+)
 def cli() -> None:
     """Compile the description of a Proxmox VE cluster into one standalone shell script per node.
 

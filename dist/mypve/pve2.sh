@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='55ab18b7247c94817d0fe7cceaaf87cdaa18afc89324992c32b3cd5a8f0379cd'
+digest='f6e5ec8d8f33a2b0535f83d46cce3a77850b72c054a876fefb4748f07b7856d8'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,7 +1604,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 48d1948886df718a2bf5504e8f5e0a2a6b196b4bdfc70241b688eccbc8042b73
+# RUNTIME 0.7.0 etcnet 5f5dc08a77fea21b479080e7905b5c5aa5bd7977e49285f8e74bdba0d13176c1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3843,7 +3843,7 @@ convert_tap_to_text() {
         # Returns TEXT with \001 for the spaces in commands. Only our own commands are kept whole beyond the width.
         function join_commands(text,    programs, joined, command) {
             programs = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|ip|grep|find"
-            while (match(text, "sh [^ ]+[.]sh |pvegen run |[:;] (" programs ") ")) {
+            while (match(text, "sh [^ ]+[.]sh |pvegen (apply|update) |[:;] (" programs ") ")) {
                 if (substr(text, RSTART, 1) ~ /[:;]/) RSTART += 2
                 joined = joined substr(text, 1, RSTART - 1)
                 text = substr(text, RSTART)
@@ -9632,9 +9632,9 @@ report_upgrade() {
         need_failed --fault 'upgrade.overdue' 'an upgrade has been under way for more than a week, and cluster-wide objects are not compared' 'To see which nodes are left: sh update.sh. Upgrade or remove them, then run apply with the new scripts.'
     fi
     if "$@"; then
-        note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+        note "also: "'An upgrade is under way, so differences in cluster-wide objects are left alone.'' ''Finish the upgrade with pvegen update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
     else
-        need_failed --fault "upgrade.other_release|target=$target" "an upgrade is under way, and this node does not run $target at present" 'Finish the upgrade with pvegen run update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
+        need_failed --fault "upgrade.other_release|target=$target" "an upgrade is under way, and this node does not run $target at present" 'Finish the upgrade with pvegen update or sh update.sh, then run apply with the new scripts. If you have finished it by hand: rm /etc/pve/pvegen-upgrade'
     fi
 }
 

@@ -111,17 +111,22 @@ hosts = click.option(
 take_back = click.option(
     "--take-back", is_flag=True, help="Let the scripts revert the changes of newer ones, as after git revert."
 )
-no_lint = click.option("--no-lint", is_flag=True, help="Do not run ShellCheck on the scripts.")
+no_lint = click.option("--no-lint", is_flag=True, hidden=True, help="Do not run ShellCheck on the scripts.")
 target = click.option(
     "--target", type=TARGET, metavar="NAME", help="The nodes' operating system; `pvegen targets` lists the names."
 )
 targets = click.option(
-    "--targets", type=FOLDER, metavar="DIR", help="Custom targets; they override built-in targets of the same name."
+    "--targets",
+    type=FOLDER,
+    metavar="DIR",
+    hidden=True,
+    help="Custom targets; they override built-in targets of the same name.",
 )
 snippets = click.option(
     "--snippets",
     type=FOLDER_PATH,
     metavar="DIR",
+    hidden=True,
     callback=_run_old_version_if_snippets_need_it,
     help="Custom shell snippets; they override built-in snippets of the same name.",
 )

@@ -14,7 +14,7 @@ from pvegen.commands import options
 from pvegen.commands.bundle import find_only_built_folder
 from pvegen.commands.member_password import prompt_member_password
 from pvegen.commands.receipts import show_receipts
-from pvegen.commands.run_secret import SecretFiles, set_missing_secrets, set_named_secret
+from pvegen.commands.secret_input import SecretFiles, set_secrets, validate_secret_arguments
 from pvegen.messages import errors
 from pvegen.remote import nodes, plans, removals, run_message
 from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
@@ -105,8 +105,7 @@ def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) ->
     secret NAME sets a password, key or certificate, or creates a token. Without NAME it asks for each missing one.
     """
     files = SecretFiles(given.pop("data_file"), given.pop("cert_file"), given.pop("key_file"))
-    if any(files) and not (call == "secret" and words):
-        raise click.UsageError("--data-file, --cert-file and --key-file are only for: pvegen run secret NAME")
+    validate_secret_arguments(words if call == "secret" else (), files)
     if call not in ("check", "plan", "apply") and (take_back or given["plan_folder"] is not None):
         raise click.UsageError(f"{'--take-back' if take_back else '--plan'} is only for check, plan and apply.")
     if "--plan" in words:
@@ -147,18 +146,13 @@ def _set_secrets(
     **others: Any,
 ) -> int:
     """Sets the secret that `words` names, or else each missing one. Returns the exit status."""
-    if len(words) > 1:
-        # The further words are not repeated, because they may be the secret.
-        raise click.UsageError("secret takes one name. Give the value at the prompt, on standard input or in a file.")
     if others["dry_run"] or others["jobs"]:
         raise click.UsageError("--dry-run and --jobs are not for secret.")
     cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, Ssh)
     chosen = cluster.select_nodes(only)
     warn_of_stale_build(cluster.folder)
     advice = _make_advice(cluster, _list_connection_options(built, hosts, old_build=others["old_build"]))
-    if words:
-        return set_named_secret(words[0], chosen, files, advice, are_chosen=bool(only), verbose=verbose)
-    return set_missing_secrets(chosen, advice, verbose=verbose)
+    return set_secrets(words, chosen, files, advice, are_chosen=bool(only), verbose=verbose)
 
 
 def run_on_nodes(
@@ -168,12 +162,13 @@ def run_on_nodes(
     built: Path | None,
     only: Sequence[str],
     hosts: Sequence[str],
-    jobs: int | None,
-    dry_run: bool,
-    verbose: bool,
     receipts: Path,
-    plan_folder: Path | None,
-    old_build: bool,
+    jobs: int | None = None,
+    dry_run: bool = False,
+    verbose: bool = False,
+    plan_folder: Path | None = None,
+    old_build: bool = False,
+    advice: Advice | None = None,
 ) -> int:
     """Runs an action such as check or apply on the cluster's nodes over ssh.
 
@@ -185,6 +180,7 @@ def run_on_nodes(
     - `receipts`: the folder for the nodes' result files, which get one subfolder per cluster.
     - `plan_folder`: the action `plan` saves its plans here. Other actions may make only the changes in these plans.
     - `old_build`: plan, apply and verify accept a build whose description has changed since.
+    - `advice`: converts the suggested commands, by default to actions of `pvegen run`.
 
     Returns 0 for success, 4 if changes are pending or access remains, and 1 for a failure.
     """
@@ -217,7 +213,7 @@ def run_on_nodes(
         else:
             print(*list_manual_commands(cluster, chosen, call, script_options, get_result_file), sep="\n")
         return 0
-    advice = _make_advice(cluster, connection, plan_folder)
+    advice = advice or _make_advice(cluster, connection, plan_folder)
     ask_password = partial(prompt_member_password, cluster)
     session = Session(cluster, chosen, call, script_options, ask_password, receipt_folder, advice)
     try:

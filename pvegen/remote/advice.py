@@ -19,7 +19,8 @@ _SCRIPT = r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh "
 _ACTION = re.compile(rf"{_SCRIPT}(?P<action>check|apply|verify|plan{_VALUE})\b(?P<options>(?:{_OPTION.pattern})*)")
 _NODE_ONLY_ACTION = re.compile(rf"{_SCRIPT}(?:rollback|watch)\b")
 _DIFF_LINE = re.compile(r"(?:# )? {8,}[-+]")
-_RUN = re.compile(r"\bpvegen run (?:check|plan|apply|verify|status|update|secret)\b")
+# A command for the workstation that still lacks the options with which it reaches the same nodes.
+_COMMAND = re.compile(r"\bpvegen (?:run |(?=update|secret))(?P<action>check|plan|apply|verify|update|secret)\b")
 
 
 def format_options(words: Sequence[str]) -> str:
@@ -48,16 +49,23 @@ class Advice:
             return text
         text = _ACTION.sub(self._convert_action, convert_secret_commands(text))
         text = _NODE_ONLY_ACTION.sub(self._prefix_with_ssh, text)
-        return _RUN.sub(lambda found: found[0] + format_options(self.connection), text)
+        return _COMMAND.sub(lambda found: self.format_command(found["action"]), text)
+
+    def format_command(self, action: str) -> str:
+        """Return the start of the command that runs an action on the same cluster."""
+        return f"pvegen run {action}{format_options(self.connection)}"
 
     def _convert_action(self, found: re.Match[str]) -> str:
         if found["node"] not in self.destinations:
             return found[0]
         options = [option.split() for option in _OPTION.findall(found["options"])]
-        return self.format_action(found["node"], found["action"].split()[0], options)
+        return self.format_action(found["node"], found["action"].split()[0], options) or self._prefix_with_ssh(found)
 
     def format_action(self, node: str, action: str, options: Sequence[Sequence[str]]) -> str:
-        """Return the command that runs an action of a node's script. Each option is followed by its value, if any."""
+        """Return the command that runs an action of a node's script, or "" if only the script has these options.
+
+        Each option is followed by its value, if any.
+        """
         # A plan allows these options only if it was made with them.
         if self.is_planned and action == "apply" and any(option[0] in OVERRIDES for option in options):
             action = "plan"

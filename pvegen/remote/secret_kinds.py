@@ -75,5 +75,5 @@ def convert_secret_commands(text: str, scopes: tuple[str, ...] = ("cluster", "no
 
 
 def _format_command(quoted_name: str, node: str) -> str:
-    command = f"pvegen run secret {quoted_name}"
+    command = f"pvegen secret {quoted_name}"
     return f"{command} --node {node}" if get_secret_kind(quoted_name).scope == "node" else command

@@ -1,4 +1,4 @@
-"""`pvegen run update`: performs a rolling update, one node at a time, until it ends or needs the administrator."""
+"""`pvegen update`: performs a rolling update, one node at a time, until it ends or needs the administrator."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
 
 
 def _translate_update_exit_status(status: int) -> int:
-    """Translate an exit status of update.sh into the exit status of `pvegen run update`."""
+    """Translate an exit status of update.sh into the exit status of `pvegen update`."""
     return {0: 0, _PENDING: errors.EXIT_CHANGES, _REFUSED: errors.EXIT_CHANGES}.get(status, errors.EXIT_FAILURE)
 
 

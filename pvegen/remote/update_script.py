@@ -25,7 +25,7 @@ _STOP_TIMEOUT = 70.0
 
 
 class UpdateRun(NamedTuple):
-    """The values that all calls of update.sh in one `pvegen run update` share.
+    """The values that all calls of update.sh in one `pvegen update` share.
 
     `script` is the content of update.sh. `arguments` follow the action, such as the folder of an update medium.
     """

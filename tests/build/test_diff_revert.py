@@ -52,7 +52,7 @@ def test_git_revert_is_announced(repository: Path, paths: tuple[str, ...]) -> No
     for options in ((), ("--since", "HEAD~"), ("--format", "markdown")):
         [warning] = [line for line in diff(repository, *options).splitlines() if "--take-back" in line]
         assert first in warning and "sh pve2.sh apply --take-back" in warning
-        assert "pvegen run apply --node pve2 --take-back" in warning
+        assert "pvegen apply --node pve2 --take-back" in warning
     assert json.loads(diff(repository, "--format", "json"))["reverted"] == {"pve2": first}
 
 

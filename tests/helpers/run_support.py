@@ -14,7 +14,7 @@ import tomli_w
 from sandbox.patience import LONGEST
 
 from helpers import preloaded_cli
-from helpers.workstation import ROOT, CommandResult
+from helpers.workstation import ROOT, CommandResult, describe_small_cluster
 from pvegen.results import digest
 
 # A mock ssh that runs commands in one folder per node. A file "cut" there drops one connection partway through.
@@ -189,3 +189,19 @@ def set_result(host: MockSshWorkstation, node: str, call: str, status: int, poin
     body = path.read_bytes().rpartition(b"digest ")[0].replace(b"status 0", b"status %d" % status)
     body += f"{point}\n".encode()
     path.write_bytes(body + f"digest {digest.compute_short_digest(body)}\n".encode())
+
+
+def run_from_description(host: MockSshWorkstation, *arguments: str, given: str = "") -> CommandResult:
+    """Runs a command that starts from cluster.toml. The mock scripts take the place of the built ones."""
+    description = host.folder / "cluster.toml"
+    if not description.exists():
+        description.write_text(describe_small_cluster("mypve"))
+    program = (
+        "from pvegen import main; from pvegen.commands.workflow import deployment\n"
+        "deployment.build_clusters = lambda *_, **__: print('built'); main.main()"
+    )
+    done = subprocess.run(
+        [sys.executable, "-c", program, *arguments], cwd=host.folder, env=host.env, input=given, text=True,
+        capture_output=True, check=False, timeout=120 * LONGEST,
+    )  # fmt: skip
+    return CommandResult(done.args, done.returncode, done.stdout, done.stderr)

@@ -12,7 +12,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from helpers.run_support import NODES, MockSshWorkstation, run_on_terminal
+from helpers.run_support import NODES, MockSshWorkstation, run_from_description, run_on_terminal
+from helpers.workstation import describe_small_cluster
 from sandbox.patience import LONGEST
 
 from pvegen.remote.nodes import format_checksums
@@ -27,6 +28,7 @@ NAMES = {
     "pve3": f"{SHARED} file/srv/key",
 }
 SCRIPT = """#!/bin/sh
+digest='{digest}'
 secret_names='{names}'
 box=${{0%/root/*}}
 printf '%s\\n' "$*" >>"$box/calls"
@@ -46,7 +48,7 @@ def workstation(tmp_path: Path) -> MockSshWorkstation:
     made = MockSshWorkstation(tmp_path)
     manifest = tmp_path / "dist/mypve/manifest.toml"
     for node, names in NAMES.items():
-        script, text = manifest.with_name(f"{node}.sh"), SCRIPT.format(names=names).encode()
+        script, text = manifest.with_name(f"{node}.sh"), SCRIPT.format(names=names, digest="0" * 64).encode()
         old, new = (hashlib.sha256(data).hexdigest() for data in (script.read_bytes(), text))
         manifest.write_text(manifest.read_text().replace(old, new))
         script.write_bytes(text)
@@ -211,7 +213,7 @@ def test_without_a_name_each_missing_secret_is_asked_for(workstation: MockSshWor
 def test_advice_names_the_command_for_the_workstation() -> None:
     text = "run sh /root/pve2.sh secret certificate --cert-file FILE, then sh pve1.sh secret 'token/a@pve!b'"
     assert convert_secret_commands(text) == (
-        "run pvegen run secret certificate --node pve2 --cert-file FILE, then pvegen run secret 'token/a@pve!b'"
+        "run pvegen secret certificate --node pve2 --cert-file FILE, then pvegen secret 'token/a@pve!b'"
     )
 
 
@@ -227,3 +229,28 @@ def test_the_output_has_workstation_commands_and_fits_the_terminal(workstation: 
     assert status == 0 and "pvegen run verify --built dist/mypve --node pve1" in output, output
     assert output.rstrip().endswith(" pvegen run check --built dist/mypve"), output
     assert max(map(len, output.splitlines())) < 62, output
+
+
+@pytest.mark.not_quick
+def test_the_secret_command_builds_first_and_prints_only_a_token(workstation: MockSshWorkstation) -> None:
+    done = run_from_description(workstation, "secret", TOKEN)
+    assert (done.returncode, done.stdout) == (0, "monitor@pve!prometheus=0123-abcd\n"), done
+    assert done.stderr.startswith("built\n") and done.stderr.endswith(": pvegen plan\n")
+
+
+@pytest.mark.not_quick
+def test_the_secret_command_lists_commands_that_work(workstation: MockSshWorkstation) -> None:
+    (workstation.folder / "site.toml").write_text(describe_small_cluster("mypve"))
+    report_missing(workstation, "pve1", "storage/pbs")
+    listed = run_from_description(workstation, "secret", "--description", "site.toml")
+    words = listed.stderr.splitlines()[-1].split()
+    assert (listed.returncode, words) == (4, ["pvegen", "secret", "--description", "site.toml", "storage/pbs"])
+    assert run_from_description(workstation, *words[1:], given="hunter2\n").returncode == 0
+    assert read_values(workstation) == {"pve1": b"hunter2\n"}
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize("words", ["storage/pbs hunter2", "--data-file key", "storage/pbs --description -"])
+def test_the_secret_command_refuses_wrong_arguments_unechoed(workstation: MockSshWorkstation, words: str) -> None:
+    done = run_from_description(workstation, "secret", *words.split())
+    assert done.returncode == 2 and "hunter2" not in done.stderr and not (workstation.folder / "log").exists()

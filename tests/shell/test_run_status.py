@@ -1,4 +1,4 @@
-"""`pvegen run status` shows the latest scheduled check of every node in one table, without running a script."""
+"""`pvegen status` and `run status` show the latest scheduled check of every node in one table, without running a script."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 import pytest
-from helpers.run_support import NODES, MockSshWorkstation
+from helpers.run_support import NODES, MockSshWorkstation, run_from_description
 
 from pvegen.results import digest
 
@@ -70,3 +70,12 @@ def test_status_refuses_script_options_and_supports_dry_run(admin_host: MockSshW
     assert refused.returncode == 2 and "status runs no scripts" in refused.stderr
     shown = admin_host.run("status", "--dry-run")
     assert "cat /var/log/pvegen/mypve.watch.receipt" in shown.stdout and shown.returncode == 0
+
+
+@pytest.mark.not_quick
+def test_the_status_command_builds_first_and_advises_everyday_commands(admin_host: MockSshWorkstation) -> None:
+    done = run_from_description(admin_host, "status")
+    assert done.returncode == 0 and done.stdout == "built\n" + admin_host.run("status").stdout, done
+    (admin_host.get_node_folder("pve2") / "var/log/pvegen/mypve.watch.receipt").unlink()
+    missing = run_from_description(admin_host, "status")
+    assert missing.returncode == 1 and "To see its state: pvegen plan --node pve2\n" in missing.stdout, missing

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 import tomli_w
-from helpers.run_support import MockSshWorkstation, run_on_terminal
+from helpers.run_support import MockSshWorkstation, run_from_description, run_on_terminal
 from sandbox.patience import LONGEST
 from sandbox.waiting import wait_until
 
@@ -296,3 +296,11 @@ def test_an_update_script_that_another_run_has_replaced_is_not_started(admin_hos
     done = admin_host.run("update")
     assert done.returncode == 1 and "another run of pvegen" in done.stderr, done
     assert read_lines(admin_host, "typed") == ["pve2 guests"]
+
+
+def test_the_update_command_builds_first_and_passes_the_medium(admin_host: MockSshWorkstation) -> None:
+    set_due_steps(admin_host, *STEPS[:4])
+    assert run_from_description(admin_host, "update", "--medium", "medium").returncode == 2
+    done = run_from_description(admin_host, "update", "--medium", "/mnt/medium")
+    assert done.returncode == 0 and done.stdout.startswith("built\n"), done
+    assert (admin_host.folder / "typed").read_text().splitlines() == [f"{step} /mnt/medium" for step in STEPS[:4]]

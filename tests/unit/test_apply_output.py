@@ -112,9 +112,17 @@ def test_a_long_step_shows_its_command(
         ("Run sh /root/pve1.sh apply --overwrite.", "Run pvegen apply a.toml --host pve1=x --overwrite."),
         ("sh pve1.sh check", "pvegen plan a.toml --host pve1=x"),
         ("then: pvegen run verify", "then: pvegen verify a.toml --host pve1=x"),
-        ("sh pve1.sh apply --only time", "pvegen run apply --host pve1=x --node pve1 -- --only time"),
+        ("pvegen run check --node pve1", "pvegen plan a.toml --host pve1=x --node pve1"),
+        ("or use pvegen update", "or use pvegen update a.toml --host pve1=x"),
+        ("sh pve1.sh secret storage/pbs", "pvegen secret --description a.toml --host pve1=x storage/pbs"),
+        ("sh /root/pve1.sh apply --activate reboot.", "ssh root@x sh /root/pve1.sh apply --activate reboot."),
     ],
 )
 def test_advice_names_the_short_commands_where_they_work(advice: str, converted: str) -> None:
     request = Request("a.toml", hosts=["pve1=x"])
-    assert WorkflowAdvice({"pve1": "root@x"}, request.host_options, request=request).convert(advice) == converted
+    assert WorkflowAdvice({"pve1": "root@x"}, request=request).convert(advice) == converted
+
+
+def test_advice_repeats_only_the_options_that_its_command_takes() -> None:
+    advice = WorkflowAdvice({"pve1": "root@x"}, request=Request(only=["pve1"], take_back=True))
+    assert advice.convert("pvegen update; sh pve1.sh secret user/a@pve") == "pvegen update; pvegen secret user/a@pve"

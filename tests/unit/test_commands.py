@@ -170,14 +170,38 @@ def test_every_command_has_help_and_a_line_on_its_page() -> None:
                 assert getattr(parameter, "help", None), (name, parameter.name)
 
 
-def test_help_lists_every_command_once_in_its_group_on_one_line(capsys: pytest.CaptureFixture[str]) -> None:
+def read_help_section(text: str, heading: str) -> list[list[str]]:
+    lines = text.partition(f"{heading}:\n")[2].partition("\n\n")[0].splitlines()
+    return [line.split(maxsplit=1) for line in lines]
+
+
+def test_help_lists_the_everyday_commands_and_how_to_see_the_rest(capsys: pytest.CaptureFixture[str]) -> None:
+    run(["--help"])
+    text = capsys.readouterr().out
+    names = " ".join(name for name, _ in read_help_section(text, "Commands"))
+    assert names == "init import check diff build plan apply verify status update secret bundle explain"
+    assert "--help-all" in text
+
+
+def test_help_all_lists_every_command_once_on_one_line(capsys: pytest.CaptureFixture[str]) -> None:
     from pvegen.main import COMMANDS
 
-    run(["--help"])
-    groups = [section.splitlines() for section in capsys.readouterr().out.split("\n\n")[-5:-1]]
-    assert [group[0] for group in groups] == ["Every day:", "Getting started:", "Air-gapped sites:", "Inspection:"]
-    listed = [line.split(maxsplit=1) for group in groups for line in group[1:]]
+    assert run(["--help-all"]) == 0
+    text = capsys.readouterr().out
+    listed = read_help_section(text, "Commands") + read_help_section(text, "Other commands")
     assert sorted(listed) == sorted([name, summary] for name, (_, summary) in COMMANDS.items())
+
+
+@pytest.mark.parametrize("option", ["--snippets DIR", "--targets DIR", "--no-lint"])
+def test_developer_options_are_listed_only_by_help_all(option: str, capsys: pytest.CaptureFixture[str]) -> None:
+    from pvegen.main import EVERYDAY_COMMANDS
+
+    for name in EVERYDAY_COMMANDS:
+        run([name, "--help"])
+    everyday = capsys.readouterr().out
+    assert option not in everyday and "pvegen run" not in everyday
+    run(["--help-all"])
+    assert option in capsys.readouterr().out
 
 
 def test_broken_pipe_exits_silently_with_141() -> None:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen.commands.run_secret import ask_for_secrets, choose_script_output
+from pvegen.commands.secret_input import ask_for_secrets, choose_script_output
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment, UnreachableNodes
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure

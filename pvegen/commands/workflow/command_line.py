@@ -1,4 +1,4 @@
-"""The options, the start and the end that `pvegen plan`, `apply` and `verify` share."""
+"""The options, the start and the end of the commands that build a description and then connect to its nodes."""
 
 from __future__ import annotations
 
@@ -29,13 +29,12 @@ def _combine(*decorators: Callable[[_Command], _Command]) -> Callable[[_Command]
     return decorate
 
 
+node_option = click.option("--node", "only", multiple=True, metavar="NODE", help="Use only this node; can be repeated.")
+deployment_options = _combine(options.hosts, options.snippets, options.targets, options.no_lint)
 shared_options = _combine(
-    click.option("--node", "only", multiple=True, metavar="NODE", help="Use only this node; can be repeated."),
-    options.hosts,
+    node_option,
+    deployment_options,
     click.option("--verbose", "-v", is_flag=True, help="Show every step and note, the tables and the checksums."),
-    options.snippets,
-    options.targets,
-    options.no_lint,
 )
 override_options = _combine(
     options.take_back,
@@ -60,6 +59,13 @@ show_hidden_option = click.option(
 
 def build_and_run(request: Request, work: Callable[[Deployment], Outcome]) -> int:
     """Builds the description, does a command's work, prints its last line and returns its exit status."""
+    outcome = work(build_description(request))
+    print_wrapped(outcome.text)
+    return outcome.status
+
+
+def build_description(request: Request) -> Deployment:
+    """Builds the description. If it has errors, they are reported and the command ends."""
     from pvegen.commands.diagnostics import refuse_windows_device_names, report_diagnostics
     from pvegen.commands.workflow import workflow_message
     from pvegen.commands.workflow.deployment import build_deployment
@@ -70,10 +76,8 @@ def build_and_run(request: Request, work: Callable[[Deployment], Outcome]) -> in
     (loaded,) = load_descriptions([] if request.file == DEFAULT else [request.file], targets)
     report_diagnostics([loaded], "text", strict=False, stream=sys.stderr)
     if loaded.view is None:
-        return errors.EXIT_FAILURE
+        raise click.exceptions.Exit(errors.EXIT_FAILURE)
     refuse_windows_device_names([loaded])
     if loaded.diagnostics:
         print_wrapped(workflow_message("accept_warning", code=loaded.diagnostics[0].code), "", stream=sys.stderr)
-    outcome = work(build_deployment(request, loaded.view, targets))
-    print_wrapped(outcome.text)
-    return outcome.status
+    return build_deployment(request, loaded.view, targets)

@@ -16,7 +16,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_unchecked_description
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.messages.errors import UserError
-from pvegen.output.manifest import MANIFEST, hash_description
+from pvegen.output.manifest import hash_description
 from pvegen.output.parts import GITIGNORE
 from pvegen.pve.removal import ACCESS_KINDS
 from pvegen.remote.nodes import Node, load_cluster
@@ -55,12 +55,8 @@ class Deployment:
         self.build = load_build(folder)
         self.names = [node.name for node in self.cluster.select_nodes(request.only)]
         self.receipt_folder = Path("receipts", self.cluster.name)
-        has_other_builds = len(list(folder.parent.glob(f"*/{MANIFEST}"))) > 1
-        self.advice = WorkflowAdvice(
-            {node.name: node.ssh.destination for node in self.cluster.nodes},
-            [*(["--built", str(folder)] if has_other_builds else []), *request.host_options],
-            request=request,
-        )
+        destinations = {node.name: node.ssh.destination for node in self.cluster.nodes}
+        self.advice = WorkflowAdvice(destinations, request=request)
         self._printed: set[tuple[str, str]] = set()
 
     def is_description_edited(self) -> bool:

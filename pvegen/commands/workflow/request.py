@@ -1,8 +1,7 @@
-"""The options that `pvegen plan`, `apply` and `verify` share, and the follow-up commands that repeat them."""
+"""The options of the commands that start from a description, and the follow-up commands that repeat them."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -10,12 +9,12 @@ from pathlib import Path
 from pvegen.describe.load import DEFAULT
 from pvegen.remote.advice import OVERRIDES, Advice, format_options
 
-_RUN_COMMAND = re.compile(r"\bpvegen run (plan|apply|verify)\b(?! -)")
+_CHANGING_COMMANDS = ("plan", "apply")
 
 
 @dataclass(frozen=True)
 class Request:
-    """The command line of `pvegen plan`, `apply` or `verify`.
+    """The command line of `pvegen apply`, or of another command that builds a description and connects to its nodes.
 
     - `only`: the selected nodes; all if it is empty.
     - `hosts`: ssh destinations, as NODE=DESTINATION.
@@ -41,21 +40,16 @@ class Request:
         given = {"--overwrite": self.overwrite, "--take-back": self.take_back, "--new-cluster": self.new_cluster}
         return [option for option, is_given in given.items() if is_given]
 
-    @property
-    def host_options(self) -> list[str]:
-        """The --host options."""
-        return [word for host in self.hosts for word in ("--host", host)]
-
     def format_command(self, name: str, *extra: str, nodes: Sequence[str] | None = None) -> str:
         """Return the command `pvegen NAME` for the same description and nodes, or for other `nodes`."""
         words = [
-            *([] if self.file == DEFAULT else [self.file]),
+            *([] if self.file == DEFAULT else ["--description"] * (name == "secret") + [self.file]),
             *(["--snippets", str(self.snippets)] if self.snippets else []),
             *(["--targets", self.targets] if self.targets else []),
             *["--no-lint"] * self.no_lint,
-            *self.host_options,
+            *(word for host in self.hosts for word in ("--host", host)),
             *(word for node in (self.only if nodes is None else nodes) for word in ("--node", node)),
-            *(option for option in self.overrides if name != "verify" and option not in extra),
+            *(option for option in self.overrides if name in _CHANGING_COMMANDS and option not in extra),
             *extra,
         ]
         return f"pvegen {name}{format_options(words)}"
@@ -63,17 +57,17 @@ class Request:
 
 @dataclass(frozen=True)
 class WorkflowAdvice(Advice):
-    """Advises `pvegen plan`, `apply` and `verify` wherever they can do the job, and `pvegen run` otherwise."""
+    """Advises the commands that start from the description, in place of the actions of `pvegen run`."""
 
     request: Request = Request()
 
-    def convert(self, text: str) -> str:
-        """Replace the commands for a node, and the longer ones for the workstation."""
-        return super().convert(_RUN_COMMAND.sub(lambda found: self.request.format_command(found[1]), text))
+    def format_command(self, action: str) -> str:
+        """Return the start of the command that runs an action on all nodes of the same description."""
+        return self.request.format_command("plan" if action == "check" else action, nodes=())
 
     def format_action(self, node: str, action: str, options: Sequence[Sequence[str]]) -> str:
-        """Return the command that runs a script's action with these options."""
+        """Return the command that runs a script's action, or "" if only the script has these options."""
         names = [option[0] for option in options if option[0] not in ("--plan", "--text")]
         if not set(names) <= set(OVERRIDES):
-            return super().format_action(node, action, options)
+            return ""
         return self.request.format_command("plan" if action == "check" else action, *names)

@@ -23,7 +23,7 @@ convert_tap_to_text() {
         # Returns TEXT with \001 for the spaces in commands. Only our own commands are kept whole beyond the width.
         function join_commands(text,    programs, joined, command) {
             programs = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|ip|grep|find"
-            while (match(text, "sh [^ ]+[.]sh |pvegen run |[:;] (" programs ") ")) {
+            while (match(text, "sh [^ ]+[.]sh |pvegen (apply|update) |[:;] (" programs ") ")) {
                 if (substr(text, RSTART, 1) ~ /[:;]/) RSTART += 2
                 joined = joined substr(text, 1, RSTART - 1)
                 text = substr(text, RSTART)

@@ -27,7 +27,7 @@ join_lines() {
     awk -v separator="$1" 'NF { printf "%s%s", count++ ? separator : "", $0 } END { if (count) print "" }'
 }
 
-# print_marker WORD...: prints a line for `pvegen run update`, which reads no other text. Other callers get none.
+# print_marker WORD...: prints a line for `pvegen update`, which reads no other text. Other callers get none.
 print_marker() {
     [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
 }

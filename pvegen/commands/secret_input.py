@@ -1,4 +1,4 @@
-"""`pvegen run secret`: gets secrets from a prompt, a file or standard input, and sets them on their nodes."""
+"""Gets secrets from a prompt, a file or standard input, and sets them on their nodes."""
 
 from __future__ import annotations
 
@@ -41,14 +41,34 @@ class SecretFiles(NamedTuple):
     key: str | None = None
 
 
-def set_named_secret(
+def set_secrets(
+    names: Sequence[str], nodes: Sequence[Node], files: SecretFiles, advice: Advice, *, are_chosen: bool, verbose: bool
+) -> int:
+    """Sets the named secret, or else each missing one, and returns the exit status.
+
+    `are_chosen` means that --node has selected the nodes.
+    """
+    if names:
+        return _set_named_secret(names[0], nodes, files, advice, are_chosen=are_chosen, verbose=verbose)
+    return _set_missing_secrets(nodes, advice, verbose=verbose)
+
+
+def validate_secret_arguments(names: Sequence[str], files: SecretFiles) -> None:
+    """Raises a usage error if there are several names, or files without a name."""
+    if any(files) and not names:
+        raise click.UsageError("--data-file, --cert-file and --key-file are only for a secret with a NAME.")
+    if len(names) > 1:
+        # The further words are not repeated, because they may be the secret.
+        raise click.UsageError("secret takes one name. Give the value at the prompt, on standard input or in a file.")
+
+
+def _set_named_secret(
     name: str, nodes: Sequence[Node], files: SecretFiles, advice: Advice, *, are_chosen: bool, verbose: bool
 ) -> int:
-    """Sets one secret, and returns the exit status. `are_chosen` means that --node has selected the nodes."""
     task = SecretTask(name, _choose_nodes(name, nodes, are_chosen))
     kind = get_secret_kind(name)
     if kind.form != "certificate" and (files.certificate or files.key):
-        raise click.UsageError("--cert-file and --key-file are only for: pvegen run secret certificate")
+        raise click.UsageError("--cert-file and --key-file are only for the secret named certificate.")
     if kind.form == "token" and files.data:
         raise click.UsageError("Proxmox VE chooses a token's value, which is printed to standard output.")
     logins = log_in_to_nodes(task.nodes)
@@ -65,7 +85,7 @@ def set_named_secret(
     return 0
 
 
-def set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool) -> int:
+def _set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool) -> int:
     """Asks for each missing secret and sets it, and returns the exit status. Without a terminal it only lists them."""
     tasks = []
     if nodes := [node for node in nodes if list_secret_names(node.script)]:
@@ -195,7 +215,7 @@ def _has_terminal() -> bool:
 
 
 def choose_script_output(advice: Advice, *, verbose: bool) -> ScriptOutput:
-    """Returns the output of `pvegen run secret`: everything that the scripts print, as text on a terminal."""
+    """Returns the output of `pvegen secret`: everything that the scripts print, as text on a terminal."""
     options = [*(["--text"] if sys.stderr.isatty() else []), *([] if verbose else ["--quiet"])]
     return ScriptOutput(options, partial(print_node_output, advice=advice))
 

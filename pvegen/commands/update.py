@@ -1,0 +1,30 @@
+"""`pvegen update`: builds the description, and performs a rolling update."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import click
+
+from pvegen.commands import options
+from pvegen.commands.workflow.command_line import build_description, deployment_options
+from pvegen.commands.workflow.request import Request
+from pvegen.describe.load import DEFAULT
+from pvegen.remote.update import run_rolling_update
+
+
+@click.command("update")
+@click.argument("file", type=options.FILE, default=DEFAULT, metavar="[FILE]")
+@click.option("--medium", metavar="DIR", help="For air-gapped nodes: their folder with the APT sources of a medium.")
+@deployment_options
+def command(medium: str | None, **given: Any) -> int:
+    """Install updates and reboot, one node at a time.
+
+    It builds the description first; a new target makes it an upgrade. Guests are migrated, and it asks before it stops
+    one. After a failure or Ctrl+C, run the same command again.
+
+    Exit status: 0 all nodes are up to date; 4 a manual step comes first; 1 it has failed.
+    """
+    if medium is not None and not medium.startswith("/"):
+        raise click.UsageError("--medium takes an absolute path on the nodes, such as /mnt/medium.")
+    return run_rolling_update(build_description(Request(**given)).cluster, [medium] if medium else [])
