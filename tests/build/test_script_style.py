@@ -90,7 +90,7 @@ def test_few_state_changing_functions_read_variables_that_others_set() -> None:
     assert len(found) <= 8, found
 
 
-@pytest.mark.parametrize("script", ["office/pve1", "mypve/pve1"])
+@pytest.mark.parametrize("script", ["company/pve1", "mypve/pve1"])
 def test_the_comment_above_the_state_changing_functions_lists_all_shared_variables(script: str) -> None:
     (_, top), *parts = split_functions(extract_state_changing_code(script).partition("\n\n")[2])
     listed = re.compile("|".join(re.findall(r"[a-z_]+(?:[.]{3})?", top)).replace("...", r"\w+"))

@@ -359,7 +359,7 @@ def test_a_line_is_traced_to_its_snippet() -> None:
 
 # ShellCheck itself.
 
-MINIMAL_RUNTIME = Runtime("main() {\n    :\n}\n", "digest", [], [], {}, {}, {}, {})
+MINIMAL_RUNTIME = Runtime("main() {\n    :\n}\n", "digest", [], [], {}, {}, {}, {}, frozenset())
 MINIMAL_SCRIPT = RenderedScript("pve1", "#!/bin/sh\nprintf x\n", "shape", [], MINIMAL_RUNTIME, [(1, "script.sh")])
 
 

@@ -18,7 +18,7 @@ def test_trace_finds_another_value_for_every_key_from_its_example() -> None:
             if not variants.list_alternative_values(variants.Leaf((), key, first)):
                 without.add(name)
     # These keys have only one valid value.
-    assert without == {" format", "[[sdn.dns]] type", "[[sdn.zone]] dhcp", "[[realm]] tfa_type"}
+    assert without == {"[[sdn.dns]] type", "[[sdn.zone]] dhcp", "[[realm]] tfa_type"}
 
 
 def test_every_declared_risk_exists() -> None:
