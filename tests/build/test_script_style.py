@@ -62,23 +62,19 @@ def find_multi_statement_lines(shell: str) -> list[str]:
     return [lines[row] for row in sorted(found)]
 
 
-def extract_state_changing_code(script: str) -> str:
-    return (
-        (workstation.build_examples() / f"{script}.sh")
-        .read_text("utf-8")
-        .partition("\n# HANDS ")[2]
-        .partition("\n# -----")[0]
-    )
+def extract_state_changing_code(manager: str) -> str:
+    text = workstation.get_renderer().get_runtime(manager).text
+    return text.partition("\n# HANDS ")[2].partition("\n# -----")[0]
 
 
 @pytest.mark.not_quick
 def test_state_changing_functions_have_one_statement_per_line() -> None:
-    assert find_multi_statement_lines(extract_state_changing_code("office/pve1")) == []
+    assert find_multi_statement_lines(extract_state_changing_code("ifupdown2")) == []
 
 
 def test_few_state_changing_functions_read_variables_that_others_set() -> None:
     """They may share a variable only if the comment at the top of their section lists it."""
-    texts = {name: text for name, text in split_functions(extract_state_changing_code("office/pve1")) if name}
+    texts = {name: text for name, text in split_functions(extract_state_changing_code("ifupdown2")) if name}
     bare = {name: re.sub(r"(?m)^\s*#.*", "", text) for name, text in texts.items()}
     sets = {name: scan_identifiers(text)[0] for name, text in bare.items()}
     shared = {
@@ -90,9 +86,9 @@ def test_few_state_changing_functions_read_variables_that_others_set() -> None:
     assert len(found) <= 8, found
 
 
-@pytest.mark.parametrize("script", ["company/pve1", "mypve/pve1"])
-def test_the_comment_above_the_state_changing_functions_lists_all_shared_variables(script: str) -> None:
-    (_, top), *parts = split_functions(extract_state_changing_code(script).partition("\n\n")[2])
+@pytest.mark.parametrize("manager", ["ifupdown2", "etcnet"])
+def test_the_comment_above_the_state_changing_functions_lists_all_shared_variables(manager: str) -> None:
+    (_, top), *parts = split_functions(extract_state_changing_code(manager).partition("\n\n")[2])
     listed = re.compile("|".join(re.findall(r"[a-z_]+(?:[.]{3})?", top)).replace("...", r"\w+"))
     unlisted = {}
     for name, function in parts:

@@ -48,7 +48,7 @@ def run_chapter(pve: Path, files: dict[str, str], wanted: str, commands: str, aw
     """Runs commands with these files and described lines. ";" separates the lines of the firewall."""
     write_files(pve, {name: text.replace(";", "\n") for name, text in files.items()})
     described = f"want_firewall_lines {shlex.join(wanted.split(';'))}\n"
-    script = (read_chapters("firewall") + NODE + described + commands).replace("/etc/pve", str(pve))
+    script = (read_chapters("firewall", "firewall-ssh") + NODE + described + commands).replace("/etc/pve", str(pve))
     return run_runtime(script.replace("/proc/net/raw", f"{pve}/raw"), awk=awk).splitlines()
 
 

@@ -1,4 +1,6 @@
-# --- Whether the firewall lets logins reach sshd. Proxmox VE opens only port 22 for the management networks
+# ---------------------------------------------------------------------------
+# Whether the firewall lets logins reach sshd. Proxmox VE opens only port 22 for the management networks.
+# CHAPTER firewall-ssh {{ digest }}
 
 # need_open_ssh_port: requires that the firewall in effect does not block the ports that sshd has with $sshd_candidates.
 need_open_ssh_port() {
