@@ -9,7 +9,7 @@ import click
 
 from pvegen.commands import options
 from pvegen.commands.workflow.application import Application, Approval
-from pvegen.commands.workflow.command_line import build_and_run, override_options, shared_options, show_hidden_option
+from pvegen.commands.workflow.command_line import build_and_run, change_options, shared_options, show_hidden_option
 from pvegen.commands.workflow.request import Request
 from pvegen.describe.load import DEFAULT
 from pvegen.remote.removals import can_ask
@@ -27,7 +27,7 @@ from pvegen.remote.removals import can_ask
 @click.option("--yes", "-y", is_flag=True, help="Do not ask. The removals of [exclusive] stay pending.")
 @click.option("--allow-removals", is_flag=True, help="With --yes: also make the removals of [exclusive].")
 @show_hidden_option
-@override_options
+@change_options
 @shared_options
 def command(plan_folder: Path | None, yes: bool, allow_removals: bool, **given: Any) -> int:
     """Make the nodes match the description, after one question.

@@ -9,7 +9,7 @@ from typing import Any
 import click
 
 from pvegen.commands import options
-from pvegen.commands.workflow.command_line import build_and_run, override_options, shared_options, show_hidden_option
+from pvegen.commands.workflow.command_line import build_and_run, change_options, shared_options, show_hidden_option
 from pvegen.describe.load import DEFAULT
 from pvegen.messages.errors import EXIT_FAILURE, UserError
 from pvegen.results.built import find_build, get_build_folder, load_build
@@ -31,7 +31,7 @@ from pvegen.review.stale_build import warn_of_stale_build
     help="Save the plans in DIR. Default: plans/<cluster>.",
 )
 @show_hidden_option
-@override_options
+@change_options
 @shared_options
 @click.option(
     "--built",

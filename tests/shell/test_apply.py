@@ -87,7 +87,8 @@ def user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capture
 def test_apply_asks_once_applies_the_shown_plans_and_verifies(user: User) -> None:
     result = user.type("apply", "yes", "unused")
     assert (result.status, result.questions, result.lines[-1]) == (0, 1, COMPLETE)
-    assert sum("pvecm add" in line for line in result.lines) == 1
+    joins = [line for line in result.lines if "pvecm add" in line]
+    assert ["Irreversible" in line for line in joins] == [False, True], "once in its step, and once before the question"
     for calls in user.host.list_calls().values():
         assert [call.split()[0] for call in calls] == ["plan", "check", "apply", "verify"]
         assert "--plan" in calls[2]
@@ -252,3 +253,22 @@ def test_a_description_with_errors_reaches_no_node(user: User) -> None:
     commands = ("plan", "apply --yes", "verify", "status", "update", "secret")
     assert [user.type(command).status for command in commands] == [1] * len(commands)
     assert not (user.host.folder / "log").exists()
+
+
+def test_only_limits_every_run_to_one_step_and_never_calls_the_cluster_complete(user: User) -> None:
+    command = user.type("plan --only time").lines[-1].rpartition(": ")[2]
+    assert command == f"pvegen apply --only time --plan {FOLDER}"
+    result = user.type(command)
+    assert result.status == 0 and COMPLETE not in result.lines
+    assert result.lines[-1].startswith("The step time is as described on: pve1, pve2, pve3. The other steps were not")
+    assert result.lines[-1].endswith(": pvegen verify")
+    for calls in user.host.list_calls().values():
+        assert [call.split()[0] for call in calls if "--only time" in call] == ["plan", "check", "apply", "verify"]
+
+
+def test_only_names_the_node_on_which_the_step_fails_verify(user: User) -> None:
+    for node in NODES:
+        user.set_result(node, "verify", 0, "part --only time")
+    user.set_result("pve2", "verify", 1, "point not ok - wrong zone\nstep time failed")
+    result = user.type("apply --yes --only time")
+    assert result.status == 1 and "verify has failed on: pve2. " in result.lines[-1]

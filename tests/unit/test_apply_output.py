@@ -113,6 +113,7 @@ def test_a_long_step_shows_its_command(
         ("sh pve1.sh check", "pvegen plan a.toml --host pve1=x"),
         ("then: pvegen run verify", "then: pvegen verify a.toml --host pve1=x"),
         ("pvegen run check --node pve1", "pvegen plan a.toml --host pve1=x --node pve1"),
+        ("sh pve1.sh apply --only time", "pvegen apply a.toml --host pve1=x --node pve1 --only time"),
         ("or use pvegen update", "or use pvegen update a.toml --host pve1=x"),
         ("sh pve1.sh secret storage/pbs", "pvegen secret --description a.toml --host pve1=x storage/pbs"),
         ("sh /root/pve1.sh apply --activate reboot.", "ssh root@x sh /root/pve1.sh apply --activate reboot."),
@@ -124,5 +125,6 @@ def test_advice_names_the_short_commands_where_they_work(advice: str, converted:
 
 
 def test_advice_repeats_only_the_options_that_its_command_takes() -> None:
-    advice = WorkflowAdvice({"pve1": "root@x"}, request=Request(only=["pve1"], take_back=True))
+    advice = WorkflowAdvice({"pve1": "root@x"}, request=Request(only=["pve1"], step="time", take_back=True))
+    assert advice.convert("sh pve1.sh apply, without --only") == "pvegen apply --node pve1 --take-back, without --only"
     assert advice.convert("pvegen update; sh pve1.sh secret user/a@pve") == "pvegen update; pvegen secret user/a@pve"

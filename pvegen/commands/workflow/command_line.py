@@ -36,7 +36,8 @@ shared_options = _combine(
     deployment_options,
     click.option("--verbose", "-v", is_flag=True, help="Show every step and note, the tables and the checksums."),
 )
-override_options = _combine(
+change_options = _combine(
+    click.option("--only", "step", metavar="STEP", help="Use only this step, as a plan names it."),
     options.take_back,
     click.option("--overwrite", is_flag=True, help="Replace files that were edited on a node."),
     click.option("--new-cluster", is_flag=True, help="Create the cluster even if other nodes appear to be in one."),

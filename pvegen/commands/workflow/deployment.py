@@ -93,7 +93,7 @@ class Deployment:
         self.cluster = cluster = self.cluster.prepare_next_run(plans or {})
         codes = [plan.code for plan in (plans or {}).values()]
         monitor = ProgressMonitor(action, cluster.names, self.advice.convert, codes, self._printed)
-        options = ["--text" if self.request.verbose else "--tap"]
+        options = ["--text" if self.request.verbose else "--tap", *self.request.step_options]
         options += self.request.overrides if action != "verify" else []
         session = Session(
             cluster,

@@ -35,13 +35,15 @@ def save_new_plans(deployment: Deployment, folder: Path) -> Outcome:
         lines = advise_without_absent_nodes(deployment, session, list(session.plans), "--plan", str(folder))
         return Outcome("\n".join(lines), errors.EXIT_FAILURE)
     command = deployment.request.format_command("apply", "--plan", str(folder))
-    if needs_manual_steps(session):
+    step = deployment.request.step
+    if step is None and needs_manual_steps(session):
         return Outcome(workflow_message("plan_manual_steps", command=command), errors.EXIT_CHANGES)
     if any(plan.changes for plan in session.plans.values()):
         return Outcome(workflow_message("plan_saved", command=command), errors.EXIT_CHANGES)
     if CHANGES_PENDING in session.statuses.values():
         return Outcome(workflow_message("plan_tasks"), errors.EXIT_CHANGES)
-    return Outcome(workflow_message("plan_empty", nodes=", ".join(deployment.names)), 0)
+    key = "plan_empty_step" if step else "plan_empty"
+    return Outcome(workflow_message(key, step=step, nodes=", ".join(deployment.names)), 0)
 
 
 def needs_manual_steps(session: Session) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from pvegen.describe.load import DEFAULT
@@ -17,6 +17,7 @@ class Request:
     """The command line of `pvegen apply`, or of another command that builds a description and connects to its nodes.
 
     - `only`: the selected nodes; all if it is empty.
+    - `step`: the only step to run, or None for all.
     - `hosts`: ssh destinations, as NODE=DESTINATION.
     - `take_back`, `overwrite`, `new_cluster`: the script options that override a refusal.
     - `show_hidden`: whether the terminal shows more of the lines that plans hide.
@@ -24,6 +25,7 @@ class Request:
 
     file: str = DEFAULT
     only: Sequence[str] = ()
+    step: str | None = None
     hosts: Sequence[str] = ()
     snippets: Path | None = None
     targets: str | None = None
@@ -40,6 +42,11 @@ class Request:
         given = {"--overwrite": self.overwrite, "--take-back": self.take_back, "--new-cluster": self.new_cluster}
         return [option for option, is_given in given.items() if is_given]
 
+    @property
+    def step_options(self) -> list[str]:
+        """The option that selects the step, as the scripts take it."""
+        return [] if self.step is None else ["--only", self.step]
+
     def format_command(self, name: str, *extra: str, nodes: Sequence[str] | None = None) -> str:
         """Return the command `pvegen NAME` for the same description and nodes, or for other `nodes`."""
         words = [
@@ -49,6 +56,7 @@ class Request:
             *["--no-lint"] * self.no_lint,
             *(word for host in self.hosts for word in ("--host", host)),
             *(word for node in (self.only if nodes is None else nodes) for word in ("--node", node)),
+            *(self.step_options if name in _CHANGING_COMMANDS else []),
             *(option for option in self.overrides if name in _CHANGING_COMMANDS and option not in extra),
             *extra,
         ]
@@ -63,11 +71,14 @@ class WorkflowAdvice(Advice):
 
     def format_command(self, action: str) -> str:
         """Return the start of the command that runs an action on all nodes of the same description."""
-        return self.request.format_command("plan" if action == "check" else action, nodes=())
+        return replace(self.request, step=None).format_command("plan" if action == "check" else action, nodes=())
 
     def format_action(self, node: str, action: str, options: Sequence[Sequence[str]]) -> str:
         """Return the command that runs a script's action, or "" if only the script has these options."""
-        names = [option[0] for option in options if option[0] not in ("--plan", "--text")]
+        names = [option[0] for option in options if option[0] not in ("--plan", "--text", "--only")]
         if not set(names) <= set(OVERRIDES):
             return ""
-        return self.request.format_command("plan" if action == "check" else action, *names)
+        step = next((word for option in options if option[0] == "--only" for word in option[1:]), None)
+        # Other nodes may lack the step, and --only makes any node apply a cluster-wide one.
+        request = replace(self.request, step=step, only=[node] if step else self.request.only)
+        return request.format_command("plan" if action == "check" else action, *names)

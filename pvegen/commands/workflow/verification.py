@@ -35,6 +35,9 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
         text = workflow_message("failed_verify", nodes=", ".join(unverified))
         advice = workflow_message("next_verify", command=deployment.request.format_command("verify"))
         outcome = Outcome(f"{text} {advice}", errors.EXIT_FAILURE)
+    elif (step := deployment.request.step) and not _list_failed_receipts(deployment, receipts):
+        nodes, command = ", ".join(deployment.names), deployment.request.format_command("verify", nodes=())
+        outcome = Outcome(workflow_message("healthy_step", step=step, nodes=nodes, command=command), 0)
     elif summary.complete:
         outcome = Outcome(format_verdict(summary), 0)
     elif all(receipt.complete for receipt in receipts.values()) and not summary.inconsistencies:
@@ -49,6 +52,12 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
     deleted = list_deleted_access(receipts)
     print_access_advice(deployment, deleted)
     return add_deleted_access(outcome, deleted)
+
+
+def _list_failed_receipts(deployment: Deployment, receipts: Mapping[str, Receipt]) -> list[Receipt]:
+    """Return the receipts of the nodes that have not passed all selected steps."""
+    step = deployment.request.step
+    return [receipt for receipt in receipts.values() if not (receipt.has_passed(step) if step else receipt.complete)]
 
 
 def _print_cluster_findings(deployment: Deployment, summary: Summary) -> None:
@@ -72,7 +81,7 @@ def _describe_incomplete_cluster(
     deployment: Deployment, receipts: Mapping[str, Receipt], applied: Mapping[str, Receipt] | None
 ) -> Outcome:
     """Return the outcome if some checks have failed. After apply, a failure that it has not foreseen is an error."""
-    failed = [receipt for receipt in receipts.values() if not receipt.complete]
+    failed = _list_failed_receipts(deployment, receipts)
     offline = sorted({name for receipt in receipts.values() for name in tasks.list_offline_members(receipt)})
     done = list((applied or {}).values())
     command, status = deployment.request.format_command("apply"), errors.EXIT_CHANGES

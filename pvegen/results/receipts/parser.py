@@ -104,6 +104,10 @@ class Receipt:
         done = all(self.steps.get(step) in ("ok", "accepted") for step in self.planned if step != "host")
         return self.status == 0 and not self.part and bool(self.planned) and done
 
+    def has_passed(self, step: str) -> bool:
+        """Return whether a run with --only has succeeded. A step that has nothing to check reports no result."""
+        return self.status == 0 and self.steps.get(step, "ok") in ("ok", "accepted")
+
 
 def load_receipt(path: Path) -> Receipt:
     """Read and parse a receipt file. Raises BrokenReceipt, or OSError if the file cannot be read."""
