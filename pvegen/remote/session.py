@@ -35,6 +35,8 @@ _FINGERPRINT = re.compile(r'^fingerprint = "([0-9A-F:]{95})"$', re.MULTILINE)
 CHANGES_PENDING = 2
 """The exit status with which a node script reports pending changes."""
 _CHECK_STATUSES = (0, CHANGES_PENDING)
+# A usage error and a refusal. The script always prints their reason.
+_REFUSAL_STATUSES = (64, 78)
 _CHANGE_SCRIPT = "/root/change.sh"
 
 
@@ -118,6 +120,10 @@ class Session:
             with contextlib.suppress(BrokenReceipt):
                 found[name] = parse_receipt(name, data)
         return found
+
+    def list_login_errors(self) -> list[str]:
+        """Return the reason for each unreachable node."""
+        return [self._logins[node.name].error for node in self._cluster.nodes if node.name in self.unreachable]
 
     def list_reachable_members(self) -> list[str]:
         """Return the selected nodes that have accepted the login and are in a cluster."""
@@ -254,10 +260,23 @@ class Session:
                     self._generate_and_download_plan(node, run)
                 else:
                     self._run_with_receipt(node, run, extra_options)
+            if self._has_ended_without_result(node):
+                print_line(run_message("no_result", status=self.statuses[node.name]))
         except (UserError, RunLostError) as error:
             self.statuses[node.name] = 1
             print_line(str(error))
         return self._action != "apply" or self.statuses[node.name] == 0
+
+    def _has_ended_without_result(self, node: Node) -> bool:
+        """Return whether the node's script has left no receipt to explain its failure, as when it was killed."""
+        status = self.statuses[node.name]
+        if (
+            status in _REFUSAL_STATUSES
+            or self._login_trials[node.name].is_locked_out
+            or isinstance(node.ssh, DryRunSsh)
+        ):
+            return False
+        return not self.receipts[node.name] and (status not in self.success_statuses or self._action == "verify")
 
     def _run_with_receipt(self, node: Node, run: ScriptRun, extra_options: Sequence[str]) -> None:
         """Run check, apply or verify, and fetch the receipt."""

@@ -272,3 +272,48 @@ def test_only_names_the_node_on_which_the_step_fails_verify(user: User) -> None:
     user.set_result("pve2", "verify", 1, "point not ok - wrong zone\nstep time failed")
     result = user.type("apply --yes --only time")
     assert result.status == 1 and "verify has failed on: pve2. " in result.lines[-1]
+
+
+@pytest.mark.parametrize("options", ["", "-v"])
+def test_an_apply_that_stops_names_the_steps_that_have_made_changes(user: User, options: str) -> None:
+    changed = "point ok - changed: zone\nstep time ok"
+    user.set_result("pve1", "apply", 0, changed)
+    user.set_result(
+        "pve2", "apply", 1, f"{changed}\npoint ok - changed: hosts\nstep names ok\npoint not ok - no quorum"
+    )
+    assert user.type(f"apply --yes {options}").lines[-3:-1] == [
+        "Steps that have already made changes on pve1: time",
+        "Steps that have already made changes on pve2: names, time",
+    ]
+
+
+def test_a_killed_script_is_reported_with_the_changes_that_it_has_printed(user: User) -> None:
+    with (user.host.get_node_folder("pve1") / "behave").open("a") as behaviour:
+        behaviour.write("[ $call != apply ] || { printf '# Subtest: time\\n    ok 1 - changed: zone\\n'; exit 137; }\n")
+    cause, changes, last = user.type("apply --yes").lines[-3:]
+    assert cause.startswith("pve1: the script has ended with exit status 137") and "/var/log/pvegen" in cause
+    assert changes.endswith(" on pve1: time") and last.startswith("Apply has failed on: pve1. ")
+
+
+def test_verify_reports_a_missing_receipt(user: User) -> None:
+    (user.host.get_node_folder("pve2") / "behave").write_text("exit 0\n")
+    result = user.type("verify")
+    assert result.status == 1 and result.lines[-2].startswith("pve2: the script has ended with exit status 0, and has")
+
+
+def test_a_login_that_fails_after_apply_is_shown_with_its_reason(user: User) -> None:
+    with (user.host.get_node_folder("pve1") / "behave").open("a") as behaviour:
+        behaviour.write('[ $call != apply ] || : >"$box/applied"\n')
+    ssh = user.host.folder / "bin/ssh"
+    # Only the login test of the next run fails, so that this run can still fetch its receipt.
+    refusal = 'case $2 in *pvegen-node*) [ ! -e "$box/applied" ] || box=$here/off ;; esac\n'
+    ssh.write_text(ssh.read_text().replace('if [ ! -d "$box" ]', f'{refusal}if [ ! -d "$box" ]'))
+    result = user.type("apply --yes --node pve1")
+    assert result.status == 1 and "port 22" in result.lines[-2] and "Nothing was changed." not in result.lines
+    assert result.lines[-1].startswith("After the apply, ssh can no longer log in to: pve1. ")
+
+
+def test_verify_shows_a_task_that_has_failed_no_check(user: User) -> None:
+    user.set_result("pve2", "verify", 0, "point not ok - disk # TODO by hand: wipe it\nstep all waits")
+    result = user.type("verify")
+    assert result.status == 4 and any("wipe it" in line for line in result.lines[:-1]), result

@@ -66,7 +66,7 @@ class Application:
     def run(self) -> Outcome:
         """Do all the work, and return the last line and the exit status."""
         try:
-            return verify_nodes(self._deployment, self._apply_all())
+            return self._apply_and_verify()
         except _Stop as stop:
             return stop.outcome
         except KeyboardInterrupt:
@@ -75,12 +75,21 @@ class Application:
             return Outcome(workflow_message(key, command=command), errors.EXIT_INTERRUPTED)
         except UnreachableNodes as error:
             if self._has_started:
+                print_wrapped(*error.session.list_login_errors())
                 text = workflow_message("failed_login", nodes=", ".join(sorted(error.session.unreachable)))
                 return Outcome(f"{text} {workflow_message('next_repeat')}", errors.EXIT_FAILURE)
             if not (members := error.session.list_reachable_members()):
                 raise
             lines = advise_without_absent_nodes(self._deployment, error.session, members, *self._approval.options)
             raise errors.UserError("\n".join([str(error), *lines])) from error
+
+    def _apply_and_verify(self) -> Outcome:
+        """Return the result of verify. If anything stops the command before that, print what it has changed."""
+        try:
+            return verify_nodes(self._deployment, self._apply_all())
+        except BaseException:
+            self._deployment.print_changes()
+            raise
 
     def _apply_all(self) -> dict[str, Receipt]:
         """Apply the plans, and then the changes that have become possible through them. Return the last receipts."""

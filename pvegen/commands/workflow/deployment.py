@@ -58,6 +58,7 @@ class Deployment:
         destinations = {node.name: node.ssh.destination for node in self.cluster.nodes}
         self.advice = WorkflowAdvice(destinations, request=request)
         self._printed: set[tuple[str, str]] = set()
+        self._changed_steps: dict[str, set[str]] = {name: set() for name in self.names}
 
     def is_description_edited(self) -> bool:
         """Return whether the description, or a file that it refers to, has changed since the build."""
@@ -114,11 +115,29 @@ class Deployment:
             raise
         finally:
             self._print_findings(monitor)
+            self._record_changes(session, monitor)
         if action == "verify":
             self._print_warnings(monitor)
         if action != "plan":
             save_receipts(session.receipts, self.receipt_folder, action)
         return session
+
+    def print_changes(self) -> None:
+        """Print the steps that have changed something on each node, if there are any."""
+        nodes_by_steps: dict[str, list[str]] = {}
+        for node, steps in self._changed_steps.items():
+            if steps:
+                nodes_by_steps.setdefault(escape_unprintable(", ".join(sorted(steps))), []).append(node)
+        for names, nodes in nodes_by_steps.items():
+            print_wrapped(workflow_message("already_changed", nodes=", ".join(nodes), steps=names))
+
+    def _record_changes(self, session: Session, monitor: ProgressMonitor) -> None:
+        """A script that was cut off has no receipt, and a run with --verbose has no transcript."""
+        receipts = session.parse_receipts()
+        for node, steps in self._changed_steps.items():
+            steps |= monitor.transcripts[node].changed_steps
+            if node in receipts:
+                steps |= receipts[node].changed_steps
 
     def _print_findings(self, monitor: ProgressMonitor) -> None:
         if findings := format_findings(monitor.transcripts, self.advice.convert):

@@ -28,7 +28,7 @@ class Transcript:
     """The results of one node's script so far.
 
     - `step`, `activity`: what is running now. The activity is a command or a wait, or "" if there is none.
-    - `change_count`: the number of changes made.
+    - `change_count`: the number of changes made. `changed_steps` are their steps.
     - `notes`: the notes of the steps, as "STEP: TEXT", which is their form in a plan.
     - `warnings`: those of them that are always shown.
     - `stop_reason`: why the script has ended early, or "".
@@ -37,6 +37,7 @@ class Transcript:
     def __init__(self) -> None:
         self.step = self.activity = self.stop_reason = ""
         self.change_count = 0
+        self.changed_steps: set[str] = set()
         self.findings: list[Finding] = []
         self.notes: list[str] = []
         self.warnings: list[str] = []
@@ -78,6 +79,7 @@ class Transcript:
             self.findings.append(Finding(self.step, re.sub(r"\\([\\#])", r"\1", point["text"]), self._details))
         elif not point["failure"] and point["text"].startswith("changed: "):
             self.change_count += 1
+            self.changed_steps.add(self.step)
 
     def _read_note(self, note: str, *, is_warning: bool) -> str:
         marker, _, text = note.partition(" ")

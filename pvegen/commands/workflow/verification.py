@@ -43,6 +43,7 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
     elif all(receipt.complete for receipt in receipts.values()) and not summary.inconsistencies:
         outcome = _describe_healthy_nodes(deployment, summary)
     else:
+        _print_unreported_tasks(deployment, summary)
         outcome = _describe_incomplete_cluster(deployment, receipts, applied)
     if outcome.status == 0 and deployment.is_description_edited():
         file, command = deployment.request.file, deployment.request.format_command("apply")
@@ -66,6 +67,13 @@ def _print_cluster_findings(deployment: Deployment, summary: Summary) -> None:
         print("", *format_status_tables(summary, deployment.build), sep="\n")
     for remark in format_remarks(summary.inconsistencies, summary):
         print_wrapped(f"  {remark}")
+
+
+def _print_unreported_tasks(deployment: Deployment, summary: Summary) -> None:
+    """Print what keeps a node from being complete although none of its checks has failed."""
+    silent = [one.node for one in _list_failed_receipts(deployment, summary.latest) if not one.failures]
+    for remark in format_remarks([one for one in summary.next_actions if one.facts.get("node") in silent], summary):
+        print_wrapped(f"  {deployment.advice.convert(remark)}")
 
 
 def _describe_healthy_nodes(deployment: Deployment, summary: Summary) -> Outcome:
