@@ -13,7 +13,11 @@ need_cluster_build() {
     fi
     # shellcheck disable=SC2034 # read by a chapter
     is_other_build=yes
-    need_failed {{ fault("build.other") }} {{ m("build.other_do") }}
+    if grep -q -x -e "$1" /etc/pve/pvegen-builds; then
+        need_failed {{ fault("build.other") }} {{ m("build.other_do") }}
+    else
+        need_failed {{ fault("build.unrecorded", first=v("$2")) }} {{ m("build.unrecorded_do", first=v("$2")) }}
+    fi
 }
 
 # has_cluster_other_build BUILD LIST: returns whether the list ends with another build than that of this node's last

@@ -39,7 +39,7 @@ set_alert_headings() {
 can_apply_help() {
     list_findings told | awk -F '\t' '
         $7 $8 == "" || $9 == "net.runs" { found = 1 }
-        $9 == "build.other" { is_other_build = 1 }
+        $9 ~ /^build[.](other|unrecorded)/ { is_other_build = 1 }
         END { exit !found || is_other_build }'
 }
 

@@ -42,7 +42,6 @@ def run_on(folder: Path, commands: str) -> str:
         ("a b", "mine", "is_member() { false; }", ""),
         pytest.param("a b", "other", "", "", id="a new script may return to earlier settings"),
         pytest.param("a b", "mine other", "", "", id="need_newest judges a reverted script"),
-        pytest.param("b", "mine", "", "verify", id="a node that is ahead can still be applied"),
     ],
 )
 def test_a_script_of_another_build_is_reported(
@@ -57,6 +56,16 @@ def test_a_script_of_another_build_is_reported(
     assert [
         call for call in ("check", "apply", "verify") if f"{call}\n    # id: build.other\n" in output
     ] == failing.split()
+
+
+def test_a_node_that_is_ahead_can_be_applied_and_verify_names_the_first_node(tmp_path: Path) -> None:
+    (tmp_path / "cluster").write_text("b\n")
+    (tmp_path / "builds").write_text("mine\n")
+    output = run_on(
+        tmp_path, "node=pve2; for call in check apply verify; do echo $call; need_cluster_build a pve1; done"
+    )
+    assert output.startswith("check\napply\nverify\n    # id: build.unrecorded|first=pve1\n")
+    assert "the first node, pve1, has not applied" in output and "another build" not in output
 
 
 @pytest.mark.parametrize(("build", "is_judged"), [("a", False), ("b", True)])
@@ -96,3 +105,12 @@ def test_taking_back_some_steps_does_not_return_the_cluster_to_the_build(
     (tmp_path / "builds").write_text("mine\n")
     commands = f'call=apply take_back=yes {part}; need_cluster_build a pve1; echo "${{build_to_record:--}}"'
     assert run_on(tmp_path, commands).split() == [recorded]
+
+
+@pytest.mark.parametrize(
+    ("finding", "is_advised"), [("net.runs", True), ("build.other", False), ("build.unrecorded|first=pve1", False)]
+)
+def test_a_watch_report_advises_apply_only_with_the_cluster_build(finding: str, is_advised: bool) -> None:
+    rows = "\n".join("\t" * 8 + one for one in ("net.runs", finding))
+    commands = f"list_findings() {{ echo '{rows}'; }}; if can_apply_help; then echo advised; fi"
+    assert ("advised" in run_runtime(read_chapters("watch") + commands)) == is_advised

@@ -8,7 +8,7 @@ from pvegen.results.receipts.parser import Receipt
 PENDING_REBOOT = "kernel.reboot"
 OTHER_RELEASE = "upgrade.other_release"
 OLDER_SCRIPT = "need.newest"
-OTHER_BUILD = "build.other"
+OTHER_BUILD = ("build.other", "build.unrecorded")
 ROOT_KEY = "root-key/"
 """The start of the name of a root key, in plans and receipts."""
 
@@ -26,7 +26,7 @@ def would_revert_changes(receipt: Receipt) -> bool:
 
 def is_of_other_build(receipt: Receipt) -> bool:
     """Return whether the script found that the cluster has applied another build last."""
-    return OTHER_BUILD in map(receipt.message_ids.get, receipt.failures)
+    return any(receipt.message_ids.get(text) in OTHER_BUILD for text in receipt.failures)
 
 
 def list_reboot_findings(receipt: Receipt) -> list[str]:
