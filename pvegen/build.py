@@ -14,7 +14,7 @@ from pvegen import __version__, output
 from pvegen.compose import plan_node_scripts
 from pvegen.compose.auxiliary import plan_auxiliary_scripts
 from pvegen.compose.update import plan_update_script
-from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
+from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
 from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
@@ -31,19 +31,6 @@ from pvegen.targets import Targets, get_builtin_targets
 _format, _make_error = partial(catalogue.format_message, "build"), partial(catalogue.make_user_error, "build")
 # How many ShellCheck findings are traced back to the description. Each takes a few seconds.
 _MAX_TRACED_FINDINGS = 3
-# The message that explains each file in the build summary, in the order of the list.
-_FILE_MESSAGES = {
-    "RUNBOOK.md": "file_runbook",
-    "runbook.html": "file_runbook_html",
-    "update.sh": "file_update",
-    "dead_cluster.sh": "file_dead_cluster",
-    "qdevice_host.sh": "file_qdevice_host",
-    SUMS: "file_sums",
-    MANIFEST: "file_manifest",
-    f"{parts.PARTS}/": "file_parts",
-    parts.GITATTRIBUTES: "file_gitattributes",
-    parts.GITIGNORE: "file_gitignore",
-}
 
 
 def build_clusters(
@@ -88,7 +75,7 @@ def build_clusters(
     dropped = [list_dropped_since_build(place, view, targets or get_builtin_targets()) for view in views]
     output.write_folders(place, folders)
     for view, entries, folder in zip(views, dropped, folders, strict=True):
-        _print_build_summary(place / folder.name, view, folder, stream)
+        _print_build_summary(place / folder.name, view, stream)
         if entries:
             from pvegen.review.dropped_report import format_dropped_objects_as_text
 
@@ -271,22 +258,7 @@ def _classify_stale_file(stale: Difference) -> str:
     return "missing" if stale.old is None else "left_over" if stale.new is None else "differs"
 
 
-def _print_build_summary(place: Path, view: View, folder: Folder, stream: TextIO | None) -> None:
-    """Prints every file that was built for a cluster, with its purpose, and then the next steps."""
+def _print_build_summary(place: Path, view: View, stream: TextIO | None) -> None:
+    """Prints what was built for a cluster, and the next step."""
     print(_format("made" if len(view.nodes) > 1 else "made_local", path=place, count=len(view.nodes)), file=stream)
-    first_role = _format("creates" if view.is_cluster else "local")
-    order = sort_nodes_in_run_order(view.nodes)
-    roles = {f"{node.name}.sh": _format("joins", member=node.member) if node.member else first_role for node in order}
-    _print_columns(roles, stream)
-    print(_format("other_files"), file=stream)
-    others = {"".join(path.partition("/")[:2]) for path in folder.files} - roles.keys()
-    _print_columns({name: _format(key) for name, key in _FILE_MESSAGES.items() if name in others}, stream)
-    first = f"{order[0].name}.sh"
-    own = folder.files[f"{parts.PARTS}/node-{first}"].count(b"\n")
-    print(_format("next" if view.is_cluster else "next_local", first=first, own=own), file=stream)
-
-
-def _print_columns(rows: dict[str, str], stream: TextIO | None) -> None:
-    width = max(map(len, rows))
-    for name, text in rows.items():
-        print(f"  {name:<{width}}  {text}", file=stream)
+    print(_format("next", runbook=place / "RUNBOOK.md"), file=stream)

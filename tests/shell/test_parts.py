@@ -201,10 +201,12 @@ def test_a_site_can_commit_only_the_parts(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("options", [[], ["--parts-only"]], ids=["default", "parts only"])
-def test_a_build_lists_every_file_that_it_writes(tmp_path: Path, options: list[str]) -> None:
+def test_a_build_prints_two_lines_and_the_reference_lists_its_files(tmp_path: Path, options: list[str]) -> None:
+    page = (workstation.ROOT / "docs/reference/build.md").read_text("utf-8")
     qdevice = workstation.describe_small_cluster("two", "pve-9", ["pve1", "pve2"]) + '[qdevice]\naddress = "10.0.0.9"\n'
     for name, description in {"two": qdevice, "small": DESCRIPTION}.items():
         (tmp_path / "cluster.toml").write_text(description)
-        printed = workstation.run_pvegen("build", "--no-lint", *options, cwd=tmp_path).stdout.partition("Next steps")[0]
-        listed = {line.split()[0].rstrip("/") for line in printed.splitlines() if line.startswith("  ")}
-        assert listed == {path.name for path in (tmp_path / "dist" / name).iterdir()}
+        printed = workstation.run_pvegen("build", "--no-lint", *options, cwd=tmp_path).stdout.splitlines()
+        assert len(printed) == 2 and printed[1].endswith(f" dist/{name}/RUNBOOK.md.")
+        for path in (tmp_path / "dist" / name).iterdir():
+            assert re.sub(r"^pve\d", "NODE", path.name) in page
