@@ -10,11 +10,16 @@ from pathlib import Path
 import click
 
 from pvegen.commands import options
+from pvegen.commands.schema import format_schema
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.writing.starter import ANSWERS, InitAnswers, format_file_argument, render_starter_description
 from pvegen.messages import catalogue, errors
 
-_ATTRIBUTES = "dist/** text eol=lf"
+_SCHEMA = "description.schema.json"
+# The line that each of git's files needs, by the key of its messages.
+_GIT_LINES = {"attributes": "dist/** text eol=lf", "ignore": "receipts/"}
+
+_format = partial(catalogue.format_message, "init")
 
 
 @click.command("init")
@@ -39,7 +44,7 @@ def command(file: str, **answers: str | None) -> int:
 
 
 def create_description(file: str, stated: dict[str, str | None]) -> int:
-    """Writes a new description and a .gitattributes file. Returns 1 if the description would have errors.
+    """Writes a new description, its schema and the files for git. Returns 1 if the description would have errors.
 
     `file` is "-" for standard output, and an existing file is never overwritten. `stated` holds the command's options.
     If none is set, the user is prompted on a terminal, and defaults are used otherwise.
@@ -57,8 +62,14 @@ def create_description(file: str, stated: dict[str, str | None]) -> int:
     if file == "-":
         print(loaded.source.text, end="")
         return 0
-    _create_new_file(path, loaded.source.text or "")
-    _print_init_summary(path, answers)
+    _create_new_file(path, f"#:schema {_SCHEMA}\n{loaded.source.text}")
+    nodes = answers.list_nodes()
+    count = _format("one" if len(nodes) == 1 else "many", count=len(nodes))
+    print(_format("made", path=path, count=count, name=answers["name"], target=answers["target"]))
+    _create_schema(path.with_name(_SCHEMA))
+    # dist/ is created in the working directory. For a description outside it, assume the description's folder.
+    _create_git_files(path.parent if path.is_absolute() or ".." in path.parts else Path())
+    print(_format("next", argument=format_file_argument(str(path))))
     return 0
 
 
@@ -69,6 +80,9 @@ def _prompt_for_cluster_settings() -> dict[str, str]:
     words = catalogue.load_catalogue().get_message_section("init")
     given: dict[str, str] = {}
     for name in ANSWERS:
+        # Without a gateway, the user has already chosen to leave the network unchanged.
+        if name == "nic" and not InitAnswers(given).manages_main_bridge:
+            continue
 
         def validate_answer(value: str, name: str = name) -> str:
             if wrong := InitAnswers({**given, name: value}).validate_answer(name):
@@ -108,18 +122,18 @@ def _create_new_file(path: Path, text: str) -> None:
         raise catalogue.make_user_error("init", "unwritable", path=path, why=error) from error
 
 
-def _print_init_summary(path: Path, answers: InitAnswers) -> None:
-    """Prints a summary of the new description, creates .gitattributes if it is missing, and prints the next steps."""
-    nodes = answers.list_nodes()
-    format_text = partial(catalogue.format_message, "init")
-    count = format_text("one" if len(nodes) == 1 else "many", count=len(nodes))
-    print(format_text("made", path=path, count=count, name=answers["name"], target=answers["target"]))
-    # dist/ is created in the working directory. For a description outside it, assume the description's folder.
-    is_outside = path.is_absolute() or ".." in path.parts
-    attributes = path.with_name(".gitattributes") if is_outside else Path(".gitattributes")
-    if not os.path.lexists(attributes):
-        _create_new_file(attributes, f"{_ATTRIBUTES}\n")
-        print(format_text("attributes", path=attributes))
-    elif _ATTRIBUTES not in attributes.read_text("utf-8", errors="replace"):
-        print(format_text("add_attributes", path=attributes, line=_ATTRIBUTES))
-    print(format_text("next", argument=format_file_argument(str(path))))
+def _create_schema(path: Path) -> None:
+    if not os.path.lexists(path):
+        _create_new_file(path, f"{format_schema(None)}\n")
+        print(_format("schema", path=path))
+
+
+def _create_git_files(folder: Path) -> None:
+    """Creates .gitattributes and .gitignore. For an existing one, it only prints the line that is missing."""
+    for key, line in _GIT_LINES.items():
+        path = folder / f".git{key}"
+        if not os.path.lexists(path):
+            _create_new_file(path, f"{line}\n")
+            print(_format(key, path=path))
+        elif line.rstrip("/") not in path.read_text("utf-8", errors="replace"):
+            print(_format(f"add_{key}", path=path, line=line))

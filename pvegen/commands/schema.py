@@ -7,7 +7,7 @@ import json
 import click
 
 from pvegen.commands import options
-from pvegen.describe.writing.json_schema import build_json_schema as made_from_model
+from pvegen.describe.writing.json_schema import build_json_schema
 from pvegen.targets import Targets
 
 
@@ -15,10 +15,10 @@ from pvegen.targets import Targets
 @options.targets
 def command(targets: str | None) -> int:
     """Print the JSON Schema of a description, for editors."""
-    return print_schema(targets)
-
-
-def print_schema(targets: str | None) -> int:
-    """Prints the JSON Schema. Editors use it if the description starts with the line `#:schema FILE`."""
-    print(json.dumps(made_from_model(Targets(targets)), indent=2))
+    print(format_schema(targets))
     return 0
+
+
+def format_schema(targets: str | None) -> str:
+    """Returns the JSON Schema. Editors use it if the description starts with the line `#:schema FILE`."""
+    return json.dumps(build_json_schema(Targets(targets)), indent=2)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import pty
 import subprocess
@@ -98,12 +99,14 @@ def test_nodes_get_addresses_of_the_network(network: str, first: str) -> None:
 
 def test_existing_files_are_not_overwritten(capsys: pytest.CaptureFixture[str]) -> None:
     Path("cluster.toml").write_text("mine")
-    Path(".gitattributes").write_text("*.txt text\n")
+    kept = {".gitattributes": "*.txt text\n", ".gitignore": "/venv\n", "description.schema.json": "{}"}
+    for name, text in kept.items():
+        Path(name).write_text(text)
     assert run_init() == 1
     assert "was not changed" in capsys.readouterr().err
     assert run_init("other.toml") == 0
-    assert "Add this line" in capsys.readouterr().out
-    assert (Path("cluster.toml").read_text(), Path(".gitattributes").read_text()) == ("mine", "*.txt text\n")
+    assert capsys.readouterr().out.count("Add this line") == 2
+    assert Path("cluster.toml").read_text() == "mine" and {name: Path(name).read_text() for name in kept} == kept
     os.symlink("nowhere", "link.toml")
     assert run_init("link.toml") == 1
 
@@ -160,7 +163,7 @@ def test_interactive_init_prompts_again_after_an_invalid_answer(tmp_path: Path) 
     words = [sys.executable, "-m", "pvegen", "init"]
     env = {**os.environ, "PYTHONPATH": str(ROOT)}
     asked = subprocess.Popen(words, cwd=tmp_path, env=env, stdin=slave, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-    os.write(master, b"pve9\npve-8\nmy pve\nmine\n\n\na,b,c\n\n\nMoscow\nEurope/Moscow\n")
+    os.write(master, b"pve9\npve-8\nmy pve\nmine\n\n\na,b,c\n\nMoscow\nEurope/Moscow\n")
     _, stderr = asked.communicate(timeout=120)
     os.close(slave)
     os.close(master)
@@ -171,7 +174,28 @@ def test_interactive_init_prompts_again_after_an_invalid_answer(tmp_path: Path) 
     assert (view.description.cluster.name, view.description.cluster.target) == ("mine", "pve-8")
     assert [node.name for node in view.nodes] == ["a", "b", "c"]
     assert view.description.cluster.timezone == "Europe/Moscow"
-    assert view.description.network.nic is None and b"press Enter to leave the nodes' network unchanged" in stderr
+    assert view.description.network.nic is None and stderr.count(b"leave the nodes' network unchanged") == 1
+
+
+def test_interactive_init_asks_for_the_nic_after_a_gateway(monkeypatch: pytest.MonkeyPatch) -> None:
+    answers = iter(["", "", "", "10.0.0.2", "", "ens18", "", ""])
+    monkeypatch.setattr("click.termui.visible_prompt_func", lambda _: next(answers))
+    monkeypatch.setattr(sys.stdin, "isatty", lambda: True)
+    assert run_init() == 0
+    assert load_description("cluster.toml").view.description.network.nic == "ens18"
+
+
+def test_the_first_line_names_a_schema_beside_the_description() -> None:
+    assert run_init("sites/a.toml") == 0
+    directive, name = Path("sites/a.toml").read_text("utf-8").splitlines()[0].split()
+    assert directive == "#:schema" and "cluster" in json.loads(Path("sites", name).read_text("utf-8"))["properties"]
+
+
+def test_git_ignores_the_receipts() -> None:
+    assert run_init() == 0
+    subprocess.run(["git", "init", "-q"], check=True)
+    paths = ["receipts/mypve/pve1.receipt", "dist/mypve/pve1.sh", "plans/mypve/pve1.plan"]
+    assert subprocess.check_output(["git", "check-ignore", *paths], text=True).split() == paths[:1]
 
 
 @pytest.mark.parametrize("key", [KeyboardInterrupt, EOFError], ids=["^C", "^D"])
