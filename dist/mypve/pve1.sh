@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='90de196c5e6809294b55c7c24acdc292cd3244fe7707afed8272df8773070acf'
+digest='12b06b5b2705f4bcbc88ed1d4500424cffe6850e1f83b785a1aa2521000ce852'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1307,7 +1307,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 5f5dc08a77fea21b479080e7905b5c5aa5bd7977e49285f8e74bdba0d13176c1
+# RUNTIME 0.7.0 etcnet af1032fabb97769ecae8f71523a123cb9789b9b5f496256a6a459fb0e3fa790a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4839,7 +4839,11 @@ need_cluster_build() {
     fi
     # shellcheck disable=SC2034 # read by a chapter
     is_other_build=yes
-    need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
+    if grep -q -x -e "$1" /etc/pve/pvegen-builds; then
+        need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
+    else
+        need_failed --fault "build.unrecorded|first=$2" "the first node, $2, has not applied this build, so cluster-wide objects such as users are not checked" "Apply the current description to $2 and to this node. If $2 is off, first move another [[node]] table to the top."
+    fi
 }
 
 # has_cluster_other_build BUILD LIST: returns whether the list ends with another build than that of this node's last

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f6e5ec8d8f33a2b0535f83d46cce3a77850b72c054a876fefb4748f07b7856d8'
+digest='771cdffc7900ee5865e7223e9380ee9fd9c4861ac4a1f8299354edb26a224d4c'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,7 +1604,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 5f5dc08a77fea21b479080e7905b5c5aa5bd7977e49285f8e74bdba0d13176c1
+# RUNTIME 0.7.0 etcnet af1032fabb97769ecae8f71523a123cb9789b9b5f496256a6a459fb0e3fa790a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5136,7 +5136,11 @@ need_cluster_build() {
     fi
     # shellcheck disable=SC2034 # read by a chapter
     is_other_build=yes
-    need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
+    if grep -q -x -e "$1" /etc/pve/pvegen-builds; then
+        need_failed --fault 'build.other' 'this script is from another build than the one that the cluster applied last, so this node'\''s accounts and keys may be out of date' 'Cluster-wide objects are not checked. Build the current description, and apply it to this node and to the first node. To return to this build on purpose, use --take-back.'
+    else
+        need_failed --fault "build.unrecorded|first=$2" "the first node, $2, has not applied this build, so cluster-wide objects such as users are not checked" "Apply the current description to $2 and to this node. If $2 is off, first move another [[node]] table to the top."
+    fi
 }
 
 # has_cluster_other_build BUILD LIST: returns whether the list ends with another build than that of this node's last

@@ -87,3 +87,25 @@ def test_run_confirms_the_firewall_and_lists_the_password_command_until_it_is_do
         workstation.pvegen(*password.split()[1:], given="Sekret12\n").check_returncode()
         proved = workstation.pvegen("run", "verify")
         assert proved.returncode == 0 and "Cluster complete" in proved.stdout, proved.stdout + proved.stderr
+
+
+@pytest.mark.weekly
+def test_one_step_a_secret_and_the_status_need_only_everyday_commands(tmp_path: Path) -> None:
+    text = description("pve-9", 1) + '\n[[user]]\nname = "petr@pve"\n'
+    with Nodes(text) as nodes:
+        workstation = SSHWorkstation(nodes, tmp_path)
+
+        def run(status: int, *words: str, given: str = "") -> str:
+            done = workstation.pvegen(*words, given=given)
+            output = done.stdout + done.stderr
+            print(output)
+            assert done.returncode == status and "pvegen run" not in output
+            return output
+
+        assert "host time " in run(1, "plan", "--only", "tiem")
+        assert "The step time is as described on: pve1. " in run(0, "apply", "--yes", "--only", "time")
+        assert "Cluster complete" not in run(1, "status")
+        assert "pvegen secret user/petr@pve" in run(4, "apply", "--yes")
+        run(0, "secret", "user/petr@pve", given="long enough\n")
+        run(0, "verify")
+        assert "Cluster complete" in run(0, "status")

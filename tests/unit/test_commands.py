@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 import tomllib
@@ -202,6 +203,14 @@ def test_developer_options_are_listed_only_by_help_all(option: str, capsys: pyte
     assert option not in everyday and "pvegen run" not in everyday
     run(["--help-all"])
     assert option in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("page", ["tutorial", "workflow", "update", "users"])
+def test_the_main_guides_need_only_everyday_commands(page: str) -> None:
+    from pvegen.main import COMMANDS, EVERYDAY_COMMANDS
+
+    named = set(re.findall(r"\bpvegen ([a-z-]+)", (ROOT / "docs" / f"{page}.md").read_text("utf-8"))) & COMMANDS.keys()
+    assert named and named <= set(EVERYDAY_COMMANDS)
 
 
 def test_broken_pipe_exits_silently_with_141() -> None:

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='90de196c5e6809294b55c7c24acdc292cd3244fe7707afed8272df8773070acf'
+digest='12b06b5b2705f4bcbc88ed1d4500424cffe6850e1f83b785a1aa2521000ce852'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e7f38799f2afe59eff94e1d4609be15a95b079afad65a8624572c0e7e78a6125'
+digest='a8f29ee2008b0d9ee1167be76132792ae95da27b171675c77dc8592a0e8981f9'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
