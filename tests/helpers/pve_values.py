@@ -61,7 +61,9 @@ def extract_functions(text: str) -> str:
     found = [re.search(rf"^{name}\(\) \{{\n.*?^\}}\n", script, re.M | re.S) for name in FUNCTIONS]
     old = "old_jobs=list_cron_jobs\n" if found[0] else ""
     declared = "".join(
-        re.findall(r"""^(?:harmless_options=".*?"|awk_present_values='.*?^[^\n]*')\n""", script, re.M | re.S)
+        re.findall(
+            r"""^(?:harmless_options=".*?"|awk_(?:harmless|present_values)='.*?^[^\n]*')\n""", script, re.M | re.S
+        )
     )
     functions = "".join(one[0] for one in found if one)
     return old + declared + (link_library(functions) + functions).replace("/etc/pve", "$folder")

@@ -19,7 +19,7 @@ SETUP = """
 line_break='
 '
 set -u
-call=check phase=want step=site change_marks='' stage='' on_change='' touched='' is_planning=''
+call=check phase=want step=site change_marks='' stage='' on_change='' touched='' is_planning='' state_dir=/nonexistent
 log='' text='' quiet='' tap='' points=0 points_todo=0 points_bad=0 bad=0 changes=0 plan_from=''
 """
 SECRET_LINES = [

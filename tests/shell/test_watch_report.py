@@ -14,7 +14,7 @@ from pvegen.shell.runtime import END
 CHECK = """
 line_break='
 ' call=verify phase=want again=pve1.sh log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0
-watch_had='' watch_last=''
+watch_had='' watch_last='' state_dir=/nonexistent
 members() { echo '{"cluster":{"quorate":QUORATE},"nodelist":{"pve1":{"id":1,"online":1},"pve2":{"id":2,"online":1},"pve3":{"id":3,"online":ONLINE}}}'; }
 read_members() { members | parse_members; }
 within() { shift; "$@"; }

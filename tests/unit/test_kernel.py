@@ -100,7 +100,7 @@ def test_import_describes_the_valid_settings() -> None:
 
 
 def test_host_settings_are_collected_only_on_request() -> None:
-    assert "print_kernel" not in build_probe_script() and "print_kernel" in build_probe_script(["kernel"])
+    assert "print_kernel()" not in build_probe_script() and "print_kernel()" in build_probe_script(["kernel"])
     with pytest.raises(UserError, match="--host kernel"):
         require_host_facts([parse_facts("pve1.facts", FACTS.encode())], ["kernel"])
 
