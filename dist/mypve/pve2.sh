@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='771cdffc7900ee5865e7223e9380ee9fd9c4861ac4a1f8299354edb26a224d4c'
+digest='eb67c1fd9a82b3977988cfc1fb9169624cc1ba4bfacfb4d77776b752562b9521'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,7 +1604,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet af1032fabb97769ecae8f71523a123cb9789b9b5f496256a6a459fb0e3fa790a
+# RUNTIME 0.7.0 etcnet 426b6f64cc32916284c91abd420db3fbb4b76eb44e326f98a672666cac17f0ba
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3535,7 +3535,7 @@ list_left_access() {
     done
 }
 
-# need_no_journal: requires that no host step was killed, because only the guard can tell whether it has done harm.
+# need_no_journal: requires that no host step was killed, because only the guard can check it for damage.
 need_no_journal() {
     if [ ! -f "$state_dir/journal/verdicts" ]; then return 0; fi
     read -r killed_step <"$state_dir/journal/step"

@@ -15,7 +15,7 @@ _CHAPTERS_FOR_SITES = "site_steps/"
 _RELEASED = frozenset((
     "answers", "api_answers", "expect", "get_web_address", "has_address_in", "has_root_login", "has_thin_pool",
     "has_zfs", "hosts_agree", "is_mounted", "is_on_btrfs", "keeps_no_ceph", "keeps_overlays_open", "leave_to_people",
-    "need", "need_version", "package_older", "pmxcfs_is_up", "resolves", "resolves_to_own", "same",
+    "need", "need_not_disabled", "need_version", "package_older", "pmxcfs_is_up", "resolves", "resolves_to_own", "same",
     "shows_own_certificate", "sshd_accepts", "step", "takes_nameservers", "uses_nameserver", "will_have_program",
     "works",
 ))  # fmt: skip

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='12b06b5b2705f4bcbc88ed1d4500424cffe6850e1f83b785a1aa2521000ce852'
+digest='c3d5762e7553eaaf1cf1e9b9d5d72c442b2921fd7aabc0c8cb22adcf450d0a6c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -34,7 +34,7 @@ list_left_access() {
     done
 }
 
-# need_no_journal: requires that no host step was killed, because only the guard can tell whether it has done harm.
+# need_no_journal: requires that no host step was killed, because only the guard can check it for damage.
 need_no_journal() {
     if [ ! -f "$state_dir/journal/verdicts" ]; then return 0; fi
     read -r killed_step <"$state_dir/journal/step"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a8f29ee2008b0d9ee1167be76132792ae95da27b171675c77dc8592a0e8981f9'
+digest='c97e1d9f0b9b627aa7b49e7ca54a5e81fe20ca0001443622be8459b5620ca33d'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
