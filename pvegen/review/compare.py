@@ -216,8 +216,13 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
 
 def _index_steps_by_name(script: Script) -> dict[str, Step]:
     """Returns a script's steps without the values that only repeat that another step has changed."""
-    repeating: dict[str, Any] = {"cluster_build": [], "described_objects": []}
-    return {step.name: step._replace(values=step.values | repeating) for step in script.steps}
+    return {step.name: step._replace(values=_omit_repeating_values(step.values)) for step in script.steps}
+
+
+def _omit_repeating_values(values: dict[str, Any]) -> dict[str, Any]:
+    # Of the described objects, only the exceptions can change without any other step.
+    exceptions = [line for line in values.get("described_objects", ()) if line.startswith("except ")]
+    return values | {"cluster_build": [], "described_objects": exceptions}
 
 
 def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> str:

@@ -30,7 +30,8 @@ def drop_legacy_defaults(old: View, new: View) -> View:
     """
     description = old.description
     for change in find_description_changes(description, new.description):
-        *_, table, key = [part for part in change.path if isinstance(part, str)]
+        # A top-level key, such as `format`, has no table.
+        *_, table, key = ["", *(part for part in change.path if isinstance(part, str))]
         if change.now is None and change.was is not None and _TABLES.get(table, {}).get(key) == change.was:
             description = copy_with_value(description, change.path, None)
     return derive_cluster_settings(description)

@@ -208,7 +208,7 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
     # These are all handled alike, so one key of each table stands for the others.
     declared = {(table.__name__, name) for table in (Storage, Realm, Backup, Datacenter) for name in table.OPTIONS}
     assert {table for table, _ in seen & declared} == {table for table, _ in declared}
-    without_effect = {("Description", "format"), ("Description", "include")}
+    without_effect = {("Description", "include")}
     assert list_model_keys() - seen - gone - one_value - declared == without_effect
 
 
@@ -443,6 +443,8 @@ def test_defaults_recorded_in_released_manifests_are_no_change(tmp_path: Path, v
     assert "\n[watch]\n" in trio
     trio = trio.replace("\n[watch]\n", "\n")
     (tmp_path / "cluster.toml").write_text(trio, "utf-8")
+    assert "format: 1 → 2" in run_diff(tmp_path)
+    edit_description(tmp_path, ("format = 2", "format = 1"))
     assert "describe the same cluster" in run_diff(tmp_path)
     edit_description(tmp_path, ('mode = "802.3ad"', 'mode = "802.3ad"\nmiimon = 200'))
     assert "miimon: 100 → 200" in run_diff(tmp_path)

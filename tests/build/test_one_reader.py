@@ -92,6 +92,7 @@ SOURCES = {
         {
             FEEDS: """collections/sdn.sh engine/main.runtime.sh engine/output/receipt.runtime.sh
                 engine/plans/plan-file.runtime.sh engine/remaining-access.runtime.sh""",
+            "tests whether it already has a note": "accounts/key-files.host.sh",
             "writes it": """watch/watch.report.sh qdevice_host.sh engine/exit.runtime.sh
                 engine/output/tap.runtime.sh engine/output/waits.runtime.sh""",
         },
