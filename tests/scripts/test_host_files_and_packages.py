@@ -29,11 +29,11 @@ def test_one_plan_covers_an_apt_hook_a_conffile_and_an_owner_that_the_installati
 def test_one_plan_covers_a_line_and_an_absent_file_that_the_installation_brings(node: Node) -> None:  # noqa: F811
     box, steps = node.box, ("--from", "apt-files")
     box.run("apt-get -y purge agent; rm -f /etc/agent.*")
-    lines = f'install = ["agent"]\n{VENDOR}' + format_file("/etc/agent.conf") + 'lines = { n = "name 1", o = "o 2" }\n'
+    lines = f'install = ["agent"]\n{VENDOR}' + format_file("/etc/agent.conf") + 'lines = { new = "new 1", o = "o 2" }\n'
     lines += format_file("/etc/apt/apt.conf.d/60hook", content='DPkg::Post-Invoke { "echo a >/etc/agent.job"; };\n')
     lines += format_file("/etc/agent.job", absent=True) + 'run = ["touch", "/etc/agent.ran"]\n'
     node.run(lines, "plan", "/root/plan", *steps).expect(2)
     support.apply(box, "--plan", "/root/plan", *steps).expect(0)
-    assert box.run("cat /etc/agent.conf; ls /etc/agent.*").stdout == "name 1\no 2\n/etc/agent.conf\n/etc/agent.ran\n"
+    assert box.run("cat /etc/agent.conf; ls /etc/agent.*").stdout == "new 1\no 2\n/etc/agent.conf\n/etc/agent.ran\n"
     support.run(box, "rollback").expect(0)
     assert box.run("cat /etc/agent.conf /etc/agent.job").stdout == "new\na\n"
