@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+# Only a script's last line calls it. In a function, this word is data, such as the name of a routing table.
+_ENTRY_POINT = "main"
 _FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*)\(\) \{$")
 _NAME = re.compile(r"[a-z_][a-z0-9_]*")
 # Text that cannot name a function: comments, "case" patterns, and parameter expansions without a command.
@@ -34,7 +36,7 @@ def build_call_graph(texts: dict[str, str]) -> dict[str, frozenset[str]]:
     graph = {}
     for name, text in texts.items():
         code = _NO_CALL.sub(" ", "".join(_strip_literals(text)))
-        graph[name] = frozenset((_find_names(code) & texts.keys()) - {name})
+        graph[name] = frozenset((_find_names(code) & texts.keys()) - {name, _ENTRY_POINT})
     return graph
 
 
