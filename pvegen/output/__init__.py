@@ -102,11 +102,11 @@ def _find_unexpected_files_in_cluster_folder(place: Path, folder: Folder) -> lis
 
 def _list_cluster_folder_entries(place: Path) -> dict[str, Path]:
     """Lists the entries of a cluster's output folder and of its parts/ subfolder, as {relative path: full path}."""
-    paths = {entry.name: entry for entry in sorted(place.iterdir())}
+    paths = {name: place / name for name in sorted(os.listdir(place))}
     subfolder = place / parts.PARTS
     if parts.PARTS in paths and subfolder.is_dir() and not subfolder.is_symlink():
         del paths[parts.PARTS]
-        paths |= {f"{parts.PARTS}/{entry.name}": entry for entry in sorted(subfolder.iterdir())}
+        paths |= {f"{parts.PARTS}/{name}": subfolder / name for name in sorted(os.listdir(subfolder))}
     return paths
 
 

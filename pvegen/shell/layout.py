@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import tomllib
 from collections.abc import Iterator
@@ -18,6 +19,7 @@ _NAMED_KINDS: tuple[Kind, ...] = ("step", "fragment", "runtime", "host")
 _RELEASED_NAMES = "released-names.toml"
 
 
+@cache
 def find_snippets_folder() -> str:
     """Returns the folder of the built-in snippets: inside the installed package, or next to it in a checkout."""
     package = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -30,19 +32,33 @@ def find_snippets_folder() -> str:
 @cache
 def list_files(suffix: str = "") -> tuple[str, ...]:
     """Returns the sorted paths of the built-in files that end with `suffix`, relative to the snippets folder."""
-    if suffix:
-        return tuple(path for path in list_files() if path.endswith(suffix))
-    return tuple(sorted(_walk_folder(find_snippets_folder(), "")))
+    return tuple(path for path in _scan_files() if path.endswith(suffix))
 
 
-def _walk_folder(root: str, place: str) -> Iterator[str]:
+@cache
+def compute_fingerprint() -> bytes:
+    """Returns a cache key that changes when a built-in file is added, removed, edited or reinstalled.
+
+    Like git, it relies on the files' sizes and times, because reading them all would take a tenth of a small build.
+    """
+    statuses = ((path, entry.stat()) for path, entry in _scan_files().items())
+    lines = [f"{path} {status.st_size} {status.st_mtime_ns} {status.st_ctime_ns}" for path, status in statuses]
+    return hashlib.sha256("\n".join(lines).encode()).digest()
+
+
+@cache
+def _scan_files() -> dict[str, os.DirEntry[str]]:
+    return dict(sorted(_walk_folder(find_snippets_folder(), "")))
+
+
+def _walk_folder(root: str, place: str) -> Iterator[tuple[str, os.DirEntry[str]]]:
     for entry in os.scandir(os.path.join(root, place)):
         if entry.name.startswith("."):  # such as an editor's lock file
             continue
         if entry.is_dir():
             yield from _walk_folder(root, f"{place}{entry.name}/")
         else:
-            yield place + entry.name
+            yield place + entry.name, entry
 
 
 @cache

@@ -47,15 +47,15 @@ def build_library_graph() -> dict[str, frozenset[str]]:
 @cache
 def _load_index() -> _Index:
     """Returns the library's index, from the user's cache if neither the library nor its parser has changed."""
-    sources = {file: read_builtin_file(file) for file in layout.list_shell_files("library")}
     parsers = (read_normalized_bytes(os.path.join(os.path.dirname(__file__), name)) for name in _PARSERS)
-    inputs = b"\0".join([*parsers, *map(str.encode, sources), *sources.values()])
+    inputs = b"\0".join([*parsers, layout.compute_fingerprint()])
     key = make_cache_key(layout.find_snippets_folder(), layout.LIBRARY_FOLDER)
-    index: _Index = Cache().get_or_compute(key, inputs, lambda: _build_index(sources))
+    index: _Index = Cache().get_or_compute(key, inputs, _build_index)
     return index
 
 
-def _build_index(sources: dict[str, bytes]) -> _Index:
+def _build_index() -> _Index:
+    sources = {file: read_builtin_file(file) for file in layout.list_shell_files("library")}
     found = dict(one for file, source in sources.items() for one in _split_definitions(file, source.decode()))
     return {
         name: ((one.file, one.line, one.text), frozenset(find_mentioned_names(one.text) & found.keys()) - {name})

@@ -22,7 +22,7 @@ from pvegen.script import NO_NETWORK
 from pvegen.shell import layout, library
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import build_call_graph, find_possible_calls, find_reachable_functions, split_functions
-from pvegen.shell.snippets import Messages, make_cache_key, read_builtin_file, read_normalized_bytes
+from pvegen.shell.snippets import Messages, make_cache_key, read_normalized_bytes
 from pvegen.support.cache import Cache
 from pvegen.tables import list_undo_steps
 
@@ -145,8 +145,7 @@ class RuntimeBuilder:
         package = os.path.dirname(os.path.abspath(__file__))
         yield from (read_normalized_bytes(os.path.join(package, name)) for name in _MAKERS)
         yield " ".join(list_undo_steps()).encode()
-        for name in (*layout.list_shell_files("runtime", "host", "chapter", "library"), *layout.list_files(".awk")):
-            yield name.encode() + b"\0" + read_builtin_file(name)
+        yield layout.compute_fingerprint()
 
     def _build_shell_library(self, variant: Variant) -> dict[str, Any]:
         """Renders the shared shell library and its optional modules, and indexes their functions.

@@ -122,7 +122,7 @@ def make_cache_key(*paths: str) -> str:
 class Messages:
     """The messages that scripts print. Custom messages override the built-in ones.
 
-    `source` holds the bytes of all message files, for use in cache keys.
+    `source` changes whenever a message file does, for use in cache keys.
     """
 
     def __init__(self, site: str | None = None, language: str = "en") -> None:
@@ -140,13 +140,16 @@ class Messages:
     def _load_folder(self, folder: str, names: list[str], *, is_site: bool) -> None:
         """Adds the messages from the named files of one snippets folder."""
         site = folder if is_site else None
-        sources = {name: read_normalized_bytes(os.path.join(folder, name)) for name in names}
-        source = b"\0".join([*map(str.encode, names), *sources.values()])
+
+        def read(name: str) -> bytes:
+            return read_normalized_bytes(os.path.join(folder, name))
+
+        source = b"\0".join([*map(str.encode, names), *map(read, names)]) if is_site else layout.compute_fingerprint()
         self.source += source
         tables = Cache().get_or_compute(
             make_cache_key(folder),
             source,
-            lambda: {name: _parse_message_file(site, name, sources[name]) for name in names},
+            lambda: {name: _parse_message_file(site, name, read(name)) for name in names},
         )
         for name, found in tables.items():
             if site is not None:

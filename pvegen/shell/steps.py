@@ -77,11 +77,10 @@ def is_batched(step: Step, target: str) -> bool:
 @cache
 def load_step_metadata() -> dict[str, StepMetadata]:
     """Returns the metadata of all built-in steps, by step name."""
-    sources = {file: read_builtin_file(file) for file in layout.list_files(".step.toml")}
     tables = Cache().get_or_compute(
         make_cache_key(layout.find_snippets_folder(), "steps"),
-        b"\0".join([*map(str.encode, sources), *sources.values()]),
-        lambda: {file: tomllib.loads(source.decode()) for file, source in sources.items()},
+        layout.compute_fingerprint(),
+        lambda: {file: tomllib.loads(read_builtin_file(file).decode()) for file in layout.list_files(".step.toml")},
     )
     found, undo_steps = {}, list_undo_steps()
     for file, facts in tables.items():

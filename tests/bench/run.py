@@ -21,7 +21,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT), str(ROOT / "tests")]
 
-IMPORTS = "import click, jinja2, tomllib, tomli_w"
 # The commits that `check` is compared with, and the ratio aimed at for each.
 CHECK_AIMS = {"a5470cbf": 0.5, "6464c695": 1}
 HEAD = """\
@@ -119,13 +118,14 @@ def format_milliseconds(seconds: float) -> str:
 
 
 def bench_a(workstation: Workstation) -> None:
-    """Measures a build of three nodes without lint."""
+    """Compares a build of three nodes without lint with the same build by the last release."""
+    before = workstation.create_released()
     path = workstation.write_description("three", 3)
-    build, imports = measure_alternately(
-        21, lambda: workstation.build("--no-lint", path), lambda: workstation.run([sys.executable, "-c", IMPORTS])
+    now, then = measure_alternately(
+        41, lambda: workstation.build("--no-lint", path), lambda: before.build("--no-lint", path)
     )
-    note = f"{format_milliseconds(build)} to {format_milliseconds(imports)} for importing click, jinja2, tomllib and tomli_w"
-    print_ratio("a. three nodes without lint", build, imports, 1.8, note)
+    note = f"{format_milliseconds(now)} to {format_milliseconds(then)} of the last release"
+    print_ratio("a. three nodes without lint", now, then, 0.92, note)
 
 
 def bench_b(workstation: Workstation) -> None:

@@ -109,6 +109,19 @@ def test_a_changed_snippet_is_recompiled(tmp_path: Path, cache_folder: Path, com
         assert f"\n    {text}\n" in made[0].text
 
 
+def test_an_edit_of_an_installed_snippet_is_not_hidden_by_the_cache(tmp_path: Path, cache_folder: Path) -> None:
+    """The edit keeps the file's size and modification time, as a reinstallation of the same version may."""
+    package = shutil.copytree(workstation.ROOT / "pvegen", tmp_path / "pvegen")
+    snippet = shutil.copytree(workstation.ROOT / "snippets", package / "snippets") / "engine" / "answers.runtime.sh"
+    (tmp_path / "cluster.toml").write_text(DESCRIPTION)
+    original, status = snippet.read_text(), snippet.stat()
+    for word in ("first", "other"):
+        snippet.write_text(f"{original}\nedited={word}\n")
+        os.utime(snippet, ns=(status.st_atime_ns, status.st_mtime_ns))
+        subprocess.run([sys.executable, "-m", "pvegen", "build", "--no-lint"], cwd=tmp_path, check=True)
+        assert f"\nedited={word}\n" in next(tmp_path.glob("dist/*/pve1.sh")).read_text()
+
+
 def _missing(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", "/proc/nowhere")
 
