@@ -144,11 +144,11 @@ expect_account_keys() {
     if ! is_regular_account "$1"; then return 0; fi
     expect_key_logins "$@"
     if [ "$phase $call" != 'want verify' ]; then return 0; fi
-    if ! print_sshd_settings "$1" 0.0.0.0 | grep -q -x 'strictmodes yes'; then return 0; fi
     # shellcheck disable=SC2016 # for that shell
     set -- "$1" '[ ! -s "$1/authorized_keys" ] || find -H "${1%/*}" "$1" "$1/authorized_keys" -prune \
         "(" -perm -002 -o -perm -020 ! -group "$(id -g)" -o ! -user 0 ! -user "$(id -u)" ")"'
-    if [ -n "$(run_as_account "$1" "$2" </dev/null)" ]; then
+    if [ -z "$(run_as_account "$1" "$2" </dev/null)" ]; then return 0; fi
+    if print_sshd_settings "$1" 0.0.0.0 | grep -q -x 'strictmodes yes'; then
         failed {{ fault("key.writable", name=v("$1")) }} help {{ m("key.writable_do", name=v("$1")) }}
     fi
 }

@@ -8,20 +8,24 @@ expect_key_logins() {
         note_login_blockers "$1"
         return 0
     fi
-    note_unseen_keys "$1"
     key_owner=$1 owner_settings=$(print_user_sshd_settings "$1")
     shift
+    owner_sources=$(printf '%s\n' "$owner_settings" | list_trusted_key_files "$key_owner")
+    note_unseen_sources "$owner_sources"
+    # The first connection is that of an unknown client. If it is accepted, no setting blocks every client.
+    unknown_client_blockers=$(printf '%s\n' "$owner_settings" | awk '$1 == "connection" { n++ } n == 1' |
+        select_login_blockers "$key_owner" 0.0.0.0 pubkey)
     owner_blockers=$({
         list_account_blockers "$key_owner" "$owner_settings"
-        list_general_blockers "$key_owner"
+        if [ -n "$unknown_client_blockers" ]; then list_general_blockers "$key_owner"; fi
     } | paste -s -d ';' -)
     if [ -n "$owner_blockers" ]; then
         failed {{ fault("account.blocked", name=v("$key_owner"), found=v("$owner_blockers")) }} help {{ m("account.blocked_do", name=v("$key_owner")) }}
         return 0
     fi
-    note_login_blockers "$key_owner"
-    owner_keys=$(list_key_sources "$key_owner" | while read -r read_kind read_file; do
-        if [ "$read_kind" != unseen ]; then list_keys_of "$key_owner" "$read_file"; fi
+    if [ -n "$unknown_client_blockers" ]; then note_login_blockers "$key_owner"; fi
+    owner_keys=$(printf '%s\n' "$owner_sources" | while read -r read_kind read_file; do
+        case $read_kind in '' | unseen) ;; *) list_keys_of "$key_owner" "$read_file" ;; esac
     done)
     for expected_key in "$@"; do
         set -- "$(list_key_blockers "$expected_key" | paste -s -d ';' -)"

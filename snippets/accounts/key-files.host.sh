@@ -134,7 +134,12 @@ describe_replace_key_lines() {
 
 # note_unseen_keys OWNER: names the sources of the user's keys that no script can read, each once in a run.
 note_unseen_keys() {
-    for_each_line note_unseen_source "$(list_key_sources "$1" | sed -n 's/^unseen //p')"
+    note_unseen_sources "$(list_key_sources "$1")"
+}
+
+# note_unseen_sources RECORDS: does the same for records of list_key_sources.
+note_unseen_sources() {
+    for_each_line note_unseen_source "$(printf '%s\n' "$1" | sed -n 's/^unseen //p')"
 }
 
 # note_unseen_source SETTING: names one such source.

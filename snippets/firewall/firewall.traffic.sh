@@ -7,6 +7,8 @@ awk_firewall_flows={{ awk("firewall/flows") }}
 awk_firewall_overlays={{ awk("firewall/overlays") }}
 # shellcheck disable=SC2016 # awk text
 awk_firewall_access={{ awk("firewall/access") }}
+# shellcheck disable=SC2016 # awk text
+awk_local_network={{ awk("firewall/local_network") }}
 
 # need_ceph_not_blocked [unless-off]: requires that the firewall cannot block a Ceph on these nodes.
 need_ceph_not_blocked() {
@@ -149,9 +151,13 @@ list_overlay_flows() {
     } 2>/dev/null | awk -v Node="$node" -v Described="$1" "$awk_addresses$awk_firewall_overlays" | sort -u
 }
 
-# get_detected_network: prints the subnet that Proxmox VE trusts unless the alias local_network exists.
+# get_detected_network: prints the subnet that Proxmox VE trusts unless the alias local_network exists. It is
+# that of "pve-firewall localnet", which needs a second to load. The address follows remote_node_ip in PVE::Cluster.
 get_detected_network() {
-    pve-firewall localnet 2>/dev/null </dev/null | sed -n 's/^network auto detect: //p'
+    set -- "$(get_member_address "$node")"
+    set -- "${1:-$(getent ahosts "$node" | awk '$1 !~ /^(127[.]|::1$)/ { print $1; exit }')}"
+    if [ -z "$1" ]; then return 0; fi
+    cat /proc/net/route /proc/net/ipv6_route 2>/dev/null | awk -v Address="$1" "$awk_addresses$awk_local_network"
 }
 
 # print_management_access present|merged: prints who can reach SSH and the web interface with that version of the files.

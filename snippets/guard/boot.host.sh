@@ -150,7 +150,7 @@ list_essential_devices() {
 list_device_modules() {
     device_path=$(readlink -f "$1")
     while [ -n "$device_path" ]; do
-        readlink "$device_path/driver/module"
+        if [ -L "$device_path/driver/module" ]; then readlink "$device_path/driver/module"; fi
         device_path=${device_path%/*}
     done | sed 's|.*/||'
 }

@@ -66,8 +66,8 @@ need_conditions() {
     for host_step in $step_names; do
         if ! is_host_step "$host_step" || ! comes_to "$host_step"; then continue; fi
         if [ "$call" = verify ]; then
-            judge_conditions
-            for_each_line report_verdict "$verdicts"
+            find_disproved_causes
+            for_each_line report_verdict "$(for condition in $condition_names; do print_verdicts "$condition"; done)"
         elif [ "$bad" = 0 ]; then
             if [ "$call" = apply ]; then find_disproved_causes; fi
             need_harmless_candidates

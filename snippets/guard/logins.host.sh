@@ -39,10 +39,10 @@ judge_logins() {
             print_login_verdict "$subject" "${disproved_causes:-}"
     done
     for other_node in $other_nodes; do
-        other_name=${other_node%%=*}
-        list_login_faults root "${other_node#*=}" pubkey '' "root@$other_name" |
+        other_name=${other_node%%=*} node_settings=$(print_sshd_settings root "${other_node#*=}")
+        list_login_faults root "${other_node#*=}" "$node_settings" pubkey '' "root@$other_name" |
             print_login_verdict {{ m("login.subject_node", node=v("$other_name")) }}
-        list_tunnel_faults "${other_node#*=}" | print_login_verdict {{ m("login.subject_tunnel", node=v("$other_name")) }}
+        list_tunnel_faults "$node_settings" | print_login_verdict {{ m("login.subject_tunnel", node=v("$other_name")) }}
     done
     if [ -n "$other_nodes" ]; then
         list_client_faults "${other_nodes##*=}" | print_login_verdict {{ m("login.subject_client") }}
@@ -57,13 +57,14 @@ print_logins_repair() {
 # judge_own_login USER ADDRESS METHOD [FINGERPRINT [CA-FINGERPRINT]]: prints the faults of the administrator's login. If
 # its method is not known, either method will do, and no fault is certain. For a certificate, the key file has the CA.
 judge_own_login() {
+    own_settings=$(print_sshd_settings "$1" "$2")
     case $3 in
-        publickey | relayed) list_login_faults "$1" "$2" pubkey "${5:-${4:-}}" "${4:-}" ;;
-        password) list_login_faults "$1" "$2" password ;;
-        keyboard-interactive*) list_login_faults "$1" "$2" kbdinteractive ;;
+        publickey | relayed) list_login_faults "$1" "$2" "$own_settings" pubkey "${5:-${4:-}}" "${4:-}" ;;
+        password) list_login_faults "$1" "$2" "$own_settings" password ;;
+        keyboard-interactive*) list_login_faults "$1" "$2" "$own_settings" kbdinteractive ;;
         *)
-            if [ "$3" != assumed ] && [ -z "$(list_login_faults "$1" "$2" password)" ]; then return 0; fi
-            list_login_faults "$1" "$2" pubkey | sed 's/^broken /unsure /'
+            if [ "$3" != assumed ] && [ -z "$(list_login_faults "$1" "$2" "$own_settings" password)" ]; then return 0; fi
+            list_login_faults "$1" "$2" "$own_settings" pubkey | sed 's/^broken /unsure /'
             ;;
     esac
 }
@@ -120,7 +121,7 @@ print_login_time() {
         if tr '\0' '\n' <"/proc/$timed_process/environ" | grep -q -e '^SSH_CONNECTION=.'; then
             start_ticks=$(sed 's/.*) //' "/proc/$timed_process/stat" | cut -d ' ' -f 20)
         fi
-        timed_process=$(awk '$1 == "PPid:" { print $2 }' "/proc/$timed_process/status")
+        timed_process=$(get_parent_process "$timed_process")
     done
     awk -v now="$(date +%s.%N)" -v ticks="$start_ticks" '{ printf "%.2f\n", now - $1 + ticks / 100 }' /proc/uptime
 }
@@ -138,8 +139,9 @@ list_client_faults() {
     printf 'broken %s\n' "$client_error" | tr -d '\r' | head -n 1
 }
 
-# list_login_faults USER ADDRESS pubkey|password|kbdinteractive [FINGERPRINT [KEY]]: prints "broken CAUSE" for whatever
-# blocks this login, and "unsure CAUSE" for whatever may block it. See list_key_faults and list_rejected_key_faults.
+# list_login_faults USER ADDRESS SSHD-SETTINGS pubkey|password|kbdinteractive [FINGERPRINT [KEY]]: prints "broken CAUSE"
+# for whatever blocks this login, and "unsure CAUSE" for whatever may block it. See list_key_faults and
+# list_rejected_key_faults.
 list_login_faults() {
     if [ -n "$sshd_error" ]; then
         # Only a running sshd has its directory in /run.
@@ -147,17 +149,16 @@ list_login_faults() {
         printf '%s\n' "$sshd_error" | tr -d '\r' | head -n 1
         return 0
     fi
-    login_settings=$(print_sshd_settings "$1" "$2")
     {
         # The key files are judged by their contents. ListenAddress is judged below, and any port will do.
-        list_login_blockers "$1" "$2" "$3" | grep -v -e '^authorizedkeysfile ' -e '^listenaddress '
-        list_account_faults "$1" "$3" "$login_settings"
+        printf '%s\n' "$3" | select_login_blockers "$1" "$2" "$4" | grep -v -e '^authorizedkeysfile ' -e '^listenaddress '
+        list_account_faults "$1" "$4" "$3"
     } | sed 's/^/broken /; s/^broken \(authenticationmethods .*,\)/unsure \1/' # a second factor may be at hand
-    if [ "$3" = pubkey ]; then
-        list_key_faults "$1" "${4:-}" "$login_settings"
-        list_rejected_key_faults "$1" "${5:-}" "$login_settings"
+    if [ "$4" = pubkey ]; then
+        list_key_faults "$1" "${5:-}" "$3"
+        list_rejected_key_faults "$1" "${6:-}" "$3"
     fi
-    printf '%s\n' "$login_settings" | list_session_blockers | sed 's/^/unsure /'
+    printf '%s\n' "$3" | list_session_blockers | sed 's/^/unsure /'
 }
 
 # list_account_faults USER METHOD SSHD-SETTINGS: prints why the account cannot get a shell by this method.
@@ -241,31 +242,38 @@ is_key_revoked() {
         printf '%s\n' "$2" | consult ssh-keygen -Q -f "$3" /dev/stdin 2>/dev/null | grep -q -e ' REVOKED$'
 }
 
-# list_trusted_key_files USER <SSHD-SETTINGS: prints the records of list_matching_key_files for each AuthorizedKeysFile.
+# list_trusted_key_files USER <SSHD-SETTINGS: prints the records of list_key_sources for these settings. It does not ask
+# sshd about the other users, so a file that they share may be called "own".
 list_trusted_key_files() {
     expand_key_settings "$1" | while read -r pattern_kind key_pattern; do
-        if [ "$pattern_kind" != unseen ]; then list_matching_key_files "$1" own "$key_pattern"; fi
+        if [ "$pattern_kind" = unseen ]; then
+            printf 'unseen %s\n' "$key_pattern"
+        else
+            list_matching_key_files "$1" own "$key_pattern"
+        fi
     done
 }
 
 # find_unsafe_key_path USER FILE HOME: prints the first of the file and its parents, up to HOME, that others may change
 # (safe_path in OpenSSH's misc.c). Debian's sshd accepts write access for a group of only that user.
 find_unsafe_key_path() {
-    set -- "$1" "$(readlink -f "$2")" "$(readlink -f "$3")"
-    while [ -n "$2" ]; do
-        find "$2" -prune '(' ! -user 0 ! -user "$1" -o -perm -002 -o -perm -020 ! -gid "$(id -g "$1")" ')' |
-            grep . && return 0
-        if [ "$2" = "$3" ]; then return 0; fi
-        set -- "$1" "${2%/*}" "$3"
+    path_user=$1 key_parent=$(readlink -f "$2") real_home=$(readlink -f "$3")
+    if [ -z "$key_parent" ]; then return 0; fi
+    set -- "$key_parent"
+    while [ "$key_parent" != "$real_home" ] && [ -n "${key_parent%/*}" ]; do
+        key_parent=${key_parent%/*}
+        set -- "$@" "$key_parent"
     done
+    find "$@" -prune '(' ! -user 0 ! -user "$path_user" -o -perm -002 -o -perm -020 ! -gid "$(id -g "$path_user")" ')' |
+        sed -n 1p
 }
 
-# list_tunnel_faults ADDRESS: prints the settings that keep root from forwarding a Unix socket, as secure migration does
+# list_tunnel_faults SSHD-SETTINGS: prints those that keep root from forwarding a Unix socket, as secure migration does
 # (fork_ssh_tunnel in PVE/Tunnel.pm). The TCP settings apply to sockets too (channel_connect_to_path in OpenSSH).
 list_tunnel_faults() {
     tunnel_verdict=broken
     if grep -q -s -E -e '^migration:.*insecure' /etc/pve/datacenter.cfg; then tunnel_verdict=unsure; fi
-    print_sshd_settings root "$1" | awk -v verdict="$tunnel_verdict" '
+    printf '%s\n' "$1" | awk -v verdict="$tunnel_verdict" '
         /^allow(tcp|streamlocal)forwarding (no|remote)$/ || $0 == "disableforwarding yes" { print verdict, $0 }
         $1 == "permitopen" && $2 != "any" { print verdict, $0 }'
 }

@@ -160,7 +160,7 @@ def test_a_nic_has_no_verdict_if_udev_gives_no_answer() -> None:
     ],
 )
 def test_settings_that_block_the_migration_tunnel_are_named(setting: str, is_blocked: bool) -> None:
-    faults = run_runtime(mock_output("print_sshd_settings", f"{setting}\n") + "list_tunnel_faults 10.0.0.2")
+    faults = run_runtime(f"list_tunnel_faults '{setting}'")
     assert faults == (f"broken {setting}\n" if is_blocked else "")
 
 
