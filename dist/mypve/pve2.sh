@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='eb67c1fd9a82b3977988cfc1fb9169624cc1ba4bfacfb4d77776b752562b9521'
+digest='943eb9ab01549987a1ed60fb130f3db02d657a82d36728975df9aa3eaf7bd493'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,7 +1604,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 426b6f64cc32916284c91abd420db3fbb4b76eb44e326f98a672666cac17f0ba
+# RUNTIME 0.7.0 etcnet 100216fade911f3f7d1112ae695c779d31f110080dde180244b7cbd22f76239f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3250,9 +3250,17 @@ abort_run() {
 print_login_connection() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\(..*\)/\1/p'
-        login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
-    done 2>/dev/null | head -n 1
+        tr '\0' '\n' <"/proc/$login/environ" | awk 'sub(/^SSH_CONNECTION=/, "") && NF && !n++; END { exit !n }' && break
+        login=$(get_parent_process "$login")
+    done 2>/dev/null
+    return 0
+}
+
+# get_parent_process PID: prints the ID of its parent, without starting a program.
+get_parent_process() {
+    while read -r status_key status_value; do
+        if [ "$status_key" = PPid: ]; then printf '%s\n' "$status_value" && break; fi
+    done <"/proc/$1/status"
 }
 
 # print_login_address: prints the client address of that login.
@@ -3267,7 +3275,7 @@ list_login_traces() {
     while [ "${traced:-0}" -gt 1 ]; do
         tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
         sed -n 's/^Name:./Program=/p; s/^Uid:.\([0-9]*\).*/User=\1/p' "/proc/$traced/status"
-        traced=$(awk '$1 == "PPid:" { print $2 }' "/proc/$traced/status")
+        traced=$(get_parent_process "$traced")
     done
     timeout 5 loginctl show-session "$(cat /proc/self/sessionid)" -p User -p Service
 } 2>/dev/null
@@ -5247,7 +5255,12 @@ print_sshd_endpoint() {
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
 # sshd ran with the option. The address 0.0.0.0 stands for an unknown one.
 list_login_blockers() {
-    print_sshd_settings "$1" "$2" ${4:+"$4" "$5"} | awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
+    print_sshd_settings "$1" "$2" ${4:+"$4" "$5"} | select_login_blockers "$1" "$2" "$3"
+}
+
+# select_login_blockers USER ADDRESS pubkey|password <SETTINGS: does the same for settings that have already been read.
+select_login_blockers() {
+    awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
         $0 == by "authentication no" { print }
         /^permitrootlogin / && user == "root" && $2 != "yes" && (by != "pubkey" || $2 !~ /-password$/) { print }
         BEGIN { method = by == "pubkey" ? "publickey" : by == "password" ? by : "keyboard-interactive[^ ,]*" }

@@ -29,7 +29,7 @@ from run import print_ratio
 from scripts.support import build
 from scripts.workstation import SSHWorkstation
 
-RELEASE_0_4, RELEASE_0_5 = "b67237e8", "26b3b98b"
+RELEASE_0_4, RELEASE_0_5, RELEASE_0_6 = "b67237e8", "26b3b98b", "0b56c44a"
 ROUNDS = 3
 OBJECTS = """
 [[storage]]
@@ -43,19 +43,21 @@ name = "admins"
 name = "anna@pam"
 groups = ["admins"]
 """
-# Prints the median wall time of each script. They run alternately, after one round that is not counted.
+# Prints the median wall time and processor time of each script. They run alternately, after one round that is not counted.
 _TIMER = """
-import json, statistics, subprocess, sys, time
+import json, os, statistics, subprocess, sys, time
 rounds, call, *scripts = sys.argv[1:]
+def read_clocks():
+    return time.monotonic(), os.times().children_user + os.times().children_system
 times = {script: [] for script in scripts}
 for _ in range(int(rounds) + 1):
     for script in scripts:
-        began = time.monotonic()
+        began = read_clocks()
         done = subprocess.run(["sh", script, call], stdin=subprocess.DEVNULL, capture_output=True, text=True)
-        times[script].append(time.monotonic() - began)
+        times[script].append([now - then for now, then in zip(read_clocks(), began)])
         if done.returncode:
             sys.exit(done.stdout + done.stderr)
-print(json.dumps([statistics.median(times[script][1:]) for script in scripts]))
+print(json.dumps([[statistics.median(clock) for clock in zip(*times[script][1:])] for script in scripts]))
 """
 # Logs the start, end and arguments of a program if a node script calls it. Only node scripts set pvegen=clean.
 _WRAPPER = """\
@@ -110,11 +112,14 @@ def read_calls(node: Node) -> list[tuple[float, list[str]]]:
 def compare_with_baseline(lab: Lab, name: str, what: str, aims: dict[str, float], baseline: str = RELEASE_0_4) -> None:
     """Prints the ratio of each command, such as verify, to the same command of the baseline's script."""
     node = lab.node[name]
-    node.put("/root/baseline.sh", build_with_release(baseline, lab.text)[name])
+    # The baselines know only format 1.
+    text = re.sub(r"(?m)^format = 2$", "format = 1", lab.text)
+    node.put("/root/baseline.sh", build_with_release(baseline, text)[name])
     for call, aim in aims.items():
         timer = ["python3", "-c", _TIMER, str(ROUNDS), call, f"/root/{name}.sh", "/root/baseline.sh"]
-        now, then = json.loads(node.run(timer, timeout=1200).check().stdout)
-        print_ratio(f"{call} {what}", now, then, aim, f"{now:.2f} s to {then:.2f} s of {baseline}")
+        (now, cpu_now), (then, cpu_then) = json.loads(node.run(timer, timeout=1200).check().stdout)
+        processor = f"Processor time: {cpu_now:.2f} s to {cpu_then:.2f} s, a ratio of {cpu_now / cpu_then:.2f}"
+        print_ratio(f"{call} {what}", now, then, aim, f"{now:.2f} s to {then:.2f} s of {baseline}. {processor}")
 
 
 def bench_node() -> None:
@@ -237,6 +242,7 @@ def bench_company() -> None:
             site.workstation.pvegen("run", "secret", secret, given=given).check_returncode()
         site.pvegen(0, "run", "apply")
         compare_with_baseline(site.nodes, "pve1", "of company.toml", {"check": 0.7, "verify": 0.7}, RELEASE_0_5)
+        compare_with_baseline(site.nodes, "pve1", "of company.toml", {"verify": 0.55}, RELEASE_0_6)
 
 
 def main() -> None:

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from helpers import workstation
+from helpers.runtime_support import read_chapters
 from sandbox.waiting import wait_until
 from scripts import support
 from scripts.firewall_support import CLUSTER_FW, ON_TRIAL
@@ -145,3 +147,30 @@ def test_without_the_alias_verify_names_the_subnet_that_has_access(lab: Lab) -> 
     lab["pve1"].run(f"sed -i /^local_network/d {CLUSTER_FW}").check()
     assert "10.0.0.0/24 (this node's subnet)" in run_step(lab, "verify").expect(0).stdout
     assert list_open_ports(lab, NEIGHBOUR) == [22, 8006]
+
+
+@pytest.mark.parametrize(
+    ("address", "setup", "expected"),
+    [
+        (NODE, f"ip address add {NODE}/24 dev test0; ip route add 10.0.0.0/7 dev test0", "10.0.0.0/24"),
+        ("172.20.7.11", "ip address add 172.20.7.11/24 dev test0", "172.20.7.0/24"),
+        (
+            "172.20.7.11",
+            "ip address add 172.20.7.11/24 dev test0; ip route add 172.16.0.0/12 dev test0",
+            "172.16.0.0/12",
+        ),
+        ("172.20.7.11", "ip address add 172.20.7.11/32 dev test0", "127.0.0.0/8"),
+        ("fd0a::11", "ip address add fd0a::11/64 dev test0 nodad", "fd0a:0000:0000:0000:0000:0000:0000:0000/64"),
+    ],
+)
+def test_the_detected_network_is_that_of_proxmox_ve(lab: Lab, address: str, setup: str, expected: str) -> None:
+    """Each case has its own network and /etc/hosts. On a standalone node, Proxmox VE resolves the host name."""
+    functions = workstation.get_renderer().get_runtime("ifupdown2").text + read_chapters("firewall")
+    commands = f"""
+        node=pve1
+        printf '127.0.1.1 pve1\\n{address} pve1\\n' >/root/test-hosts && mount --bind /root/test-hosts /etc/hosts
+        ip link add test0 type bridge && ip link set test0 up && {setup}
+        pve-firewall localnet | sed -n 's/^network auto detect: //p'
+        get_detected_network
+    """
+    assert lab["pve1"].run("unshare -m -n sh -s", stdin=functions + commands).stdout.split() == [expected] * 2

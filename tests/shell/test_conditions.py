@@ -224,6 +224,21 @@ def test_the_key_of_a_login_is_searched_in_every_file(tmp_path: Path, files: str
     assert run_runtime(mock_account(home=str(tmp_path)) + question).partition(" ")[0] == verdict
 
 
+@pytest.mark.parametrize(
+    ("writable", "expected"),
+    [("", ""), (".", ""), ("home", "home"), ("home home/.ssh", "home/.ssh"), ("home/.ssh/keys", "home/.ssh/keys")],
+)
+def test_the_nearest_writable_path_of_a_key_file_is_named_up_to_the_home(
+    tmp_path: Path, writable: str, expected: str
+) -> None:
+    (tmp_path / "home/.ssh").mkdir(parents=True)
+    (tmp_path / "home/.ssh/keys").touch()
+    for name in writable.split():
+        (tmp_path / name).chmod(0o777)
+    found = run_runtime(f'find_unsafe_key_path "$(id -u -n)" {tmp_path}/home/.ssh/keys {tmp_path}/home')
+    assert found == (f"{tmp_path / expected}\n" if expected else "")
+
+
 def test_a_reader_that_stops_early_causes_no_error_from_the_sshd_settings() -> None:
     """Scripts ignore SIGPIPE. The output is larger than a pipe's buffer, so the write always fails."""
     mocks = "trap '' PIPE\nip() { :; }\nconsult() { seq 100000; }\n"

@@ -9,7 +9,7 @@ import shlex
 from pathlib import Path
 
 import pytest
-from helpers.awk_support import AWKS, FIREWALL_CHAINS, run_awk
+from helpers.awk_support import AWKS, COMMON, FIREWALL_CHAINS, run_awk
 from helpers.library_support import write_files
 from helpers.runtime_support import mock_output, read_chapters, run_runtime
 
@@ -296,3 +296,38 @@ def test_a_plan_that_enables_the_firewall_names_the_guests_with_a_dormant_one(
     commands = f"new_enable={new_enable} is_removing=''; merge_firewall; print_firewall_difference"
     lines = run_chapter(tmp_path, files, "[IPSET management];10.0.5.0/24", commands)
     assert [line.rpartition(": ")[2] for line in lines if "guests" in line] == named
+
+
+def format_kernel_routes(networks: str) -> str:
+    """Returns these routes as /proc/net/route and /proc/net/ipv6_route print them."""
+    lines = ["Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT"]
+    for network in map(ipaddress.ip_network, networks.split()):
+        if network.version == 4:
+            address, mask = (one.packed[::-1].hex().upper() for one in (network.network_address, network.netmask))
+            lines.append(f"vmbr0 {address} 00000000 0001 0 0 0 {mask} 0 0 0")
+        else:
+            address, zeros = network.network_address.packed.hex(), "0" * 32
+            lines.append(
+                f"{address} {network.prefixlen:02x} {zeros} 00 {zeros} 00000100 00000001 00000000 00000001 vmbr0"
+            )
+    return "".join(f"{line}\n" for line in lines)
+
+
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize(
+    ("address", "routes", "expected"),
+    [
+        ("192.168.171.9", "0.0.0.0/0 192.168.1.0/24 192.168.170.0/23 fd00::/64", "192.168.170.0/23"),
+        ("10.0.7.11", "10.0.0.0/8 10.0.7.0/24", "10.0.0.0/8"),
+        ("10.0.7.11", "10.0.0.0/7 10.0.7.11/32", "10.0.7.11/32"),
+        ("203.0.113.5", "0.0.0.0/0 203.0.113.1/32", "127.0.0.0/8"),
+        ("fd0a::11", "10.0.0.0/24 ::/0 fd00::/64 fd0a::/58 fd0a::11/128", "fd0a:0000:0000:0000:0000:0000:0000:0000/58"),
+    ],
+)
+def test_the_local_network_is_the_first_route_that_contains_the_node(
+    awk: str, address: str, routes: str, expected: str
+) -> None:
+    files = (*COMMON[:2], "firewall/local_network")
+    assert (
+        run_awk(files, stdin=format_kernel_routes(routes), awk=awk, variables={"Address": address}) == f"{expected}\n"
+    )

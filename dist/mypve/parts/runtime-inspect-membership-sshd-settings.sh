@@ -25,7 +25,12 @@ print_sshd_endpoint() {
 # list_login_blockers USER ADDRESS pubkey|password [OPTION VALUE]: prints the settings that would block this login if
 # sshd ran with the option. The address 0.0.0.0 stands for an unknown one.
 list_login_blockers() {
-    print_sshd_settings "$1" "$2" ${4:+"$4" "$5"} | awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
+    print_sshd_settings "$1" "$2" ${4:+"$4" "$5"} | select_login_blockers "$1" "$2" "$3"
+}
+
+# select_login_blockers USER ADDRESS pubkey|password <SETTINGS: does the same for settings that have already been read.
+select_login_blockers() {
+    awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
         $0 == by "authentication no" { print }
         /^permitrootlogin / && user == "root" && $2 != "yes" && (by != "pubkey" || $2 !~ /-password$/) { print }
         BEGIN { method = by == "pubkey" ? "publickey" : by == "password" ? by : "keyboard-interactive[^ ,]*" }

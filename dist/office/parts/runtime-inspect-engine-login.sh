@@ -5,9 +5,17 @@
 print_login_connection() {
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | sed -n 's/^SSH_CONNECTION=\(..*\)/\1/p'
-        login=$(awk '$1 == "PPid:" { print $2 }' "/proc/$login/status")
-    done 2>/dev/null | head -n 1
+        tr '\0' '\n' <"/proc/$login/environ" | awk 'sub(/^SSH_CONNECTION=/, "") && NF && !n++; END { exit !n }' && break
+        login=$(get_parent_process "$login")
+    done 2>/dev/null
+    return 0
+}
+
+# get_parent_process PID: prints the ID of its parent, without starting a program.
+get_parent_process() {
+    while read -r status_key status_value; do
+        if [ "$status_key" = PPid: ]; then printf '%s\n' "$status_value" && break; fi
+    done <"/proc/$1/status"
 }
 
 # print_login_address: prints the client address of that login.
@@ -22,7 +30,7 @@ list_login_traces() {
     while [ "${traced:-0}" -gt 1 ]; do
         tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
         sed -n 's/^Name:./Program=/p; s/^Uid:.\([0-9]*\).*/User=\1/p' "/proc/$traced/status"
-        traced=$(awk '$1 == "PPid:" { print $2 }' "/proc/$traced/status")
+        traced=$(get_parent_process "$traced")
     done
     timeout 5 loginctl show-session "$(cat /proc/self/sessionid)" -p User -p Service
 } 2>/dev/null
