@@ -146,7 +146,7 @@ class Application:
         Empty plans are applied too, because each node records the script that it has run last.
         """
         # Time passes only while a person reviews the plans.
-        checks_plans = not self._approval.yes and _has_changes(plans)
+        checks_plans = bool(self._approval.plan_folder) or (not self._approval.yes and _has_changes(plans))
         if self._approval.withholds_removals:
             # A script makes every removal in its plan, and none without a plan.
             plans = {node: plan for node, plan in plans.items() if not plan.removals}
