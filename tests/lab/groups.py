@@ -48,6 +48,11 @@ class Group:
                 found.append(str(inside / "cgroup.procs"))
         return found
 
+    def read_processor_time(self) -> float:
+        """Returns the seconds that all processes of the group have used so far. Only cgroup2 counts them."""
+        [statistics] = [path / "cpu.stat" for path in self._paths if (path / "cpu.stat").exists()]
+        return int(statistics.read_text().partition("usage_usec ")[2].split()[0]) / 1e6
+
     def remove(self) -> None:
         """Kills all processes in the group and removes it."""
         for path in self._paths:

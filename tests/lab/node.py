@@ -57,7 +57,7 @@ class Node(Machine):
         self.lowers = tuple(lowers)
         self.nics = dict(nics)
         self.boots = 0
-        self._group = Group(group)
+        self.group = Group(group)
         self._holder: Holder | None = None
         self._process: subprocess.Popen[bytes] | None = None
         for part in ("upper", "work", "root"):
@@ -91,7 +91,7 @@ class Node(Machine):
         first = self._holder.child()
         for switch in {id(s): s for s in self.nics.values()}.values():
             switch.plug(self.name, first, [nic for nic, its in self.nics.items() if its is switch])
-        words = ["dash", "-c", _ENTER, "enter", *self._group.make(), "--"]
+        words = ["dash", "-c", _ENTER, "enter", *self.group.make(), "--"]
         words += ["nsenter", "-t", str(first), "-m", "-p", "systemd-nspawn", *self._nspawn_options()]
         with open(self.folder / "console", "ab") as console:
             self._process = subprocess.Popen(
@@ -198,7 +198,7 @@ class Node(Machine):
         if self._process is not None:
             self._process.wait()
         self._holder = self._process = None
-        self._group.remove()
+        self.group.remove()
         for switch in {id(s): s for s in self.nics.values()}.values():
             switch.unplug(self.name)
 
@@ -229,7 +229,7 @@ class Node(Machine):
             "-c",
             _ENTER,
             "enter",
-            *self._group.make_entry_files(),
+            *self.group.make_entry_files(),
             "--",
             *confined,
             "nsenter",
