@@ -109,7 +109,7 @@ def test_a_single_pass_runs_the_steps_once_and_makes_no_unplanned_change(make: M
     assert run_once("check", 78) == ["plan: this change is not in the plan: cron: start"]
     assert run_once("apply", 1) == ["this change is not in the plan: cron: start"]
     assert box.run("systemctl is-active -q cron").status != 0
-    support.run(box, "apply", "--single-pass", tap=False).expect(64)
+    assert support.run(box, "apply", "--single-pass", tap=False).status == 64
 
 
 def test_the_plan_of_another_script_is_refused(planned_node: Sandbox) -> None:
