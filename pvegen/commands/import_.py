@@ -20,6 +20,7 @@ from pvegen.probe.description import format_description
 from pvegen.probe.facts import MAX_SIZE, BrokenFacts, Facts, parse_facts
 from pvegen.probe.host import list_collected_tables, require_host_facts
 from pvegen.probe.script import build_probe_script
+from pvegen.remote.login_errors import diagnose_login
 from pvegen.remote.nodes import default_to_root_user, is_valid_ssh_destination
 from pvegen.remote.ssh import Ssh
 from pvegen.targets import Targets
@@ -116,14 +117,11 @@ def _run_probe_over_ssh(hosts: Sequence[str], host_tables: Collection[str]) -> I
             yield host, import_message("no_destination", host=host)
             continue
         # The script is too long for a command line.
-        done = Ssh(default_to_root_user(host)).run("sh -s", stdin=build_probe_script(host_tables).encode())
+        ssh = Ssh(default_to_root_user(host))
+        done = ssh.run("sh -s", stdin=build_probe_script(host_tables).encode())
         if done.status:
-            yield (
-                host,
-                import_message(
-                    "unreachable", host=default_to_root_user(host), why=done.err.strip().rpartition("\n")[2]
-                ),
-            )
+            why = done.err.strip().rpartition("\n")[2]
+            yield host, diagnose_login(host, ssh, done) or import_message("unreachable", host=ssh.destination, why=why)
         else:
             yield host, done.out.encode("utf-8", "surrogateescape")
 

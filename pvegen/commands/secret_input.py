@@ -14,6 +14,7 @@ from pvegen.commands.password import prompt_password
 from pvegen.messages import errors
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
+from pvegen.remote.login import log_in_to_nodes
 from pvegen.remote.nodes import Node
 from pvegen.remote.secret_kinds import format_secret_command, get_secret_kind, list_secret_names
 from pvegen.remote.secret_transfer import (
@@ -21,7 +22,6 @@ from pvegen.remote.secret_transfer import (
     SecretTask,
     SecretValue,
     find_missing_secrets,
-    log_in_to_nodes,
     print_node_output,
     set_secret,
 )

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pvegen.remote.secret_kinds import convert_secret_commands
+from pvegen.remote.ssh import is_root_destination
 
 # An option's value does not include the punctuation that ends the sentence.
 _VALUE = r" [^\s`;,]*[^\s`;,.]"
@@ -78,4 +79,8 @@ class Advice:
 
     def _prefix_with_ssh(self, found: re.Match[str]) -> str:
         destination = self.destinations.get(found["node"])
-        return f"ssh {destination} {found[0]}" if destination else found[0]
+        if not destination:
+            return found[0]
+        if is_root_destination(destination):
+            return f"ssh {destination} {found[0]}"
+        return f"ssh {destination} sudo {re.sub(r'^sh (?!/)', 'sh /root/', found[0])}"

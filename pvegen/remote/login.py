@@ -1,23 +1,25 @@
-"""Tests root's ssh login to a node, and explains how to fix a failed one."""
+"""Tests the ssh login to a node, and explains how to fix a failed one."""
 
 from __future__ import annotations
 
-import re
 import shutil
 import subprocess
+import sys
 import threading
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from pvegen.messages.errors import UserError
 from pvegen.remote import run_message
+from pvegen.remote.login_errors import diagnose_login
 from pvegen.remote.monitor import ProgressMessage
-from pvegen.remote.nodes import Node
+from pvegen.remote.node_printer import print_node_line
+from pvegen.remote.nodes import Node, disconnect_nodes
+from pvegen.remote.parallel import run_parallel
 from pvegen.remote.shell import build_remote_command
-from pvegen.remote.ssh import LOST
+from pvegen.remote.ssh import LOST, is_root_destination
 
-# OpenSSH's report of a changed host key (sshconnect.c, warn_changed_key). Its lines end with CR LF.
-_NEW_HOST_KEY = re.compile(r"fingerprint for the (\w+) key sent by the remote host is\s+(\S+)\.\s")
 LOGIN_TIMEOUT = 60.0
 """Seconds within which the login shell must respond. ssh's own timeout covers only the connection."""
 LOGIN_NOTICE_DELAY = 10.0
@@ -39,7 +41,7 @@ class Login(NamedTuple):
 
 
 def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining: bool) -> Login:
-    """Test whether root can log in to a node over ssh, and return the result.
+    """Test whether ssh can run commands as root on a node, and return the result.
 
     `may_be_joining` means that an earlier run may still be joining the node to the cluster.
     """
@@ -55,8 +57,8 @@ def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining
         return Login(node, run_message("login_hangs", node=node.name, destination=destination, seconds=seconds))
     finally:
         timer.cancel()
-    if "IDENTIFICATION HAS CHANGED" in result.err:
-        return Login(node, _explain_changed_host_key(node, result.err))
+    if diagnosis := diagnose_login(node.name, node.ssh, result):
+        return Login(node, diagnosis)
     answers = [line.split()[1:] for line in result.out.splitlines() if line.startswith("pvegen-node ")]
     if not answers and may_be_joining and "Permission denied" in result.err:
         return Login(node, run_message("still_runs", node=node.name))
@@ -69,12 +71,20 @@ def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining
     return Login(node, state=state)
 
 
-def _explain_changed_host_key(node: Node, ssh_output: str) -> str:
-    known = node.ssh.get_host_key_name() or node.ssh.destination.rpartition("@")[2]
-    new_key = _NEW_HOST_KEY.search(ssh_output)
-    kind, fingerprint = (new_key[1].lower(), new_key[2]) if new_key else ("ed25519", "unknown")
-    file = f"/etc/*ssh/ssh_host_{kind}_key.pub"
-    return run_message("other_host_key", node=node.name, shown=fingerprint, file=file, known=known)
+def log_in_to_nodes(nodes: Sequence[Node]) -> dict[str, Login]:
+    """Test the login to each node, and return the results by name. Raises UserError if one fails."""
+    logins: dict[str, Login] = {}
+
+    def log_in(node: Node) -> bool:
+        logins[node.name] = check_login(
+            node, lambda line: print_node_line(node.name, line, sys.stderr), may_be_joining=False
+        )
+        return True
+
+    run_parallel(log_in, nodes, len(nodes), lambda: disconnect_nodes(nodes))
+    if failed := [logins[node.name] for node in nodes if logins[node.name].error]:
+        raise UserError(explain_failed_logins(failed))
+    return logins
 
 
 def explain_failed_logins(logins: Sequence[Login]) -> str:
@@ -89,7 +99,8 @@ def explain_failed_logins(logins: Sequence[Login]) -> str:
         commands += [run_message(key, destination=node.ssh.destination) for node in rejected]
         lines.append(run_message("let_yourself_in"))
         lines += [f"  {command}" for command in commands]
-        lines.append(run_message("password_refused"))
+        if any(is_root_destination(node.ssh.destination) for node in rejected):
+            lines.append(run_message("password_refused"))
     return "\n".join(lines)
 
 

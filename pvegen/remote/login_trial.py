@@ -19,7 +19,6 @@ RETRY_PAUSES = (2.0, 8.0, 20.0)
 _CONNECTION_ERROR = re.compile(
     r"^(ssh: |(kex|ssh)_exchange_identification: |Connection (reset|timed out)|channel \d+: open failed)", re.MULTILINE
 )
-_SUCCESS_NOTICE = re.compile(r"Authenticated to |Transferred: |Bytes per second: ")
 _PROOF = "pvegen-login"
 
 
@@ -65,5 +64,5 @@ def prove_login(ssh: Ssh) -> str:
 def describe_login_error(result: CommandResult) -> str:
     """Return the last two messages of a failed new login as one line. A banner may precede them."""
     lines = [line.strip() for line in f"{result.out}\n{result.err}".splitlines()]
-    messages = [line[:300] for line in lines if line and not _SUCCESS_NOTICE.match(line)]
+    messages = [line[:300] for line in lines if line]
     return escape_unprintable("; ".join(messages[-2:])) or run_message("new_login_silent", status=result.status)

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from pvegen.remote import run_message
 from pvegen.remote.nodes import Cluster, Node
+from pvegen.remote.ssh import is_root_destination
 
 _CREATE_KEY = ("apply", "--only", "trust", "--quiet")
 
@@ -57,6 +58,8 @@ def list_manual_commands(
 
 
 def _format_ssh_command(node: Node, text: str) -> str:
+    if not is_root_destination(node.ssh.destination):
+        text = f"sudo sh -c {shlex.quote(text)}"
     return f"ssh {shlex.quote(node.ssh.destination)} {shlex.quote(text)}"
 
 
@@ -88,5 +91,7 @@ def _list_api_join_commands(node: Node, member: Node, run: str, receipt: str) ->
     """Yield the commands that join a node through the Proxmox VE API. The script prompts for the root password."""
     found = """sed -n 's/^fingerprint = "\\(.*\\)"$/\\1/p'"""
     yield f"fingerprint=$({_format_ssh_command(member, f'sh {member.script_path} fingerprint')} | {found})"
+    if not is_root_destination(node.ssh.destination):
+        run = f"sudo {run}"
     text = f"""{shlex.quote(f"{run} --fingerprint ")}"$fingerprint"{shlex.quote(receipt)}"""
     yield f"ssh -t {shlex.quote(node.ssh.destination)} {text}"

@@ -109,6 +109,12 @@ class Node:
             self.upload(self.plan_path, self.plan.content, Path(self.plan.source))
 
 
+def disconnect_nodes(nodes: Sequence[Node]) -> None:
+    """End all ssh commands for these nodes. Their scripts keep running."""
+    for node in nodes:
+        node.ssh.disconnect()
+
+
 @dataclass(frozen=True)
 class Cluster:
     """A cluster as loaded from its build folder, ready to be run over ssh.
@@ -146,7 +152,7 @@ class Cluster:
         return [node for node in self.nodes if not names or node.name in names]
 
     def prepare_next_run(self, plans: Mapping[str, SavedPlan]) -> Cluster:
-        """Return the cluster with new connections, which each session needs, and with only these plans."""
+        """Return the cluster for another session, with the same logins and with only these plans."""
         nodes = [replace(node, ssh=node.ssh.renew(), plan=plans.get(node.name)) for node in self.nodes]
         return replace(self, nodes=nodes)
 

@@ -9,12 +9,10 @@ from functools import partial
 from typing import NamedTuple
 
 from pvegen.messages.catalogue import escape_unprintable
-from pvegen.messages.errors import UserError
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
-from pvegen.remote.login import Login, check_login, explain_failed_logins
 from pvegen.remote.node_printer import print_node_line
-from pvegen.remote.nodes import Node
+from pvegen.remote.nodes import Node, disconnect_nodes
 from pvegen.remote.parallel import run_parallel
 from pvegen.remote.secret_kinds import get_secret_kind, list_requested_secrets, list_secret_names
 from pvegen.remote.session import CHANGES_PENDING
@@ -53,20 +51,6 @@ class ScriptOutput(NamedTuple):
     show: Callable[[Node, str], None]
 
 
-def log_in_to_nodes(nodes: Sequence[Node]) -> dict[str, Login]:
-    """Test the login to each node, and return the results by name. Raises UserError if one fails."""
-    logins: dict[str, Login] = {}
-
-    def log_in(node: Node) -> bool:
-        logins[node.name] = check_login(node, partial(print_node_output, node, advice=Advice()), may_be_joining=False)
-        return True
-
-    run_parallel(log_in, nodes, len(nodes), partial(_disconnect, nodes))
-    if failed := [logins[node.name] for node in nodes if logins[node.name].error]:
-        raise UserError(explain_failed_logins(failed))
-    return logins
-
-
 def find_missing_secrets(nodes: Sequence[Node], advice: Advice) -> list[SecretTask]:
     """Run `check` on the nodes, and return the secrets that they ask for. Raises UserError if a check fails."""
     requested: dict[str, list[str]] = {}
@@ -80,7 +64,7 @@ def find_missing_secrets(nodes: Sequence[Node], advice: Advice) -> list[SecretTa
         requested[node.name] = list_requested_secrets(result.out)
         return True
 
-    run_parallel(check, nodes, len(nodes), partial(_disconnect, nodes))
+    run_parallel(check, nodes, len(nodes), partial(disconnect_nodes, nodes))
     return group_secret_requests(nodes, requested)
 
 
@@ -136,8 +120,3 @@ def print_node_output(node: Node, text: str, advice: Advice) -> None:
     """Print all of a script's output to standard error."""
     for line in text.strip("\n").splitlines():
         print_node_line(node.name, escape_unprintable(advice.convert(line)), sys.stderr)
-
-
-def _disconnect(nodes: Sequence[Node]) -> None:
-    for node in nodes:
-        node.ssh.disconnect()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
@@ -12,6 +13,23 @@ from pvegen.shell.quote import quote_word, remove_internal_markers
 _PROGRAMS = Path(__file__).parent / "programs"
 OTHER_RUN = 253
 """The exit status with which put.sh, start.sh and uploads.sh report that another run uses the same files."""
+# Single quotes do not protect these in every login shell: tcsh expands "!" and rejects line breaks, and fish interprets
+# backslashes before backslashes and quotes. All shells leave a backslash before a digit or a letter unchanged.
+_UNSAFE_IN_QUOTES = re.compile(rb"[^ -~]|['!\\]")
+# sudo removes SSH_CONNECTION, which the lockout guards read, and stays in the account's home directory.
+_LAUNCHER = (
+    'program=$(printf %b "$1"); if [ "$(id -u)" = 0 ]; then exec sh -c "$program"; fi; '
+    'exec sudo -n -H env SSH_CONNECTION="$SSH_CONNECTION" sh -c "cd; $program"'
+)
+
+
+def wrap_for_login_shell(program: str) -> str:
+    """Return the command with which any login shell runs a program under sh as root. It reads no standard input."""
+    encoded = _UNSAFE_IN_QUOTES.sub(
+        lambda found: rb"\n" if found[0] == b"\n" else rb"\0%03o" % found[0][0],
+        program.encode("utf-8", "surrogateescape"),
+    )
+    return f"sh -c '{_LAUNCHER}' sh '{encoded.decode()}'"
 
 
 def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables: str | int) -> str:

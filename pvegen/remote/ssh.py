@@ -3,38 +3,67 @@
 from __future__ import annotations
 
 import contextlib
+import math
+import re
 import shlex
 import shutil
 import subprocess
+import time
 from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
 
 from pvegen.messages.errors import UserError
-from pvegen.remote import run_message
+from pvegen.remote import run_message, shared_connection
+from pvegen.remote.shared_connection import SharedConnection
+from pvegen.remote.shell import wrap_for_login_shell
 
-# Never prompt, detect dead connections, and do not reuse a shared connection, which may already be dead.
+# Never prompt, and detect dead connections. Like scp, ignore the settings that are meant for interactive logins.
 OPTIONS = (
-    "-T", "-o", "BatchMode=yes", "-o", "ControlPath=none", "-o", "ConnectTimeout=10",
-    "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3",
+    "-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=5",
+    "-o", "ServerAliveCountMax=3", "-o", "RemoteCommand=none", "-o", "ClearAllForwardings=yes", "-o", "ForwardX11=no",
+    "-o", "PermitLocalCommand=no", "-o", "LogLevel=ERROR",
 )  # fmt: skip
-# Recent versions of ssh say only at this log level that sshd has closed the connection before any authentication
-# (kex_exchange_identification in OpenSSH's kex.c).
-_NEW_LOGIN_OPTIONS = ("-o", "ControlPath=none", "-o", "LogLevel=VERBOSE")
+# Only this log level says that sshd has closed the connection before any authentication, and which key it accepts.
+_TRACE_OPTIONS = ("-o", "LogLevel=DEBUG1")
+# These lines explain no failure. After one from mux_client, ssh has opened a separate connection.
+_TRACE_LINE = re.compile(
+    r"^(debug\d: |OpenSSH_|Authenticated to |Transferred: |Bytes per second: |mux_client_\w+: ).*\n?", re.MULTILINE
+)
+# The file system has no sockets or hard links, or ssh is the Windows program, called from WSL.
+_SHARING_ERROR = re.compile(r"^(unix_listener|muxserver_listen|getsockname failed)", re.MULTILINE)
 LOST = 255
 """The exit status of ssh if it cannot connect, or loses the connection."""
 
 
 class CommandResult(NamedTuple):
-    """The result of a command run over ssh. The status `LOST` means that ssh itself failed."""
+    """The result of a command run over ssh. The status `LOST` means that ssh itself failed.
+
+    `trace` is the standard error including the debug output of ssh, if the command needed a login.
+    """
 
     status: int
     out: str
     err: str
+    trace: str = ""
+
+
+def _decode_result(status: int, out: bytes, trace: str) -> CommandResult:
+    return CommandResult(status, out.decode("utf-8", "surrogateescape"), _TRACE_LINE.sub("", trace), trace)
+
+
+@dataclass
+class _LoginState:
+    """What the copies of one `Ssh` have in common."""
+
+    connection: SharedConnection | None = None
+    can_share: bool = shared_connection.IS_SUPPORTED
+    has_logged_in: bool = False
 
 
 class Ssh:
-    """Runs commands on one node over ssh.
+    """Runs shell programs as root on one node, over one shared connection where ssh can do that.
 
     - `destination`: USER@HOST, or a host from the ssh configuration.
     - `address`: the node's address in the cluster description. It is also tried when reconnecting, because a network
@@ -45,12 +74,10 @@ class Ssh:
         self.destination = destination
         self._address = "" if destination.rpartition("@")[2] == address else address
         self._address_options: tuple[str, ...] = ()
-        self._running: set[subprocess.Popen[bytes]] = set()
+        self._state = _LoginState()
+        # The reference keeps a replaced connection open until its last command has ended.
+        self._running: dict[subprocess.Popen[bytes], SharedConnection | None] = {}
         self._is_disconnected = False
-
-    def build_command_line(self, program: str, options: Sequence[str] = ()) -> list[str]:
-        """Return the ssh command line that runs a shell program on the node. `options` override the usual ones."""
-        return ["ssh", *options, *OPTIONS, *self._address_options, self.destination, program]
 
     def run(
         self, program: str, stdin: bytes = b"", source: Path | str = "", timeout: float | None = None
@@ -59,37 +86,93 @@ class Ssh:
 
         `source` says where the data in `stdin` comes from, and is used only in the output of `--dry-run`.
         """
-        return self._wait_for_result(self.start(program), stdin, timeout)
+        # If the connection has broken unnoticed, ssh waits for its end, and then opens a separate one.
+        connection = self._get_open_connection()
+        if connection or (self._state.has_logged_in and not self._state.can_share):
+            return self._wait_for_result(self._start(program, connection), stdin, timeout)
+        return self._log_in_and_run(program, stdin, timeout)
 
     def run_in_new_login(self, program: str, timeout: float | None = None) -> CommandResult:
-        """Work like `run`, for a login that must prove that the node accepts one now. It never shares a connection."""
-        return self._wait_for_result(self.start(program, _NEW_LOGIN_OPTIONS), b"", timeout)
+        """Work like `run`, for a login that must prove that the node accepts one now.
+
+        If the program succeeds, later commands share this login.
+        """
+        return self._log_in_and_run(program, b"", timeout)
+
+    def start(self, program: str) -> subprocess.Popen[bytes]:
+        """Start a program on the node, in the shared connection if that is open."""
+        return self._start(program, self._get_open_connection())
+
+    def _get_open_connection(self) -> SharedConnection | None:
+        connection = self._state.connection
+        return connection if connection and connection.is_open() else None
+
+    def _log_in_and_run(self, program: str, stdin: bytes, timeout: float | None) -> CommandResult:
+        deadline = time.monotonic() + (timeout or math.inf)
+        connection = self._connect(deadline)
+        if isinstance(connection, CommandResult):
+            return connection
+        process = self._start(program, connection, () if connection else _TRACE_OPTIONS)
+        result = self._wait_for_result(process, stdin, timeout and deadline - time.monotonic())
+        if result.status == 0 or not self._get_open_connection():
+            self._state.connection = connection
+        self._state.has_logged_in |= result.status != LOST
+        return result._replace(trace=connection.read_log() + result.trace) if connection else result
+
+    def _connect(self, deadline: float) -> SharedConnection | CommandResult | None:
+        """Log in, and return the connection, or the result of a failed login. Return None if ssh cannot share one."""
+        if not self._state.can_share or self._is_disconnected:
+            return None
+        try:
+            connection = SharedConnection(_find_ssh_executable(), self._list_arguments())
+        except OSError:
+            self._state.can_share = False
+            return None
+        while (status := connection.wait_for_exit(0.01)) is None:
+            if connection.is_open():
+                return connection
+            if self._is_disconnected:
+                return CommandResult(LOST, "", "")
+            if time.monotonic() > deadline:
+                raise subprocess.TimeoutExpired("ssh", 0)
+        failure = _decode_result(LOST, b"", connection.read_log())
+        # A rejected login is not repeated, because sites run fail2ban.
+        if status == LOST and not _SHARING_ERROR.search(failure.err):
+            return failure
+        self._state.can_share = False
+        return None
+
+    def _list_arguments(self) -> list[str]:
+        return [*OPTIONS, *self._address_options, self.destination]
 
     def _wait_for_result(self, process: subprocess.Popen[bytes], stdin: bytes, timeout: float | None) -> CommandResult:
         try:
             out, err = process.communicate(stdin, timeout=timeout)
         finally:
             self.close_process(process)
-        return CommandResult(process.returncode, out.decode("utf-8", "surrogateescape"), err.decode("utf-8", "replace"))
+        return _decode_result(process.returncode, out, err.decode("utf-8", "replace"))
 
-    def start(self, program: str, options: Sequence[str] = ()) -> subprocess.Popen[bytes]:
-        """Start a program on the node. ssh runs in its own session, so Ctrl+C on the workstation does not reach it."""
+    def _start(
+        self, program: str, connection: SharedConnection | None, options: Sequence[str] = ()
+    ) -> subprocess.Popen[bytes]:
+        """ssh runs in its own session, so Ctrl+C on the workstation does not reach it. `options` have precedence."""
+        sharing = ("-o", "ControlMaster=no", "-o", f"ControlPath={connection.socket if connection else 'none'}")
         process = subprocess.Popen(
-            [_find_ssh_executable(), *self.build_command_line(program, options)[1:]],
+            [_find_ssh_executable(), *options, *sharing, *self._list_arguments(), wrap_for_login_shell(program)],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
             start_new_session=True,
             creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),
         )
-        self._running.add(process)
+        self._running[process] = connection
         if self._is_disconnected:  # another thread disconnected before it could see this process
             process.kill()
         return process
 
     def close_process(self, process: subprocess.Popen[bytes]) -> None:
         """Kill an ssh process if it is still running, and close its pipes."""
-        self._running.discard(process)
+        self._running.pop(process, None)
         if process.poll() is None:
             process.kill()
             process.wait()
@@ -99,7 +182,7 @@ class Ssh:
                     stream.close()
 
     def disconnect(self) -> None:
-        """Close all connections and allow no new ones. Scripts on the node keep running."""
+        """End all commands and allow no new ones. Scripts on the node keep running, and `renew` keeps the login."""
         self._is_disconnected = True
         for process in list(self._running):
             process.kill()
@@ -107,7 +190,7 @@ class Ssh:
     def renew(self) -> Ssh:
         """Return a usable copy after `disconnect`. If a network change has moved the node, it uses the new address."""
         renewed = type(self)(self.destination, self._address)
-        renewed._address_options = self._address_options
+        renewed._address_options, renewed._state = self._address_options, self._state
         return renewed
 
     def try_other_address(self) -> None:
@@ -115,6 +198,7 @@ class Ssh:
 
         At either address, the node must present the host key that is known for the original destination.
         """
+        self._state.connection = None
         if self._address_options:
             self._address_options = ()
         elif self._address and (known := self.get_host_key_name()):
@@ -122,12 +206,20 @@ class Ssh:
 
     def get_host_key_name(self) -> str:
         """Return the name under which known_hosts has the node's key, or "" if `ssh -G` does not report it."""
+        found = self._read_configuration()
+        host, port = found.get("hostname", ""), found.get("port", "22")
+        return found.get("hostkeyalias") or (host if port == "22" or not host else f"[{host}]:{port}")
+
+    def get_proxy(self) -> str:
+        """Return the jump hosts or the proxy command through which ssh reaches the node, or ""."""
+        found = self._read_configuration()
+        return found.get("proxyjump") or found.get("proxycommand", "")
+
+    def _read_configuration(self) -> dict[str, str]:
         done = subprocess.run(
             [_find_ssh_executable(), "-G", self.destination], capture_output=True, text=True, check=False
         )
-        found = dict(line.split(" ", 1) for line in done.stdout.splitlines() if " " in line)
-        host, port = found.get("hostname", ""), found.get("port", "22")
-        return found.get("hostkeyalias") or (host if port == "22" or not host else f"[{host}]:{port}")
+        return dict(line.split(" ", 1) for line in done.stdout.splitlines() if " " in line)
 
 
 class DryRunSsh(Ssh):
@@ -136,15 +228,20 @@ class DryRunSsh(Ssh):
     def run(
         self, program: str, stdin: bytes = b"", source: Path | str = "", timeout: float | None = None
     ) -> CommandResult:
-        """Print the command, and return the output that a newly installed node would give."""
-        *ssh_command, text = self.build_command_line(program)
-        quoted = "'" + text.replace("'", "'\\''") + "'"
+        """Print the command with the program in readable form, and return the output of a newly installed node."""
+        ssh_command = ["ssh", "-o", "ControlPath=none", *self._list_arguments()]
+        quoted = "'" + program.replace("'", "'\\''") + "'"
         if isinstance(source, Path):
             quoted += f" <{shlex.quote(str(source))}"
         elif source:
             print(f"# {source}")
         print(f"{shlex.join(ssh_command)} {quoted}\n")
         return CommandResult(0, f'pvegen-node 0\nssh-rsa KEY\nfingerprint = "{":".join(["00"] * 32)}"\n', "")
+
+
+def is_root_destination(destination: str) -> bool:
+    """Return whether an ssh destination names root. Other accounts use sudo."""
+    return destination.removeprefix("ssh://").startswith("root@")
 
 
 def _find_ssh_executable() -> str:

@@ -12,6 +12,7 @@ from pvegen.compose.update import UPDATE
 from pvegen.messages import errors
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.remote import run_error, run_message
+from pvegen.remote.login import log_in_to_nodes
 from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import build_remote_command
@@ -48,6 +49,7 @@ def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
     if not script.is_file():
         raise run_error("no_update", cluster=cluster.name)
     run = UpdateRun(f"update-{os.urandom(8).hex()}", script.read_bytes(), arguments)
+    log_in_to_nodes(cluster.nodes)
     for node in cluster.nodes:
         node.upload(SCRIPT_PATH, run.script)
         node.upload_script()

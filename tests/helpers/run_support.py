@@ -18,16 +18,18 @@ from helpers.workstation import ROOT, CommandResult, describe_small_cluster
 from pvegen.results import digest
 
 # A mock ssh that runs commands in one folder per node. A file "cut" there drops one connection partway through.
+# It cannot share a connection. Its log has the programs in readable form.
 SSH = """#!/bin/sh
 here=${0%/*}/..
 while :; do
     case $1 in
         -o) shift 2 ;;
         -T) shift ;;
+        -M) exit 1 ;;
         *) break ;;
     esac
 done
-printf '%s\\n' "$1" "$2" >>"$here/log"
+printf '%b\\n' "$1" "$2" >>"$here/log"
 box=$here/${1#*@}
 if [ ! -d "$box" ]; then
     echo "ssh: connect to host ${1#*@} port 22: Connection refused" >&2

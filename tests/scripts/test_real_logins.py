@@ -74,7 +74,7 @@ class Site:
     def fail_new_logins(self) -> None:
         """Makes only the workstation's test logins fail, as a locked SSH agent would from the middle of a run."""
         wrapper = self.workstation.folder / "bin/ssh"
-        refusal = 'case $* in *"echo pvegen-login") echo "agent refused operation" >&2; exit 255 ;; esac\n'
+        refusal = 'case $* in *"echo pvegen-login"?) echo "agent refused operation" >&2; exit 255 ;; esac\n'
         wrapper.write_text(wrapper.read_text().replace("exec ", f"{refusal}exec "))
 
 

@@ -16,7 +16,7 @@ def test_import_probes_nodes_over_ssh(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (tmp_path / "facts").write_text(FACTS)
-    text = f'#!/bin/sh\ncase $*$(cat) in *root@10.0.0.11*"interfaces()"*) cat {tmp_path}/facts ;; *) echo shut >&2; exit 255 ;; esac\n'
+    text = f'#!/bin/sh\ncase $*$(cat) in -M*) exit 1 ;; *root@10.0.0.11*"interfaces()"*) cat {tmp_path}/facts ;; *) echo shut >&2; exit 255 ;; esac\n'
     (tmp_path / "ssh").write_text(text)
     (tmp_path / "ssh").chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")

@@ -124,6 +124,12 @@ def test_advice_names_the_short_commands_where_they_work(advice: str, converted:
     assert WorkflowAdvice({"pve1": "root@x"}, request=request).convert(advice) == converted
 
 
+@pytest.mark.parametrize("script", ["pve1.sh", "/root/pve1.sh"])
+def test_a_command_for_the_node_uses_sudo_if_the_account_is_not_root(script: str) -> None:
+    advice = WorkflowAdvice({"pve1": "anna@x"})
+    assert advice.convert(f"Run sh {script} rollback.") == "Run ssh anna@x sudo sh /root/pve1.sh rollback."
+
+
 def test_advice_repeats_only_the_options_that_its_command_takes() -> None:
     advice = WorkflowAdvice({"pve1": "root@x"}, request=Request(only=["pve1"], step="time", take_back=True))
     assert advice.convert("sh pve1.sh apply, without --only") == "pvegen apply --node pve1 --take-back, without --only"
