@@ -22,6 +22,8 @@ from pvegen.support.markdown import escape_markdown, format_code_span
 FOLDER = Path("docs", "reference")
 # The text above this line of a page is written manually, and the text below it is generated.
 _MARKER = "<!-- Made by `python -m pvegen.reference`. -->\n"
+# A page can end with manually written text, which starts with this line.
+_END_MARKER = "\n<!-- The text below is written manually. -->\n"
 
 
 def render_errors_page(texts: Catalogue) -> str:
@@ -99,9 +101,10 @@ def render_reference_pages(project: Path) -> dict[str, str]:
 
 
 def replace_generated_part(page: Path, generated: str) -> str:
-    """Returns the text of a page with a new generated part. The manually written introduction is kept."""
-    introduction = page.read_text("utf-8").partition(_MARKER)[0] if page.exists() else ""
-    return introduction + _MARKER + "\n" + generated
+    """Returns the text of a page with a new generated part. The manually written text around it is kept."""
+    introduction, _, rest = (page.read_text("utf-8") if page.exists() else "").partition(_MARKER)
+    _, end_marker, details = rest.partition(_END_MARKER)
+    return introduction + _MARKER + "\n" + generated + end_marker + details
 
 
 def find_obsolete_pages(docs: Path, pages: dict[str, str]) -> list[Path]:

@@ -23,6 +23,12 @@ def test_page_is_current(name: str) -> None:
     )
 
 
+def test_regenerating_a_page_keeps_the_text_around_the_generated_part() -> None:
+    for name, manual in {"description.md": "# The description\n", "description/file.md": "\n## Details\n"}.items():
+        text = reference.replace_generated_part(DOCS / name, "New rows\n")
+        assert manual in text and "New rows\n" in text and "| Key | Type |" not in text
+
+
 def test_description_in_the_introduction_has_no_errors(tmp_path: Path) -> None:
     from pvegen.describe.load import load_description
 
