@@ -2,10 +2,13 @@
 
 A `console` block has commands after prompts (`$ ` on the workstation, `pve1# ` on a node), each followed by its
 output. A line `[...]` replaces omitted lines. A failing command is followed by `echo $?`. A plain
-`pvegen apply` runs on a terminal, and is confirmed if the page shows its question. Between blocks, hidden
+`pvegen apply` runs on a terminal, and gets the answers that the page shows. Between blocks, hidden
 comments describe the manual steps:
 
     <!-- test: file NAME -->            the next block is the text of this file
+    <!-- test: append -->               the next block is added to cluster.toml, with YOUR_PUBLIC_KEY filled in
+    <!-- test: delete -->               the next block is deleted from cluster.toml
+    <!-- test: apply -->                `pvegen apply` is confirmed and succeeds, but its output is not shown
     <!-- test: ssh -->                  the workstation can reach the nodes over SSH from here on
     <!-- test: carry FILE... to HOST... -->     copies files from the workstation to /root on these nodes
     <!-- test: fetch FILE... from HOST... -->   copies files from these nodes to the workstation
@@ -86,7 +89,7 @@ def parse_events(page: str) -> list[Event]:
     """Returns the actions of a page in order. Raises AssertionError for invalid syntax."""
     found: list[Event] = []
     for match in _EVENT.finditer(page):
-        waiting = found and found[-1].words[:1] == ["file"] and not found[-1].text
+        waiting = found and found[-1].words[:1] in (["file"], ["append"], ["delete"]) and not found[-1].text
         if match["words"]:
             found.append(Event([], match["words"].split(), "", match.start(), match.end()))
         elif waiting:

@@ -7,7 +7,7 @@ import os
 import re
 import shlex
 import subprocess
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Protocol
 
@@ -16,10 +16,13 @@ from sandbox import Sandbox
 from scripts.nodes import ANSWERS, Nodes, get_node_address
 
 from .blocks import Command, Event, cut, mask_values, normalize_page, parse_events
+from .picture import strip_colours
 
 # The progress lines that a run prints only when something takes longer than two seconds.
 _WAITS = re.compile(r"^  \.\.\. .*\n(?: {24}.*\n)*", re.MULTILINE)
-_QUESTION = "Type yes: "
+# A question of `pvegen apply`, and the answer on the page. Passwords are not shown.
+_QUESTION = re.compile(r"(Type yes|Password or key of \S+|Type it again|File with the content of \S+):(?: (.+))?$")
+_PASSWORD = "correct-horse"
 _SHELL = """\
 [ ! -e {state} ] || . {state}
 ( exit {status} )
@@ -58,6 +61,7 @@ class PageWorkstation:
         (self.home / ".ssh").mkdir(mode=0o700)
         self.state = str(folder / "state")
         self.nodes: Nodes | None = None
+        self.public_key = ""
         self._enter_network: list[str] = []
         self._ssh_tools = folder / "ssh-tools"
         kept = {name: os.environ[name] for name in os.environ if name.startswith(("PIP_", "SSL_", "UV_", "XDG_CACHE_"))}
@@ -75,11 +79,11 @@ class PageWorkstation:
         )  # fmt: skip
         return done.returncode, done.stdout
 
-    def run_on_terminal(self, script: str, *, confirms: bool) -> tuple[int, str]:
-        """Runs a script on a terminal. With `confirms`, the answer to its question is yes."""
+    def run_on_terminal(self, script: str, shown: Sequence[str]) -> tuple[int, str]:
+        """Runs a script on a terminal. It gets the answers to the questions in the lines SHOWN."""
         with Terminal([*self._enter_network, "sh", "-c", script], self.folder, self.env, timeout=600) as terminal:
-            if confirms:
-                terminal.answer(_QUESTION, "yes\n")
+            for question in filter(None, map(_QUESTION.search, shown)):
+                terminal.answer(re.escape(f"{question[1]}: "), f"{question[2] or _PASSWORD}\n")
             return terminal.finish(), "\n".join(terminal.lines)
 
     def connect(self) -> None:
@@ -87,8 +91,9 @@ class PageWorkstation:
         assert self.nodes is not None
         self._ssh_tools.mkdir()
         key, known = self._ssh_tools / "key", self._ssh_tools / "known"
-        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "you@workstation", "-f", key], check=True)
         public, host_keys = key.with_suffix(".pub").read_text(), ""
+        self.public_key = public.strip()
         for number, box in enumerate(self.nodes.node.values(), 1):
             box.run("mkdir -p -m 700 /root/.ssh && cat >>/root/.ssh/authorized_keys", stdin=public).check()
             host_keys += f"{get_node_address(number)} {box.read(f'{self.nodes.ssh_dir}/ssh_host_rsa_key.pub')}"
@@ -129,10 +134,14 @@ class Console:
 
 
 class PageRunner:
-    """Runs one page. `$` commands run on the workstation, and node returns the host for a node name."""
+    """Runs one page. `$` commands run on the workstation, and node returns the host for a node name.
+
+    `screens` collects the coloured output of each `pvegen apply`.
+    """
 
     def __init__(self, workstation: PageWorkstation, node: Callable[[str], Host]) -> None:
         self.workstation, self.node = workstation, node
+        self.screens: list[str] = []
         self._status: dict[str, int] = {}
         self._printed: dict[str, str] = {}
 
@@ -159,11 +168,12 @@ class PageRunner:
         host = self._get_host(command.node)
         line = self._printed.get(mask_values(command.line), command.line)  # copied off an earlier output
         needs_terminal = line == "pvegen apply"
-        typed = f"TERM=xterm {line}" if needs_terminal else line
+        typed = f"TERM=xterm NO_COLOR= {line}" if needs_terminal else line
         script = _SHELL.format(state=shlex.quote(host.state), status=self._status.get(command.node, 0), command=typed)
         if needs_terminal:
-            confirms = any(_QUESTION in shown for shown in command.shown)
-            status, output = self.workstation.run_on_terminal(script, confirms=confirms)
+            status, output = self.workstation.run_on_terminal(script, command.shown)
+            self.screens.append(f"{command.prompt}\n{output}")
+            output = strip_colours(output)
         else:
             status, output = host.run(script)
         self._status[command.node] = status
@@ -182,6 +192,15 @@ class PageRunner:
         match event.words:
             case ["file", name]:
                 self.workstation.put(name, event.text.encode())
+            case ["append"]:
+                tables = event.text.replace("YOUR_PUBLIC_KEY", self.workstation.public_key)
+                self.workstation.put("cluster.toml", self.workstation.get("cluster.toml") + f"\n{tables}".encode())
+            case ["delete"]:
+                before, after = self.workstation.get("cluster.toml").split(event.text.encode())
+                self.workstation.put("cluster.toml", before + after)
+            case ["apply"]:
+                status, output = self.workstation.run_on_terminal("TERM=xterm pvegen apply", ["Type yes: yes"])
+                assert status == 0, output
             case ["ssh"]:
                 self.node("pve1")  # starts the nodes
                 self.workstation.connect()

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from history import RELEASES
+from history import LAST_RELEASE, RELEASES, export_release
 from scripts.support import ROOT
 
 from pvegen import __version__
@@ -25,13 +25,16 @@ def read_prose(path: Path) -> str:
 
 
 def list_anchors(path: Path) -> set[str]:
-    """Returns the anchors that GitHub and GitLab generate for a page's headings."""
+    """Returns the anchors that GitHub and GitLab generate for a page's headings, and those of moved sections."""
     found: dict[str, int] = {}
     for heading in re.findall(r"^#{1,6} (.+)$", _FENCE.sub("", path.read_text("utf-8")), re.MULTILINE):
         text = re.sub(r"\[([^]]*)\]\([^)]*\)", r"\1", heading).strip().lower()
         name = re.sub(r"[^\w\- ]", "", text).replace(" ", "-")
         found[name] = found.get(name, -1) + 1
-    return {name if not number else f"{name}-{number}" for name, last in found.items() for number in range(last + 1)}
+    moved = set(re.findall(r'<a id="([^"]+)"></a>', read_prose(path)))
+    return moved | {
+        f"{name}-{number}" if number else name for name, last in found.items() for number in range(last + 1)
+    }
 
 
 def list_links(path: Path) -> list[str]:
@@ -66,6 +69,13 @@ def test_pages_that_released_or_current_messages_name_exist() -> None:
     current = set(subprocess.check_output([*search, *catalogues], text=True).split())
     assert [path for path in released | current if not (ROOT / path).is_file()] == []
     assert set(MOVED) <= released - current
+
+
+def test_guides_keep_the_anchors_of_the_last_release(tmp_path: Path) -> None:
+    released = sorted(export_release(LAST_RELEASE, tmp_path, "docs").glob("docs/*.md"))
+    assert len(released) > 15
+    lost = {page.name: list_anchors(page) - list_anchors(ROOT / "docs" / page.name) for page in released}
+    assert {name: anchors for name, anchors in lost.items() if anchors} == {}
 
 
 def test_every_decision_is_in_the_decision_index() -> None:

@@ -25,6 +25,12 @@ def test_readme_shows_output_that_the_tutorial_has_tested() -> None:
     assert blocks and all(block in tutorial for block in blocks)
 
 
+def test_picture_of_apply_is_valid_and_shown() -> None:
+    """The tutorial's test compares it with real output."""
+    assert "](docs/apply.svg)" in README
+    assert "Cluster complete" in "".join(ElementTree.parse(support.ROOT / "docs" / "apply.svg").getroot().itertext())
+
+
 def test_diagram_is_self_contained_and_supports_dark_mode() -> None:
     text = DIAGRAM.read_text("utf-8")
     assert "](docs/flow.svg)" in README and "prefers-color-scheme: dark" in text

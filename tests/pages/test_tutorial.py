@@ -1,6 +1,6 @@
 """Runs docs/tutorial.md, from an empty folder to a complete cluster and its first change.
 
-pytest tests/pages/test_tutorial.py --renew     updates the output on the page
+pytest tests/pages/test_tutorial.py --renew     updates the output on the page, and the README's picture
 """
 
 from __future__ import annotations
@@ -13,9 +13,11 @@ import pytest
 from scripts.support import ROOT
 
 from .blocks import CUT, parse_events
+from .picture import draw_screen
 from .runner import Host, PageRunner, PageWorkstation, compare
 
 PAGE = ROOT / "docs" / "tutorial.md"
+PICTURE = ROOT / "docs" / "apply.svg"
 URL = "https://git.example.org/pvegen"
 
 
@@ -44,8 +46,12 @@ def test_tutorial_commands_print_the_output_that_it_shows(
     page_workstation: PageWorkstation, nodes: dict[str, Host], renew: bool
 ) -> None:
     page = PAGE.read_text("utf-8")
-    now = PageRunner(page_workstation, nodes.__getitem__).page(page)
-    compare(PAGE, now, renew, "pytest tests/pages/test_tutorial.py")
+    runner = PageRunner(page_workstation, nodes.__getitem__)
+    compare(PAGE, runner.page(page), renew, "pytest tests/pages/test_tutorial.py")
+    rows = runner.screens[0].split("\n")
+    picture = draw_screen("pvegen apply forms a cluster of three nodes", [*rows[:14], CUT, *rows[-15:]])
+    assert "<tspan fill=" in picture
+    compare(PICTURE, picture, renew, "pytest tests/pages/test_tutorial.py")
 
 
 def test_tutorial_covers_every_step_from_installation_to_verify() -> None:

@@ -205,7 +205,7 @@ def test_developer_options_are_listed_only_by_help_all(option: str, capsys: pyte
     assert option in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("page", ["tutorial", "workflow", "update", "users"])
+@pytest.mark.parametrize("page", ["tutorial", "workflow", "update", "kernel", "users", "accounts", "mail"])
 def test_the_main_guides_need_only_everyday_commands(page: str) -> None:
     from pvegen.main import COMMANDS, EVERYDAY_COMMANDS
 

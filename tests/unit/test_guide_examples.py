@@ -1,4 +1,4 @@
-"""The examples in the guides to networks, rented servers, storage and Ceph are valid, and compose into scripts."""
+"""The examples in the guides are valid, and compose into scripts."""
 
 from __future__ import annotations
 
@@ -44,8 +44,9 @@ def test_network_examples_compose_on_every_target(page: str, target: str) -> Non
 
 
 @pytest.mark.not_quick
-def test_storage_examples_compose() -> None:
-    for example in read_examples("storage.md"):
+@pytest.mark.parametrize("page", ["accounts", "host", "kernel", "mail", "storage"])
+def test_each_example_composes_by_itself(page: str) -> None:
+    for example in read_examples(f"{page}.md"):
         assert_composes(example, "pve-9")
 
 
