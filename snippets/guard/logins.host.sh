@@ -116,14 +116,25 @@ list_causes_against_login() {
 # print_login_time: prints when the first process of this login started, in seconds since 1970. /proc has that time in
 # hundredths of a second since the boot.
 print_login_time() {
-    timed_process=$$ start_ticks=0
+    start_ticks=$(list_login_processes | while read -r timed_process; do
+        sed 's/.*) //' "/proc/$timed_process/stat" | cut -d ' ' -f 20
+    done | sort -n | head -n 1)
+    awk -v now="$(date +%s.%N)" -v ticks="$start_ticks" '{ printf "%.2f\n", now - $1 + ticks / 100 }' /proc/uptime
+}
+
+# list_login_processes: prints the IDs of this process and its parents in the login, and of the sshd that has the
+# connection. A shared connection is older than the commands that run in it.
+list_login_processes() {
+    timed_process=$$
     while [ "${timed_process:-0}" -gt 1 ]; do
         if tr '\0' '\n' <"/proc/$timed_process/environ" | grep -q -e '^SSH_CONNECTION=.'; then
-            start_ticks=$(sed 's/.*) //' "/proc/$timed_process/stat" | cut -d ' ' -f 20)
+            printf '%s\n' "$timed_process"
         fi
-        timed_process=$(get_parent_process "$timed_process")
+        timed_process=$(awk '$1 == "PPid:" { print $2 }' "/proc/$timed_process/status")
     done
-    awk -v now="$(date +%s.%N)" -v ticks="$start_ticks" '{ printf "%.2f\n", now - $1 + ticks / 100 }' /proc/uptime
+    print_login_connection | while read -r _ client_port _ server_port; do
+        ss -n -p -t state established "( sport = :$server_port and dport = :$client_port )"
+    done | grep -o -e 'pid=[0-9]*' | cut -d = -f 2
 }
 
 # has_input_changed_since TIME: returns whether an input of this condition has changed after that time.

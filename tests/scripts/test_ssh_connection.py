@@ -14,6 +14,7 @@ from sandbox.patience import LONGEST
 
 from .nodes import Nodes, get_node_address, plain_description
 from .test_host_files import format_file
+from .test_real_logins import JOURNALCTL
 from .workstation import SSHWorkstation
 
 pytestmark = pytest.mark.sandbox
@@ -142,6 +143,17 @@ def test_a_proving_login_becomes_the_shared_one_unless_it_fails(site: Site) -> N
         "assert running.communicate(b'alive')[0] == b'alive'"
     )
     assert done.returncode == 0 and site.count_logins() == 3, done.stderr
+
+
+@pytest.mark.weekly
+def test_a_shared_connection_does_not_prove_a_configuration_that_is_newer(site: Site) -> None:
+    site.box.put("/usr/sbin/journalctl", JOURNALCTL, 0o755)
+    assert site.run("apply", "--yes", "--only", "files")[0] == 0
+    done = site.drive(
+        "ssh.run('echo DenyUsers root >/etc/ssh/sshd_config.d/late.conf; sleep 0.1')\n"
+        "result = ssh.run('sh /root/pve1.sh verify --only files'); print(result.out); sys.exit(result.status)"
+    )
+    assert done.returncode == 1 and "denyusers root" in done.stdout, done
 
 
 @pytest.mark.weekly
