@@ -59,10 +59,13 @@ def read_clocks(lab: Lab) -> Duration:
 
 def time_apply(lab: Lab, administrator: Administrator, sources: Path, leavers: list[str]) -> tuple[Duration, set[str]]:
     """Applies the description with the pvegen in SOURCES, and answers yes. Also returns the nodes that it has changed."""
-    (administrator.folder / "cluster.toml").write_text(describe(leavers), "utf-8")
+    # The release does not know all files of a newer build.
+    folder = administrator.folder / ("current" if sources == REPOSITORY else "release")
+    folder.mkdir(exist_ok=True)
+    (folder / "cluster.toml").write_text(describe(leavers), "utf-8")
     env = {**administrator.env, "PYTHONPATH": str(sources)}
     began = read_clocks(lab)
-    with Terminal(administrator.words("apply", "--no-lint"), administrator.folder, env, timeout=900) as terminal:
+    with Terminal(administrator.words("apply", "--no-lint"), folder, env, timeout=900) as terminal:
         terminal.answer("Type yes: ", "yes\n")
         status = terminal.finish()
     ended = read_clocks(lab)
