@@ -92,6 +92,8 @@ class Session:
         self._login_trials = {node.name: LoginTrials(node.ssh) for node in nodes}
         self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges=False))
         self._is_stopped = False
+        # Whether all plans have passed their check, and no node has been changed and no question asked since.
+        self._are_plans_fresh = False
 
     def run(self, jobs: int, *, needs_all: bool = False, checks_plans: bool = True) -> bool:
         """Run the script action on the nodes, `jobs` at a time, and return whether it succeeded on all.
@@ -109,6 +111,7 @@ class Session:
                 return False
             if any(self._is_joining_through_api(node) for node in nodes):
                 self._password = f"{self._ask_password()}\n".encode()
+                self._are_plans_fresh = False
             if self._action == "apply":
                 self._apply_nodes(nodes)
             else:
@@ -197,6 +200,7 @@ class Session:
             self._make_node_printer(node)(messages[node.name])
         if refused:
             raise PlansRefused([node.name for node in nodes if node.name in refused])
+        self._are_plans_fresh = True
 
     def _list_nodes_in_state(self, state: str) -> list[Node]:
         logins = (self._logins.get(node.name) for node in self._cluster.nodes)
@@ -301,9 +305,12 @@ class Session:
         """Run check, apply or verify, and fetch the receipt."""
         with self._grant_ssh_access_for_join(node):
             options = [*extra_options, *self._options, *node.plan_options, *self._build_api_join_options(node)]
-            # A script compares its whole plan first, so that it never stops half way. An empty plan has no half way.
-            if self._action == "apply" and node.has_empty_plan:
+            # A script compares its whole plan first, so that it does not stop half way. That is needless if it may
+            # make no change, or has just made that comparison.
+            if self._action == "apply" and (node.has_empty_plan or self._are_plans_fresh):
                 options += node.single_pass_options
+            if not node.has_empty_plan:
+                self._are_plans_fresh = False
             arguments = [node.script_path, self._action, *options, "--receipt", node.receipt_path]
             stdin = self._password if self._is_joining_through_api(node) else b""
             with self._mark_as_running(node):

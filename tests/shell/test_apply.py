@@ -106,11 +106,19 @@ def test_nodes_with_empty_plans_are_applied_together_after_the_node_that_changes
         wait = f"grep -q NEW {folders[0]}/root/.ssh/id_rsa.pub && timeout 60 sh -c ': {direction}\"$0\"' {meeting}"
         (folder / "behave").write_text(f'[ "$call" != apply ] || {{ {wait}; }} || exit 1\n{PLANNING}')
     assert user.type("apply", "yes").lines[-1] == COMPLETE
-    single = {
-        node: [call.split()[0] for call in calls if "--single-pass" in call]
-        for node, calls in user.host.list_calls().items()
-    }
-    assert single == {"pve1": ["check"], "pve2": ["check", "apply"], "pve3": ["check", "apply"]}
+
+
+@pytest.mark.parametrize(
+    ("command", "empty", "repeating"),
+    [("apply", "pve1", ["pve3"]), ("apply", "pve3", ["pve2"]), ("apply --yes", "pve2", ["pve1", "pve3"])],
+)
+def test_apply_compares_a_plan_with_changes_first_unless_it_has_just_been_checked(
+    user: User, command: str, empty: str, repeating: list[str]
+) -> None:
+    (user.host.get_node_folder(empty) / "pending").write_bytes(build_plan(empty))
+    assert user.type(command, "yes").lines[-1] == COMPLETE
+    calls = [(node, call) for node in NODES for call in user.host.list_calls()[node] if "--plan" in call]
+    assert [node for node, call in calls if "--single-pass" not in call] == repeating
 
 
 def test_a_failed_node_with_an_empty_plan_stops_the_node_that_would_change(user: User) -> None:
