@@ -49,7 +49,8 @@ def test_tutorial_commands_print_the_output_that_it_shows(
     runner = PageRunner(page_workstation, nodes.__getitem__)
     compare(PAGE, runner.page(page), renew, "pytest tests/pages/test_tutorial.py")
     rows = runner.screens[0].split("\n")
-    picture = draw_screen("pvegen apply forms a cluster of three nodes", [*rows[:14], CUT, *rows[-15:]])
+    summary = [number for number, row in enumerate(rows) if not row][-2] + 1  # the paragraph before the question
+    picture = draw_screen("pvegen apply forms a cluster of three nodes", [*rows[:14], CUT, *rows[summary:]])
     assert "<tspan fill=" in picture
     compare(PICTURE, picture, renew, "pytest tests/pages/test_tutorial.py")
 
