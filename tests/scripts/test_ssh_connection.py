@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import subprocess
 import tempfile
 import time
@@ -239,3 +240,15 @@ def test_ssh_add_is_advised_only_for_a_key_that_is_authorized(site: Site) -> Non
     site.box.run(": >/root/.ssh/authorized_keys").check()
     output = site.run("plan")[1]
     assert "ssh-copy-id" in output and "ssh-add" not in output, output
+
+
+@pytest.mark.weekly
+def test_a_secret_passes_sudo_and_stays_out_of_its_log(site: Site) -> None:
+    site.add_anna("NOPASSWD: ALL")
+    site.box.put("/etc/sudoers.d/log", "Defaults logfile=/var/log/sudo.log, loglinelen=0\n", 0o440)
+    (site.folder / "value").write_text("Sekret123\n")
+    options = ("file/etc/site", "--data-file", "value", *AS_ANNA)
+    status, output = site.run("secret", *options, tables=format_file("/etc/site", secret=True))
+    assert status == 0 and site.box.read("/etc/site") == "Sekret123\n" and "pvegen run" not in output, output
+    log = site.box.read("/var/log/sudo.log")
+    assert "pvegen-secret" in log and "Sekret123" not in log and base64.b64encode(b"Sekret123").decode() not in log
