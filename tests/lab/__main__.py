@@ -58,7 +58,7 @@ def up(file: Path, formed: bool) -> None:
     name = service.send_request("list")["nodes"][0]["name"]
     make = "make" if Path.cwd() == workdir.PROJECT else f"make -sC {shlex.quote(str(workdir.PROJECT))}"
     click.echo(f"""
-Use pvegen run, ssh: {make} lab-shell
+Use pvegen and ssh:  {make} lab-shell
 Enter a node:        {make} lab-enter NODE={name}
                      (or: ssh from one to the other; root's password is "secret")
 Run its script:      sh /root/{name}.sh, then the same with apply
