@@ -15,12 +15,13 @@ from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description_text
 
 DOCS = Path(__file__).parents[2] / "docs"
+PUBLIC_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHF5Lgg722VWGQDaNnrN6cP5vUV5OotiuEA5g0Qz7x0w you@workstation"
 
 
 def read_examples(page: str) -> list[dict[str, Any]]:
     blocks = re.findall(r"(?ms)^```toml\n(.*?)^```$", (DOCS / page).read_text("utf-8"))
     assert blocks, page
-    return [tomllib.loads(block) for block in blocks]
+    return [tomllib.loads(block.replace("YOUR_PUBLIC_KEY", PUBLIC_KEY)) for block in blocks]
 
 
 def assert_composes(example: dict[str, Any], target: str) -> None:
