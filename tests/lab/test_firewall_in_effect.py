@@ -150,27 +150,27 @@ def test_without_the_alias_verify_names_the_subnet_that_has_access(lab: Lab) -> 
 
 
 @pytest.mark.parametrize(
-    ("address", "setup", "expected"),
+    ("cidr", "route", "expected"),
     [
-        (NODE, f"ip address add {NODE}/24 dev test0; ip route add 10.0.0.0/7 dev test0", "10.0.0.0/24"),
-        ("172.20.7.11", "ip address add 172.20.7.11/24 dev test0", "172.20.7.0/24"),
-        (
-            "172.20.7.11",
-            "ip address add 172.20.7.11/24 dev test0; ip route add 172.16.0.0/12 dev test0",
-            "172.16.0.0/12",
-        ),
-        ("172.20.7.11", "ip address add 172.20.7.11/32 dev test0", "127.0.0.0/8"),
-        ("fd0a::11", "ip address add fd0a::11/64 dev test0 nodad", "fd0a:0000:0000:0000:0000:0000:0000:0000/64"),
+        ("172.20.7.11/24", "172.0.0.0/7", "172.20.7.0/24"),
+        ("172.20.7.11/24", "172.16.0.0/12", "172.16.0.0/12"),
+        ("172.20.7.11/32", "172.20.7.1/32", "127.0.0.0/8"),
+        ("fd0a::11/64", "fd00::/64", "fd0a:0000:0000:0000:0000:0000:0000:0000/64"),
     ],
 )
-def test_the_detected_network_is_that_of_proxmox_ve(lab: Lab, address: str, setup: str, expected: str) -> None:
-    """Each case has its own network and /etc/hosts. On a standalone node, Proxmox VE resolves the host name."""
+def test_the_detected_network_is_that_of_proxmox_ve(lab: Lab, cidr: str, route: str, expected: str) -> None:
+    """On a standalone node, Proxmox VE resolves the host name. Each case has its own /etc/hosts."""
     functions = workstation.get_renderer().get_runtime("ifupdown2").text + read_chapters("firewall")
     commands = f"""
         node=pve1
-        printf '127.0.1.1 pve1\\n{address} pve1\\n' >/root/test-hosts && mount --bind /root/test-hosts /etc/hosts
-        ip link add test0 type bridge && ip link set test0 up && {setup}
-        pve-firewall localnet | sed -n 's/^network auto detect: //p'
-        get_detected_network
+        printf '%s pve1\\n' 127.0.1.1 {cidr.partition("/")[0]} >/root/test-hosts
+        mount --bind /root/test-hosts /etc/hosts
+        ip link add test0 up type bridge
+        ip address add {cidr} dev test0
+        ip route add {route} dev test0
+        pve-firewall localnet | grep -e '^network auto detect: '
+        echo "script: $(get_detected_network)"
+        ip link delete test0
     """
-    assert lab["pve1"].run("unshare -m -n sh -s", stdin=functions + commands).stdout.split() == [expected] * 2
+    done = lab["pve1"].run("unshare -m sh -s", stdin=functions + commands)
+    assert done.stdout == f"network auto detect: {expected}\nscript: {expected}\n", done.stderr
