@@ -159,7 +159,7 @@ def test_without_the_alias_verify_names_the_subnet_that_has_access(lab: Lab) -> 
     ],
 )
 def test_the_detected_network_is_that_of_proxmox_ve(lab: Lab, cidr: str, route: str, expected: str) -> None:
-    """On a standalone node, Proxmox VE resolves the host name. Each case has its own /etc/hosts."""
+    # On a standalone node, Proxmox VE resolves the host name. Each case has its own /etc/hosts.
     functions = workstation.get_renderer().get_runtime("ifupdown2").text + read_chapters("firewall")
     commands = f"""
         node=pve1
