@@ -26,7 +26,6 @@ from lab import real, states
 from lab.cluster import Lab
 from lab.descriptions import PVE, description
 from lab.offboarding import Administrator, install_sudo
-from on_pve import OBJECTS
 from run import print_ratio
 from scripts.nodes import get_root_key
 
@@ -34,6 +33,19 @@ RELEASE_0_6 = "0b56c44a"
 AIM = 0.6
 # The slowest case: the nodes before and after it cannot be applied together.
 CHANGED_NODE = "pve2"
+OBJECTS = """
+[[storage]]
+id = "scratch"
+type = "dir"
+path = "/srv/scratch"
+content = ["backup"]
+[[group]]
+name = "admins"
+[[user]]
+name = "anna@pam"
+groups = ["admins"]
+needs_password = false
+"""
 
 
 class Duration(NamedTuple):
