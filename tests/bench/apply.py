@@ -42,7 +42,7 @@ content = ["backup"]
 [[group]]
 name = "admins"
 [[user]]
-name = "anna@pam"
+name = "anna@pve"
 groups = ["admins"]
 needs_password = false
 """
