@@ -63,7 +63,9 @@ judge_own_login() {
         password) list_login_faults "$1" "$2" "$own_settings" password ;;
         keyboard-interactive*) list_login_faults "$1" "$2" "$own_settings" kbdinteractive ;;
         *)
-            if [ "$3" != assumed ] && [ -z "$(list_login_faults "$1" "$2" "$own_settings" password)" ]; then return 0; fi
+            if [ "$3" != assumed ] && [ -z "$(list_login_faults "$1" "$2" "$own_settings" password)" ]; then
+                return 0
+            fi
             list_login_faults "$1" "$2" "$own_settings" pubkey | sed 's/^broken /unsure /'
             ;;
     esac
@@ -162,7 +164,8 @@ list_login_faults() {
     fi
     {
         # The key files are judged by their contents. ListenAddress is judged below, and any port will do.
-        printf '%s\n' "$3" | select_login_blockers "$1" "$2" "$4" | grep -v -e '^authorizedkeysfile ' -e '^listenaddress '
+        printf '%s\n' "$3" | select_login_blockers "$1" "$2" "$4" |
+            grep -v -e '^authorizedkeysfile ' -e '^listenaddress '
         list_account_faults "$1" "$4" "$3"
     } | sed 's/^/broken /; s/^broken \(authenticationmethods .*,\)/unsure \1/' # a second factor may be at hand
     if [ "$4" = pubkey ]; then
