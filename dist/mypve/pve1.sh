@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e645066b9bbd47f93cb713adad9f832c64295f524a79bb48e49539c02527e8b4'
+digest='437dc13952e69dbd3f8ac4648be18537ba90abff2a5e702c3ea37b6e10a9cbd5'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1307,7 +1307,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet f40c828a407bf54d9fc593ade91b7257d76469974cd1e2f6a6ff4dfa162ca88d
+# RUNTIME 0.7.0 etcnet 100216fade911f3f7d1112ae695c779d31f110080dde180244b7cbd22f76239f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2373,7 +2373,7 @@ forget_answers() {
 # call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' single_pass='' activate=now confirm=proof confirm_within=180
+    overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
@@ -2385,7 +2385,6 @@ read_call() {
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
             --take-back) take_back=yes ;;
-            --single-pass) single_pass=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
             --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
             --from) [ -z "$only$from" ] && accept_step_name "$1" "$value" '' && from=$value && shift ;;
@@ -2424,7 +2423,6 @@ read_call() {
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
     if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
-    if [ -n "$single_pass" ] && [ -z "$plan_from" ]; then wrong_call "the command $call does not accept one of the given options"; fi
     # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
     # --activate.
     case $call${plan_from:+ --plan} in
@@ -3114,11 +3112,6 @@ END
         refuse "requirements not met: $bad; nothing was changed"
     fi
     if [ "$call" = apply ]; then begin_changes; fi
-    # need_plan has just run the steps, and only its result is wanted.
-    if [ "$call $single_pass" = 'check yes' ]; then
-        out "1..$top"
-        end 0 'The plan is still valid.'
-    fi
     phase=want
     run_steps
     subtest_end
@@ -3919,11 +3912,7 @@ describe_reload_unit() {
 
 # describe_make_certificate: describes the replacement of the node's certificate and its key.
 describe_make_certificate() {
-    printf '%s\n' 'command pvecm' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
-    # Only a certificate that is known to be replaced is a loss. A plan that could not know this stays valid.
-    if [ -z "$plan_from" ] && ! is_cluster_state_unknown && [ -s /etc/pve/local/pve-ssl.pem ]; then
-        echo 'mark irreversible'
-    fi
+    printf '%s\n' 'command pvecm' 'mark irreversible' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
 }
 
 # describe_make_directory PATH: describes a new directory.
@@ -4109,8 +4098,6 @@ need_plan() {
     need_planned_options
     # The changes cannot be computed unless the steps' requirements are met.
     if [ "$failures_before" -gt 0 ]; then return 0; fi
-    # require_planned still compares each change before it is made.
-    if [ "$call $single_pass" = 'apply yes' ]; then return 0; fi
     if ! pending_changes=$(print_changes_of print_check_output) ||
         ! deviations=$(compare_with_plan "$pending_changes"); then
         need_failed --fault 'plan.check_stopped' 'cannot determine the pending changes' "To see the cause, run: sh $again check"

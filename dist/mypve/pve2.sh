@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d78c915c21d5ca6b2b2c9c2d06de384dce5eb4a7665c4daaaf616d12b8c93ddf'
+digest='943eb9ab01549987a1ed60fb130f3db02d657a82d36728975df9aa3eaf7bd493'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,7 +1604,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet f40c828a407bf54d9fc593ade91b7257d76469974cd1e2f6a6ff4dfa162ca88d
+# RUNTIME 0.7.0 etcnet 100216fade911f3f7d1112ae695c779d31f110080dde180244b7cbd22f76239f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2670,7 +2670,7 @@ forget_answers() {
 # call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' single_pass='' activate=now confirm=proof confirm_within=180
+    overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
@@ -2682,7 +2682,6 @@ read_call() {
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
             --take-back) take_back=yes ;;
-            --single-pass) single_pass=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
             --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
             --from) [ -z "$only$from" ] && accept_step_name "$1" "$value" '' && from=$value && shift ;;
@@ -2721,7 +2720,6 @@ read_call() {
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
     if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
-    if [ -n "$single_pass" ] && [ -z "$plan_from" ]; then wrong_call "the command $call does not accept one of the given options"; fi
     # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
     # --activate.
     case $call${plan_from:+ --plan} in
@@ -3411,11 +3409,6 @@ END
         refuse "requirements not met: $bad; nothing was changed"
     fi
     if [ "$call" = apply ]; then begin_changes; fi
-    # need_plan has just run the steps, and only its result is wanted.
-    if [ "$call $single_pass" = 'check yes' ]; then
-        out "1..$top"
-        end 0 'The plan is still valid.'
-    fi
     phase=want
     run_steps
     subtest_end
@@ -4216,11 +4209,7 @@ describe_reload_unit() {
 
 # describe_make_certificate: describes the replacement of the node's certificate and its key.
 describe_make_certificate() {
-    printf '%s\n' 'command pvecm' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
-    # Only a certificate that is known to be replaced is a loss. A plan that could not know this stays valid.
-    if [ -z "$plan_from" ] && ! is_cluster_state_unknown && [ -s /etc/pve/local/pve-ssl.pem ]; then
-        echo 'mark irreversible'
-    fi
+    printf '%s\n' 'command pvecm' 'mark irreversible' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
 }
 
 # describe_make_directory PATH: describes a new directory.
@@ -4406,8 +4395,6 @@ need_plan() {
     need_planned_options
     # The changes cannot be computed unless the steps' requirements are met.
     if [ "$failures_before" -gt 0 ]; then return 0; fi
-    # require_planned still compares each change before it is made.
-    if [ "$call $single_pass" = 'apply yes' ]; then return 0; fi
     if ! pending_changes=$(print_changes_of print_check_output) ||
         ! deviations=$(compare_with_plan "$pending_changes"); then
         need_failed --fault 'plan.check_stopped' 'cannot determine the pending changes' "To see the cause, run: sh $again check"

@@ -64,16 +64,6 @@ class Node:
         return ["--plan", self.plan_path] if self.plan else []
 
     @property
-    def has_empty_plan(self) -> bool:
-        """Whether the node's script may make no change. Its apply only records the script, and tests the node."""
-        return self.plan is not None and not self.plan.changes
-
-    @property
-    def single_pass_options(self) -> list[str]:
-        """The option with which a run that has a plan evaluates each step only once. Scripts up to 0.6.0 lack it."""
-        return ["--single-pass"] if self.plan and b"--single-pass)" in self.script else []
-
-    @property
     def checksums(self) -> str:
         """The checksums of the files that `upload_script` writes."""
         return format_checksums(

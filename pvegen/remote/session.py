@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import itertools
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
@@ -92,13 +91,11 @@ class Session:
         self._login_trials = {node.name: LoginTrials(node.ssh) for node in nodes}
         self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges=False))
         self._is_stopped = False
-        # Whether all plans have passed their check, and no node has been changed and no question asked since.
-        self._are_plans_fresh = False
 
     def run(self, jobs: int, *, needs_all: bool = False, checks_plans: bool = True) -> bool:
         """Run the script action on the nodes, `jobs` at a time, and return whether it succeeded on all.
 
-        During apply, no further node is started after a failure, and consecutive nodes with empty plans run together.
+        During apply, no further node is started after a failure.
 
         - `needs_all`: an unreachable node raises UserError before any script starts, as it always does for apply.
         - `checks_plans`: apply checks all plans before the first node starts. Each script checks its own in any case.
@@ -111,11 +108,7 @@ class Session:
                 return False
             if any(self._is_joining_through_api(node) for node in nodes):
                 self._password = f"{self._ask_password()}\n".encode()
-                self._are_plans_fresh = False
-            if self._action == "apply":
-                self._apply_nodes(nodes)
-            else:
-                self._run_on_nodes(nodes, jobs)
+            self._run_on_nodes(nodes, jobs)
             return all(self.statuses.get(node.name) in self.success_statuses for node in self._nodes)
         finally:
             self._disconnect_all()
@@ -182,8 +175,7 @@ class Session:
             try:
                 with self._create_interruptible_script_run(node, output.append) as run:
                     node.upload_script()
-                    options = [*self._options, *node.plan_options, *node.single_pass_options]
-                    status = run.run([node.script_path, "check", *options])
+                    status = run.run([node.script_path, "check", *self._options, *node.plan_options])
                     run.finish()
             except (UserError, RunLostError) as error:
                 status = 1
@@ -200,7 +192,6 @@ class Session:
             self._make_node_printer(node)(messages[node.name])
         if refused:
             raise PlansRefused([node.name for node in nodes if node.name in refused])
-        self._are_plans_fresh = True
 
     def _list_nodes_in_state(self, state: str) -> list[Node]:
         logins = (self._logins.get(node.name) for node in self._cluster.nodes)
@@ -230,24 +221,11 @@ class Session:
         self.is_blocked = change.blocks_apply
         return not change.blocks_apply
 
-    def _apply_nodes(self, nodes: Sequence[Node]) -> None:
-        """Apply the nodes in their order, until one fails. Only a node that may change has to run alone."""
-        for is_unchanged, group in itertools.groupby(nodes, lambda node: node.has_empty_plan):
-            members = list(group)
-            is_parallel = is_unchanged and not isinstance(nodes[0].ssh, DryRunSsh)
-            if not self._run_on_nodes(members, len(members) if is_parallel else 1):
-                return
-
-    def _run_on_nodes(self, nodes: Sequence[Node], jobs: int) -> bool:
-        """Run the action on the nodes, and return whether further ones may start.
-
-        Their output and results are in the nodes' order, whichever ends first.
-        """
+    def _run_on_nodes(self, nodes: Sequence[Node], jobs: int) -> None:
+        """Run the action on the nodes. Their output and results are in the nodes' order, whichever ends first."""
         names = [node.name for node in nodes]
         if self._action != "apply":
             self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges="--quiet" in self._options), names)
-        elif jobs > 1:
-            self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges=False), names)
 
         def run_on_node(node: Node) -> bool:
             try:
@@ -258,14 +236,13 @@ class Session:
                     self._monitor.finish_node(node.name, self.statuses[node.name])
 
         try:
-            may_continue = run_parallel(run_on_node, nodes, jobs, self._stop_scripts)
+            run_parallel(run_on_node, nodes, jobs, self._stop_scripts)
         finally:
             self._output.finish(*names)
         order = self._nodes_by_name
         self.statuses = {name: self.statuses[name] for name in order if name in self.statuses}
         self.receipts = {name: self.receipts[name] for name in order if name in self.receipts}
         self.plans = {name: self.plans[name] for name in order if name in self.plans}
-        return may_continue
 
     def _run_on_node(self, node: Node, extra_options: Sequence[str] = ()) -> bool:
         """Run the action on one node, and return whether the next node may start."""
@@ -305,12 +282,6 @@ class Session:
         """Run check, apply or verify, and fetch the receipt."""
         with self._grant_ssh_access_for_join(node):
             options = [*extra_options, *self._options, *node.plan_options, *self._build_api_join_options(node)]
-            # A script compares its whole plan first, so that it does not stop half way. That is needless if it may
-            # make no change, or has just made that comparison.
-            if self._action == "apply" and (node.has_empty_plan or self._are_plans_fresh):
-                options += node.single_pass_options
-            if not node.has_empty_plan:
-                self._are_plans_fresh = False
             arguments = [node.script_path, self._action, *options, "--receipt", node.receipt_path]
             stdin = self._password if self._is_joining_through_api(node) else b""
             with self._mark_as_running(node):

@@ -4,7 +4,7 @@
 # call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' single_pass='' activate=now confirm=proof confirm_within=180
+    overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
@@ -16,7 +16,6 @@ read_call() {
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
             --take-back) take_back=yes ;;
-            --single-pass) single_pass=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
             --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
             --from) [ -z "$only$from" ] && accept_step_name "$1" "$value" '' && from=$value && shift ;;
@@ -55,7 +54,6 @@ read_call() {
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
     if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
-    if [ -n "$single_pass" ] && [ -z "$plan_from" ]; then wrong_call {{ m("call.options", call=v("$call")) }}; fi
     # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
     # --activate.
     case $call${plan_from:+ --plan} in

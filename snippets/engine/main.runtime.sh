@@ -73,11 +73,6 @@ END
         refuse {{ m("need.failed", count=v("$bad")) }}
     fi
     if [ "$call" = apply ]; then begin_changes; fi
-    # need_plan has just run the steps, and only its result is wanted.
-    if [ "$call $single_pass" = 'check yes' ]; then
-        out "1..$top"
-        end 0 {{ m("plan.checked") }}
-    fi
     phase=want
     run_steps
     subtest_end

@@ -31,7 +31,6 @@ from scripts.nodes import get_root_key
 
 RELEASE_0_6 = "0b56c44a"
 AIM = 0.6
-# The slowest case: the nodes before and after it cannot be applied together.
 CHANGED_NODE = "pve2"
 OBJECTS = """
 [[storage]]

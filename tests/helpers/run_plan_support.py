@@ -24,14 +24,14 @@ def make_plan(node: str) -> bytes:
     return build_plan(node, HOSTS.format(before=node) + "+# caf\udce9", *([] if node == "pve1" else [JOIN]))
 
 
-def make_planning_workstation(tmp_path: Path, added: bytes = b"") -> MockSshWorkstation:
-    """Returns a workstation with a cluster whose scripts support plans, and end with the added text."""
+def make_planning_workstation(tmp_path: Path) -> MockSshWorkstation:
+    """Returns a workstation with a cluster whose scripts support plans."""
     host = MockSshWorkstation(tmp_path)
     manifest = tmp_path / "dist/mypve/manifest.toml"
     for node in NODES:
         script = manifest.with_name(f"{node}.sh")
         old = script.read_bytes()
-        script.write_bytes(old + b"# pvegen-plan 1\n" + added)
+        script.write_bytes(old + b"# pvegen-plan 1\n")
         checksums = (hashlib.sha256(text).hexdigest() for text in (old, script.read_bytes()))
         manifest.write_text(manifest.read_text().replace(*checksums))
         (host.get_node_folder(node) / "behave").write_text(PLANNING)

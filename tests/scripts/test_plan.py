@@ -92,26 +92,6 @@ def test_a_new_change_is_refused(planned_node: Sandbox) -> None:
         planned_node.run("systemctl start cron").check()
 
 
-def test_a_single_pass_runs_the_steps_once_and_makes_no_unplanned_change(make: Make) -> None:
-    box = make(ONE)
-    add_to_step(box, "time", """[ "$phase" != want ] || echo "$call" >>/run/passes""")
-    support.run(box, "apply").expect(0)
-    assert not parse_changes(make_plan(box))
-
-    def run_once(call: str, status: int) -> list[str]:
-        box.run("rm /run/passes").check()
-        return support.run(box, call, "--plan", PLAN, "--single-pass").expect(status).failures
-
-    for call in ("check", "apply"):
-        run_once(call, 0)
-        assert box.read("/run/passes") == f"{call}\n"
-    box.run("systemctl stop cron").check()
-    assert run_once("check", 78) == ["plan: this change is not in the plan: cron: start"]
-    assert run_once("apply", 1) == ["this change is not in the plan: cron: start"]
-    assert box.run("systemctl is-active -q cron").status != 0
-    assert support.run(box, "apply", "--single-pass", tap=False).status == 64
-
-
 def test_the_plan_of_another_script_is_refused(planned_node: Sandbox) -> None:
     planned_node.put("/root/new.sh", support.build(ONE + OBJECTS.replace('"Anna"', '"Anna K."'))["pve1"])
     script, user = list_refusals(planned_node, path="/root/new.sh")

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import os
 import shlex
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from helpers.run_plan_support import FOLDER, PLANNING, make_planning_workstation
+from helpers.run_plan_support import FOLDER, make_planning_workstation
 from helpers.run_support import NODES, MockSshWorkstation, set_result
 from helpers.saved_plan_support import build_plan
 from helpers.workstation import describe_small_cluster
@@ -75,7 +74,7 @@ class User:
 
 @pytest.fixture
 def user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> User:
-    host = make_planning_workstation(tmp_path, b"# --single-pass)\n")
+    host = make_planning_workstation(tmp_path)
     for node in NODES:
         (host.get_node_folder(node) / "etc/pve/corosync.conf").touch()
     (tmp_path / "cluster.toml").write_text(describe_small_cluster("mypve"))
@@ -93,39 +92,6 @@ def test_apply_asks_once_applies_the_shown_plans_and_verifies(user: User) -> Non
     for calls in user.host.list_calls().values():
         assert [call.split()[0] for call in calls] == ["plan", "check", "apply", "verify"]
         assert "--plan" in calls[2]
-
-
-def test_nodes_with_empty_plans_are_applied_together_after_the_node_that_changes(user: User) -> None:
-    folders = [user.host.get_node_folder(node) for node in NODES]
-    for node, folder in zip(NODES[1:], folders[1:], strict=True):
-        (folder / "pending").write_bytes(build_plan(node))
-    # Each of the two waits for the other, and fails unless the first node has run.
-    meeting = shlex.quote(str(user.host.folder / "meeting"))
-    os.mkfifo(user.host.folder / "meeting")
-    for folder, direction in zip(folders[1:], "<>", strict=True):
-        wait = f"grep -q NEW {folders[0]}/root/.ssh/id_rsa.pub && timeout 60 sh -c ': {direction}\"$0\"' {meeting}"
-        (folder / "behave").write_text(f'[ "$call" != apply ] || {{ {wait}; }} || exit 1\n{PLANNING}')
-    assert user.type("apply", "yes").lines[-1] == COMPLETE
-
-
-@pytest.mark.parametrize(
-    ("command", "empty", "repeating"),
-    [("apply", "pve1", ["pve3"]), ("apply", "pve3", ["pve2"]), ("apply --yes", "pve2", ["pve1", "pve3"])],
-)
-def test_apply_compares_a_plan_with_changes_first_unless_it_has_just_been_checked(
-    user: User, command: str, empty: str, repeating: list[str]
-) -> None:
-    (user.host.get_node_folder(empty) / "pending").write_bytes(build_plan(empty))
-    assert user.type(command, "yes").lines[-1] == COMPLETE
-    calls = [(node, call) for node in NODES for call in user.host.list_calls()[node] if "--plan" in call]
-    assert [node for node, call in calls if "--single-pass" not in call] == repeating
-
-
-def test_a_failed_node_with_an_empty_plan_stops_the_node_that_would_change(user: User) -> None:
-    for node in NODES[:2]:
-        (user.host.get_node_folder(node) / "pending").write_bytes(build_plan(node))
-    user.set_result("pve1", "apply", 1, "point not ok - cron: start")
-    assert user.type("apply --yes").status == 1 and not user.list_applies("pve3")
 
 
 def test_saved_empty_plans_are_checked_before_any_node_records_its_script(user: User) -> None:

@@ -69,11 +69,6 @@ END
         refuse "requirements not met: $bad; nothing was changed"
     fi
     if [ "$call" = apply ]; then begin_changes; fi
-    # need_plan has just run the steps, and only its result is wanted.
-    if [ "$call $single_pass" = 'check yes' ]; then
-        out "1..$top"
-        end 0 'The plan is still valid.'
-    fi
     phase=want
     run_steps
     subtest_end

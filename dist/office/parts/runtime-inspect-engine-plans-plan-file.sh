@@ -68,8 +68,6 @@ need_plan() {
     need_planned_options
     # The changes cannot be computed unless the steps' requirements are met.
     if [ "$failures_before" -gt 0 ]; then return 0; fi
-    # require_planned still compares each change before it is made.
-    if [ "$call $single_pass" = 'apply yes' ]; then return 0; fi
     if ! pending_changes=$(print_changes_of print_check_output) ||
         ! deviations=$(compare_with_plan "$pending_changes"); then
         need_failed --fault 'plan.check_stopped' 'cannot determine the pending changes' "To see the cause, run: sh $again check"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9d4245222fa2720d6f9f8cc32a625a6715ec8ce1f639fd78ff85c2ae7d51ca0d'
+digest='6d319274808da073f67b05720bd840ce175a4c4d727c1bfa4e44c9a4127bc1a2'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
