@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='943eb9ab01549987a1ed60fb130f3db02d657a82d36728975df9aa3eaf7bd493'
+digest='129478667a8dc46a29e1f9009ee8a421b67a0aac25da473133fd20dc43d6a8db'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,7 +1604,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 100216fade911f3f7d1112ae695c779d31f110080dde180244b7cbd22f76239f
+# RUNTIME 0.7.0 etcnet 1dbc705d43bd5dd53fb1660a0f71e75806dfe2eeafd2b8f6ba93290746b3dc06
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4209,7 +4209,11 @@ describe_reload_unit() {
 
 # describe_make_certificate: describes the replacement of the node's certificate and its key.
 describe_make_certificate() {
-    printf '%s\n' 'command pvecm' 'mark irreversible' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
+    printf '%s\n' 'command pvecm' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
+    # Only a certificate that is known to be replaced is a loss. A plan that could not know this stays valid.
+    if [ -z "$plan_from" ] && ! is_cluster_state_unknown && [ -s /etc/pve/local/pve-ssl.pem ]; then
+        echo 'mark irreversible'
+    fi
 }
 
 # describe_make_directory PATH: describes a new directory.

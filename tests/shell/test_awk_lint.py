@@ -45,6 +45,7 @@ PROGRAMS = {
     "firewall-access": (*FIREWALL_CHAINS, "firewall/access"),
     "firewall-overlays": ("shared/words", "shared/addresses", "firewall/overlays"),
     "firewall-loaded": ("firewall/loaded",),
+    "local-network": ("shared/words", "shared/addresses", "firewall/local_network"),
     "zpool-vdevs": ("disks/vdevs",),
     "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"network/etcnet/{name}" for name in ETCNET_EDITS)),
     "etcnet-queries": (*COMMON, *ETCNET_MODEL, "network/etcnet/queries"),

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='943eb9ab01549987a1ed60fb130f3db02d657a82d36728975df9aa3eaf7bd493'
+digest='129478667a8dc46a29e1f9009ee8a421b67a0aac25da473133fd20dc43d6a8db'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

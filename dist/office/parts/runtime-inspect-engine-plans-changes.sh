@@ -152,7 +152,11 @@ describe_reload_unit() {
 
 # describe_make_certificate: describes the replacement of the node's certificate and its key.
 describe_make_certificate() {
-    printf '%s\n' 'command pvecm' 'mark irreversible' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
+    printf '%s\n' 'command pvecm' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
+    # Only a certificate that is known to be replaced is a loss. A plan that could not know this stays valid.
+    if [ -z "$plan_from" ] && ! is_cluster_state_unknown && [ -s /etc/pve/local/pve-ssl.pem ]; then
+        echo 'mark irreversible'
+    fi
 }
 
 # describe_make_directory PATH: describes a new directory.
