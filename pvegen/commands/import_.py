@@ -22,7 +22,7 @@ from pvegen.probe.host import list_collected_tables, require_host_facts
 from pvegen.probe.script import build_probe_script
 from pvegen.remote.login_errors import diagnose_login
 from pvegen.remote.nodes import default_to_root_user, is_valid_ssh_destination
-from pvegen.remote.ssh import Ssh
+from pvegen.remote.ssh import LOST, Ssh, is_root_destination
 from pvegen.targets import Targets
 
 
@@ -117,8 +117,11 @@ def _run_probe_over_ssh(hosts: Sequence[str], host_tables: Collection[str]) -> I
             yield host, import_message("no_destination", host=host)
             continue
         # The script is too long for a command line.
-        ssh = Ssh(default_to_root_user(host))
-        done = ssh.run("sh -s", stdin=build_probe_script(host_tables).encode())
+        ssh, script = Ssh(default_to_root_user(host)), build_probe_script(host_tables).encode()
+        done = ssh.run("sh -s", stdin=script)
+        if done.status not in (0, LOST) and not is_root_destination(ssh.destination):
+            # An account without sudo can still read a part of the settings. The import then warns of that.
+            done = Ssh(ssh.destination, as_root=False).run("sh -s", stdin=script)
         if done.status:
             why = done.err.strip().rpartition("\n")[2]
             yield host, diagnose_login(host, ssh, done) or import_message("unreachable", host=ssh.destination, why=why)

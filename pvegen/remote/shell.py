@@ -21,15 +21,16 @@ _LAUNCHER = (
     'program=$(printf %b "$1"); if [ "$(id -u)" = 0 ]; then exec sh -c "$program"; fi; '
     'exec sudo -n -H env SSH_CONNECTION="$SSH_CONNECTION" sh -c "cd; $program"'
 )
+_UNPRIVILEGED_LAUNCHER = 'exec sh -c "$(printf %b "$1")"'
 
 
-def wrap_for_login_shell(program: str) -> str:
-    """Return the command with which any login shell runs a program under sh as root. It reads no standard input."""
+def wrap_for_login_shell(program: str, *, as_root: bool = True) -> str:
+    """Return the command with which any login shell runs a program under sh. It reads no standard input."""
     encoded = _UNSAFE_IN_QUOTES.sub(
         lambda found: rb"\n" if found[0] == b"\n" else rb"\0%03o" % found[0][0],
         program.encode("utf-8", "surrogateescape"),
     )
-    return f"sh -c '{_LAUNCHER}' sh '{encoded.decode()}'"
+    return f"sh -c '{_LAUNCHER if as_root else _UNPRIVILEGED_LAUNCHER}' sh '{encoded.decode()}'"
 
 
 def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables: str | int) -> str:

@@ -68,10 +68,12 @@ class Ssh:
     - `destination`: USER@HOST, or a host from the ssh configuration.
     - `address`: the node's address in the cluster description. It is also tried when reconnecting, because a network
       change may have moved the node there.
+    - `as_root`: whether an account other than root runs the programs through sudo.
     """
 
-    def __init__(self, destination: str, address: str = "") -> None:
+    def __init__(self, destination: str, address: str = "", *, as_root: bool = True) -> None:
         self.destination = destination
+        self._as_root = as_root
         self._address = "" if destination.rpartition("@")[2] == address else address
         self._address_options: tuple[str, ...] = ()
         self._state = _LoginState()
@@ -157,8 +159,9 @@ class Ssh:
     ) -> subprocess.Popen[bytes]:
         """ssh runs in its own session, so Ctrl+C on the workstation does not reach it. `options` have precedence."""
         sharing = ("-o", "ControlMaster=no", "-o", f"ControlPath={connection.socket if connection else 'none'}")
+        command = wrap_for_login_shell(program, as_root=self._as_root)
         process = subprocess.Popen(
-            [_find_ssh_executable(), *options, *sharing, *self._list_arguments(), wrap_for_login_shell(program)],
+            [_find_ssh_executable(), *options, *sharing, *self._list_arguments(), command],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
@@ -189,7 +192,7 @@ class Ssh:
 
     def renew(self) -> Ssh:
         """Return a usable copy after `disconnect`. If a network change has moved the node, it uses the new address."""
-        renewed = type(self)(self.destination, self._address)
+        renewed = type(self)(self.destination, self._address, as_root=self._as_root)
         renewed._address_options, renewed._state = self._address_options, self._state
         return renewed
 

@@ -131,7 +131,14 @@ def test_sudo_that_asks_for_a_password_is_explained(site: Site) -> None:
     site.add_anna("ALL")
     status, output = site.run("plan", *AS_ANNA)
     assert status == 1 and "a password is required" in output and "NOPASSWD" in output, output
-    assert "NOPASSWD" in site.workstation.pvegen("import", "--ssh", f"anna@{ADDRESS}").stderr
+
+
+@pytest.mark.weekly
+@pytest.mark.parametrize(("sudo_rule", "is_complete"), [("ALL", False), ("NOPASSWD: ALL", True)])
+def test_import_uses_sudo_if_it_can_and_warns_otherwise(site: Site, sudo_rule: str, is_complete: bool) -> None:
+    site.add_anna(sudo_rule)
+    done = site.workstation.pvegen("import", "--ssh", f"anna@{ADDRESS}")
+    assert done.returncode == 0 and ("may be incomplete" not in done.stderr) == is_complete, done.stderr
 
 
 @pytest.mark.weekly
