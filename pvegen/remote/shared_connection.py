@@ -23,7 +23,7 @@ exec 3<&0 </dev/null
 { read -r _ <&3; rm -rf "$0"; kill 0; } &
 exec "$@" 3<&-
 """
-IS_SUPPORTED = sys.platform not in ("win32", "cygwin", "msys")
+IS_SUPPORTED = os.name == "posix" and sys.platform not in ("cygwin", "msys")
 """Whether ssh can pass a command's input and output to another ssh process on this system."""
 
 
