@@ -102,7 +102,6 @@ def assert_converged(box: Sandbox) -> None:
 
 
 @pytest.mark.ci("seed-04")
-@pytest.mark.ci("seed-14")
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_sequence_of_descriptions_obeys_the_laws(first_state: Saved, seed: int) -> None:
     sequence = generate_sequence(seed)
