@@ -22,6 +22,12 @@ class Entry:
     gid: int
     content: bytes | str | None = None
 
+    def __repr__(self) -> str:
+        """Shows only the size of a binary file, whose bytes would bury the rest of a failure report."""
+        is_binary = isinstance(self.content, bytes) and b"\0" in self.content
+        content = f"<{len(self.content)} bytes>" if is_binary else repr(self.content)
+        return f"Entry({self.kind!r}, mode={self.mode:o}, uid={self.uid}, gid={self.gid}, content={content})"
+
     @property
     def text(self) -> str:
         """The content of a file or the target of a link as text; bytes that are not UTF-8 are escaped."""

@@ -227,6 +227,14 @@ class Nodes:
         while (found := {name: (read_members(box), is_quorate(box)) for name, box in self.node.items()}) != wanted:
             assert time.monotonic() < end, found
             time.sleep(0.1)
+        self.wait_for_replication()
+
+    def wait_for_replication(self) -> None:
+        """Waits until all nodes have stored the last change of /etc/pve. A write returns before the others have it."""
+        end = time.monotonic() + 15 * LONGEST
+        while len(versions := {box.read("/etc/pve/.version") for box in self.node.values()}) > 1:
+            assert time.monotonic() < end, versions
+            time.sleep(0.1)
 
     def roll_back(self, shell: str = "dash") -> None:
         """Rolls back all nodes in reverse order. Asserts that they stay in the cluster and that apply and verify

@@ -23,6 +23,7 @@ pytestmark = pytest.mark.sandbox
 
 def probe_and_import(nodes: Nodes, shell: str = "dash") -> str:
     """Returns the description imported from the nodes' facts. Asserts that the probe changes nothing."""
+    nodes.wait_for_replication()
     facts = []
     for name, box in nodes.node.items():
         before = support.take_snapshot(box)
