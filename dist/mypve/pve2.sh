@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='129478667a8dc46a29e1f9009ee8a421b67a0aac25da473133fd20dc43d6a8db'
+digest='fdcaf8b2eb54bf3507c562822c00f5e59f2aa87b72be659fbfe6864d6a834d8e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,7 +1604,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.7.0 etcnet 1dbc705d43bd5dd53fb1660a0f71e75806dfe2eeafd2b8f6ba93290746b3dc06
+# RUNTIME 0.7.0 etcnet ffbc69f09f53315e53a6b75165ca7e3dbce1cca5446ac0b0153c3482397ac182
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1612,7 +1612,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 195a0f1273fdf6951cf0c97071cee1f5273c87417dd8c3de0923927ff1a9bd41
+# HANDS 3500bd5e58aa58d267c76b42e70b03a4034f1f00a49c6e562239f0a3272f70c9
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -2101,12 +2101,20 @@ save() {
 
 # --- Services and the node's certificate
 
+# require_unit_state UNIT: works like look_at_unit, but stops the run if systemd does not answer. An undo that lacks the
+# earlier state would stop a unit that was running.
+require_unit_state() {
+    look_at_unit "$1"
+    if [ -n "$unit_active" ]; then return 0; fi
+    stop "systemctl show $1 failed" "To find the cause: systemctl status $1; journalctl -b -u $1"
+}
+
 # set_unit UNIT VERB...: runs systemctl with each VERB. After a start it waits for the unit, to see whether the start
 # succeeded.
 set_unit() {
     changed_unit=$1
     shift
-    look_at_unit "$changed_unit"
+    require_unit_state "$changed_unit"
     for verb in "$@"; do
         keep_unit "$changed_unit" "$verb"
         if [ "$verb" = start ]; then
@@ -2126,7 +2134,8 @@ reload_unit() {
     changed_unit=$1
     shift
     look_at_unit "$changed_unit"
-    keep_unit "$changed_unit" tell
+    # A site's step may pass a name for which systemd has no state, such as a pattern.
+    if [ -n "$unit_active" ]; then keep_unit "$changed_unit" tell; fi
     run "$changed_unit" "$@" || return 1
     rm -f "$state_dir/pending/$changed_unit"
 }

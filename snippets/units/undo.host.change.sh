@@ -6,7 +6,7 @@ change_unit() {
     changed_unit=$1
     shift
     for verb in "$@"; do
-        look_at_unit "$changed_unit"
+        require_unit_state "$changed_unit"
         case $verb-$unit_load-$unit_active in
             enable-not-found-* | disable-not-found-* | start-not-found-* | stop-*-inactive) continue ;;
             # systemd refuses to start a unit that has failed too often.

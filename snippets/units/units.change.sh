@@ -1,6 +1,6 @@
 # set_service UNIT VERB...: records the unit's state for an undo, then runs systemctl with each VERB.
 set_service() {
-    look_at_unit "$1"
+    require_unit_state "$1"
     record_entry "$1" "$(print_unit_record)"
     if change_unit "$@"; then return 0; fi
     # expect_service reports a unit that does not start while a secret file is missing.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 195a0f1273fdf6951cf0c97071cee1f5273c87417dd8c3de0923927ff1a9bd41
+# HANDS 3500bd5e58aa58d267c76b42e70b03a4034f1f00a49c6e562239f0a3272f70c9
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

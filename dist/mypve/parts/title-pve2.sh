@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='129478667a8dc46a29e1f9009ee8a421b67a0aac25da473133fd20dc43d6a8db'
+digest='fdcaf8b2eb54bf3507c562822c00f5e59f2aa87b72be659fbfe6864d6a834d8e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

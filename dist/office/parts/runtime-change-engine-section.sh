@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS e7e1e5655957a88ba2db233a876ba9c95d23c52c1616f1dcf5b73d0bee3746b8
+# HANDS 762e8d0bfb3a56eff32cec3c65d0263edc57e94dfbf2169d8246318856f5c431
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -1,11 +1,19 @@
 # --- Services and the node's certificate
 
+# require_unit_state UNIT: works like look_at_unit, but stops the run if systemd does not answer. An undo that lacks the
+# earlier state would stop a unit that was running.
+require_unit_state() {
+    look_at_unit "$1"
+    if [ -n "$unit_active" ]; then return 0; fi
+    stop "systemctl show $1 failed" "To find the cause: systemctl status $1; journalctl -b -u $1"
+}
+
 # set_unit UNIT VERB...: runs systemctl with each VERB. After a start it waits for the unit, to see whether the start
 # succeeded.
 set_unit() {
     changed_unit=$1
     shift
-    look_at_unit "$changed_unit"
+    require_unit_state "$changed_unit"
     for verb in "$@"; do
         keep_unit "$changed_unit" "$verb"
         if [ "$verb" = start ]; then
@@ -25,7 +33,8 @@ reload_unit() {
     changed_unit=$1
     shift
     look_at_unit "$changed_unit"
-    keep_unit "$changed_unit" tell
+    # A site's step may pass a name for which systemd has no state, such as a pattern.
+    if [ -n "$unit_active" ]; then keep_unit "$changed_unit" tell; fi
     run "$changed_unit" "$@" || return 1
     rm -f "$state_dir/pending/$changed_unit"
 }

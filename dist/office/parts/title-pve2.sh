@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7e9feba91b7b43af17728d5e31f2248335e1577ee1c21012cb6db3cd7fba1a40'
+digest='3ba9fe475b5fda0d94a591712a9b5b6b59bc8baa5348d2dc6312937d8b6c372c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ad1925456c3f5cd90f7d1820a55545805b40602225cdff0192af1b57c2ee7241'
+digest='740edfb8732905c7a8118d2c8d084c00e61f1a119ae12ecc177ab5b1b5554f3f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
