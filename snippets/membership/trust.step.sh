@@ -7,7 +7,7 @@ step_trust() {
     want_no_block /root/.ssh/known_hosts keys
 {% else %}
 {% if missing %}
-    need_described_keys_of {{ missing | join(", ") | string }}
+    need_described_keys_of {{ missing | string }}
 {% endif %}
 {% if user_keys %}
     # Adds these keys to /root/.ssh/authorized_keys, or to /etc/pve/priv/authorized_keys if it is a link to that.

@@ -6,6 +6,8 @@ import re
 import tomllib
 from pathlib import Path
 
+from helpers import workstation
+
 from pvegen.review.risks import load_risks
 from pvegen.shell import layout
 from pvegen.shell.steps import StepMetadata
@@ -45,3 +47,10 @@ def test_every_step_has_complete_and_valid_metadata() -> None:
         assert {"title", "why", "does", "risk"} <= facts.keys() <= {*StepMetadata._fields, "step", "title", "why"}, name
         assert facts["risk"] in load_risks(), name
         assert facts.get("member_undoes", []) in ([], ["files"], ["files", "units"]), name
+
+
+def test_the_nodes_without_described_keys_are_named(tmp_path: Path) -> None:
+    text = workstation.describe_small_cluster(nodes=["pve1", "pve2", "pve3"])
+    text = text.replace("[network]", '[ssh]\ntrust = "keys"\n[network]', 1)
+    first = workstation.render_scripts(workstation.load_view_from_text(text, tmp_path))[0]
+    assert "need_described_keys_of 'pve2 pve3'\n" in first.text
