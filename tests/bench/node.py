@@ -9,6 +9,7 @@ import shlex
 from collections import Counter
 from typing import NamedTuple
 
+from helpers.strace_output import join_system_calls
 from sandbox import Sandbox
 
 TIMES = 15
@@ -147,7 +148,9 @@ def parse_strace(text: str) -> Trace:
     """Returns the commands and forks of the first process in strace's output, including those of its subshells."""
     shells: set[int] = set()
     commands: list[list[str]] = []
-    for process, rest in _join_system_calls(text):
+    for line in join_system_calls(text):
+        pid, rest = line.split(maxsplit=1)
+        process = int(pid)
         if not shells:
             shells.add(process)
             first = process
@@ -157,21 +160,6 @@ def parse_strace(text: str) -> Trace:
         elif process in shells and (born := _CHILD_PID.search(rest)) and not rest.startswith("execve("):
             shells.add(int(born[1]))
     return Trace(commands, len(shells - {first}))
-
-
-def _join_system_calls(text: str) -> list[tuple[int, str]]:
-    """Returns each complete system call in the order of its start: a child may run before its parent's fork returns."""
-    calls: list[tuple[int, str]] = []
-    last: dict[int, int] = {}
-    for line in text.splitlines():
-        pid, _, rest = line.partition(" ")
-        process, rest = int(pid), rest.strip()
-        if rest.startswith("<... "):
-            calls[last[process]] = process, calls[last[process]][1] + rest.partition("resumed>")[2]
-        else:
-            last[process] = len(calls)
-            calls.append((process, rest.removesuffix("<unfinished ...>")))
-    return calls
 
 
 def _parse_execve_arguments(line: str) -> list[str]:

@@ -10,10 +10,10 @@ import functools
 import re
 import threading
 import time
-from collections import Counter
 from collections.abc import Callable
 
 import pytest
+from helpers.strace_output import count_started_commands
 from sandbox import Result, diff_trees
 from scripts.support import Run
 
@@ -58,8 +58,6 @@ WITH_SIDE_EFFECTS = {
     "sleep",
     "ssh-keygen",
 }
-STARTERS = "timeout|setsid|nohup|env|nice"
-LINE = re.compile(rf'\d+<(?:dash|sh|{STARTERS})>\s+execve\("(/[^"]+)".*(?: = 0|<unfinished \.\.\.>)$')
 
 CommandFault = tuple[str, str, str]
 """(the full path of a command, the call at which it misbehaves, "once" or "on")"""
@@ -105,8 +103,7 @@ def count_calls(role: str, target: str) -> dict[str, int]:
     """Returns how often an undisturbed run calls each command, by full path. Services, which start the same way, are
     omitted.
     """
-
-    found = Counter(match[1] for match in map(LINE.match, record_reference_run(role, target).lines) if match)
+    found = count_started_commands(record_reference_run(role, target).lines)
     own = re.compile(r"/(usr/)?s?bin/(?!(pmxcfs|pveproxy|corosync)$)[^/]+")
     return {path: count for path, count in sorted(found.items()) if own.fullmatch(path)}
 

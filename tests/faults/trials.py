@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
+from helpers.strace_output import join_system_calls
 from sandbox import SHELLS, Entry, Result, Sandbox, Saved, Tree, diff_trees, make_once
 from scripts import support
 from scripts.join_support import start_pair, wait
@@ -217,7 +218,7 @@ def strip_state_contents(tree: Tree) -> Tree:
 
 @dataclass(frozen=True)
 class ReferenceRun:
-    """The record of an undisturbed run: its end state, its forks, its strace lines, and the length of its log."""
+    """The record of an undisturbed run: its end state, its forks, its system calls, and the length of its log."""
 
     state: Tree
     commands: list[tuple[str, int]]
@@ -243,7 +244,7 @@ def record_reference_run(role: str, target: str) -> ReferenceRun:
         with start_trial(role, target) as tried:
             words = ["strace", "-f", "-D", "-qq", "-y", "--decode-pids=comm", "--seccomp-bpf", "-o", "/dev/shm/calls"]
             tried.apply(*words, "-e", f"trace=execve,vfork,clone,{WRITING}", "-e", "signal=none").check()
-            lines = tried.box.read("/dev/shm/calls").splitlines()
+            lines = join_system_calls(tried.box.read("/dev/shm/calls"))
             log_lines = tried.count_log_lines()
             tried.settle()
             support.run(tried.box, "verify", path=tried.path).expect(0)
