@@ -7,7 +7,7 @@ from collections import Counter
 
 _UNFINISHED = " <unfinished ...>"
 # With --decode-pids=comm, the command's name follows the process ID.
-_LINE = re.compile(r"(?P<pid>\d*)(?:<[^>]*>)?\s*(?:<\.\.\. \w+ resumed>(?P<remainder>.*))?")
+_LINE = re.compile(r"(?P<pid>\d+)(?:<[^>]*>)?\s*(?:<\.\.\. \w+ resumed>(?P<remainder>.*))?")
 _STARTED_COMMAND = re.compile(r'\d+<(?:dash|sh|timeout|setsid|nohup|env|nice)>\s+execve\("(/[^"]+)".* = 0$')
 
 
@@ -20,7 +20,7 @@ def join_system_calls(text: str) -> list[str]:
     unfinished: dict[str, int] = {}
     for line in text.splitlines():
         parts = _LINE.match(line)
-        assert parts, line
+        assert parts, f"no process ID: {line}"
         if parts["remainder"] is not None and parts["pid"] in unfinished:
             calls[unfinished.pop(parts["pid"])] += parts["remainder"]
             continue
