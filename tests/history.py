@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 
 REPOSITORY = Path(__file__).parents[1]
-RELEASES = ("e5175a1", "36bbfb3", "6464c695", "9929fbd0", "b67237e8", "26b3b98b", "0b56c44a")
+RELEASES = ("e5175a1", "36bbfb3", "6464c695", "9929fbd0", "b67237e8", "26b3b98b", "0b56c44a", "08d23c54")
 """Every released commit, oldest first."""
 LAST_RELEASE = RELEASES[-1]
 

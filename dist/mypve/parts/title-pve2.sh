@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fdcaf8b2eb54bf3507c562822c00f5e59f2aa87b72be659fbfe6864d6a834d8e'
+digest='575baf91b971bb032b34b6e87a7f87e07e885e209e6b970eb20020bb319f7b10'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

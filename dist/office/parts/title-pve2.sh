@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3ba9fe475b5fda0d94a591712a9b5b6b59bc8baa5348d2dc6312937d8b6c372c'
+digest='34c8523be6627c08f6de9994aaf1df2a7c0c9884aa464968e712895e1cddc7ad'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

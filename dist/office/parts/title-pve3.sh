@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='740edfb8732905c7a8118d2c8d084c00e61f1a119ae12ecc177ab5b1b5554f3f'
+digest='7347baaf2fdd0e3e3f7cafb1899d5862335901930dbc99e1e0373198443991d1'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
