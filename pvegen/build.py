@@ -11,6 +11,8 @@ from pathlib import Path
 from typing import TextIO
 
 from pvegen import __version__, output
+from pvegen.comparison.built_folder import load_recorded_description, open_built_folder
+from pvegen.comparison.dropped_object import DroppedObject
 from pvegen.compose import plan_node_scripts
 from pvegen.compose.auxiliary import plan_auxiliary_scripts
 from pvegen.compose.update import plan_update_script
@@ -20,8 +22,6 @@ from pvegen.messages.diagnostic import VerbatimText
 from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
 from pvegen.output import Difference, Folder, collapsed, manifest, parts
 from pvegen.output.manifest import MANIFEST, SUMS
-from pvegen.review.built_folder import load_recorded_description, open_built_folder
-from pvegen.review.dropped_object import DroppedObject
 from pvegen.shell import layout
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.snippets import list_snippet_files
@@ -77,7 +77,7 @@ def build_clusters(
     for view, entries, folder in zip(views, dropped, folders, strict=True):
         _print_build_summary(place / folder.name, view, stream)
         if entries:
-            from pvegen.review.dropped_report import format_dropped_objects_as_text
+            from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 
             print("", format_dropped_objects_as_text(entries), sep="\n", file=stream)
     return 0
@@ -91,7 +91,7 @@ def list_dropped_since_build(place: Path, view: View, targets: Targets) -> list[
         return []
     if previous.digest == manifest.hash_description(view) or not (old := load_recorded_description(previous, targets)):
         return []
-    from pvegen.review.leftovers import list_dropped_entries, list_dropped_options
+    from pvegen.comparison.leftovers import list_dropped_entries, list_dropped_options
 
     return [*list_dropped_entries(old, view, targets), *list_dropped_options(old, view)]
 
@@ -210,7 +210,7 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
     # A syntax error in a step's script also causes findings in the lines around it.
     if own := [one for one in findings if layout.get_stem(one.snippet) == site_steps.SNIPPET]:
         raise _make_error("step_findings", findings=VerbatimText("\n".join(dict.fromkeys(map(str, own)))))
-    from pvegen.review.trace import format_settings_behind_lint_finding
+    from pvegen.comparison.trace import format_settings_behind_lint_finding
 
     listed = "\n".join(
         f"{one}{format_settings_behind_lint_finding(views, one.node, one.line, site, targets)}"

@@ -13,8 +13,8 @@ import click
 from pvegen.bundle import archive, file, format_bundle_message, make_bundle_error
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder
 from pvegen.commands import options
+from pvegen.comparison.stale_build import require_current_build, warn_of_stale_build
 from pvegen.output.manifest import MANIFEST
-from pvegen.review.stale_build import require_current_build, warn_of_stale_build
 
 
 @click.command("bundle")

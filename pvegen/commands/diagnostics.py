@@ -45,9 +45,11 @@ def report_diagnostics(
 
     With `always`, a report is written even if there are no diagnostics.
     """
-    from pvegen import report
+    from pvegen import error_report
 
     checked = [(one.source, one.diagnostics) for one in loaded]
     if always or any(diagnostics for _, diagnostics in checked):
-        stream.write(report.render_report(checked, form, strict=strict, colour=report.supports_colour(stream)))
+        stream.write(
+            error_report.render_report(checked, form, strict=strict, colour=error_report.supports_colour(stream))
+        )
     return errors.EXIT_FAILURE if any(has_errors(diagnostics, strict) for _, diagnostics in checked) else 0

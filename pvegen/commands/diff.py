@@ -13,25 +13,25 @@ import click
 from pvegen.bundle import file
 from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
-from pvegen.compose import plan_node_scripts
-from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
-from pvegen.describe.load import DEFAULT, load_description
-from pvegen.describe.model.spelling import spell_last_key
-from pvegen.messages import catalogue, errors
-from pvegen.output.manifest import MANIFEST
-from pvegen.report import supports_colour
-from pvegen.review.added_code import find_added_code
-from pvegen.review.baseline import (
+from pvegen.comparison.added_code import find_added_code
+from pvegen.comparison.baseline import (
     Baseline,
     compare_scripts_with_git_revision,
     load_built_baseline,
     load_description_at_revision,
 )
-from pvegen.review.change_report import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
-from pvegen.review.compare import Comparison, compare_clusters
-from pvegen.review.defaults import drop_legacy_defaults
-from pvegen.review.leftovers import list_dropped_entries
-from pvegen.review.reverts import find_reverted_scripts
+from pvegen.comparison.change_report import DiffReport, format_diff_json, format_diff_markdown, format_diff_text
+from pvegen.comparison.compare import Comparison, compare_clusters
+from pvegen.comparison.defaults import drop_legacy_defaults
+from pvegen.comparison.leftovers import list_dropped_entries
+from pvegen.comparison.reverts import find_reverted_scripts
+from pvegen.compose import plan_node_scripts
+from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
+from pvegen.describe.load import DEFAULT, load_description
+from pvegen.describe.model.spelling import spell_last_key
+from pvegen.error_report import supports_colour
+from pvegen.messages import catalogue, errors
+from pvegen.output.manifest import MANIFEST
 from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT

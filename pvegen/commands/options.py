@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pvegen.error_report import FORMATS
 from pvegen.messages import catalogue, errors
-from pvegen.report import FORMATS
 
 if TYPE_CHECKING:
     from click.shell_completion import CompletionItem

@@ -10,15 +10,15 @@ import click
 
 from pvegen.commands import options
 from pvegen.commands.workflow.command_line import build_and_run, change_options, shared_options, show_hidden_option
+from pvegen.comparison.stale_build import warn_of_stale_build
 from pvegen.describe.load import DEFAULT
 from pvegen.messages.errors import EXIT_FAILURE, UserError
-from pvegen.results.built import find_build, get_build_folder, load_build
-from pvegen.results.plans import plan_message
-from pvegen.results.plans.parser import SUFFIX, SavedPlan, load_plan
-from pvegen.results.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
-from pvegen.results.plans.summary import summarize_plans
-from pvegen.results.receipts.summary import Build
-from pvegen.review.stale_build import warn_of_stale_build
+from pvegen.node_output.built import find_build, get_build_folder, load_build
+from pvegen.node_output.plans import plan_message
+from pvegen.node_output.plans.parser import SUFFIX, SavedPlan, load_plan
+from pvegen.node_output.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
+from pvegen.node_output.plans.summary import summarize_plans
+from pvegen.node_output.receipts.summary import Build
 
 
 @click.command("plan")

@@ -11,15 +11,15 @@ import click
 
 from pvegen.bundle import file
 from pvegen.commands import options
+from pvegen.comparison.stale_build import find_edited_description
 from pvegen.messages.errors import EXIT_FAILURE, UserError
-from pvegen.results import built as builds
-from pvegen.results import digest
-from pvegen.results.receipts import json_report, text_report
-from pvegen.results.receipts.history import PastBuild, find_build_in_history
-from pvegen.results.receipts.html_report import format_summary_html
-from pvegen.results.receipts.parser import BrokenReceipt, Receipt, load_receipt
-from pvegen.results.receipts.summary import Build, Remark, summarize_receipts
-from pvegen.review.stale_build import find_edited_description
+from pvegen.node_output import built as builds
+from pvegen.node_output import digest
+from pvegen.node_output.receipts import json_report, text_report
+from pvegen.node_output.receipts.history import PastBuild, find_build_in_history
+from pvegen.node_output.receipts.html_report import format_summary_html
+from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, load_receipt
+from pvegen.node_output.receipts.summary import Build, Remark, summarize_receipts
 
 
 @click.command("receipts")

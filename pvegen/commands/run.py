@@ -15,7 +15,12 @@ from pvegen.commands.bundle import find_only_built_folder
 from pvegen.commands.member_password import prompt_member_password
 from pvegen.commands.receipts import show_receipts
 from pvegen.commands.secret_input import SecretFiles, set_secrets, validate_secret_arguments
+from pvegen.comparison.stale_build import require_current_build, warn_of_stale_build
 from pvegen.messages import errors
+from pvegen.node_output.built import load_build
+from pvegen.node_output.plans.reports import format_plans_as_text
+from pvegen.node_output.plans.summary import summarize_plans
+from pvegen.node_output.receipts.text_report import RemoteRun
 from pvegen.remote import nodes, plans, removals, run_message
 from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.advice import Advice, format_options
@@ -25,11 +30,6 @@ from pvegen.remote.receipt_files import get_receipt_path, list_outdated_nodes, s
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
 from pvegen.remote.update import run_rolling_update
-from pvegen.results.built import load_build
-from pvegen.results.plans.reports import format_plans_as_text
-from pvegen.results.plans.summary import summarize_plans
-from pvegen.results.receipts.text_report import RemoteRun
-from pvegen.review.stale_build import require_current_build, warn_of_stale_build
 from pvegen.support.wrapping import print_wrapped
 
 

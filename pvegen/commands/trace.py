@@ -12,14 +12,14 @@ import click
 
 from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
+from pvegen.comparison import built_folder as beside
+from pvegen.comparison.trace import Influence, Trace, Tracer
 from pvegen.describe.derivation.views import View
 from pvegen.describe.document.source import Source
 from pvegen.describe.document.toml import to_plain_value
 from pvegen.describe.model.spelling import spell_last_key
 from pvegen.messages import catalogue, errors
 from pvegen.messages.errors import InternalError
-from pvegen.review import built_folder as beside
-from pvegen.review.trace import Influence, Trace, Tracer
 from pvegen.shell.render import Renderer
 from pvegen.targets import Targets
 from pvegen.targets.facts import Fact, format_os_property_value, parse_facts

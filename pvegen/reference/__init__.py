@@ -8,10 +8,10 @@ from __future__ import annotations
 import textwrap
 from pathlib import Path
 
+from pvegen.error_report import json as json_format
 from pvegen.messages import catalogue
 from pvegen.messages.catalogue import Catalogue
 from pvegen.reference.tables import TABLE_PAGES, render_description_pages
-from pvegen.report import json as json_format
 from pvegen.runbook.messages import ScriptMessages
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.documented_functions import load_documented_functions

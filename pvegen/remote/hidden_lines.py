@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import re
 
+from pvegen.node_output.plans import plan_error
+from pvegen.node_output.plans.hidden_lines import insert_hidden_lines, list_hidden_lines
+from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.remote.nodes import Node
 from pvegen.remote.secret_kinds import list_secret_names
 from pvegen.remote.shell import build_remote_command
-from pvegen.results.plans import plan_error
-from pvegen.results.plans.hidden_lines import insert_hidden_lines, list_hidden_lines
-from pvegen.results.plans.parser import SavedPlan
 from pvegen.shell.awk import quote_awk_program
 
 _OUTPUT_MARKER = "pvegen-hidden\n"

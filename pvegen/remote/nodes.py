@@ -11,10 +11,10 @@ from typing import Any
 
 from pvegen.bundle.contents import read_build_folder, read_manifest
 from pvegen.messages import catalogue
+from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.remote import run_error
 from pvegen.remote.shell import OTHER_RUN, build_remote_command
 from pvegen.remote.ssh import CommandResult, Ssh
-from pvegen.results.plans.parser import SavedPlan
 
 # ssh would take a leading hyphen for an option, and accepts no spaces or control characters.
 _DESTINATION = re.compile(r"[^\s\x00-\x1f\x7f-][^\s\x00-\x1f\x7f]*")

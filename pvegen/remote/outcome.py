@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 from pvegen.messages import errors
 from pvegen.messages.catalogue import escape_unprintable
+from pvegen.node_output.receipts import tasks
+from pvegen.node_output.receipts.parser import Receipt
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
 from pvegen.remote.remaining_access import list_deleted_access, list_members_left_behind, list_nodes_with_access
 from pvegen.remote.session import CHANGES_PENDING, Session
-from pvegen.results.receipts import tasks
-from pvegen.results.receipts.parser import Receipt
 
 _MAX_NAMES = 5
 

@@ -8,11 +8,11 @@ from pathlib import Path
 
 from pvegen.bundle.file import write_atomically
 from pvegen.messages.errors import UserError
+from pvegen.node_output.built import load_build
+from pvegen.node_output.plans.parser import SUFFIX, SavedPlan, load_plan
 from pvegen.remote import run_error, run_message
 from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.nodes import Cluster, Node
-from pvegen.results.built import load_build
-from pvegen.results.plans.parser import SUFFIX, SavedPlan, load_plan
 
 
 def get_plan_file(folder: Path, node: str) -> Path:

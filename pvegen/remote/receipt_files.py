@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from pvegen.bundle.file import write_atomically
+from pvegen.node_output.built import load_build
+from pvegen.node_output.receipts.parser import BrokenReceipt, load_receipt
 from pvegen.remote.nodes import Cluster
-from pvegen.results.built import load_build
-from pvegen.results.receipts.parser import BrokenReceipt, load_receipt
 
 
 def get_receipt_path(folder: Path, node: str, call: str) -> Path:

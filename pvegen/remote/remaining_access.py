@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
-from pvegen.results.receipts import tasks
-from pvegen.results.receipts.parser import Receipt
+from pvegen.node_output.receipts import tasks
+from pvegen.node_output.receipts.parser import Receipt
 
 _UNDESCRIBED = ("exclusive.undescribed", "exclusive.in_use")
 _API_LOGINS = ("user/", "token/")

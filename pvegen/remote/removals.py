@@ -7,15 +7,15 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from pvegen.messages import errors
+from pvegen.node_output.plans.parser import SavedPlan
+from pvegen.node_output.plans.reports import format_plans_as_text
+from pvegen.node_output.plans.summary import summarize_plans
+from pvegen.node_output.receipts.parser import Receipt
+from pvegen.node_output.receipts.tasks import ROOT_KEY
 from pvegen.remote import run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.nodes import Cluster
 from pvegen.remote.session import Session
-from pvegen.results.plans.parser import SavedPlan
-from pvegen.results.plans.reports import format_plans_as_text
-from pvegen.results.plans.summary import summarize_plans
-from pvegen.results.receipts.parser import Receipt
-from pvegen.results.receipts.tasks import ROOT_KEY
 
 
 def list_nodes_with_removals(receipts: Mapping[str, Receipt], first: str) -> list[str]:

@@ -11,6 +11,8 @@ from pathlib import Path
 
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.messages.errors import UserError
+from pvegen.node_output.plans.parser import SavedPlan, parse_plan
+from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, parse_receipt
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.change import ManualChange, find_manual_change, forward_file
@@ -26,8 +28,6 @@ from pvegen.remote.parallel import run_parallel
 from pvegen.remote.script_run import RunLostError, ScriptRun, fetch_last_receipt
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST, DryRunSsh
-from pvegen.results.plans.parser import SavedPlan, parse_plan
-from pvegen.results.receipts.parser import BrokenReceipt, Receipt, parse_receipt
 from pvegen.support.wrapping import print_wrapped
 
 # The `fingerprint` action prints this as a line for the description.

@@ -13,9 +13,9 @@ from pvegen.tables.keys import Stage, TableKeys
 from pvegen.targets import Target
 
 if TYPE_CHECKING:  # a build without tables does not load these
+    from pvegen.comparison.dropped_object import DroppedObject
+    from pvegen.comparison.edit import ChangedStep, Edit
     from pvegen.probe.facts import Facts, Notes
-    from pvegen.review.dropped_object import DroppedObject
-    from pvegen.review.edit import ChangedStep, Edit
 
 SecretGroup = Literal["objects", "acme-plugins", "accounts", "files", "certificate"]
 """The kinds of secrets. Each has its own options in a script's `secret` command."""

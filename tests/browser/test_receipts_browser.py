@@ -13,9 +13,9 @@ import pytest
 from helpers.browser import Browser
 from helpers.runbook_browser_support import FIND_LOW_CONTRAST, FIND_OVERFLOW, WIDTHS
 
-from pvegen.results.receipts.html_report import format_summary_html
-from pvegen.results.receipts.parser import Receipt
-from pvegen.results.receipts.summary import Build, Remark, summarize_receipts
+from pvegen.node_output.receipts.html_report import format_summary_html
+from pvegen.node_output.receipts.parser import Receipt
+from pvegen.node_output.receipts.summary import Build, Remark, summarize_receipts
 
 pytestmark = pytest.mark.browser
 

@@ -7,8 +7,8 @@ from pathlib import Path
 from helpers import workstation
 
 from pvegen import targets
+from pvegen.comparison.compare import compare_clusters
 from pvegen.describe.derivation.views import View
-from pvegen.review.compare import compare_clusters
 from pvegen.runbook.change import MARKDOWN, render_change_runbook
 from pvegen.runbook.content import list_node_tasks
 

@@ -17,15 +17,15 @@ from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, PLUGIN
 from scripts.disks_support import format_pool_table
 
 from pvegen import __version__, targets
+from pvegen.comparison import variants as vary
+from pvegen.comparison.baseline import Baseline
+from pvegen.comparison.change_report import DiffReport, format_diff_markdown, format_diff_text
+from pvegen.comparison.compare import Change, Comparison, Effect
+from pvegen.comparison.risks import load_risks
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.messages import catalogue
-from pvegen.review import variants as vary
-from pvegen.review.baseline import Baseline
-from pvegen.review.change_report import DiffReport, format_diff_markdown, format_diff_text
-from pvegen.review.compare import Change, Comparison, Effect
-from pvegen.review.risks import load_risks
 from pvegen.shell.steps import load_step_metadata
 from pvegen.tables.access.model import Realm
 from pvegen.tables.jobs.model import Backup, Datacenter

@@ -17,12 +17,12 @@ from helpers import workstation
 from helpers.diff_support import compare_views, format_comparison
 
 from pvegen import targets
+from pvegen.comparison.baseline import Baseline
+from pvegen.comparison.change_report import DiffReport, format_diff_json, format_diff_markdown
+from pvegen.comparison.key_changes import find_description_changes
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.load import load_description_text
-from pvegen.review.baseline import Baseline
-from pvegen.review.change_report import DiffReport, format_diff_json, format_diff_markdown
-from pvegen.review.key_changes import find_description_changes
 
 BASE = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
 FIREWALL = (

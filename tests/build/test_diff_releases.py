@@ -9,7 +9,7 @@ import pytest
 from helpers import workstation
 from history import RELEASES, build_with_release
 
-from pvegen.review.parts import compare_script_parts
+from pvegen.comparison.parts import compare_script_parts
 
 DESCRIPTION = workstation.describe_small_cluster(target="alt-p8", nodes=["pve1"])
 RELEASED_VERSIONS = dict(

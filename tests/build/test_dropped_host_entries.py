@@ -6,8 +6,8 @@ import pytest
 from helpers.diff_support import compare_views
 from helpers.removal_descriptions import load_view
 
-from pvegen.review.dropped_host import list_dropped_host_entries
-from pvegen.review.dropped_report import format_dropped_objects_as_text
+from pvegen.comparison.dropped_host import list_dropped_host_entries
+from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 from pvegen.tables.accounts.model import LOGIN_KEY_EXAMPLE
 
 FAN = '[[service]]\nname = "fan"\n'

@@ -20,8 +20,8 @@ from helpers.removal_descriptions import (
 )
 
 from pvegen import targets
+from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.describe.load import load_description_text
-from pvegen.review.dropped import list_dropped_objects
 from pvegen.runbook.change import render_change_runbook
 from pvegen.tables.access.plan import plan_access_control_step
 

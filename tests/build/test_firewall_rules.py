@@ -12,9 +12,9 @@ from helpers import workstation
 from helpers.diff_support import compare_views, format_comparison
 from helpers.removal_descriptions import declare_exclusive, load_view
 
+from pvegen.comparison.dropped import list_dropped_objects
+from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 from pvegen.describe.load import load_description_text
-from pvegen.review.dropped import list_dropped_objects
-from pvegen.review.dropped_report import format_dropped_objects_as_text
 from pvegen.tables.firewall.plan import plan_firewall_step
 from pvegen.targets import load_builtin_target
 

@@ -7,9 +7,9 @@ import re
 import pytest
 from helpers.removal_descriptions import BEN, FIREWALL, HEAD, TOKEN, declare_exclusive, load_view
 
+from pvegen.comparison.dropped_report import format_deleted_access, format_dropped_objects_as_text
+from pvegen.comparison.leftovers import describe_deleted_access, list_dropped_entries, list_dropped_options
 from pvegen.describe.load import load_description_text
-from pvegen.review.dropped_report import format_deleted_access, format_dropped_objects_as_text
-from pvegen.review.leftovers import describe_deleted_access, list_dropped_entries, list_dropped_options
 from pvegen.targets import get_builtin_targets
 
 TARGETS = get_builtin_targets()

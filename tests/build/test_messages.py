@@ -8,7 +8,7 @@ from pathlib import Path
 
 from helpers import workstation
 
-from pvegen.review.risks import load_risks
+from pvegen.comparison.risks import load_risks
 from pvegen.shell import layout
 from pvegen.shell.steps import StepMetadata
 

@@ -11,7 +11,7 @@ import pytest
 from helpers import workstation
 from helpers.two_clusters_support import copy_two_clusters, offboard_boris
 
-from pvegen.review.stale_build import find_edited_description
+from pvegen.comparison.stale_build import find_edited_description
 
 pytestmark = pytest.mark.not_quick
 

@@ -9,11 +9,11 @@ import pytest
 from helpers.site_step_support import write_description
 
 from pvegen.build import build_clusters
+from pvegen.comparison.compare import compare_clusters
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description
 from pvegen.messages.errors import UserError
-from pvegen.review.compare import compare_clusters
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.snippets import read_builtin_file
 from pvegen.shell.steps import load_step_metadata

@@ -56,7 +56,7 @@ def test_show_reads_standard_input_and_keeps_path_and_content(repository: Path) 
 
 def test_bundle_needs_no_source_file_and_lists_the_secret(repository: Path, tmp_path: Path) -> None:
     from pvegen.bundle.start import _list_node_setup_commands
-    from pvegen.review.built_folder import open_built_folder
+    from pvegen.comparison.built_folder import open_built_folder
 
     tasks = _list_node_setup_commands(open_built_folder(repository / "dist/small").manifest)["pve1"]
     assert "sh pve1.sh secret file/etc/relay --data-file FILE" in [task.command for task in tasks]

@@ -10,6 +10,7 @@ from helpers.apt_repository_support import build_script
 from helpers.deletion_support import UNDONE, describe_node
 
 from pvegen import tables
+from pvegen.comparison.dropped_host import list_dropped_host_entries
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import View
@@ -17,7 +18,6 @@ from pvegen.describe.load import load_description_text
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description, Ssh
 from pvegen.describe.model.node import Node
-from pvegen.review.dropped_host import list_dropped_host_entries
 from pvegen.tables import TABLES, list_undo_steps
 from pvegen.tables.declaration import load_declaration
 from pvegen.tables.keys import Deletion, TableKeys, list_key_paths

@@ -12,9 +12,9 @@ from helpers import workstation
 
 from pvegen import __version__, targets
 from pvegen.commands.trace import split_file_and_position
+from pvegen.comparison import variants as vary
+from pvegen.comparison.trace import Tracer
 from pvegen.describe.derivation.views import View
-from pvegen.review import variants as vary
-from pvegen.review.trace import Tracer
 from pvegen.shell.layout import get_kind, is_shared_snippet
 from pvegen.shell.render import Renderer
 

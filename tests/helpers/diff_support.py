@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from helpers import workstation
 from pvegen import targets
+from pvegen.comparison.baseline import Baseline
+from pvegen.comparison.change_report import DiffReport, format_diff_text
+from pvegen.comparison.compare import Comparison, compare_clusters
 from pvegen.describe.derivation.views import View
-from pvegen.review.baseline import Baseline
-from pvegen.review.change_report import DiffReport, format_diff_text
-from pvegen.review.compare import Comparison, compare_clusters
 
 
 def compare_views(old: View, new: View) -> Comparison:

@@ -15,7 +15,7 @@ from sandbox.patience import LONGEST
 
 from helpers import preloaded_cli
 from helpers.workstation import ROOT, CommandResult, describe_small_cluster
-from pvegen.results import digest
+from pvegen.node_output import digest
 
 # A mock ssh that runs commands in one folder per node. A file "cut" there drops one connection partway through.
 # It cannot share a connection. Its log has the programs in readable form.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 
-from pvegen.results.digest import compute_short_digest
+from pvegen.node_output.digest import compute_short_digest
 
 HOSTS = """change names file /etc/hosts
 title /etc/hosts: change

@@ -6,9 +6,9 @@ import pytest
 from sandbox import workdir
 from scripts.nodes import get_pve_ssh_options
 
-from pvegen.results.receipts import text_report
-from pvegen.results.receipts.parser import parse_receipt
-from pvegen.results.receipts.summary import Build, summarize_receipts
+from pvegen.node_output.receipts import text_report
+from pvegen.node_output.receipts.parser import parse_receipt
+from pvegen.node_output.receipts.summary import Build, summarize_receipts
 
 from .adapt import adapt_description
 from .cluster import Lab

@@ -13,7 +13,7 @@ from helpers import workstation
 from history import RELEASES, build_with_release
 from sandbox import Sandbox
 
-from pvegen.results.plans.parser import parse_plan
+from pvegen.node_output.plans.parser import parse_plan
 
 from . import support
 from .nodes import list_leftover_files

@@ -9,7 +9,7 @@ import pytest
 from helpers.apt_repository_support import build_script
 from lab import packages
 
-from pvegen.results.receipts import tasks
+from pvegen.node_output.receipts import tasks
 from pvegen.shell.render import insert_script_digest
 
 from . import support

@@ -11,7 +11,7 @@ from sandbox import Sandbox
 from sandbox.boot_layouts import ESPS, LAYOUTS, ZFS_ROOT
 from sandbox.iso import VARIANTS
 
-from pvegen.results.receipts import tasks
+from pvegen.node_output.receipts import tasks
 
 from . import support
 from .support import Run

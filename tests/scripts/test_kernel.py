@@ -8,8 +8,8 @@ import pytest
 from sandbox import Sandbox
 from sandbox.boot_layouts import ESPS, ZFS_ROOT
 
-from pvegen.results.receipts import tasks
-from pvegen.results.receipts.parser import parse_receipt
+from pvegen.node_output.receipts import tasks
+from pvegen.node_output.receipts.parser import parse_receipt
 from pvegen.shell.render import insert_script_digest
 
 from . import support

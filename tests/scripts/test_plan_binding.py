@@ -11,7 +11,7 @@ from collections.abc import Iterator
 import pytest
 from sandbox import Sandbox
 
-from pvegen.results.plans.parser import parse_plan
+from pvegen.node_output.plans.parser import parse_plan
 
 from . import support
 from .disks_support import format_pool_table, get_disk_path, install_mock_disks, read_mock_disk

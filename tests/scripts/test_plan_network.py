@@ -8,9 +8,9 @@ import shlex
 import pytest
 from sandbox import Sandbox
 
-from pvegen.results.plans.parser import parse_plan
-from pvegen.results.plans.reports import format_plans_as_text
-from pvegen.results.plans.summary import summarize_plans
+from pvegen.node_output.plans.parser import parse_plan
+from pvegen.node_output.plans.reports import format_plans_as_text
+from pvegen.node_output.plans.summary import summarize_plans
 
 from . import support
 from .conftest import Make

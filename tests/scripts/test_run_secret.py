@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pvegen.results.receipts.parser import load_receipt
+from pvegen.node_output.receipts.parser import load_receipt
 
 from .nodes import Nodes, description
 from .workstation import SSHWorkstation

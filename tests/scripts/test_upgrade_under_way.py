@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from pvegen.results.receipts import tasks
-from pvegen.results.receipts.parser import parse_receipt
+from pvegen.node_output.receipts import tasks
+from pvegen.node_output.receipts.parser import parse_receipt
 
 from .nodes import Nodes, plain_description
 from .scheduled_check_support import fetch_subjects, inject_drift, run_scheduled_check

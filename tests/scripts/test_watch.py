@@ -9,7 +9,7 @@ import pytest
 from history import build_with_release
 from sandbox import Sandbox
 
-from pvegen.results.receipts.parser import parse_receipt
+from pvegen.node_output.receipts.parser import parse_receipt
 
 from . import support
 from .scheduled_check_support import WATCH, check_and_fetch_subjects, fetch_mails, inject_drift, run_scheduled_check

@@ -9,9 +9,9 @@ import pytest
 from helpers.run_support import NODES, MockSshWorkstation, run_on_terminal, set_result
 from helpers.workstation import ROOT
 
+from pvegen.node_output.receipts import tasks
 from pvegen.remote.advice import Advice
 from pvegen.remote.node_printer import NodePrinter
-from pvegen.results.receipts import tasks
 from pvegen.support.wrapping import wrap_line
 
 REBOOT = f"id {tasks.PENDING_REBOOT}\npoint not ok - any text"

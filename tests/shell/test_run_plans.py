@@ -13,7 +13,7 @@ from helpers.run_plan_support import FOLDER, PLANNING, make_plan, make_planning_
 from helpers.run_support import NODES, SSH, MockSshWorkstation, set_result
 from helpers.saved_plan_support import build_plan
 
-from pvegen.results.receipts import tasks
+from pvegen.node_output.receipts import tasks
 
 pytestmark = pytest.mark.not_quick
 

@@ -10,9 +10,9 @@ from helpers.run_plan_support import FOLDER, make_planning_workstation
 from helpers.run_support import NODES, MockSshWorkstation, set_result
 from helpers.workstation import CommandResult
 
+from pvegen.node_output.digest import compute_short_digest
+from pvegen.node_output.receipts.parser import parse_receipt
 from pvegen.remote.removals import list_nodes_with_removals
-from pvegen.results.digest import compute_short_digest
-from pvegen.results.receipts.parser import parse_receipt
 
 pytestmark = pytest.mark.not_quick
 

@@ -9,7 +9,7 @@ import pytest
 from helpers.run_support import MockSshWorkstation, run_on_terminal
 from helpers.saved_plan_support import build_plan
 
-from pvegen.results.digest import compute_short_digest
+from pvegen.node_output.digest import compute_short_digest
 
 pytestmark = pytest.mark.not_quick
 

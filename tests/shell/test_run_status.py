@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from helpers.run_support import NODES, MockSshWorkstation, run_from_description
 
-from pvegen.results import digest
+from pvegen.node_output import digest
 
 
 @pytest.fixture

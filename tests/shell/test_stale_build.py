@@ -11,8 +11,8 @@ from helpers import workstation
 from helpers.run_plan_support import FOLDER, make_planning_workstation
 from helpers.run_support import MockSshWorkstation
 
+from pvegen.comparison.stale_build import find_edited_description
 from pvegen.output.manifest import compute_sha256sums, hash_description, render_manifest
-from pvegen.review.stale_build import find_edited_description
 
 pytestmark = pytest.mark.not_quick
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from pvegen import report
+from pvegen import error_report
 from pvegen.describe.load import load_description, load_description_text
 from pvegen.describe.model.description import Description
 
@@ -58,7 +58,7 @@ NOT_GUESSED = {"value_timezone_abbreviation", "value_timezone_sign"}
 def list_errors(path: Path) -> list[dict[str, Any]]:
     """Returns the errors of a description from the JSON report, last in the file first."""
     loaded = load_description(str(path))
-    document = json.loads(report.render_report([(loaded.source, loaded.diagnostics)], "json"))
+    document = json.loads(error_report.render_report([(loaded.source, loaded.diagnostics)], "json"))
     return [diagnostic for diagnostic in reversed(document["mistakes"]) if diagnostic["severity"] == "error"]
 
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from pvegen.comparison import variants
+from pvegen.comparison.risks import load_risks
 from pvegen.describe.model.lookup import list_tables
-from pvegen.review import variants
-from pvegen.review.risks import load_risks
 from pvegen.shell.steps import load_step_metadata
 
 KEYS = {f"{header} {name}": key for header, table, _ in list_tables() for name, key in table.KEYS.items()}

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import report
+from pvegen import error_report
 from pvegen.describe import load as description
 from pvegen.describe.load import MOST_NODES, load_description, load_descriptions
 from pvegen.messages import catalogue
@@ -33,7 +33,7 @@ nic = "eth0"
 
 def list_codes(path: Path) -> list[str]:
     loaded = load_description(path)
-    report.render_report([(loaded.source, loaded.diagnostics)])
+    error_report.render_report([(loaded.source, loaded.diagnostics)])
     return [diagnostic.code for diagnostic in loaded.diagnostics]
 
 
@@ -90,7 +90,7 @@ def test_encoding_and_line_endings_do_not_affect_the_report(tmp_path: Path, save
 
     def render_report(data: bytes) -> str:
         loaded = load_description(write_description(tmp_path, data))
-        return report.render_report([(loaded.source, loaded.diagnostics)])
+        return error_report.render_report([(loaded.source, loaded.diagnostics)])
 
     assert render_report(SAVED[saved](wrong)) == render_report(wrong.encode())
     assert "cluster.toml:8:20: error PVE127" in render_report(wrong.encode())
@@ -188,7 +188,7 @@ def test_report_says_that_parsing_stopped_after_many_syntax_errors(tmp_path: Pat
     lines = b"".join(b"x%d = a b =\n" % number for number in range(400))
     loaded = load_description(write_description(tmp_path, GOOD + lines))
     assert [diagnostic.code for diagnostic in loaded.diagnostics] == ["PVE023"] * 150 + ["PVE036"]
-    assert "Parsing stopped here" in report.render_report([(loaded.source, loaded.diagnostics)])
+    assert "Parsing stopped here" in error_report.render_report([(loaded.source, loaded.diagnostics)])
 
 
 @pytest.mark.not_quick

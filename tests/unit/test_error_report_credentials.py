@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from pvegen.describe.load import load_description
-from pvegen.report import FORMATS, render_report
+from pvegen.error_report import FORMATS, render_report
 
 HEAD = """\
 format = 1

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import report
+from pvegen import error_report
 from pvegen.describe.load import load_description
 from pvegen.messages import catalogue
 
@@ -24,7 +24,7 @@ CASES = sorted(path.stem for path in FOLDER.glob("*.toml"))
 def test_report_matches_the_expected_text(case: str, renew: bool, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(FOLDER)
     loaded = load_description(f"{case}.toml")
-    text = report.render_report([(loaded.source, loaded.diagnostics)])
+    text = error_report.render_report([(loaded.source, loaded.diagnostics)])
     expected = FOLDER / f"{case}.txt"
     if renew:
         expected.write_text(text, encoding="utf-8")

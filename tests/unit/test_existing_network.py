@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 from helpers.import_facts_support import FACTS, extend_facts, import_as_toml
 
+from pvegen.comparison.compare import compare_clusters
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.main import run
 from pvegen.messages import errors
-from pvegen.review.compare import compare_clusters
 from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import SnippetError
 from pvegen.targets import list_builtin_target_names, load_builtin_target

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from pvegen import report, targets
+from pvegen import error_report, targets
 from pvegen.describe.load import load_description, load_descriptions
 from pvegen.messages import catalogue
 from pvegen.targets import Target
@@ -38,7 +38,7 @@ def _change_to_tmp_path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None
 def render_first_error(name: str) -> str:
     """Returns the report for the first error in a file, without the summary."""
     loaded = load_description(name)
-    return report.render_report([(loaded.source, loaded.diagnostics[:1])]).split("\n\n")[0]
+    return error_report.render_report([(loaded.source, loaded.diagnostics[:1])]).split("\n\n")[0]
 
 
 def deny_permission(*_: object, **__: object) -> None:
@@ -116,7 +116,7 @@ def test_oversized_or_non_utf8_file_has_the_expected_message(tmp_path: Path, dat
 
 def test_missing_default_file_has_the_expected_message() -> None:
     loaded = load_descriptions([])[0]
-    assert report.render_report([(loaded.source, loaded.diagnostics)]).split("\n\n")[0] == (
+    assert error_report.render_report([(loaded.source, loaded.diagnostics)]).split("\n\n")[0] == (
         "cluster.toml: error PVE011: No file was specified, and there is no cluster.toml in the current folder.\n"
         "  help: Specify a file (pvegen check FILE), or create one: pvegen init"
     )
@@ -126,7 +126,7 @@ def test_duplicate_cluster_name_has_the_expected_message(tmp_path: Path) -> None
     for name in ("a.toml", "b.toml"):
         (tmp_path / name).write_text(ONE)
     loaded = load_descriptions(["a.toml", "b.toml"])[1]
-    assert report.render_report([(loaded.source, loaded.diagnostics)]).split("\n\n")[0] == (
+    assert error_report.render_report([(loaded.source, loaded.diagnostics)]).split("\n\n")[0] == (
         'b.toml:3:8: error PVE012: The cluster "mypve" is also described in a.toml, so both would be built into the same folder.\n'
         '  3 | name = "mypve"\n'
         "    |        ^^^^^^^\n"

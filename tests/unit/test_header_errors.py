@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pvegen import report
+from pvegen import error_report
 from pvegen.describe.load import load_description_text
 from pvegen.describe.model.description import Description
 
@@ -18,4 +18,4 @@ def test_invalid_nested_header_is_reported_as_an_error(table: str) -> None:
         for header in (f"[{table}.{inner}]", f"[[{table}.{inner}]]"):
             loaded = load_description_text("cluster.toml", f"{GOOD}{header}\n")
             assert loaded.view is None, header
-            assert " error PVE" in report.render_report([(loaded.source, loaded.diagnostics)])
+            assert " error PVE" in error_report.render_report([(loaded.source, loaded.diagnostics)])

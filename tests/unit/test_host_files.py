@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from helpers.workstation import describe_small_cluster
 
-from pvegen import report
+from pvegen import error_report
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.pve.host_paths import find_reservation
@@ -128,7 +128,7 @@ def test_entry_is_accepted_or_refused(tables: str, code: str) -> None:
 
 def test_private_key_in_content_is_refused_and_not_printed() -> None:
     loaded = load(format_file("/a", f'content = "-----BEGIN PRIVATE KEY-----\\n{"Q" * 64}"'))
-    text = report.render_report([(loaded.source, loaded.diagnostics)])
+    text = error_report.render_report([(loaded.source, loaded.diagnostics)])
     assert "PVE766" in text and "QQQ" not in text
 
 

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import tomli_w
 
-from pvegen import report
+from pvegen import error_report
 from pvegen.describe.load import LoadResult, load_description
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
@@ -45,7 +45,7 @@ def load(shared: str | bytes, own: str = "", include: str = '["common/a.toml"]')
 
 def format_errors(loaded: LoadResult) -> str:
     assert loaded.view is None
-    return report.render_report([(loaded.source, loaded.diagnostics)])
+    return error_report.render_report([(loaded.source, loaded.diagnostics)])
 
 
 def get_description(loaded: LoadResult) -> Description:
@@ -76,12 +76,12 @@ def test_tables_merge_and_the_included_entries_come_first() -> None:
 def test_an_empty_included_file_gets_a_warning(text: str) -> None:
     loaded = load(text)
     assert get_description(loaded).group == ()
-    assert "main.toml:2:12: warning PVE960" in report.render_report([(loaded.source, loaded.diagnostics)])
+    assert "main.toml:2:12: warning PVE960" in error_report.render_report([(loaded.source, loaded.diagnostics)])
 
 
 def test_two_values_for_one_kernel_parameter_get_a_warning_that_names_both_files() -> None:
     loaded = load('[kernel]\nparameters = ["mitigations=auto"]\n', '[kernel]\nparameters = ["mitigations=off"]\n')
-    text = report.render_report([(loaded.source, loaded.diagnostics)])
+    text = error_report.render_report([(loaded.source, loaded.diagnostics)])
     assert loaded.view and "main.toml:11:15: warning PVE961" in text and "common/a.toml" in text
 
 
@@ -224,7 +224,7 @@ def test_an_error_in_the_main_file_keeps_its_line_behind_included_entries() -> N
 
 def test_an_error_in_a_shared_file_is_reported_once_for_all_clusters() -> None:
     loaded = [load('[[group]]\nname = "a b"\n') for _ in range(2)]
-    assert report.render_report([(one.source, one.diagnostics) for one in loaded]).count("common/a.toml:2:") == 1
+    assert error_report.render_report([(one.source, one.diagnostics) for one in loaded]).count("common/a.toml:2:") == 1
 
 
 @pytest.mark.parametrize(

@@ -10,6 +10,7 @@ import jsonschema
 import pytest
 
 from pvegen.commands.explain_key import explain_key
+from pvegen.comparison.key_changes import find_description_changes
 from pvegen.describe.document.source import Source
 from pvegen.describe.load import load_description_text
 from pvegen.describe.model.lookup import list_tables
@@ -18,7 +19,6 @@ from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.describe.writing.json_schema import build_json_schema
-from pvegen.review.key_changes import find_description_changes
 
 ROOT = Path(__file__).parents[2]
 WHOLE = (ROOT / "tests/fixtures/descriptions/whole_cluster.toml").read_text("utf-8")

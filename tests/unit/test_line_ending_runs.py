@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pvegen.messages.errors import UserError
-from pvegen.results.plans.parser import MAX_SIZE, parse_plan
+from pvegen.node_output.plans.parser import MAX_SIZE, parse_plan
 from pvegen.support import textfile
 
 

@@ -10,6 +10,8 @@ import jsonschema
 import pytest
 from helpers import workstation
 
+from pvegen.comparison import variants
+from pvegen.comparison.key_changes import find_description_changes
 from pvegen.describe.load import load_description
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import declare_toml_key
@@ -18,8 +20,6 @@ from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.describe.writing.json_schema import build_json_schema
 from pvegen.output.manifest import hash_description
-from pvegen.review import variants
-from pvegen.review.key_changes import find_description_changes
 
 NAME = kinds.make_regex_value_type("name", "[a-z.]+", "invalid_domain")
 KEY = declare_toml_key(

@@ -9,11 +9,11 @@ import sys
 import pytest
 from helpers.saved_plan_support import build_plan
 
-from pvegen.results.plans.change_lines import CALLS
-from pvegen.results.plans.hidden_lines import insert_hidden_lines, list_hidden_lines
-from pvegen.results.plans.parser import parse_plan
-from pvegen.results.plans.reports import format_plans_as_json, format_plans_as_text
-from pvegen.results.plans.summary import summarize_plans
+from pvegen.node_output.plans.change_lines import CALLS
+from pvegen.node_output.plans.hidden_lines import insert_hidden_lines, list_hidden_lines
+from pvegen.node_output.plans.parser import parse_plan
+from pvegen.node_output.plans.reports import format_plans_as_json, format_plans_as_text
+from pvegen.node_output.plans.summary import summarize_plans
 from pvegen.shell.layout import list_files
 from pvegen.shell.snippets import read_builtin_file
 

@@ -24,12 +24,12 @@ from pvegen import build
 from pvegen.describe import load as description
 from pvegen.main import run
 from pvegen.messages import errors
-from pvegen.results import built, digest
-from pvegen.results.receipts import tasks, text_report
-from pvegen.results.receipts.html_report import format_summary_html
-from pvegen.results.receipts.json_report import format_summary_json
-from pvegen.results.receipts.parser import BrokenReceipt, Receipt, parse_receipt
-from pvegen.results.receipts.summary import Build, summarize_receipts
+from pvegen.node_output import built, digest
+from pvegen.node_output.receipts import tasks, text_report
+from pvegen.node_output.receipts.html_report import format_summary_html
+from pvegen.node_output.receipts.json_report import format_summary_json
+from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, parse_receipt
+from pvegen.node_output.receipts.summary import Build, summarize_receipts
 
 ROOT = Path(__file__).parent.parent.parent
 FIXTURES = ROOT / "tests" / "fixtures"

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pvegen.results.receipts.history import find_build_in_history
+from pvegen.node_output.receipts.history import find_build_in_history
 
 A, B, C, D = (letter * 64 for letter in "abcd")
 GIT_OPTIONS = (

@@ -10,12 +10,12 @@ from typing import Any
 
 import pytest
 
-from pvegen import report
+from pvegen import error_report
 from pvegen.describe.document.source import Place, Source
 from pvegen.describe.load import load_description_text
+from pvegen.error_report import fingerprints, paths
+from pvegen.error_report.text import compute_terminal_line_layout
 from pvegen.messages.diagnostic import Diagnostic
-from pvegen.report import fingerprints, paths
-from pvegen.report.text import compute_terminal_line_layout
 
 
 def render_sample_report(
@@ -23,7 +23,7 @@ def render_sample_report(
 ) -> str:
     source = Source(name, text)
     diagnostic = Diagnostic("misspelled_key", source, place=place, facts={"key": "k", "right": "n"})
-    return report.render_report([(source, [diagnostic])], form, colour=colour)
+    return error_report.render_report([(source, [diagnostic])], form, colour=colour)
 
 
 @pytest.mark.parametrize(
@@ -56,7 +56,7 @@ def test_line_layout_includes_the_column_after_the_last_character() -> None:
     assert compute_terminal_line_layout("a\tЖ日") == ("a   Ж日", [0, 1, 4, 5, 7])
 
 
-@pytest.mark.parametrize("form", report.FORMATS)
+@pytest.mark.parametrize("form", error_report.FORMATS)
 def test_no_format_lets_a_control_character_through(form: str) -> None:
     text = render_sample_report("\x1b]0;owned\x07 \x9b31m\n", Place(1, 1, 1, 2), form, name="\x1b[31m\n::error::x.toml")
     assert not re.search(r"[\x00-\x09\x0b-\x1f\x7f-\x9f]", text)
@@ -65,7 +65,7 @@ def test_no_format_lets_a_control_character_through(form: str) -> None:
 def test_suggested_lines_contain_no_control_characters() -> None:
     text = 'format = 1\n[network]\nnic = "\\u009b31m\\u202eeth0"\nvlan = 20\n[nodes]\n"\\u009b31mx" = "10.0.0.1"\n'
     loaded = load_description_text("cluster.toml", text)
-    output = report.render_report([(loaded.source, loaded.diagnostics)])
+    output = error_report.render_report([(loaded.source, loaded.diagnostics)])
     assert "[[network.vlan]]" in output and 'address = "10.0.0.1/24"' in output
     assert all(line.isprintable() for line in output.split("\n"))
 
@@ -118,7 +118,7 @@ def test_sarif_has_the_fields_that_github_requires() -> None:
         source = Source("x.toml", text)
         facts = {"key": "k", "right": "n"}
         diagnostics = [Diagnostic("misspelled_key", source, place=place, facts=facts) for place in places]
-        found: dict[str, Any] = json.loads(report.render_report([(source, diagnostics)], "sarif"))["runs"][0]
+        found: dict[str, Any] = json.loads(error_report.render_report([(source, diagnostics)], "sarif"))["runs"][0]
         return found
 
     before = run("a = 1\nb = 2\na = 1\n", Place(1, 1, 1, 2), Place(3, 1, 3, 2))
@@ -128,7 +128,7 @@ def test_sarif_has_the_fields_that_github_requires() -> None:
     assert marks[0] == marks[1] and marks[0][0] != marks[0][1]
     missing = Source("x.toml", None)
     gone = json.loads(
-        report.render_report(
+        error_report.render_report(
             [(missing, [Diagnostic("description_not_found", missing, part="file", facts={"file": "x.toml"})])], "sarif"
         )
     )
@@ -168,7 +168,7 @@ def test_findings_are_sorted_and_deduplicated() -> None:
     facts = {"key": "k", "right": "n"}
     second = [Diagnostic("misspelled_key", source, place=Place(2, 1, 2, 2), facts=facts) for _ in range(2)]
     first = Diagnostic("misspelled_key", source, place=Place(1, 1, 1, 2), facts=facts)
-    text = report.render_report([(source, [*second, first])])
+    text = error_report.render_report([(source, [*second, first])])
     assert [line.split(":")[1] for line in text.splitlines() if line.startswith("x.toml:")] == ["1", "2"]
     assert "2 errors in x.toml" in text
 
@@ -197,20 +197,20 @@ def test_github_format_logs_the_full_report_above_ten_errors() -> None:
     diagnostics = [
         Diagnostic("misspelled_key", source, place=Place(line, 1, line, 2), facts=facts) for line in range(1, 12)
     ]
-    assert "::notice" not in report.render_report([(source, diagnostics[:10])], "github")
-    lines = report.render_report([(source, diagnostics)], "github").splitlines()
+    assert "::notice" not in error_report.render_report([(source, diagnostics[:10])], "github")
+    lines = error_report.render_report([(source, diagnostics)], "github").splitlines()
     assert lines[0] == (
         "::notice title=pvegen::11 errors, 0 warnings in total. GitHub shows only 10 of each per step; the step's log lists all of them."
     )
     assert [line.split(" ")[0] for line in lines[1:12]] == ["::error"] * 11
     stop, token = lines[12].rsplit("::", 1)
     assert (stop, lines[-1]) == ("::stop-commands", f"::{token}::")
-    assert "\n".join(lines[13:-1]) + "\n" == report.render_report([(source, diagnostics)])
+    assert "\n".join(lines[13:-1]) + "\n" == error_report.render_report([(source, diagnostics)])
 
 
 def test_windows_console_without_colour_support_gets_no_colour(monkeypatch: pytest.MonkeyPatch) -> None:
     terminal = SimpleNamespace(isatty=lambda: True, fileno=lambda: 1)
-    monkeypatch.setattr(report, "os", SimpleNamespace(name="posix", environ={}))
-    assert report.supports_colour(terminal)  # type: ignore[arg-type]
-    monkeypatch.setattr(report, "os", SimpleNamespace(name="nt", environ={}))
-    assert not report.supports_colour(terminal)  # type: ignore[arg-type]
+    monkeypatch.setattr(error_report, "os", SimpleNamespace(name="posix", environ={}))
+    assert error_report.supports_colour(terminal)  # type: ignore[arg-type]
+    monkeypatch.setattr(error_report, "os", SimpleNamespace(name="nt", environ={}))
+    assert not error_report.supports_colour(terminal)  # type: ignore[arg-type]

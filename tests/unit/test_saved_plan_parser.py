@@ -11,9 +11,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pvegen.messages.errors import UserError
-from pvegen.results.plans.parser import MAX_SIZE, Change, parse_plan
-from pvegen.results.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
-from pvegen.results.plans.summary import summarize_plans
+from pvegen.node_output.plans.parser import MAX_SIZE, Change, parse_plan
+from pvegen.node_output.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
+from pvegen.node_output.plans.summary import summarize_plans
 
 SEEDED = settings(max_examples=100, deadline=None, database=None, derandomize=True)
 HEADER = "options --only names\nnote join: keeps a backup\nmanual access: set a password\n"

@@ -12,11 +12,11 @@ from helpers.saved_plan_support import HOSTS, JOIN, build_plan
 
 from pvegen.main import run
 from pvegen.messages.errors import run_with_error_handling
-from pvegen.results.plans import plan_message
-from pvegen.results.plans.parser import Change, parse_plan
-from pvegen.results.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
-from pvegen.results.plans.summary import PlanSummary, assess_risk, summarize_plans
-from pvegen.results.receipts.summary import Build
+from pvegen.node_output.plans import plan_message
+from pvegen.node_output.plans.parser import Change, parse_plan
+from pvegen.node_output.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
+from pvegen.node_output.plans.summary import PlanSummary, assess_risk, summarize_plans
+from pvegen.node_output.receipts.summary import Build
 from pvegen.shell.steps import load_step_metadata
 
 UNIT = "change time unit chrony\ntitle chrony: enable\nrun systemctl enable chrony"

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
+from pvegen.comparison.committed_folder import CommittedFolder
 from pvegen.describe.model.kinds import InvalidValue
 from pvegen.describe.model.source_file import MAX_SIZE, SOURCE_FILE, SourceFile, reject_private_key
 from pvegen.describe.parsing.source_folder import DiskFolder, SourceFolder
-from pvegen.review.committed_folder import CommittedFolder
 from pvegen.support.git import run_git
 
 CONTENT = b"\0\xff\r\nno final newline"

@@ -14,13 +14,13 @@ from pvegen.commands.workflow.failures import advise_without_absent_nodes, descr
 from pvegen.commands.workflow.planning import load_reviewed_plans, print_summary
 from pvegen.commands.workflow.verification import verify_nodes
 from pvegen.messages import errors
+from pvegen.node_output.plans.parser import SavedPlan
+from pvegen.node_output.receipts.parser import Receipt
 from pvegen.remote import run_message
 from pvegen.remote.outcome import Outcome, add_remaining_access
 from pvegen.remote.removals import can_ask
 from pvegen.remote.secret_transfer import ScriptOutput, group_secret_requests
 from pvegen.remote.session import PlansRefused, Session
-from pvegen.results.plans.parser import SavedPlan
-from pvegen.results.receipts.parser import Receipt
 from pvegen.support.wrapping import print_wrapped
 
 _MAX_ROUNDS = 3

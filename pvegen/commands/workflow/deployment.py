@@ -12,10 +12,15 @@ from pvegen.commands.workflow import workflow_error, workflow_message
 from pvegen.commands.workflow.findings import format_findings
 from pvegen.commands.workflow.progress import ProgressMonitor
 from pvegen.commands.workflow.request import Request, WorkflowAdvice
+from pvegen.comparison.built_folder import open_built_folder
+from pvegen.comparison.dropped_object import DroppedObject
+from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_unchecked_description
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.messages.errors import UserError
+from pvegen.node_output.built import get_build_folder, load_build
+from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.output.manifest import hash_description
 from pvegen.output.parts import GITIGNORE
 from pvegen.pve.removal import ACCESS_KINDS
@@ -23,11 +28,6 @@ from pvegen.remote.nodes import Node, load_cluster
 from pvegen.remote.receipt_files import save_receipts
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import Ssh
-from pvegen.results.built import get_build_folder, load_build
-from pvegen.results.plans.parser import SavedPlan
-from pvegen.review.built_folder import open_built_folder
-from pvegen.review.dropped_object import DroppedObject
-from pvegen.review.dropped_report import format_dropped_objects_as_text
 from pvegen.support.wrapping import print_wrapped
 from pvegen.targets import Targets
 

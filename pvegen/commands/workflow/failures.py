@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
 from pvegen.messages import errors
+from pvegen.node_output.receipts import tasks
 from pvegen.remote.outcome import Outcome
 from pvegen.remote.session import Session
-from pvegen.results.receipts import tasks
 
 
 def describe_failure(deployment: Deployment, session: Session, action: str) -> Outcome:

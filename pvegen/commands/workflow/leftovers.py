@@ -6,10 +6,10 @@ from collections.abc import Iterable, Sequence
 
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
+from pvegen.comparison.dropped_report import format_deleted_access
+from pvegen.comparison.leftovers import describe_deleted_access
+from pvegen.node_output.receipts.parser import Receipt
 from pvegen.remote.outcome import Outcome
-from pvegen.results.receipts.parser import Receipt
-from pvegen.review.dropped_report import format_deleted_access
-from pvegen.review.leftovers import describe_deleted_access
 
 # The fates of what stays, and is not in the nodes' receipts.
 _KNOWN_ONLY_FROM_BUILD = ("keeps-value", "installed", "not-undone")

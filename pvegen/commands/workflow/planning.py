@@ -9,14 +9,14 @@ from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
 from pvegen.messages import errors
+from pvegen.node_output.plans.parser import SavedPlan
+from pvegen.node_output.plans.reports import format_plans_as_text
+from pvegen.node_output.plans.summary import summarize_plans
 from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
 from pvegen.remote.hidden_lines import add_hidden_lines
 from pvegen.remote.outcome import Outcome
 from pvegen.remote.session import CHANGES_PENDING, Session
-from pvegen.results.plans.parser import SavedPlan
-from pvegen.results.plans.reports import format_plans_as_text
-from pvegen.results.plans.summary import summarize_plans
 from pvegen.support.wrapping import print_wrapped
 
 

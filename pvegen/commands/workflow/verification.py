@@ -8,15 +8,15 @@ from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
 from pvegen.commands.workflow.leftovers import add_leftover_count, print_access_advice
 from pvegen.messages import errors
+from pvegen.node_output.receipts import tasks
+from pvegen.node_output.receipts.parser import Receipt
+from pvegen.node_output.receipts.summary import ACCESS_REMOVAL, Summary, summarize_receipts
+from pvegen.node_output.receipts.text_report import format_remarks, format_status_tables, format_verdict
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
 from pvegen.remote.outcome import Outcome, add_deleted_access
 from pvegen.remote.receipt_files import list_outdated_nodes
 from pvegen.remote.remaining_access import list_deleted_access, list_members_left_behind, list_nodes_with_access
-from pvegen.results.receipts import tasks
-from pvegen.results.receipts.parser import Receipt
-from pvegen.results.receipts.summary import ACCESS_REMOVAL, Summary, summarize_receipts
-from pvegen.results.receipts.text_report import format_remarks, format_status_tables, format_verdict
 from pvegen.support.wrapping import print_wrapped
 
 

@@ -10,9 +10,9 @@ import shlex
 from collections.abc import Mapping, Sequence
 
 from pvegen import __version__
+from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
-from pvegen.review.dropped import list_dropped_objects
 from pvegen.runbook.change.acme import list_acme_commands
 from pvegen.runbook.change.certificates import list_new_certificates
 from pvegen.runbook.change.parts import has_removal_step, list_manual_change_operations

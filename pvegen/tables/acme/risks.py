@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.review.edit import ChangedStep, Edit
+from pvegen.comparison.edit import ChangedStep, Edit
 from pvegen.tables.acme.derivation import list_acme_domains
 
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from pvegen.comparison.edit import ChangedStep, Edit
+from pvegen.comparison.risks import get_rank
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_validating_program
-from pvegen.review.edit import ChangedStep, Edit
-from pvegen.review.risks import get_rank
 from pvegen.tables.files.model import File
 from pvegen.tables.files.template import PLACEHOLDER, get_placeholder_name
 

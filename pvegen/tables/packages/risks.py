@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.review.edit import ChangedStep, Edit
+from pvegen.comparison.edit import ChangedStep, Edit
 from pvegen.script import Script
 
 

@@ -1,0 +1,141 @@
+"""Loads the baseline that `pvegen diff` compares a description with: a built folder or a git revision."""
+
+from __future__ import annotations
+
+import hashlib
+import subprocess
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import NamedTuple
+
+from pvegen import __version__
+from pvegen.comparison.built_folder import load_recorded_description, open_built_folder
+from pvegen.comparison.committed_folder import CommittedFolder
+from pvegen.comparison.parts import PartChanges, compare_script_parts
+from pvegen.compose import Script, plan_node_scripts
+from pvegen.describe.derivation.views import View
+from pvegen.describe.load import LoadResult, load_description_text
+from pvegen.messages.catalogue import escape_unprintable, make_user_error
+from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
+from pvegen.output.parts import assemble_script
+from pvegen.shell.render import Renderer
+from pvegen.support import textfile
+from pvegen.support.git import read_committed_folder, run_git
+from pvegen.targets import Targets
+
+
+class CodeChanges(NamedTuple):
+    """How the scripts of an earlier build differ from what this pvegen builds from the same description.
+
+    `version` is the pvegen version of the earlier build. `scripts` are the files that differ.
+    """
+
+    version: str
+    scripts: tuple[str, ...]
+    parts: PartChanges
+
+
+class Baseline(NamedTuple):
+    """The earlier state of a cluster, with which `pvegen diff` compares the current description.
+
+    - `name`: shown to the user.
+    - `view`: the earlier description with its derived values, or None if it did not exist yet.
+    - `kind`: where it was loaded from: "file", "folder" or "revision".
+    - `code`: how its built scripts differ from a fresh build, or None if there are none to compare.
+    - `plans`: the planned steps of each node's script, if known.
+    """
+
+    name: str
+    view: View | None
+    kind: str = "file"
+    code: CodeChanges | None = None
+    plans: tuple[Script, ...] = ()
+
+
+def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) -> Baseline:
+    """Loads the description that a cluster's folder was built from. Raises UserError if the manifest lacks it."""
+    manifest = open_built_folder(place).manifest
+    values = {"path": place, "version": manifest.version}
+    if manifest.stated is None:
+        raise make_user_error("review", "not_stated", **values)
+    view = load_recorded_description(manifest, targets)
+    if view is None:
+        raise make_user_error("review", "unknown_state", **values)
+    if hash_description(view) != manifest.digest and manifest.version == __version__:
+        raise make_user_error("review", "edited_manifest", **values)
+    plans = plan_node_scripts(view, targets.load(view.description.cluster.target))
+    files = {path.relative_to(place).as_posix(): path.read_bytes() for path in place.rglob("*") if path.is_file()}
+    code = _compare_scripts_with_fresh_build(manifest, files, plans, snippets)
+    return Baseline(escape_unprintable(str(place)), view, "folder", code, tuple(plans))
+
+
+def compare_scripts_with_git_revision(
+    view: View, outputs: Iterable[Path], revision: str, targets: Targets, snippets: Path | None
+) -> CodeChanges | None:
+    """Compares the scripts committed at a git revision with what this pvegen builds from their description.
+
+    `view` is the description at that revision. `outputs` are the folders in which to look for its build. Returns None
+    if none of them has one.
+    """
+    cluster = view.description.cluster.name
+    for place in (place for output in outputs for place in (output / cluster, output) if place.name == cluster):
+        try:
+            files = read_committed_folder(place, revision)
+        except (OSError, subprocess.TimeoutExpired) as error:
+            raise make_user_error("review", "unreadable_revision", what=f"{revision}:{place}", why=error) from error
+        try:
+            manifest = parse_manifest(textfile.decode_text(files[MANIFEST]))
+        except (KeyError, ValueError):
+            continue
+        # The committed build may be older than the committed description.
+        source = load_recorded_description(manifest, targets) or view
+        return _compare_scripts_with_fresh_build(
+            manifest, files, plan_node_scripts(source, targets.load(source.description.cluster.target)), snippets
+        )
+    return None
+
+
+def _compare_scripts_with_fresh_build(
+    manifest: Manifest, files: Mapping[str, bytes], plans: Iterable[Script], snippets: Path | None
+) -> CodeChanges:
+    """Compares the scripts of an earlier build with what this pvegen version renders from the same description.
+
+    Scripts that are stored only in split form are assembled first.
+    """
+    renderer, checksums = Renderer(snippets), manifest.digests
+    new = {f"{plan.node}.sh": renderer.render_script(plan).text for plan in plans}
+    contents = {name: files.get(name) or assemble_script(files, name.removesuffix(".sh")) for name in new}
+    old = {
+        name: textfile.normalize_text_bytes(data).decode(errors="replace") for name, data in contents.items() if data
+    }
+    differing = [name for name, text in new.items() if checksums.get(name) != hashlib.sha256(text.encode()).hexdigest()]
+    return CodeChanges(manifest.version, tuple(differing), compare_script_parts(old, new))
+
+
+def load_description_at_revision(path: str, revision: str, targets: Targets) -> LoadResult | None:
+    """Loads a description and its source files from a git revision, or returns None if the file did not exist there.
+
+    Raises UserError if the revision does not exist.
+    """
+    place = Path(path)
+    shown = _run_git_in_parent_folder(place, "show", "--end-of-options", f"{revision}:./{place.name}")
+    if shown.returncode == 0:
+        read_source = CommittedFolder(place.parent, revision).read_file
+        return load_description_text(f"{revision}:{path}", shown.stdout, targets, read_source)
+    if (
+        _run_git_in_parent_folder(
+            place, "rev-parse", "--verify", "-q", "--end-of-options", f"{revision}^{{tree}}"
+        ).returncode
+        == 0
+    ):
+        return None
+    why = shown.stderr.decode(errors="replace").strip().split("\n")[0]
+    raise make_user_error("review", "no_revision", what=f"{revision}:{path}", why=why)
+
+
+def _run_git_in_parent_folder(place: Path, *arguments: str) -> subprocess.CompletedProcess[bytes]:
+    """Runs git in the folder that contains a file. Raises UserError if git cannot be run."""
+    try:
+        return run_git(place.parent, *arguments)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise make_user_error("review", "no_git", why=error) from error

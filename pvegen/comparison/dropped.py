@@ -1,0 +1,125 @@
+"""Finds the objects that a new description no longer has, and decides what happens to each of them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pvegen.comparison.dropped_object import MEMBER, DroppedObject
+from pvegen.comparison.variants import copy_with_value
+from pvegen.describe.derivation.cluster_objects import (
+    is_excepted,
+    is_from_directory,
+    is_protected,
+    is_removed_if_undescribed,
+    list_cluster_objects,
+)
+from pvegen.describe.derivation.views import View
+from pvegen.describe.model.description import Description
+from pvegen.pve.collections import load_cluster_object_kinds
+from pvegen.pve.datacenter import NAMED_JOBS_SINCE
+from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
+from pvegen.pve.text import escape_non_ascii
+from pvegen.pve.versions import target_lacks_feature
+from pvegen.tables.declaration import load_declaration
+from pvegen.targets import get_builtin_targets
+
+
+def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
+    """Return the objects that only the old description has, in the order of their removal."""
+    kept = list_cluster_objects(new)
+    names = {one.name for one in kept}
+    # Unless permissions are exclusive, any apply revokes the other roles of a holder that keeps a role on the path.
+    needs_plan = "acl" in new.description.exclusive.tables
+    holders = {one.id.rpartition(":")[0] for one in kept if one.kind.name == "acl" and not needs_plan}
+    description = _keep_directories(old.description, new.description)
+    dropped = [
+        _decide_fate(one, new, description, names)
+        for one in list_cluster_objects(old)
+        if one.name not in names and not one.is_built_in and not _is_converted_by_upgrade(one, new)
+        if one.kind.name != "acl" or one.id.rpartition(":")[0] not in holders
+    ]
+    memberships = _list_dropped_memberships(old.description, description, dropped)
+    finders = [load_declaration(table).list_dropped for table in old.tables]
+    return [*memberships, *dropped, *(one for find in filter(None, finders) for one in find(old, new))]
+
+
+def decide_fate(one: ClusterObject, view: View) -> DroppedObject:
+    """Return what happens to an existing object that the description does not have."""
+    return _decide_fate(one, view, view.description, {other.name for other in list_cluster_objects(view)})
+
+
+def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
+    """Return whether the new target no longer has this kind of object, such as an HA group, which becomes a rule."""
+    collection = load_cluster_object_kinds().get(one.kind.table)
+    if collection is None or not collection.until[0]:
+        return False
+    return _lacks_feature(new, collection.since, collection.until[0])
+
+
+def _keep_directories(old: Description, new: Description) -> Description:
+    """Return the new description with the old realms added, because the next plan still finds their settings.
+
+    A dropped sync job or option protects the realm's accounts while it exists. Only `autocreate = false` ends that.
+    """
+    disabled = {realm.name for realm in new.realm if realm.autocreate is False}
+    realms = [copy_with_value(one, ("autocreate",), False) if one.name in disabled else one for one in old.realm]
+    merged: Description = copy_with_value(new, ("realm",), (*new.realm, *realms))
+    return merged
+
+
+def _list_dropped_memberships(
+    old: Description, new: Description, dropped: Sequence[DroppedObject]
+) -> Iterator[DroppedObject]:
+    """Yield the groups that remaining users no longer list, unless any apply takes them out."""
+    kinds, tables = load_removal_kinds(), new.exclusive.tables
+    old_groups = {user.name: user.groups or () for user in old.user}
+    removed = {one.name for one in dropped if one.fate == "removed"}
+    for user in (user for user in new.user if user.groups is None or "group" in tables):
+        kept = user.groups or ()
+        for name in (name for name in old_groups.get(user.name, ()) if name not in kept):
+            account, group = ClusterObject(kinds["user"], user.name), ClusterObject(kinds["group"], name)
+            member = f"{name}:{user.name}"
+            command = ("pveum", "usermod", user.name, "--groups", ",".join(kept))
+            found = DroppedObject(MEMBER, member, f"{MEMBER}/{escape_non_ascii(member)}", "stays", command)
+            if is_excepted(account, new) or is_excepted(group, new):
+                yield found._replace(fate="excepted")
+            elif group.name not in removed and (account.is_built_in or is_from_directory(group, new)):
+                yield found
+            elif "group" in tables:
+                yield found._replace(fate="removed")
+            else:
+                yield found._replace(exclusive_tables=(*tables, "group"))
+
+
+def _decide_fate(one: ClusterObject, new: View, description: Description, described: set[str]) -> DroppedObject:
+    found = DroppedObject(one.kind.name, one.id, one.name, "stays", one.removal_command)
+    if is_excepted(one, description):
+        return found._replace(fate="excepted")
+    undescribed = [other for other in (one, *_list_owners(one)) if other.name not in described]
+    if any(is_removed_if_undescribed(other, description) for other in undescribed):
+        return found._replace(fate="removed")
+    if one.kind.name == "backup" and _lacks_feature(new, NAMED_JOBS_SINCE):
+        return found._replace(command=())
+    if is_protected(one, description):
+        return found
+    return found._replace(exclusive_tables=(*description.exclusive.tables, one.kind.table))
+
+
+def _list_owners(one: ClusterObject) -> Iterator[ClusterObject]:
+    """Yield the objects whose removal also removes a token or a permission."""
+    kinds = load_removal_kinds()
+    if one.kind.name == "token":
+        yield ClusterObject(kinds["user"], one.id.rpartition("!")[0])
+    elif one.kind.name == "acl":
+        path, holder, role = one.id.split(":")
+        yield ClusterObject(kinds["role"], role)
+        table, _, name = path[1:].partition("/")
+        if table in ("storage", "pool") and name:
+            yield ClusterObject(kinds[table], name)
+        owner = ClusterObject(kinds[get_holder_kind(holder)], holder.removeprefix("@"))
+        yield from (owner, *_list_owners(owner))
+
+
+def _lacks_feature(view: View, since: str, gone: str = "") -> bool:
+    name, targets = view.description.cluster.target, get_builtin_targets()
+    return name in targets.list_names() and target_lacks_feature(targets.load(name), since, gone)

@@ -1,0 +1,28 @@
+"""Corrects the changed steps of nodes whose `nic` setting was added or removed."""
+
+from __future__ import annotations
+
+from pvegen.comparison.edit import ChangedStep, Edit
+from pvegen.compose import Script
+from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
+
+_NETWORK_STEPS = ("", "host", "address", "bridge", "mirror", "resolver")
+
+
+def correct_network_steps(edit: Edit, steps: list[ChangedStep]) -> list[ChangedStep]:
+    """Returns the steps, with those of such nodes replaced by the network steps that all edits together change.
+
+    The settings of the main bridge are added and removed together with `nic`, so their effect cannot be measured one at
+    a time.
+    """
+    if edit.kind != "changed" or edit.path[-1] not in ("nic", "nameservers", "search", *MAIN_BRIDGE_KEYS):
+        return steps
+    old, new = edit.old.scripts, edit.new.scripts
+    nodes = {one.node for one in steps if one.node in old and one.node in new}
+    nodes = {node for node in nodes if _has_address_step(old[node]) != _has_address_step(new[node])}
+    network = [one for one in edit.all_steps if one.node in nodes and one.step in _NETWORK_STEPS]
+    return [*(one for one in steps if one.node not in nodes), *network]
+
+
+def _has_address_step(script: Script) -> bool:
+    return any(step.name == "address" for step in script.steps)

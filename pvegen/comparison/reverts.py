@@ -1,0 +1,78 @@
+"""Detects when a description change returns a node's script to an earlier version, as `git revert` does.
+
+The same description always gives the same script. A node that has since run a newer script recognizes the old one, and
+refuses to run it without `--take-back` (see the shell function `need_newest`).
+"""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Collection, Iterator
+from pathlib import Path
+
+from pvegen.comparison.committed_folder import CommittedFolder
+from pvegen.comparison.compare import compare_clusters
+from pvegen.comparison.variants import list_leaf_keys
+from pvegen.compose import Script, plan_node_scripts
+from pvegen.describe.derivation.views import View
+from pvegen.describe.load import list_included_files, load_description_text
+from pvegen.describe.model.source_file import SourceFile
+from pvegen.output.manifest import hash_description
+from pvegen.support.git import run_git
+from pvegen.targets import Targets
+
+# How many commits of the description are searched.
+MAX_COMMITS = 20
+
+
+def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, targets: Targets) -> dict[str, str]:
+    """Finds the nodes whose new script is identical to an earlier, since replaced version in the git history.
+
+    Returns {node: commit of that version}, which is empty if the description is not in git. `nodes` are the nodes whose
+    scripts change. None selects the nodes of the latest committed change, which is already built.
+    """
+    target = targets.load(now.description.cluster.target)
+    history = [*_read_description_git_history(Path(path), now, targets)] if nodes is None or nodes else []
+    while history and hash_description(history[0][1]) == hash_description(now):
+        del history[0]
+    if len(history) < 2:
+        return {}
+    if nodes is None:
+        previous = history[0][1]
+        nodes = compare_clusters(previous, targets.load(previous.description.cluster.target), now, target).run
+    current = _plan_scripts_by_node(now, targets)
+    differed: set[str] = set()
+    reverted: dict[str, str] = {}
+    for commit, view in history:
+        earlier = _plan_scripts_by_node(view, targets)
+        # A node that was not described in between has left the cluster, and returns as a new installation.
+        for node in earlier.keys() & nodes:
+            if earlier[node] != current[node]:
+                differed.add(node)
+            elif node in differed:
+                reverted.setdefault(node, commit)
+    return {node: reverted[node] for node in nodes if node in reverted}
+
+
+def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
+    return {script.node: script for script in plan_node_scripts(view, targets.load(view.description.cluster.target))}
+
+
+def _read_description_git_history(path: Path, now: View, targets: Targets) -> Iterator[tuple[str, View]]:
+    """Yields (commit, description) for the valid committed versions of a description, newest first.
+
+    A commit also counts if it changes only an included file or a source file of the current description `now`.
+    """
+    sources = {leaf.value.path for leaf in list_leaf_keys(now.description) if isinstance(leaf.value, SourceFile)}
+    files = [path.name, *list_included_files(path), *sorted(sources)]
+    try:
+        log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", *files)
+        for commit in log.stdout.decode().split():
+            shown = run_git(path.parent, "show", f"{commit}:./{path.name}")
+            read_source = CommittedFolder(path.parent, commit).read_file
+            if shown.returncode == 0 and (
+                view := load_description_text(f"{commit}:{path}", shown.stdout, targets, read_source).view
+            ):
+                yield commit, view
+    except (OSError, subprocess.TimeoutExpired):
+        return

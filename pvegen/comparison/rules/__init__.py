@@ -1,0 +1,35 @@
+"""Decides the risk of an edit for each step that it changes.
+
+A step's usual risk is in its metadata. A key can declare another `risk`. Where the risk depends on the values, the
+table declares `assess_risk`. This package has those rules for [cluster] and [[node]].
+"""
+
+from __future__ import annotations
+
+from pvegen.comparison.edit import ChangedStep, Edit
+from pvegen.comparison.rules import cluster, nodes
+from pvegen.pve.immutable import is_immutable_setting
+from pvegen.tables import TABLES
+from pvegen.tables.declaration import load_declaration
+from pvegen.tables.keys import owns_path
+
+
+def assess_edit(edit: Edit) -> list[ChangedStep]:
+    """Returns the steps that an edit changes, with their risks. The innermost rule that gives an answer decides."""
+    rules = [load_declaration(table).assess_risk for table in TABLES if owns_path(table, edit.path)]
+    rules.append({"cluster": cluster.assess, "node": nodes.assess}.get(str(edit.path[0])))
+    for rule in filter(None, rules):
+        if (steps := rule(edit)) is not None:
+            return steps
+    return _assess_by_declaration(edit)
+
+
+def _assess_by_declaration(edit: Edit) -> list[ChangedStep]:
+    key = edit.list_keys()[0]
+    if edit.kind != "changed":
+        return edit.steps
+    if is_immutable_setting(edit.old.description, edit.path):
+        return edit.set_risk("remade", lambda step: step.risk in ("shared", "guests"))
+    if edit.now == key.default and key.is_unmanaged_if_omitted:
+        return edit.set_risk("left")
+    return edit.set_risk(key.risk, lambda step: step.risk != "harmless") if key.risk else edit.steps

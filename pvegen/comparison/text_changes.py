@@ -1,0 +1,71 @@
+"""Shows how a description changes the texts that it brings to the nodes: source files and file contents."""
+
+from __future__ import annotations
+
+import difflib
+import json
+from collections.abc import Mapping
+from typing import Any
+
+from pvegen.comparison.key_changes import KeyChange
+from pvegen.comparison.variants import list_leaf_keys
+from pvegen.describe.model.source_file import SourceFile
+from pvegen.tables.files.model import File
+
+
+def list_changed_lines(change: KeyChange) -> list[str]:
+    """Returns the hunks of a unified diff of the key's text, or of the texts in an added table."""
+    if change.table is not None:
+        values = [("", leaf.value) for leaf in list_leaf_keys(change.table) if _is_text(leaf.value, leaf.path[-1])]
+    elif change.path[::2] == ("file", "lines"):
+        return _diff_lines(_format_file_lines(change.was), _format_file_lines(change.now))
+    elif is_summarized(change.was) or is_summarized(change.now):
+        values = [(change.was, change.now)]
+    else:
+        values = []
+    lines = [line for was, now in values for line in _diff_lines(_split_lines(was), _split_lines(now))]
+    return lines + (_diff_lines([], _list_file_actions(change.table)) if isinstance(change.table, File) else [])
+
+
+def _list_file_actions(file: File) -> list[str]:
+    """Returns the keys of a [[file]] that a reviewer must see although they are no content, in TOML."""
+    names = [name for name in ("link", "absent", "validate", "run") if getattr(file, name)]
+    return _format_file_lines(file.lines) + [f"{name} = {_format_value(getattr(file, name))}" for name in names]
+
+
+def _format_file_lines(lines: Mapping[str, str] | None) -> list[str]:
+    return [f"lines.{_format_value(start)} = {_format_value(line)}" for start, line in (lines or {}).items()]
+
+
+def _format_value(value: Any) -> str:
+    return json.dumps(value, ensure_ascii=False)
+
+
+def is_summarized(value: Any) -> bool:
+    """Returns whether a value is too long for one line of a report: a source file, or a text of several lines."""
+    return isinstance(value, SourceFile) or (isinstance(value, str) and "\n" in value.rstrip("\n"))
+
+
+def summarize_value(value: Any) -> Any:
+    """Returns a value for one line of a report, in which a checksum stands for a long text."""
+    if not is_summarized(value):
+        return value
+    if isinstance(value, str):
+        value = SourceFile(f"{len(value.splitlines())} lines", value.encode())
+    return value.label
+
+
+def _is_text(value: Any, key: str | int) -> bool:
+    return is_summarized(value) or (key == "content" and isinstance(value, str))
+
+
+def _split_lines(value: SourceFile | str | None) -> list[str]:
+    """Returns the lines of a text. A binary file has none, and only its checksum is shown."""
+    data = value.data if isinstance(value, SourceFile) else (value or "").encode()
+    if not data or b"\0" in data:
+        return []
+    return data.decode("utf-8", "backslashreplace").removesuffix("\n").split("\n")
+
+
+def _diff_lines(old: list[str], new: list[str]) -> list[str]:
+    return list(difflib.unified_diff(old, new, lineterm=""))[2:]

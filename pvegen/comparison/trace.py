@@ -1,0 +1,296 @@
+"""Traces lines of a built script back to the step, template and settings that produced them.
+
+Settings are the keys of the cluster description, and the properties (facts) of the OS and Proxmox VE version. No source
+map is stored. Instead, the script is rendered again with a different value for each setting. A line depends on every
+setting that changes it.
+"""
+
+from __future__ import annotations
+
+import difflib
+import os
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pvegen.comparison import variants as vary
+from pvegen.comparison.variants import Leaf
+from pvegen.compose import plan_node_script_by_index
+from pvegen.describe.derivation.views import View, derive_cluster_settings
+from pvegen.describe.document.source import Path
+from pvegen.describe.model.description import Description
+from pvegen.messages import catalogue
+from pvegen.shell import library
+from pvegen.shell.layout import get_kind, is_shared_snippet
+from pvegen.shell.render import Renderer
+from pvegen.shell.snippets import SnippetError
+from pvegen.shell.source_marks import SourceLine, match_lines_to_template_positions
+from pvegen.targets import Target, Targets
+from pvegen.targets.validation import SHAPE
+
+_FUNCTION = re.compile(r"([a-z_][a-z0-9_]*)\(\) \{")
+
+
+class Influence(NamedTuple):
+    """A description key or OS property that affects some lines of a script.
+
+    `sets` is True if it determines the text of these lines, and False if it only determines whether they are present.
+    """
+
+    name: str
+    sets: bool
+    leaf: Leaf | None = None
+
+
+class Trace(NamedTuple):
+    """The origin of a range of lines in a built script.
+
+    - `step`, `title`, `why`: the enclosing step's name, title and purpose, or "" outside steps.
+    - `snippet`: the template file, relative to snippets/.
+    - `snippet_line`: the line in that file, or 0 if unknown.
+    - `function`: the enclosing shared shell function, or "".
+    - `keys`, `facts`: the description keys and OS properties that affect the lines. Those that determine the text come
+      first.
+    """
+
+    first: int
+    last: int
+    text: str
+    step: str
+    title: str
+    why: str
+    snippet: str
+    snippet_line: int
+    function: str
+    keys: list[Influence]
+    facts: list[Influence]
+
+
+class Tracer:
+    """Finds the templates and settings that produced given lines of one node's script.
+
+    It renders the script once for each altered setting, and reuses the results for all lines.
+    """
+
+    def __init__(self, view: View, index: int, target: Target, renderer: Renderer | None = None) -> None:
+        """Renders the script of the node at `index` in the description. Raises SnippetError."""
+        self._view, self._index, self._target = view, index, target
+        self._renderer = renderer or Renderer()
+        self._plan = plan_node_script_by_index(view, target, index)
+        self.script = self._renderer.render_script(self._plan)
+        self.lines = self.script.text.split("\n")
+        self._own = self._renderer.render_node_lines(self._plan)
+        self._printed: dict[str, dict[int, SourceLine]] = {}
+        self._effects: list[tuple[Influence, str, dict[int, bool]]] | None = None
+
+    def list_steps(self) -> list[str]:
+        """Returns the names of the script's steps, in order."""
+        return [step.name for step in self._plan.steps]
+
+    def find_step_lines(self, name: str) -> tuple[int, int]:
+        """Returns the first and last line number of a step in the built script. Raises KeyError for an unknown step."""
+        number = self.list_steps().index(name) if name in self.list_steps() else -1
+        if number < 0:
+            raise KeyError(name)
+        starts = [i for i, (_, snippet) in enumerate(self.script.origins) if get_kind(snippet) == "step"]
+        here = starts[number]
+        return self.script.origins[here][0], self.script.origins[here + 1][0] - 1
+
+    def trace_lines(self, first: int, last: int) -> Trace:
+        """Returns the origin of the lines from `first` to `last`, which must come from one snippet."""
+        snippet = self.script.find_snippet_for_line(first)
+        step = self._find_step_at_line(first) if get_kind(snippet) == "step" else ""
+        title, why = self._renderer.describe_step(self._plan, step) if step else ("", "")
+        printed_by, number = self._find_source_line(snippet, first) if first == last else (snippet, 0)
+        return Trace(
+            first,
+            last,
+            "\n".join(self.lines[first - 1 : last]),
+            step,
+            title,
+            why,
+            printed_by,
+            number,
+            self._find_function_at_line(first) if is_shared_snippet(snippet) else "",
+            self._find_settings_affecting_lines("key", first, last),
+            self._find_settings_affecting_lines("fact", first, last),
+        )
+
+    def _find_step_at_line(self, line: int) -> str:
+        """Returns the name of the step that contains a line."""
+        return next(
+            name for name in self.list_steps() if self.find_step_lines(name)[0] <= line <= self.find_step_lines(name)[1]
+        )
+
+    def _find_function_at_line(self, line: int) -> str:
+        """Returns the shared function that contains a line in its body or leading comment, or ""."""
+        for number in range(line, 0, -1):
+            if found := _FUNCTION.fullmatch(self.lines[number - 1]):
+                return found[1]
+            if self.lines[number - 1] == "}" and number < line:
+                break
+        for text in self.lines[line - 1 :]:
+            if found := _FUNCTION.fullmatch(text):
+                return found[1]
+            if not text.startswith("#"):
+                break
+        return ""
+
+    def _find_source_line(self, snippet: str, line: int) -> tuple[str, int]:
+        """Returns the template file and line number that produced a line of the built script.
+
+        The file may be one that another template includes. The line number is 0 if unknown. All lines of a multi-line
+        value are attributed to the template line that inserts the value.
+        """
+        if get_kind(snippet) == "library":
+            return snippet, library.find_source_line(snippet, self.lines, line - 1)
+        file = snippet if is_shared_snippet(snippet) else "script.sh"
+        if file not in self._printed:
+            self._printed[file] = self._map_source_lines(file)
+        found = self._printed[file].get(line)
+        return (found.snippet, found.number) if found else (snippet, 0)
+
+    def _map_source_lines(self, file: str) -> dict[int, SourceLine]:
+        """Maps line numbers of the script to template lines, for one shared file or for the node-specific code."""
+        if file == "script.sh":
+            last = len(self.lines) - 1
+            numbers = [*range(1, len(self._own) + 1), last]
+            texts = [*self._own, self.lines[last - 1]]
+        else:
+            start = next(first for first, snippet in self.script.origins if snippet == file)
+            end = next(first for first, _ in self.script.origins if first > start)
+            numbers = list(range(start, end))
+            texts = self.lines[start - 1 : end - 1]
+        try:
+            printed = self._renderer.render_with_source_positions(self._plan, file)
+        except SnippetError:  # a custom snippet processes its text in a way that breaks the marks
+            return {}
+        return dict(zip(numbers, match_lines_to_template_positions(texts, printed), strict=False))
+
+    def _find_settings_affecting_lines(self, kind: str, first: int, last: int) -> list[Influence]:
+        found: list[Influence] = []
+        if first > len(self._own):  # the runtime, and the last line
+            return found
+        for part, sort, changed in self._map_settings_to_script_lines():
+            touched = [sets for line, sets in changed.items() if first <= line <= last]
+            if sort == kind and touched:
+                found.append(part._replace(sets=any(touched)))
+        return sorted(found, key=lambda part: not part.sets)
+
+    def _map_settings_to_script_lines(self) -> list[tuple[Influence, str, dict[int, bool]]]:
+        """Determines which script lines each description key and OS property affects. The result is cached.
+
+        Each line number maps to True if the setting determines the line's text, and to False if only its presence.
+        """
+        if self._effects is None:
+            self._effects = [*self._map_description_keys_to_script_lines(), *self._map_os_properties_to_script_lines()]
+        return self._effects
+
+    def _map_description_keys_to_script_lines(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
+        description = self._view.description
+        for leaf in vary.list_leaf_keys(description):
+            if leaf.path == ("cluster", "target"):
+                named = Target("another", self._target.title, self._target.data)
+                renamed = vary.copy_with_value(description, leaf.path, "another")
+                variants: Iterator[tuple[Description, Target]] = iter([(renamed, named)])
+            elif self._can_affect_node(leaf):
+                variants = (
+                    (changed, self._target) for changed in vary.generate_description_variants(description, leaf)
+                )
+            else:
+                continue
+            yield (
+                Influence(format_key_path(leaf.path, description), False, leaf),
+                "key",
+                self._find_lines_changed_by_variants(variants),
+            )
+
+    def _can_affect_node(self, leaf: Leaf) -> bool:
+        """Returns whether a description key might affect this node's script. Unset keys of other nodes cannot."""
+        own = leaf.path[:1] != ("node",) or leaf.path[1] == self._index
+        return own or (leaf.value is not None and leaf.value != leaf.key.default)
+
+    def _map_os_properties_to_script_lines(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
+        description = self._view.description
+        named = Target(self._target.name, self._target.title + "x", self._target.data)
+        yield Influence("title", False), "fact", self._find_lines_changed_by_variants(iter([(description, named)]))
+        for section, keys in SHAPE.items():
+            for key in keys:
+                variants = (
+                    (description, changed) for changed in vary.generate_os_property_variants(self._target, section, key)
+                )
+                yield Influence(f"{section}.{key}", False), "fact", self._find_lines_changed_by_variants(variants)
+
+    def _find_lines_changed_by_variants(self, variants: Iterator[tuple[Description, Target]]) -> dict[int, bool]:
+        """Renders the node's script with each altered set of settings, and returns the lines that ever change."""
+        changed: dict[int, bool] = {}
+        for description, target in variants:
+            try:
+                made = self._renderer.render_node_lines(
+                    plan_node_script_by_index(derive_cluster_settings(description), target, self._index)
+                )
+            except (ValueError, KeyError, SnippetError):  # this variant is invalid
+                continue
+            for line, sets in _diff_header_and_body(self._own, made).items():
+                changed[line] = changed.get(line, False) or sets
+        return changed
+
+
+def format_settings_behind_lint_finding(
+    views: list[View], node: str, line: int, site: str | os.PathLike[str] | None, targets: Targets
+) -> str:
+    """Returns a note to append to a ShellCheck finding, naming the settings that produced the line, or "" if none."""
+    view = next(view for view in views if view.node(node))
+    index = next(one.index for one in view.nodes if one.name == node)
+    tracer = Tracer(view, index, targets.load(view.description.cluster.target), Renderer(site))
+    traced = tracer.trace_lines(line, line)
+    names = [part.name for part in (*traced.keys, *traced.facts) if part.sets]
+    return " " + catalogue.format_message("review", "finding", names=", ".join(names)) if names else ""
+
+
+def _diff_header_and_body(old: list[str], new: list[str]) -> dict[int, bool]:
+    """Returns the lines that differ between two versions of a script.
+
+    The header and the body are compared separately, because the header repeats values of the body.
+    """
+    a, b = (next((i for i, line in enumerate(lines) if line.startswith("node=")), 0) for lines in (old, new))
+    rest = find_differing_lines(old[a:], new[b:])
+    return find_differing_lines(old[:a], new[:b]) | {line + a: sets for line, sets in rest.items()}
+
+
+def find_differing_lines(old: list[str], new: list[str]) -> dict[int, bool]:
+    """Returns the numbers (from 1) of the lines in `old` that are changed or missing in `new`.
+
+    Each number maps to True if the line was replaced by exactly one other line, and otherwise to False.
+    """
+    start = 0
+    while start < min(len(old), len(new)) and old[start] == new[start]:
+        start += 1
+    end = 0
+    while end < min(len(old), len(new)) - start and old[-1 - end] == new[-1 - end]:
+        end += 1
+    middle, other = old[start : len(old) - end], new[start : len(new) - end]
+    found = {}
+    for tag, i1, i2, j1, j2 in difflib.SequenceMatcher(None, middle, other, autojunk=False).get_opcodes():
+        if tag in ("replace", "delete"):
+            found.update({start + i + 1: tag == "replace" and i2 - i1 == j2 - j1 for i in range(i1, i2)})
+    return found
+
+
+def format_key_path(path: Path, description: Description) -> str:
+    """Formats a key path for users, such as node[pve2].vlan[1].id.
+
+    Tables other than nodes, files and Ceph pools are numbered from 1.
+    """
+    words: list[str] = []
+    for i, part in enumerate(path):
+        if isinstance(part, int):
+            name = description.node[part].name if path[0] == "node" and i == 1 else str(part + 1)
+            if path[:i] == ("ceph", "pool"):
+                name = description.ceph.pool[part].name
+            if path[:i] == ("file",):
+                name = description.file[part].path
+            words[-1] += f"[{name}]"
+        else:
+            words.append(part)
+    return ".".join(words)

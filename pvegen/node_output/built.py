@@ -1,0 +1,38 @@
+"""Loads the build that receipts are compared with: its manifest and the digests of its scripts."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from pvegen.bundle import make_bundle_error
+from pvegen.bundle.contents import read_build_folder, read_manifest
+from pvegen.node_output.receipts.summary import Build
+from pvegen.output.manifest import MANIFEST
+
+_DIGEST = re.compile(rb"#!/bin/sh\ndigest='?([0-9a-f]{64})'?\n")
+
+
+def load_build(folder: Path) -> Build:
+    """Load a build folder. Raises Refused if its files were modified after the build."""
+    _, files = read_build_folder(folder)
+    manifest = read_manifest(str(folder), files)
+    digests = {}
+    for script in manifest.scripts:
+        found = _DIGEST.match(files[script.file])
+        if not found:
+            raise make_bundle_error("not_as_built", path=folder, file=script.file)
+        digests[script.node] = found[1].decode()
+    joins = {script.node: script.joins for script in manifest.scripts if script.joins}
+    return Build(manifest.cluster, [file.removesuffix(".sh") for file in manifest.order], digests, joins)
+
+
+def find_build(cluster: str) -> Build | None:
+    """Load the cluster's build from dist/, or return None if there is none."""
+    folder = get_build_folder(cluster)
+    return load_build(folder) if (folder / MANIFEST).is_file() else None
+
+
+def get_build_folder(cluster: str) -> Path:
+    """Return the folder to which `pvegen build` writes a cluster by default."""
+    return Path("dist") / cluster

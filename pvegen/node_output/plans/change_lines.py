@@ -1,0 +1,190 @@
+"""Writes a planned change as the commands and diffs that an administrator would use for it."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Iterator, Sequence
+from itertools import dropwhile, pairwise
+from typing import NamedTuple
+
+from pvegen.node_output.plans import plan_message
+from pvegen.node_output.plans.diffs import HIDDEN, HUNK, DiffLine, parse_diff
+from pvegen.node_output.plans.parser import Change
+
+COMMAND, COMMENT = "$", "#"
+CALLS = (
+    "add_node_to_storage",
+    "close_account",
+    "edit_kernel_cmdline",
+    "remove_empty_directory",
+    "remove_pool_record",
+    "restore_sysctl",
+    "set_arc_max",
+    "set_directory_attributes",
+    "set_sysctl",
+)
+"""The script's functions that a plan names in place of a command. Each has a message call_NAME."""
+_COMMAND_WORDS = ("run", "may-run", "call")
+_EXPLAINED_WORDS = ("disk", "grants", "member", "with")
+_EXPLAINED_MARKS = ("conditional", "irreversible", "unknown", "grants-access")
+# These details are shown together with the commands.
+_HEADING_WORDS = ("link", "mode", "owner", "down", "activate")
+_ATTRIBUTE_CHANGE = re.compile(r"(?:info )?\\ ((?:mode|owner) .*)")
+
+
+class Line(NamedTuple):
+    """One displayed line. `kind` is COMMAND, COMMENT, or the sign of a diff line. `remarks` follow as a comment."""
+
+    kind: str
+    text: str
+    remarks: tuple[str, ...] = ()
+
+
+def list_change_lines(change: Change, *, verbose: bool) -> tuple[Line, ...]:
+    """Return the lines that show a change. Only `verbose` adds the content of a removed file and a network's state.
+
+    A node does not compare titles with what it does, so a title appears only if a change has nothing else to show.
+    """
+    diff, details = parse_diff(change)
+    commands = list_commands(change)
+    if _writes_file(change):
+        validators = [line._replace(remarks=(plan_message("remark_validator"),)) for line in commands]
+        commands = [*validators, _format_file_command(change, details)]
+    elif not commands:
+        commands = [Line(COMMAND, _format_action(change, has_diff=bool(diff)))]
+    if is_file_removal(change) and not verbose:
+        diff = []
+    marks = tuple(map(_explain_mark, change.marks))
+    shows_state = verbose or not list_values(change, "run")
+    others = ", ".join(list_values(change, "down"))
+    return (
+        *(line._replace(remarks=tuple(dict.fromkeys((*line.remarks, *marks)))) for line in commands),
+        *([Line(COMMENT, plan_message("detail_down", names=others))] if others else []),
+        *(_list_value_lines(diff, commands) if change.kind == "object" else _list_diff_lines(diff)),
+        *(line for detail in details for line in _explain_detail(detail, shows_state=shows_state)),
+    )
+
+
+def list_commands(change: Change) -> list[Line]:
+    """Return the commands that a change runs. Enabling and starting a unit become one command."""
+    if list_values(change, "run") == [f"systemctl {verb} {shlex.quote(change.object)}" for verb in ("enable", "start")]:
+        return [Line(COMMAND, f"systemctl enable --now {shlex.quote(change.object)}")]
+    commands = []
+    for word, _, text in (line.partition(" ") for line in change.details):
+        if word in _COMMAND_WORDS:
+            remarks = (plan_message("mark_conditional"),) if word == "may-run" else ()
+            commands.append(Line(COMMAND, _format_call(text) if word == "call" else text, remarks))
+    return commands
+
+
+def list_values(change: Change, word: str) -> list[str]:
+    """Return the rest of each detail that starts with the word."""
+    return [line.removeprefix(f"{word} ") for line in change.details if line.startswith(f"{word} ")]
+
+
+def _writes_file(change: Change) -> bool:
+    """Return whether the script itself writes or removes the file, and not a command that it runs."""
+    has_diff = any(line.startswith(("-", "+")) for line in change.details)
+    return change.kind == "file" and bool(change.checksums or has_diff or not list_values(change, "run"))
+
+
+def is_file_removal(change: Change) -> bool:
+    """Return whether the change removes a file or a link."""
+    return change.kind == "file" and "after none" in change.checksums
+
+
+def _format_file_command(change: Change, details: Sequence[str]) -> Line:
+    # The shell expands "~USER", which starts the path of an account's keys.
+    path = change.object if re.fullmatch(r"~[\w./-]+", change.object) else shlex.quote(change.object)
+    if is_file_removal(change):
+        return Line(COMMAND, f"rm {path}")
+    if targets := list_values(change, "link"):
+        return Line(COMMAND, f"ln -sf {shlex.quote(targets[0])} {path}")
+    changed = [found[1] for found in map(_ATTRIBUTE_CHANGE.fullmatch, details) if found]
+    described = [line for line in details if line.startswith(("mode ", "owner "))]
+    key = "create" if "before none" in change.checksums else "edit"
+    return Line(COMMAND, plan_message(key, name=path), () if changed else tuple(described))
+
+
+def _format_action(change: Change, *, has_diff: bool) -> str:
+    """Return the first line of a change that has no command."""
+    if change.kind == "removal":
+        return plan_message("remove", name=change.object)
+    if change.kind == "network":
+        return plan_message("network_at_boot" if "activate reboot" in change.details else "network_now")
+    if has_diff or not change.title:
+        return plan_message("edit", name=change.object)
+    return change.title if change.title.startswith(f"{change.object}:") else f"{change.object}: {change.title}"
+
+
+def _format_call(call: str) -> str:
+    """Return what a function of the script does. A site's own function is shown like a command."""
+    function, *arguments = _split_words(call) or [""]
+    if function not in CALLS:
+        return call
+    first, second, third = [*map(shlex.quote, arguments), "", "", ""][:3]
+    return plan_message(f"call_{function}", first=first, second=second, third=third)
+
+
+def _split_words(command: str) -> list[str]:
+    """Return the words of a shell command, or none if its quotes are unbalanced, as after a hidden part."""
+    try:
+        return shlex.split(command)
+    except ValueError:
+        return []
+
+
+def _explain_mark(mark: str) -> str:
+    return plan_message(f"mark_{mark}") if mark in _EXPLAINED_MARKS else mark
+
+
+def _explain_detail(detail: str, *, shows_state: bool) -> Iterator[Line]:
+    """Yield the comment for a detail, unless another line shows it. An unknown detail is shown as it is."""
+    word, _, text = detail.partition(" ")
+    if word in ("info", "\\"):
+        yield Line(COMMENT, text.removeprefix("\\ "))
+    elif word in _EXPLAINED_WORDS or (word == "state" and shows_state):
+        yield Line(COMMENT, plan_message(f"detail_{word}", text=text))
+    elif word not in (*_COMMAND_WORDS, *_HEADING_WORDS, "state"):
+        yield Line(COMMENT, detail)
+
+
+def _list_value_lines(diff: Sequence[DiffLine], commands: Sequence[Line]) -> list[Line]:
+    """Return an object's old and new values, without the new ones that its commands show as options."""
+    words = [word for command in commands for word in _split_words(command.text)]
+    options = {f"{name[2:]}={value}" for name, value in pairwise(words) if name.startswith("--")}
+    shown = {line.text.partition("=")[0] for line in diff if line.sign == "+" and line.text in options}
+    lines = []
+    for line in diff:
+        if line.sign == "-" and line.text.partition("=")[0] in shown:
+            lines.append(Line(COMMENT, plan_message("detail_was", text=line.text)))
+        elif line.sign != "+" or line.text not in options:
+            lines.append(Line(line.sign, line.text))
+    return lines
+
+
+def _list_diff_lines(diff: Sequence[DiffLine]) -> list[Line]:
+    """Return the hunks of a diff, separated by "...", with the number of each hidden line."""
+    hunks: list[list[DiffLine]] = [[]]
+    for line in diff:
+        if line.sign == HUNK:
+            hunks.append([])
+        else:
+            hunks[-1].append(line)
+    lines = []
+    for hunk in filter(None, map(_trim_context, hunks)):
+        lines.append(Line(" ", "..."))
+        for line in hunk:
+            remarks = (plan_message("remark_line", number=line.number),) if line.number and HIDDEN in line.text else ()
+            lines.append(Line(line.sign, line.text.expandtabs(4), remarks))
+    return lines[1:]
+
+
+def _trim_context(hunk: list[DiffLine]) -> list[DiffLine]:
+    """Remove the context lines at both ends of a hunk that are empty or completely hidden."""
+
+    def is_useless(line: DiffLine) -> bool:
+        return line.sign == " " and line.text.strip("# \t") in ("", HIDDEN)
+
+    return list(dropwhile(is_useless, list(dropwhile(is_useless, hunk[::-1]))[::-1]))

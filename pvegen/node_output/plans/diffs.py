@@ -1,0 +1,56 @@
+"""Reads the diff of a planned change, and gives each line its number in the file."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple
+
+from pvegen.node_output.plans.parser import Change
+
+HIDDEN = "(hidden)"
+"""The text with which a node's filter replaces what may be a secret."""
+HUNK = "@"
+_HUNK_HEADER = re.compile(r"@@ -(\d{1,9})(?:,(\d{1,9}))? \+(\d{1,9})(?:,(\d{1,9}))? @@")
+
+
+class DiffLine(NamedTuple):
+    """One line of a diff.
+
+    - `position`: its index in the details of the change.
+    - `sign`: "-", "+", " " for context, or HUNK for the start of a hunk.
+    - `number`: its line number, for "+" in the new file and otherwise in the present one; 0 if the plan has none.
+    """
+
+    position: int
+    sign: str
+    text: str
+    number: int = 0
+
+
+def parse_diff(change: Change) -> tuple[list[DiffLine], list[str]]:
+    """Return the lines of the change's diff, and its other details. An object's old and new values are a diff too."""
+    header = _find_header(change)
+    diff, others = [], []
+    old = new = iter(range(0))
+    for position, line in enumerate(change.details):
+        # A plan has no trailing spaces, so an empty context line has lost its sign.
+        sign, text = line[:1] or " ", line[1:]
+        if position in header:
+            continue
+        if hunk := _HUNK_HEADER.fullmatch(line):
+            old_start, old_count, new_start, new_count = map(int, hunk.groups("1"))
+            old, new = iter(range(old_start, old_start + old_count)), iter(range(new_start, new_start + new_count))
+            diff.append(DiffLine(position, HUNK, ""))
+        elif sign in "-+ ":
+            old_number, new_number = (next(old, 0) if sign != "+" else 0), (next(new, 0) if sign != "-" else 0)
+            diff.append(DiffLine(position, sign, text, new_number if sign == "+" else old_number))
+        else:
+            others.append(line)
+    return diff, others
+
+
+def _find_header(change: Change) -> tuple[int, ...]:
+    """Return the positions of the two lines that repeat the file's name before its diff."""
+    start = next((index for index, line in enumerate(change.details) if line.startswith(("-", "+", "@"))), 0)
+    is_header = change.details[start : start + 2] == (f"--- {change.object}", f"+++ {change.object}")
+    return (start, start + 1) if is_header else ()

@@ -1,0 +1,77 @@
+"""Finds the planned changes that need a decision: they are irreversible, remove, interrupt or need a reboot."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pvegen.node_output.plans import plan_message
+from pvegen.node_output.plans.change_lines import is_file_removal, list_commands, list_values
+from pvegen.node_output.plans.diffs import parse_diff
+from pvegen.node_output.plans.parser import Change
+
+CATEGORIES = ("irreversible", "removes", "interrupts", "reboot", "warning")
+"""In the order of the summary. Each has a message effect_NAME."""
+_COMMAND_PATTERNS = {
+    "removes": re.compile(r"(rm|rmdir|gpasswd -d|usermod -e 1) .*"),
+    # The reload of sshd or pveproxy keeps their connections. Another unit may have no reload, and is then restarted.
+    "interrupts": re.compile(
+        r"systemctl (stop|restart|try-restart|reload-or-(try-)?restart(?! (sshd?|pveproxy)$)) .*"
+        r"|pvesh set (/cluster/sdn|/nodes/[^/ ]+/network)|ifreload .*"
+    ),
+    "reboot": re.compile(r"update-grub|(proxmox-boot|pve-efiboot)-tool refresh|update-initramfs .*|make_all_initrds"),
+}
+
+
+class Effect(NamedTuple):
+    """One item of the summary below a plan."""
+
+    category: str
+    text: str
+    is_conditional: bool = False
+
+
+def list_effects(change: Change) -> list[Effect]:
+    """Return the effects of a change that need a decision."""
+    return [Effect(category, text, "conditional" in change.marks) for category, text in _find_effects(change)]
+
+
+def _find_effects(change: Change) -> Iterator[tuple[str, str]]:
+    commands = [line.text for line in list_commands(change)]
+    if "grants-access" in change.marks:
+        yield "warning", plan_message("grants_access", name=change.object)
+    if change.kind == "removal":
+        yield "irreversible", plan_message("remove", name=change.object)
+        return
+    if change.kind == "network":
+        yield _describe_network_change(change)
+        return
+    if "irreversible" in change.marks:
+        yield "irreversible", commands.pop(0) if commands else change.object
+    yield from (("removes", name) for name in _list_removed(change))
+    for command in commands:
+        yield from ((category, command) for category, known in _COMMAND_PATTERNS.items() if known.fullmatch(command))
+
+
+def _describe_network_change(change: Change) -> tuple[str, str]:
+    if "activate reboot" in change.details:
+        return "reboot", plan_message("network_reboot")
+    if others := list_values(change, "down"):
+        return "interrupts", plan_message("network_interrupted_others", names=", ".join(others))
+    return "interrupts", plan_message("network_interrupted")
+
+
+def _list_removed(change: Change) -> list[str]:
+    """Return the files, packages, SSH keys and accounts that a change removes."""
+    diff, _ = parse_diff(change)
+    if is_file_removal(change):
+        return [change.object]
+    if (change.kind, change.object) == ("command", "apt-get"):
+        # An upgrade has a line with each sign.
+        signs = {line.text.partition(" ")[0]: line.sign for line in diff}
+        return [plan_message("package", name=name) for name, sign in signs.items() if sign == "-"]
+    is_key_removal = "authorized_keys" in change.object and {line.sign for line in diff} == {"-"}
+    if is_key_removal or (change.kind, change.object) == ("command", "close_account"):
+        return [change.title.rpartition(": ")[0] or change.object]
+    return []

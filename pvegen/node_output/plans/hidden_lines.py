@@ -1,0 +1,43 @@
+"""Finds the hidden lines of a plan's diffs that the node can read, and puts their text into a copy of the plan."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from pvegen.node_output.plans.diffs import HIDDEN, DiffLine, parse_diff
+from pvegen.node_output.plans.parser import SavedPlan
+
+
+def list_hidden_lines(plan: SavedPlan) -> dict[str, list[int]]:
+    """Return the numbers of the hidden lines, by path."""
+    numbers: dict[str, list[int]] = {}
+    for index, line in _find_hidden_lines(plan):
+        numbers.setdefault(plan.changes[index].object, []).append(line.number)
+    return numbers
+
+
+def insert_hidden_lines(plan: SavedPlan, texts: Mapping[tuple[str, int], str]) -> SavedPlan:
+    """Return the plan with these texts, by path and line number, in its changes. Its `content` does not get them."""
+    changes = list(plan.changes)
+    for index, line in _find_hidden_lines(plan):
+        change = changes[index]
+        text = texts.get((change.object, line.number))
+        if text is not None and text.startswith(line.text.partition(HIDDEN)[0]):
+            details = list(change.details)
+            details[line.position] = line.sign + text
+            changes[index] = change._replace(details=tuple(details))
+    return plan._replace(changes=tuple(changes))
+
+
+def _find_hidden_lines(plan: SavedPlan) -> Iterator[tuple[int, DiffLine]]:
+    """Yield each hidden line that is in a present file, with the index of its change.
+
+    The second change of a file starts from the result of the first, so its line numbers are not the present ones.
+    """
+    seen = set()
+    for index, change in enumerate(plan.changes):
+        if change.kind == "file" and change.object.startswith("/") and change.object not in seen:
+            seen.add(change.object)
+            for line in parse_diff(change)[0]:
+                if line.sign != "+" and line.number and HIDDEN in line.text:
+                    yield index, line

@@ -1,0 +1,111 @@
+"""Arranges the summary of plans for a reader: the steps in their order, the notes, and what needs a decision."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pvegen.node_output.plans import plan_message
+from pvegen.node_output.plans.change_lines import COMMAND, Line, list_change_lines
+from pvegen.node_output.plans.effects import CATEGORIES, Effect, list_effects
+from pvegen.node_output.plans.parser import SavedPlan
+from pvegen.node_output.plans.summary import PlanSummary, SharedText, group_nodes_by_text, merge_in_order
+from pvegen.remote.secret_kinds import convert_secret_commands
+
+MAX_NOTES = 3
+"""If a step has more notes, only their number is shown."""
+
+
+class StepSection(NamedTuple):
+    """The changes of one step on all nodes. A command that only some of them run starts with their names."""
+
+    nodes: list[str]
+    heading: str
+    lines: list[Line]
+
+
+def list_step_sections(summary: PlanSummary, *, verbose: bool) -> Iterator[StepSection]:
+    """Yield each step that has changes. A change that looks the same on several nodes is listed once."""
+    steps = {
+        plan.node: list(dict.fromkeys([*plan.step_titles, *(change.step for change in plan.changes)]))
+        for plan in summary.plans
+    }
+    for step, _ in merge_in_order(steps):
+        if plans := [plan for plan in summary.plans if any(change.step == step for change in plan.changes)]:
+            yield _make_step_section(step, plans, verbose=verbose)
+
+
+def _make_step_section(step: str, plans: list[SavedPlan], *, verbose: bool) -> StepSection:
+    changes = {
+        plan.node: [list_change_lines(change, verbose=verbose) for change in plan.changes if change.step == step]
+        for plan in plans
+    }
+    lines = []
+    for change_lines, nodes in merge_in_order(changes):
+        prefix = f"{', '.join(nodes)}: " if len(nodes) < len(plans) else ""
+        lines += [line._replace(text=prefix + line.text) if line.kind == COMMAND else line for line in change_lines]
+    titles = "; ".join(dict.fromkeys(plan.step_titles[step] for plan in plans if step in plan.step_titles))
+    return StepSection(list(changes), f"{step} ({titles})" if titles else step, lines)
+
+
+def list_text_sections(summary: PlanSummary, *, verbose: bool) -> list[tuple[str, list[SharedText]]]:
+    """Return the notes and the manual actions, each with its heading."""
+    sections = {
+        "notes": summary.notes if verbose else _shorten_notes(summary),
+        "manual_actions": _merge_shared_secrets(summary.manual_actions),
+    }
+    return [(plan_message(key), texts) for key, texts in sections.items() if texts]
+
+
+def _shorten_notes(summary: PlanSummary) -> list[SharedText]:
+    """Replace the notes of each step that has many by their number."""
+    by_step: dict[str, list[SharedText]] = {}
+    for note in summary.notes:
+        by_step.setdefault(note.text.partition(":")[0], []).append(note)
+    shortened = []
+    for step, notes in by_step.items():
+        nodes = [plan.node for plan in summary.plans if any(plan.node in note.nodes for note in notes)]
+        count = SharedText(plan_message("note_count", step=step, count=len(notes)), nodes)
+        shortened += [count] if len(notes) > MAX_NOTES else notes
+    return shortened
+
+
+def _merge_shared_secrets(texts: list[SharedText]) -> list[SharedText]:
+    """Merge the requests for a cluster-wide secret, which differ only in the script that sets it."""
+    merged: dict[str, SharedText] = {}
+    for text, nodes in texts:
+        key = convert_secret_commands(text, scopes=("cluster",))
+        merged.setdefault(key, SharedText(text, [])).nodes.extend(nodes)
+    return list(merged.values())
+
+
+def list_change_counts(summary: PlanSummary) -> list[SharedText]:
+    """Return the number of changes of the nodes that have any."""
+    return group_nodes_by_text((plan.node, _format_count(plan)) for plan in summary.plans if plan.changes)
+
+
+def _format_count(plan: SavedPlan) -> str:
+    conditional = sum("conditional" in change.marks for change in plan.changes)
+    definite = len(plan.changes) - conditional
+    text = plan_message("count_one" if definite == 1 else "count", count=definite)
+    return plan_message("count_conditional", text=text, count=conditional) if conditional else text
+
+
+def list_decisions(summary: PlanSummary) -> Iterator[tuple[str, list[SharedText]]]:
+    """Yield each category of effects that the plans have, with one text for each group of nodes."""
+    effects = merge_in_order({plan.node: _list_plan_effects(plan) for plan in summary.plans})
+    for category in CATEGORIES:
+        by_nodes: dict[tuple[str, ...], list[str]] = {}
+        for effect, nodes in effects:
+            if effect.category == category:
+                text = plan_message("effect_conditional", text=effect.text) if effect.is_conditional else effect.text
+                by_nodes.setdefault(tuple(nodes), []).append(text)
+        if by_nodes:
+            yield category, [SharedText("; ".join(texts), list(nodes)) for nodes, texts in by_nodes.items()]
+
+
+def _list_plan_effects(plan: SavedPlan) -> list[Effect]:
+    """Return each effect of a plan once. A conditional one is left out if it is also certain."""
+    effects = dict.fromkeys(effect for change in plan.changes for effect in list_effects(change))
+    distinct = [one for one in effects if not one.is_conditional or Effect(one.category, one.text) not in effects]
+    return [*distinct, *(Effect("warning", text) for text in dict.fromkeys(plan.warnings))]

@@ -1,0 +1,63 @@
+"""Formats the summary of receipts as JSON."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from typing import Any
+
+from pvegen.node_output.receipts import text_report
+from pvegen.node_output.receipts.summary import Build, Remark, Summary
+from pvegen.node_output.receipts.wording import refine_advice
+
+
+def format_summary_json(summary: Summary, built: Build | None) -> str:
+    """Return the cluster's status as one JSON object.
+
+    Times are Unix timestamps. The fields `as_built`, `build` and each node's `receipt` are null if unknown.
+    """
+    nodes = [{"node": node, "receipt": _serialize_receipt(summary, node, built)} for node in summary.nodes]
+    document = {
+        "cluster": summary.cluster,
+        "complete": summary.complete,
+        "nodes": nodes,
+        "contradictions": _serialize_remarks(summary.inconsistencies),
+        "next": _serialize_next_actions(summary),
+        "left_out": _serialize_remarks(summary.ignored),
+    }
+    return json.dumps(document, indent=2)
+
+
+def _serialize_receipt(summary: Summary, node: str, built: Build | None) -> dict[str, Any] | None:
+    receipt = summary.latest.get(node)
+    if receipt is None:
+        return None
+    expected = built.digests.get(node) if built else None
+    past_build = summary.past_builds.get(node)
+    keys = (
+        "digest", "call", "part", "status", "bail", "script", "pvegen", "target", "pve", "kernel", "began", "ended",
+        "every", "steps", "failures", "names", "reach", "clocks", "members", "quorate",
+    )  # fmt: skip
+    known = {"as_built": expected and expected == receipt.script, "build": past_build and past_build._asdict()}
+    return {"file": receipt.source, **known, **{key: getattr(receipt, key) for key in keys}}
+
+
+def _serialize_next_actions(summary: Summary) -> list[dict[str, Any]]:
+    """Return the next actions. `code` is the node's general state, and `advice` names the text for its cause."""
+    return [
+        {
+            "code": remark.code,
+            "advice": advice.code,
+            "text": text_report.format_report_message(advice),
+            **remark.facts,
+            **advice.facts,
+        }
+        for remark in summary.next_actions
+        for advice in refine_advice([remark], summary, ())
+    ]
+
+
+def _serialize_remarks(remarks: Sequence[Remark]) -> list[dict[str, Any]]:
+    return [
+        {"code": remark.code, "text": text_report.format_report_message(remark), **remark.facts} for remark in remarks
+    ]

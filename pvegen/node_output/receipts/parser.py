@@ -1,0 +1,251 @@
+"""Parses a receipt. The input is untrusted: it may be truncated, modified, or not a receipt at all."""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+import re
+from collections.abc import Sized
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from pvegen.node_output.digest import compute_short_digest
+from pvegen.pve.removal import ACCESS_KINDS
+from pvegen.support import textfile
+
+# In bytes. A real receipt has at most about 70,000.
+MAX_SIZE = 1 << 20
+_HEAD = "pvegen-receipt 1"
+_WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9._:-]{0,127}")
+_OFFSET = re.compile(r"-?[0-9]{1,8}")
+_STATES = ("ok", "waits", "failed", "accepted")
+# It follows "# TODO" in a test point.
+_REMOVAL_MARKER = "by plan"
+_CHANGE_MARKER = "ok - changed: "
+_MAX_VALUE_LENGTH = 400
+# The limit for each kind of repeated line. A cluster has at most about 32 nodes.
+_MAX_ENTRIES = 100
+
+
+class BrokenReceipt(Exception):
+    """A node's result file (receipt) is invalid. `reason` names the error message in the [receipts] table."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(reason)
+        self.reason = reason
+
+
+@dataclass
+class Receipt:
+    """The results of one run of a node script.
+
+    - `source`: the file that they were read from.
+    - `began`, `ended`: Unix timestamps.
+    - `every`: the interval of the node's scheduled check in seconds, or 0.
+    - `steps`: "ok", "waits", "failed" or "accepted" for each step.
+    - `failures`: the text of each failed check.
+    - `manual`: actions left to the administrator, such as entering a password.
+    - `removals`: the undescribed objects that only a plan can remove.
+    - `remaining_access`: the accounts and keys that are not described, but still work.
+    - `deleted_access`: the users, tokens and permissions that an earlier script described, and that still give access.
+    - `leftovers`: the other objects that only the previous script described, and that stay.
+    - `missing_secrets`: the names of the secrets that the manual actions ask for. Since pvegen 0.6.0.
+    - `changed_steps`: the steps in which the run has changed something.
+    - `message_ids`: the message ID of each failure or manual action that has one, by its text. Since pvegen 0.5.0.
+    - `names`: the address to which each other node's name resolves.
+    - `reach`: whether each other node answered.
+    - `clocks`: the seconds by which each other node's clock is ahead.
+    - `members`: which cluster members were online, or None outside a cluster.
+    """
+
+    source: str
+    cluster: str
+    node: str
+    call: str
+    status: int
+    script: str
+    digest: str
+    pvegen: str = ""
+    target: str = ""
+    pve: str = ""
+    kernel: str = ""
+    part: str = ""
+    bail: str = ""
+    began: int = 0
+    ended: int = 0
+    every: int = 0
+    planned: list[str] = field(default_factory=list)
+    steps: dict[str, str] = field(default_factory=dict)
+    failures: list[str] = field(default_factory=list)
+    manual: list[str] = field(default_factory=list)
+    removals: list[str] = field(default_factory=list)
+    remaining_access: list[str] = field(default_factory=list)
+    deleted_access: list[str] = field(default_factory=list)
+    leftovers: list[str] = field(default_factory=list)
+    missing_secrets: list[str] = field(default_factory=list)
+    changed_steps: set[str] = field(default_factory=set)
+    message_ids: dict[str, str] = field(default_factory=dict)
+    names: dict[str, str] = field(default_factory=dict)
+    reach: dict[str, bool] = field(default_factory=dict)
+    clocks: dict[str, float] = field(default_factory=dict)
+    members: dict[str, bool] | None = None
+    member_of: str = ""
+    quorate: bool = False
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the run has failed. An apply that ends with 2 has finished, but has left access in place."""
+        return self.status != 0 and (self.call, self.status) != ("apply", 2)
+
+    @property
+    def complete(self) -> bool:
+        """Whether all steps of the script have run and found the node as described."""
+        done = all(self.steps.get(step) in ("ok", "accepted") for step in self.planned if step != "host")
+        return self.status == 0 and not self.part and bool(self.planned) and done
+
+    def has_passed(self, step: str) -> bool:
+        """Return whether a run with --only has succeeded. A step that has nothing to check reports no result."""
+        return self.status == 0 and self.steps.get(step, "ok") in ("ok", "accepted")
+
+
+def load_receipt(path: Path) -> Receipt:
+    """Read and parse a receipt file. Raises BrokenReceipt, or OSError if the file cannot be read."""
+    with path.open("rb") as stream:
+        data = stream.read(MAX_SIZE + 1)
+    if len(data) > MAX_SIZE:
+        raise BrokenReceipt("too_large")
+    return parse_receipt(str(path), data)
+
+
+def parse_receipt(source: str, data: bytes) -> Receipt:
+    """Parse the bytes of a receipt. For any invalid input, it raises only BrokenReceipt."""
+    # A mail program or an editor may have changed the line endings.
+    data = (
+        b"\n".join(line.rstrip(b" \t\r") for line in textfile.normalize_text_bytes(data).strip().split(b"\n")) + b"\n"
+    )
+    if not data.startswith(b"pvegen-receipt "):
+        raise BrokenReceipt("foreign")
+    if not data.startswith(_HEAD.encode() + b"\n"):
+        raise BrokenReceipt("newer")
+    body, _, last = data[:-1].rpartition(b"\n")
+    digest = compute_short_digest(body + b"\n")
+    if not last.startswith(b"digest "):
+        raise BrokenReceipt("cut")
+    if last != f"digest {digest}".encode():
+        raise BrokenReceipt("changed")
+    lines = [line.partition(" ")[::2] for line in body.decode("utf-8", "replace").split("\n")[1:]]
+    return _build_receipt(source, digest, lines)
+
+
+def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Receipt:
+    first: dict[str, str] = {}
+    for key, value in lines:
+        first.setdefault(key, value[:_MAX_VALUE_LENGTH])
+    for key in ("cluster", "node", "call", "script"):
+        if not _WORD.fullmatch(first.get(key, "")):
+            raise BrokenReceipt("incomplete")
+    if first["call"] not in ("check", "apply", "verify") or not re.fullmatch(r"[0-9]{1,3}", first.get("status", "")):
+        raise BrokenReceipt("incomplete")
+    receipt = Receipt(
+        source,
+        first["cluster"],
+        first["node"],
+        first["call"],
+        int(first["status"]),
+        first["script"],
+        digest,
+        began=_parse_seconds(first.get("began", "")),
+        ended=_parse_seconds(first.get("ended", "")),
+        every=_parse_seconds(first.get("watch", "")),
+        planned=[step for step in first.get("steps", "").split() if _WORD.fullmatch(step)],
+    )
+    for key in ("pvegen", "target", "pve", "kernel", "part", "bail"):
+        setattr(receipt, key, first.get(key, "").strip())
+    before, message_id, has_changed = 0, "", False
+    for key, value in lines:
+        if key == "point":
+            has_changed |= value.startswith(_CHANGE_MARKER)
+            _parse_test_point(receipt, value, message_id)
+        else:
+            _parse_repeatable_receipt_field(receipt, key, value)
+        message_id = value if key == "id" and _WORD.fullmatch(value) else ""
+        if key == "step":
+            # Findings that the administrator has accepted are not failures.
+            if value.endswith(" accepted"):
+                del receipt.failures[before:]
+            if has_changed and (step := value.partition(" ")[0]) in receipt.steps:
+                receipt.changed_steps.add(step)
+            before, has_changed = len(receipt.failures), False
+    return receipt
+
+
+def _parse_seconds(text: str) -> int:
+    found = re.match(r"([0-9]{1,11})( |$)", text)
+    return int(found[1]) if found else 0
+
+
+def _parse_test_point(receipt: Receipt, value: str, message_id: str) -> None:
+    """Store a "point" line that is a failure, a manual action or a removal. `message_id` is from the line before it."""
+    if not value.startswith("not ok") or len(receipt.failures) + len(receipt.manual) >= _MAX_ENTRIES:
+        return
+    what, _, todo = value.removeprefix("not ok - ")[:_MAX_VALUE_LENGTH].partition(" # TODO ")
+    what = re.sub(r"\\([\\#])", r"\1", what)
+    if not todo.startswith(_REMOVAL_MARKER):
+        text = f"{what}: {todo}" if todo else what
+        (receipt.manual if todo else receipt.failures).append(text)
+        if message_id:
+            receipt.message_ids[text] = message_id
+    elif len(receipt.removals) < _MAX_ENTRIES:
+        receipt.removals.append(what)
+
+
+def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> None:
+    """Store a key-value line whose key may occur many times in a receipt. Unknown and malformed lines are ignored."""
+    words = value.split(maxsplit=20)
+    access = receipt.deleted_access if value.partition("/")[0] in ACCESS_KINDS else receipt.remaining_access
+    counts: dict[str, Sized] = {
+        "step": receipt.steps, "name": receipt.names, "reach": receipt.reach, "clock": receipt.clocks,
+        "access": access, "secret": receipt.missing_secrets, "stays": receipt.leftovers,
+    }  # fmt: skip
+    if len(counts.get(key, ())) >= _MAX_ENTRIES:
+        return
+    if key == "step" and len(words) == 2 and _WORD.fullmatch(words[0]) and words[1] in _STATES:
+        receipt.steps[words[0]] = words[1]
+    elif key == "name" and len(words) > 1 and _is_ip_address(words[0]):
+        receipt.names.update((word, words[0]) for word in words[1:] if _WORD.fullmatch(word) and "." not in word)
+    elif key == "reach" and len(words) == 3 and _WORD.fullmatch(words[0]):
+        receipt.reach[words[0]] = words[2] == "answers"
+    elif key == "clock" and len(words) == 2 and _WORD.fullmatch(words[0]) and _OFFSET.fullmatch(words[1]):
+        receipt.clocks[words[0]] = int(words[1]) / 1000
+    elif key == "access" and words:
+        access.append(value[:_MAX_VALUE_LENGTH])
+    elif key == "stays" and words:
+        receipt.leftovers.append(value[:_MAX_VALUE_LENGTH])
+    elif key == "secret" and words:
+        receipt.missing_secrets.append(value[:_MAX_VALUE_LENGTH])
+    elif key == "members":
+        _parse_cluster_members(receipt, value)
+
+
+def _is_ip_address(text: str) -> bool:
+    try:
+        ipaddress.ip_address(text)
+    except ValueError:
+        return False
+    return True
+
+
+def _parse_cluster_members(receipt: Receipt, text: str) -> None:
+    """Parse the JSON of /etc/pve/.members, and store the cluster members in the receipt. Malformed JSON is ignored."""
+    try:
+        found: Any = json.loads(text)
+        cluster = found.get("cluster")
+        nodes = found.get("nodelist") or {}
+        if not isinstance(cluster, dict):
+            return
+        online = {str(name)[:128]: node.get("online") == 1 for name, node in nodes.items()}
+        receipt.member_of, receipt.quorate = str(cluster.get("name", ""))[:128], cluster.get("quorate") == 1
+        receipt.members = dict([(name, up) for name, up in online.items() if _WORD.fullmatch(name)][:_MAX_ENTRIES])
+    except (ValueError, AttributeError, TypeError, RecursionError):
+        return

@@ -1,0 +1,372 @@
+"""Combines the receipts of one cluster: the latest of each node, inconsistencies between them, and the next actions."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import time
+from collections.abc import Callable, Mapping, Sequence
+from typing import NamedTuple
+
+from pvegen.node_output.receipts.history import PastBuild
+from pvegen.node_output.receipts.parser import Receipt
+from pvegen.node_output.receipts.tasks import ROOT_KEY
+from pvegen.pve.removal import parse_access_object
+
+# Tolerances in seconds: between a node's clock and the workstation's, and between the clocks of two nodes.
+_WORKSTATION_CLOCK_TOLERANCE = 300
+_NODE_CLOCK_TOLERANCE = 5.0
+# A scheduled check is never reported as overdue before two days have passed.
+_MIN_OVERDUE_AGE = 172800
+# A test point that needs a manual action contains the command for it. The words around the command do not matter.
+_MANUAL_COMMAND = re.compile(r"\bsh \S+\.sh (?=secret |apply --only )")
+ACCESS_REMOVAL = "next_access"
+
+
+class Build(NamedTuple):
+    """The scripts that were built locally for a cluster.
+
+    - `order`: the nodes, in the order in which their scripts run.
+    - `digests`: the checksum of each node's script.
+    - `joins`: the cluster member through which each node joins.
+    - `edited_description`: the description's file, if it is known to have changed since the build.
+    """
+
+    cluster: str
+    order: list[str]
+    digests: dict[str, str]
+    joins: dict[str, str]
+    edited_description: str = ""
+
+
+class Remark(NamedTuple):
+    """One line of the cluster status report, stored as a message name and the values for its placeholders."""
+
+    code: str
+    facts: dict[str, str]
+
+
+class Summary(NamedTuple):
+    """The state of a cluster, according to the result files (receipts) of its nodes.
+
+    - `latest`: the latest receipt of each node.
+    - `steps`: the steps, which are the rows of the status table.
+    - `ignored`: the files and checksums that were not used, with the reason.
+    - `past_builds`: the script version that a node ran, if it is not the local one and Git knows it.
+    - `ages`: the age of the receipt in seconds, for nodes with a scheduled check.
+    """
+
+    cluster: str
+    nodes: list[str]
+    latest: dict[str, Receipt]
+    steps: list[str]
+    inconsistencies: list[Remark]
+    next_actions: list[Remark]
+    ignored: list[Remark]
+    complete: bool
+    past_builds: Mapping[str, PastBuild]
+    ages: Mapping[str, float]
+
+
+def summarize_receipts(
+    receipts: Sequence[Receipt],
+    built: Build | None,
+    now: float | None = None,
+    ignored: Sequence[Remark] = (),
+    find_past_build: Callable[[Receipt], PastBuild | None] = lambda receipt: None,
+) -> Summary:
+    """Combine the result files (receipts) of one cluster's nodes into a status summary.
+
+    - `built`: the local build. Without it, the cluster is never reported as complete.
+    - `now`: the workstation's time.
+    - `ignored`: the inputs that the caller has already rejected.
+    - `find_past_build`: called for each receipt that comes from a script other than the local one.
+    """
+    now = time.time() if now is None else now
+    latest = _pick_latest_receipts(receipts)
+    named = [name for receipt in latest.values() for name in (*receipt.reach, *(receipt.members or ()))]
+    known = built.order if built else [*latest, *named]
+    nodes = list(dict.fromkeys([*known, *sorted(latest)]))
+    steps = list(dict.fromkeys(step for receipt in latest.values() for step in ["requirements", *receipt.planned]))
+    others = {node: receipt for node, receipt in latest.items() if _has_run_different_script(receipt, built)}
+    past_builds = {node: found for node, receipt in others.items() if (found := find_past_build(receipt))}
+    inconsistencies = [
+        *_check_script_versions(latest, built, list(others), past_builds),
+        *_check_nodes_missing_from_description(latest, built),
+        *_check_pve_versions(latest),
+    ]
+    inconsistencies += [
+        *_check_name_resolution(latest),
+        *_check_membership(latest, nodes),
+        *_check_reachability(latest),
+        *_check_clocks(latest, built, now),
+    ]
+    todo = _merge_duplicate_actions(
+        [remark for node in nodes for remark in _list_next_actions(node, latest, built, past_builds)]
+    )
+    todo += _list_access_removals(latest)
+    ages = {node: max(0, now - receipt.ended) for node, receipt in latest.items() if receipt.every}
+    todo += [
+        _make_report_message("next_late", node=node, age=format_age(age))
+        for node, age in ages.items()
+        if is_check_overdue(latest[node], age)
+    ]
+    if built is None:
+        todo.append(_make_report_message("not_built", cluster=receipts[0].cluster))
+    elif built.edited_description:
+        todo.append(_make_report_message("stale_build", file=built.edited_description))
+    steps = [step for step in steps if step != "host"]
+    ignored = [*ignored, *_report_superseded_receipts(receipts, latest)]
+    return Summary(
+        receipts[0].cluster,
+        nodes,
+        latest,
+        steps,
+        inconsistencies,
+        todo,
+        ignored,
+        not (inconsistencies or todo),
+        past_builds,
+        ages,
+    )
+
+
+def is_check_overdue(receipt: Receipt, age: float) -> bool:
+    """Return whether the node's next scheduled check is overdue, given the age of its receipt in seconds."""
+    return age >= max(2 * receipt.every, _MIN_OVERDUE_AGE)
+
+
+def format_age(seconds: float) -> str:
+    """Format seconds as a short text such as "3 h", using the largest unit in which the number is at least 2."""
+    for length, unit in ((86400, "d"), (3600, "h"), (60, "min")):
+        if seconds >= 2 * length:
+            return f"{seconds // length:.0f} {unit}"
+    return f"{seconds:.0f} s"
+
+
+def _pick_latest_receipts(receipts: Sequence[Receipt]) -> dict[str, Receipt]:
+    """Return the latest receipt of each node."""
+    found: dict[str, Receipt] = {}
+    for receipt in sorted(receipts, key=lambda r: (r.ended, r.call == "verify")):
+        found[receipt.node] = receipt
+    return {node: found[node] for node in sorted(found)}
+
+
+def _report_superseded_receipts(receipts: Sequence[Receipt], latest: Mapping[str, Receipt]) -> list[Remark]:
+    """Return a remark for each receipt that is a duplicate, or older than another one of the same node."""
+    remarks = []
+    for receipt in receipts:
+        kept = latest[receipt.node]
+        if receipt is not kept:
+            text = "twice" if receipt.digest == kept.digest else "earlier"
+            facts = {"path": receipt.source, "node": receipt.node, "call": receipt.call, "kept": kept.source}
+            remarks.append(Remark(text, facts))
+    return remarks
+
+
+def _has_run_different_script(receipt: Receipt, built: Build | None) -> bool:
+    """Return whether the node ran a script other than the one in the local build."""
+    return built is not None and receipt.script != built.digests.get(receipt.node, receipt.script)
+
+
+def _check_script_versions(
+    latest: Mapping[str, Receipt], built: Build | None, others: Sequence[str], past_builds: Mapping[str, PastBuild]
+) -> list[Remark]:
+    """Report nodes that ran a different script than the locally built one.
+
+    If nothing is built locally, report whether the nodes' scripts come from different pvegen versions.
+    """
+    if built is None:
+        versions = {receipt.pvegen for receipt in latest.values()}
+        return [_make_node_mismatch_warning("pvegens", _group_nodes_by(latest, "pvegen"))] if len(versions) > 1 else []
+    remarks = [_make_script_version_warning(f"ran_{found.age}", node, found) for node, found in past_builds.items()]
+    unknown = [node for node in others if node not in past_builds]
+    return remarks + ([_make_report_message("another", nodes=", ".join(unknown))] if unknown else [])
+
+
+def _make_script_version_warning(text: str, node: str, found: PastBuild) -> Remark:
+    return _make_report_message(text, node=node, commit=found.commit, date=found.date)
+
+
+def _check_nodes_missing_from_description(latest: Mapping[str, Receipt], built: Build | None) -> list[Remark]:
+    undescribed = [node for node in latest if built and node not in built.digests]
+    return [_make_report_message("not_described", nodes=", ".join(undescribed))] if undescribed else []
+
+
+def _check_pve_versions(latest: Mapping[str, Receipt]) -> list[Remark]:
+    found = {receipt.pve for receipt in latest.values() if receipt.pve}
+    return [_make_node_mismatch_warning("versions", _group_nodes_by(latest, "pve"))] if len(found) > 1 else []
+
+
+def _group_nodes_by(latest: Mapping[str, Receipt], key: str) -> dict[str, list[str]]:
+    """Group the node names by the value of one receipt field."""
+    found: dict[str, list[str]] = {}
+    for node, receipt in latest.items():
+        if value := getattr(receipt, key):
+            found.setdefault(value, []).append(node)
+    return found
+
+
+def _make_node_mismatch_warning(text: str, by: Mapping[str, Sequence[str]], **facts: str) -> Remark:
+    groups = "; ".join(f"{value} ({', '.join(nodes)})" for value, nodes in sorted(by.items()))
+    return _make_report_message(text, said=groups, **facts)
+
+
+def _check_name_resolution(latest: Mapping[str, Receipt]) -> list[Remark]:
+    """Report node names that resolve to different addresses on different nodes."""
+    remarks = []
+    for name in sorted({name for receipt in latest.values() for name in receipt.names} & set(latest)):
+        by: dict[str, list[str]] = {}
+        for node, receipt in latest.items():
+            if name in receipt.names:
+                by.setdefault(receipt.names[name], []).append(node)
+        if len(by) > 1:
+            remarks.append(_make_node_mismatch_warning("names", by, name=name))
+    return remarks
+
+
+def _check_membership(latest: Mapping[str, Receipt], nodes: Sequence[str]) -> list[Remark]:
+    """Report problems in the cluster membership as each node saw it.
+
+    A node's member list may lack nodes that joined after its script ran.
+    """
+    remarks = []
+    in_cluster = {node: receipt for node, receipt in latest.items() if receipt.members is not None}
+    for node, receipt in in_cluster.items():
+        members = receipt.members or {}
+        if receipt.member_of != receipt.cluster:
+            remarks.append(
+                _make_report_message("other_cluster", node=node, found=receipt.member_of, cluster=receipt.cluster)
+            )
+        if not receipt.quorate:
+            remarks.append(_make_report_message("no_quorum", node=node))
+        before = [other for other in nodes if other in in_cluster and in_cluster[other].ended <= receipt.ended]
+        missing = [other for other in before if other not in members]
+        if missing:
+            remarks.append(_make_report_message("unknown_members", node=node, missing=", ".join(missing)))
+        if down := [other for other, up in members.items() if not up]:
+            remarks.append(_make_report_message("down", node=node, down=", ".join(down)))
+        if foreign := [other for other in members if other not in nodes]:
+            remarks.append(_make_report_message("foreign_members", node=node, foreign=", ".join(foreign)))
+    return remarks
+
+
+def _check_reachability(latest: Mapping[str, Receipt]) -> list[Remark]:
+    """Report nodes that neither answer a ping nor are online in the cluster. A firewall may drop pings alone."""
+    by: dict[str, list[str]] = {}
+    for node, receipt in latest.items():
+        for other, answers in receipt.reach.items():
+            if not answers and not (receipt.members or {}).get(other):
+                by.setdefault(other, []).append(node)
+    return [_make_report_message("silent", node=other, nodes=", ".join(nodes)) for other, nodes in sorted(by.items())]
+
+
+def _check_clocks(latest: Mapping[str, Receipt], built: Build | None, now: float) -> list[Remark]:
+    """Report nodes whose clocks differ, and implausible timestamps in their results.
+
+    A run is implausible if it lies in the future, ends before it starts, or joins a cluster before that was created.
+    """
+    remarks = [
+        _make_report_message("clock_ahead", node=node)
+        for node, receipt in latest.items()
+        if receipt.ended > now + _WORKSTATION_CLOCK_TOLERANCE
+    ]
+    remarks += [
+        _make_report_message("clock_back", node=node)
+        for node, receipt in latest.items()
+        if receipt.ended < receipt.began
+    ]
+    for node, receipt in latest.items():
+        for other, ahead in receipt.clocks.items():
+            if abs(ahead) > _NODE_CLOCK_TOLERANCE:
+                text = "clock_other_ahead" if ahead > 0 else "clock_other_behind"
+                remarks.append(_make_report_message(text, node=node, other=other, seconds=f"{abs(ahead):.0f}"))
+    for node, member in (built.joins if built else {}).items():
+        if node in latest and member in latest and latest[node].members is not None and latest[member].members is None:
+            remarks.append(_make_report_message("joined_before", node=node, member=member))
+    return remarks
+
+
+def _list_next_actions(
+    node: str, latest: Mapping[str, Receipt], built: Build | None, past_builds: Mapping[str, PastBuild]
+) -> list[Remark]:
+    """Return what the administrator should do next on one node, if anything."""
+    receipt = latest.get(node)
+    if receipt is None:
+        return [_make_report_message("next_run", node=node)]
+    if node in past_builds and past_builds[node].age != "older":
+        return [_make_script_version_warning(f"next_{past_builds[node].age}", node, past_builds[node])]
+    if _has_run_different_script(receipt, built):
+        return [_make_report_message("next_again", node=node)]
+    if receipt.call == "check" and receipt.status != 78:
+        return [_make_report_message("next_apply" if receipt.status else "next_prove", node=node)]
+    if (
+        receipt.has_failed
+        and receipt.failures
+        and not receipt.bail
+        and _are_failures_awaiting_manual_action(receipt.failures, latest)
+    ):
+        # A failure without a command is reported by the node whose receipt has the command.
+        return [
+            _make_report_message("next_typed", node=node, what=what)
+            for what in receipt.failures
+            if _MANUAL_COMMAND.search(what)
+        ]
+    if receipt.has_failed:
+        why = receipt.bail or (receipt.failures[0] if receipt.failures else f"status {receipt.status}")
+        text = "next_unsound" if receipt.call == "verify" else "next_mend"
+        return [_make_report_message(text, node=node, why=why, call=receipt.call)]
+    if receipt.call != "check" and (receipt.manual or receipt.removals):
+        remarks = [_make_report_message("next_typed", node=node, what=what) for what in receipt.manual]
+        if receipt.removals:
+            # A node that has just joined reports the root keys that it has brought, but the first node removes them.
+            is_shared = all(name.startswith(ROOT_KEY) for name in receipt.removals)
+            remover = built.order[0] if built and is_shared else node
+            remarks.append(_make_report_message("next_removals", node=remover, objects=", ".join(receipt.removals)))
+        return remarks
+    if not receipt.complete:
+        return [_make_report_message("next_whole", node=node, call=receipt.call)]
+    return [_make_report_message("next_verify", node=node)] if receipt.call == "apply" else []
+
+
+def _list_access_removals(latest: Mapping[str, Receipt]) -> list[Remark]:
+    """Return the command that removes each deleted object which still gives access, unless a plan removes it."""
+    names = [name for receipt in latest.values() for name in receipt.deleted_access if name not in receipt.removals]
+    return [
+        _make_report_message(ACCESS_REMOVAL, name=one.name, command=shlex.join(one.removal_command))
+        for one in map(parse_access_object, dict.fromkeys(names))
+        if one
+    ]
+
+
+def _are_failures_awaiting_manual_action(failures: Sequence[str], latest: Mapping[str, Receipt]) -> bool:
+    """Return whether all of a node's failed checks are only waiting for the administrator to act, on any node.
+
+    For example, the cluster firewall is off on all nodes, but is enabled and confirmed on only one.
+    """
+    waiting = {
+        _get_failure_subject(what)
+        for receipt in latest.values()
+        for what in receipt.failures
+        if _MANUAL_COMMAND.search(what)
+    }
+    return all(_get_failure_subject(what) in waiting for what in failures)
+
+
+def _get_failure_subject(failure: str) -> str:
+    """Return the object that a failure is about: the text before the first colon."""
+    return failure.partition(": ")[0]
+
+
+def _merge_duplicate_actions(remarks: list[Remark]) -> list[Remark]:
+    """Report each manual action once. A missing password, for example, is seen by every node but entered on one."""
+    found: dict[tuple[str, str], Remark] = {}
+    for number, remark in enumerate(remarks):
+        what = _MANUAL_COMMAND.sub("", remark.facts["what"]) if remark.code == "next_typed" else str(number)
+        what = repr(remark.facts) if remark.code == "next_removals" else what
+        found.setdefault((remark.code, what), remark)
+    return list(found.values())
+
+
+def _make_report_message(text: str, **facts: str) -> Remark:
+    return Remark(text, facts)

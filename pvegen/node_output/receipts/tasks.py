@@ -1,0 +1,50 @@
+"""Recognizes the findings that `apply` cannot resolve, so that the advice names the command that does."""
+
+from __future__ import annotations
+
+from pvegen.node_output.receipts.parser import Receipt
+
+# Keys of script messages. Receipts from before 0.5.0 have no IDs, and get the general advice.
+PENDING_REBOOT = "kernel.reboot"
+OTHER_RELEASE = "upgrade.other_release"
+OLDER_SCRIPT = "need.newest"
+OTHER_BUILD = ("build.other", "build.unrecorded")
+ROOT_KEY = "root-key/"
+"""The start of the name of a root key, in plans and receipts."""
+
+
+def is_waiting_for_upgrade(receipt: Receipt) -> bool:
+    """Return whether the script refused because an upgrade has left the node on another release."""
+    return OTHER_RELEASE in map(receipt.message_ids.get, receipt.failures)
+
+
+def would_revert_changes(receipt: Receipt) -> bool:
+    """Return whether the script refused because it is older than the last one applied."""
+    is_refused = receipt.call != "verify" and is_of_other_build(receipt)
+    return is_refused or OLDER_SCRIPT in map(receipt.message_ids.get, receipt.failures)
+
+
+def is_of_other_build(receipt: Receipt) -> bool:
+    """Return whether the script found that the cluster has applied another build last."""
+    return any(receipt.message_ids.get(text) in OTHER_BUILD for text in receipt.failures)
+
+
+def list_reboot_findings(receipt: Receipt) -> list[str]:
+    """Return the failures and tasks that report a pending reboot."""
+    return [text for text in (*receipt.failures, *receipt.manual) if receipt.message_ids.get(text) == PENDING_REBOOT]
+
+
+def needs_only_reboot(receipt: Receipt) -> bool:
+    """Return whether a pending reboot is the node's only failure or task."""
+    findings = [*receipt.failures, *receipt.manual]
+    return bool(findings) and not receipt.bail and findings == list_reboot_findings(receipt)
+
+
+def has_only_manual_tasks(receipt: Receipt) -> bool:
+    """Return whether a check found tasks for the administrator, and nothing that apply would change."""
+    return bool(receipt.manual) and all(": by hand" in task for task in receipt.manual)
+
+
+def list_offline_members(receipt: Receipt) -> list[str]:
+    """Return the cluster members that the node saw as offline."""
+    return [name for name, is_online in (receipt.members or {}).items() if not is_online]

@@ -1,0 +1,173 @@
+"""Formats the summary of receipts for a terminal. Control characters in text from nodes are escaped."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Collection, Iterator, Sequence
+from functools import partial
+from typing import NamedTuple
+
+from pvegen.messages import catalogue
+from pvegen.node_output.receipts.parser import Receipt
+from pvegen.node_output.receipts.summary import Build, Remark, Summary, format_age, is_check_overdue
+from pvegen.node_output.receipts.wording import merge_shared_remarks, refine_advice
+from pvegen.support.wrapping import get_terminal_width, wrap_for_terminal, wrap_line
+
+_PIPE_WIDTH = 78
+# A larger cluster is split into several tables.
+NODES_PER_TABLE = 6
+_MAX_CELL_WIDTH = 20
+_MAX_VALUE_LENGTH = 2000
+LISTS = (("contradictions", "inconsistencies"), ("todo", "next_actions"), ("left_out", "ignored"))
+"""The message key of each list's title, and the field of Summary that holds the list."""
+# The actions of `pvegen run` whose last line has the command for a remark.
+_ADVISED_BY_RUN = {
+    **dict.fromkeys(("next_apply", "next_prove", "next_verify", "next_removals"), ("check", "apply")),
+    **dict.fromkeys(("next_reboot", "next_upgrade"), ("check", "apply", "verify")),
+}
+
+
+class RemoteRun(NamedTuple):
+    """The `pvegen run` that has fetched the receipts.
+
+    - `convert`: replaces the commands for a node with those for the workstation.
+    - `unreachable`: the nodes to which it could not log in.
+    """
+
+    call: str
+    convert: Callable[[str], str]
+    unreachable: Collection[str] = ()
+
+
+def load_receipt_messages() -> dict[str, str]:
+    """Return the message templates for the output of `pvegen receipts`."""
+    return catalogue.load_catalogue().get_message_section("receipts")
+
+
+def format_report_message(remark: Remark, run: RemoteRun | None = None) -> str:
+    """Format one line of the cluster status report. Values are truncated, and control characters are escaped.
+
+    With `run`, advice refers to `pvegen run`. The result is "" if that command prints the same advice itself.
+    """
+    facts = {name: catalogue.escape_unprintable(fact[:_MAX_VALUE_LENGTH]) for name, fact in remark.facts.items()}
+    messages, code = load_receipt_messages(), remark.code.removesuffix("_shared")
+    text = messages[remark.code]
+    if run is None:
+        return text.format(**facts)
+    if code not in _ADVISED_BY_RUN or run.call in _ADVISED_BY_RUN[code]:
+        text = messages.get(f"{code}_over_ssh", text)
+    else:
+        text = messages[f"{code}_status"]
+    return run.convert(text.format(**facts))
+
+
+def format_remarks(remarks: Sequence[Remark], summary: Summary, run: RemoteRun | None = None) -> list[str]:
+    """Return the items of one list of the report. The advice fits the cause, and a shared remark appears once."""
+    refined = refine_advice(remarks, summary, run.unreachable if run else ())
+    texts = [format_report_message(remark, run) for remark in merge_shared_remarks(refined, load_receipt_messages())]
+    return [text for text in texts if text]
+
+
+def format_summary_text(summary: Summary, built: Build | None, run: RemoteRun | None = None) -> str:
+    """Return the cluster's status as text: tables, inconsistencies, next actions, ignored files and overall result.
+
+    After `pvegen run` check and apply, "not complete" is omitted, because only verify can decide that.
+    """
+    messages = load_receipt_messages()
+    lines = format_status_tables(summary, built)
+    for title, name in LISTS:
+        if remarks := format_remarks(getattr(summary, name), summary, run):
+            lines += [messages[title], *(line for remark in remarks for line in _format_list_item(remark)), ""]
+    if summary.complete or run is None or run.call in ("verify", "status"):
+        lines.append(wrap_for_terminal(format_verdict(summary)))
+    return "\n".join(lines)
+
+
+def format_status_tables(summary: Summary, built: Build | None) -> list[str]:
+    """Return the lines of the title and of the tables, each followed by a blank line."""
+    lines = [load_receipt_messages()["title"].format(cluster=summary.cluster), ""]
+    for start in range(0, len(summary.nodes), NODES_PER_TABLE):
+        rows = list_table_rows(summary, built, summary.nodes[start : start + NODES_PER_TABLE])
+        lines += [*_format_text_table(rows), ""]
+    return lines
+
+
+def format_verdict(summary: Summary) -> str:
+    """Return the last line of the status report, which says whether the cluster is completely set up."""
+    return load_receipt_messages()["complete" if summary.complete else "not_complete"].format(cluster=summary.cluster)
+
+
+def _format_list_item(line: str) -> list[str]:
+    return wrap_line(line, get_terminal_width() or _PIPE_WIDTH, "  - ", "    ")
+
+
+def list_table_rows(summary: Summary, built: Build | None, nodes: Sequence[str]) -> Iterator[list[str]]:
+    """Yield the header and the rows of the cluster status table. Each row has a label and one cell per node."""
+    messages = load_receipt_messages()
+    yield [messages["node"], *nodes]
+    yield [messages["run"], *(_format_cell(summary, node, lambda r: r.call) for node in nodes)]
+    yield [messages["ended"], *(_format_cell(summary, node, lambda r: _format_timestamp(r.ended)) for node in nodes)]
+    if summary.ages:
+        yield [
+            messages["age"],
+            *(_format_cell(summary, node, partial(_format_time_since_last_check, summary)) for node in nodes),
+        ]
+    yield [messages["script"], *(_format_build_status(summary, built, node) for node in nodes)]
+    yield ["Proxmox VE", *(_format_cell(summary, node, lambda r: r.pve or "-") for node in nodes)]
+    for step in summary.steps:
+        yield [step, *(_format_cell(summary, node, partial(_format_step_state, step)) for node in nodes)]
+    yield [messages["quorum"], *(_format_cell(summary, node, _format_quorum) for node in nodes)]
+    yield [messages["digest"], *(_format_cell(summary, node, lambda r: r.digest[:11] + "...") for node in nodes)]
+
+
+def _format_cell(summary: Summary, node: str, format_value: Callable[[Receipt], str]) -> str:
+    receipt = summary.latest.get(node)
+    return catalogue.escape_unprintable(format_value(receipt))[:_MAX_CELL_WIDTH] if receipt else "?"
+
+
+def _format_time_since_last_check(summary: Summary, receipt: Receipt) -> str:
+    """Return the time since the node's latest scheduled check, or "-" if it has none."""
+    age = summary.ages.get(receipt.node)
+    if age is None:
+        return "-"
+    return (
+        load_receipt_messages()["late"].format(age=format_age(age))
+        if is_check_overdue(receipt, age)
+        else format_age(age)
+    )
+
+
+def _format_step_state(step: str, receipt: Receipt) -> str:
+    return load_receipt_messages()[f"state_{receipt.steps[step]}"] if step in receipt.steps else "-"
+
+
+def _format_quorum(receipt: Receipt) -> str:
+    if receipt.members is None:
+        return "-"
+    return load_receipt_messages()["yes" if receipt.quorate else "no"]
+
+
+def _format_build_status(summary: Summary, built: Build | None, node: str) -> str:
+    receipt = summary.latest.get(node)
+    if receipt is None or built is None or node not in built.digests:
+        return "?"
+    if receipt.script == built.digests[node]:
+        return load_receipt_messages()["current"]
+    return load_receipt_messages()[
+        f"build_{summary.past_builds[node].age}" if node in summary.past_builds else "build_another"
+    ]
+
+
+def _format_timestamp(seconds: int) -> str:
+    try:
+        return time.strftime("%Y-%m-%d %H:%MZ", time.gmtime(seconds))
+    except (ValueError, OverflowError, OSError):
+        return "?"
+
+
+def _format_text_table(cells: Iterator[list[str]]) -> list[str]:
+    all_rows = list(cells)
+    widths = [max(len(row[column]) for row in all_rows) for column in range(len(all_rows[0]))]
+    padded = [[f"{cell:<{width}}" for cell, width in zip(row, widths, strict=True)] for row in all_rows]
+    lines = ["  ".join(row).rstrip() for row in padded]
+    return [lines[0], "  ".join("-" * width for width in widths), *lines[1:]]
