@@ -108,7 +108,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         "peers": " ".join(n.host for n in view.nodes if n.index != node.index and n.host),
         "nameservers": [] if main.kind == EXISTING else list(view.description.network.nameservers),
     }
-    if values["nameservers"] and manager == "ifupdown2":
+    if values["nameservers"]:
         values |= {"search": " ".join(view.description.network.search), "domain": view.description.cluster.domain}
     if manager == "etcnet":
         domain = view.description.cluster.domain

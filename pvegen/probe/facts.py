@@ -168,7 +168,7 @@ def _decode_line(line: bytes) -> str:
 
 _SINGLE = (
     "user", "node", "pve", "timezone", "domain", "trust", "user-key", "known-as", "described-as", "tells",
-    "name-servers", "on-loopback",
+    "name-servers", "search-domains", "on-loopback",
 )  # fmt: skip
 
 

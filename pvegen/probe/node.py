@@ -75,6 +75,9 @@ def _import_dns_servers(facts: Facts, made: ImportedNode, configured: dict[str, 
         made.add_note((), "other_servers", key="dns-nameservers", values=" ".join(servers))
         return
     made.table |= {"nameservers": servers} if servers else {}
+    if "search-domains" in facts.one and not {*search} <= {*facts.one["search-domains"].split()}:
+        made.add_note((), "other_search", values=" ".join(search))
+        return
     made.table |= {"search": search} if search else {}
 
 

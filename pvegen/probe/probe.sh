@@ -156,9 +156,10 @@ print_etcnet_files() {
         ROUTES=$(ip -4 route show 2>/dev/null) awk "$awk_common$awk_probe$awk_etcnet"
 }
 
-# print_resolver: prints the DNS servers in /etc/resolv.conf, which may differ from those in the network files.
+# print_resolver: prints the DNS settings in /etc/resolv.conf, which may differ from those in the network files.
 print_resolver() {
     fact name-servers "$(awk '$1 == "nameserver" { printf "%s ", $2 }' /etc/resolv.conf 2>/dev/null)"
+    fact search-domains "$(sed -n -E 's/^(search|domain)[[:blank:]]+//p' /etc/resolv.conf 2>/dev/null | tail -n 1)"
 }
 
 # print_names: prints the entries of /etc/hosts, the domain, and the address that the node name resolves to.

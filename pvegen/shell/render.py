@@ -16,6 +16,7 @@ import jinja2
 from pvegen import __version__
 from pvegen.compose import Script, Step
 from pvegen.describe.model.description import Limits
+from pvegen.pve.defaults import format_defaults
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.pve.options import list_options_that_keep_volumes
 from pvegen.pve.units import NEEDED_UNITS
@@ -165,6 +166,7 @@ class Renderer:
             "awk": awk.quote_awk_program,
             "safe_storage_options": " ".join(list_options_that_keep_volumes()),
             "harmless_options": "\n".join(format_harmless_options(load_declaration()["files"])),
+            "option_defaults": "\n".join(format_defaults()),
         }
         environment.filters |= {
             "string": quote.quote_string,

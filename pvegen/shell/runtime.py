@@ -31,6 +31,7 @@ _MAKERS = (
     "quote.py", "call_graph.py", "render.py", "runtime.py", "snippets.py", "steps.py",
     "awk.py", "layout.py", "call_comments.py", "library.py",
     "../describe/model/description.py", "../pve/harmless.py", "../pve/harmless.toml", "../pve/units.py",
+    "../pve/defaults.py", "../pve/defaults.toml",
 )  # fmt: skip
 # The order of the runtime's files matters only for these: its first file, and the first one of each section.
 _HEADER = "engine/header.runtime.sh"

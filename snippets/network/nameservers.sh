@@ -12,6 +12,23 @@ uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
 }
 
+# expect_search_domains DOMAINS: reports a manual task unless /etc/resolv.conf has these search domains. The DNS dialog
+# keeps only the first one (update_etc_resolv_conf in PVE::INotify), and apply does not edit a generated file.
+expect_search_domains() {
+    if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
+    actual=''
+    leave_to_people {{ check("net.search", domains=v("$1")) }} {{ m("net.search_task") }} {{ m("net.search_do") }} \
+        uses_search_domains "$1"
+}
+
+# uses_search_domains DOMAINS: returns whether the last "search" or "domain" line of /etc/resolv.conf has them all.
+uses_search_domains() {
+    awk -v domains="$1" '
+        /^(search|domain)[ \t]/ { $1 = ""; found = tolower($0) " "; gsub(/[.] /, " ", found) }
+        END { for (i = split(tolower(domains), domain, " "); i > 0; i--) if (!index(found, " " domain[i] " ")) exit 1 }
+    ' "$(existing /etc/resolv.conf)"
+}
+
 # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one.
 prepare_resolvconf_for() {
     if has_resolvconf; then takes_nameservers "$@"; fi

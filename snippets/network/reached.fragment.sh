@@ -5,3 +5,6 @@
 {% for server in nameservers %}
     expect_nameserver {{ server }}
 {% endfor %}
+{% if nameservers and search %}
+    expect_search_domains {{ search | string }}
+{% endif %}

@@ -20,10 +20,14 @@ want_resolv_conf() {
 }
 
 # want_resolv_conf_without_resolvconf SERVERS SEARCH DOMAIN: writes the DNS servers to /etc/resolv.conf, unless the node
-# has resolvconf. A file that has them all and that we have never written is left unchanged.
+# has resolvconf. A file that has them all and that we have never written is left unchanged, unless it lacks a search
+# domain and no program generates it.
 want_resolv_conf_without_resolvconf() {
+    if has_resolvconf; then return 0; fi
     # shellcheck disable=SC2086 # split into words
-    if has_resolvconf || { [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; }; then return 0; fi
+    if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; then
+        if uses_search_domains "$2" || [ -n "$(print_resolver_generator)" ]; then return 0; fi
+    fi
     on_change ''
     want_resolv_conf "$@"
 }

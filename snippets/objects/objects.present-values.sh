@@ -3,6 +3,9 @@
 # Each line is "FILE OPTION,OPTION... [FORM]". Any other option, or a value of another form, may hold a credential.
 harmless_options={{ harmless_options | lines }}
 
+# The meaning of missing options. Each line is "FILE OPTION VALUE", or "FILE OPTION+ PARTS" for a property string.
+option_defaults={{ option_defaults | lines }}
+
 # shellcheck disable=SC2016 # awk text
 awk_harmless={{ awk("shared/harmless") }}
 # shellcheck disable=SC2016 # awk text
@@ -11,15 +14,20 @@ awk_present_values={{ awk("objects/present_values") }}
 # list_present_values OBJECT: prints "shown|hidden KEY VALUE" for each option of the object. Only a value that is marked
 # as shown may appear in output, a log or a plan.
 list_present_values() {
+    set_object_file "$1"
+    cluster_values "$1" | declared=$harmless_options awk -v File="$object_file" "$awk_harmless$awk_present_values"
+}
+
+# set_object_file OBJECT: sets $object_file to the file in /etc/pve whose declarations apply to the object.
+set_object_file() {
     case $1 in
-        storage/*) set -- "$1" storage.cfg ;;
-        realm/*) set -- "$1" domains.cfg ;;
-        job/* | sync/* | cron/*) set -- "$1" jobs.cfg ;;
-        options) set -- "$1" datacenter.cfg ;;
-        *.cfg/*) set -- "$1" "${1%%.cfg/*}.cfg" ;;
-        *) set -- "$1" user.cfg ;;
+        storage/*) object_file=storage.cfg ;;
+        realm/*) object_file=domains.cfg ;;
+        job/* | sync/* | cron/*) object_file=jobs.cfg ;;
+        options) object_file=datacenter.cfg ;;
+        *.cfg/*) object_file=${1%%.cfg/*}.cfg ;;
+        *) object_file=user.cfg ;;
     esac
-    cluster_values "$1" | declared=$harmless_options awk -v File="$2" "$awk_harmless$awk_present_values"
 }
 
 # list_default_values OBJECT: prints "default KEY VALUE" for each option that a built-in object has while it is missing

@@ -7,8 +7,9 @@ thing_is() {
     thing_there='' other_is=''
     if [ -n "${is_planning:-}" ]; then thing_words=$(printf '%s\n' "$@"); fi
     if [ "${thing_create:-}" = "${thing_change:-}" ]; then thing_there=yes; fi
+    set_object_file "$thing"
     thing_differs=$({ list_present_values "$thing"; list_default_values "$thing"; } | perl -e '
-        my ($there, $always, @words) = @ARGV;
+        my ($there, $always, $file, $defaults, @words) = @ARGV;
         my (%has, %is_hidden, %wants, @lacks, @options);
         for (<STDIN>) {
             my ($mark, $key, $value) = /^(\S+) (\S+) (.*)/ or next;
@@ -21,11 +22,7 @@ thing_is() {
         }
         my ($type) = @{$has{type} || []};
         $there ||= $type;
-        # Default values (schemas of PVE::VZDump::Common, HA::Resources, Auth::*, Status::*).
-        my %usual = (state => "started", "username-claim" => "sub", mode => ($type || "") eq "vzdump" && "snapshot",
-            map { $_ => 1 } qw(enabled failback max_restart max_relocate case-sensitive timeout),
-            qw(verify-certificate otel-verify-ssl auto-rebalance));
-        @usual{qw(affinity bgp-mode)} = qw(positive auto);
+        my %usual = $defaults =~ /^\Q$file\E (\S+) (.*)/mg;
         # The web interface stores the migration network with the address of a node, as in 10.0.0.11/24.
         sub mask_network {
             my ($address, $prefix) = $_[0] =~ m{^network=(.+)/(\d+)$} or return $_[0];
@@ -48,6 +45,8 @@ thing_is() {
 
         # An option with several values is repeated.
         for (@words) { push @{$wants{$1}}, $2 if /^(.+?)=(.*)/ }
+        # The backup dialog replaces the notification mode "auto" by its effect (send_notification in PVE::VZDump).
+        my $auto_mode = ($wants{mailto} || $has{mailto} || [])->[0] ? "legacy-sendmail" : "notification-system";
         my ($whole) = grep { $_ eq "whole" } @words;
         my %described = map { /^([^+?:=]+)/ => 1 } @words;
         for (@words) {
@@ -64,9 +63,13 @@ thing_is() {
             my $holds = $how eq "?" || evened(split /\n/, $actual || 0) eq evened(@$wanted);
             $holds = $actual eq $value if $key =~ /^(comment|.*name|description|notes-template|maxfiles|.*_dn|filter)$/;
             $holds = $has{$key} && join("\n", sort split /\n/, $actual) eq join("\n", sort @$wanted) if $how eq ":";
+            $holds ||= $actual eq $auto_mode if "$key=$value" eq "notification-mode=auto";
+            # A dialog moves the expiry to the start of its day, in the time zone of the browser. 0 means never.
+            $holds ||= $actual > 0 && $actual < $value && $value - $actual < 86400 if $key eq "expire";
             if ($how eq "+") {
                 my @parts = split /,/, $value;
-                my %there = map { even_part($_) => 1 } split /,/, $actual;
+                my @omitted = grep { /^([^=]*=)/ && $actual !~ /(?:^|,)\s*\Q$1/ } split /,/, $usual{"$key+"};
+                my %there = map { even_part($_) => 1 } @omitted, split /,/, $actual;
                 my %named = map { /^([^=]*)/ => 1 } @parts, "keep-all";
                 $holds = !grep { !$there{even_part($_)} } @parts;
                 # These options require a type.
@@ -96,7 +99,7 @@ thing_is() {
             push @options, format_options($key, $is_hidden{$key}, @{$has{$key}});
         }
         print map { "$_\n" } $there ? @lacks : "new", @options if !$there || @lacks || $always eq "all"' \
-        "$thing_there" "${thing_always:-}" "$@")
+        "$thing_there" "${thing_always:-}" "$object_file" "$option_defaults" "$@")
     case $thing_differs in other*) other_is=${thing_differs#other } ;; esac
     case $thing_differs in
         '' | new*) thing_lacks='' ;;

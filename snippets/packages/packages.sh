@@ -74,10 +74,16 @@ want_no_sources() {
     want_absent "$1"
 }
 
-# want_sources PATH CONTENT [edited]: ensures that the source file has this content. If it changes, it is added to
-# $changing_sources.
+# want_sources PATH CONTENT [edited]: ensures that the source file has this content, in any layout. If it changes, it
+# is added to $changing_sources.
 want_sources() {
-    has_content "$1" "${2%x}" '' || changing_sources="${changing_sources:-} $1"
+    if ! has_content "$1" "${2%x}" ''; then
+        if is_equivalent_source_file "$1" "${2%x}"; then
+            set -- "$1" "$(cat "$1" && printf x)"
+        else
+            changing_sources="${changing_sources:-} $1"
+        fi
+    fi
     remember_apt_file "$1" printf %s "${2%x}"
     want_content "$1" "$2" '' "${3:-}"
 }

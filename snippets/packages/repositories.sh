@@ -18,7 +18,8 @@ want_repository_file() {
 # which a source file shares with its key, is added to $untested_repositories.
 want_further_sources() {
     repository_name=${1##*/}
-    has_content "$1" "${2%x}" '' || untested_repositories="${untested_repositories:-} ${repository_name%.*}"
+    has_content "$1" "${2%x}" '' || is_equivalent_source_file "$1" "${2%x}" ||
+        untested_repositories="${untested_repositories:-} ${repository_name%.*}"
     case $1 in
         *.asc) remember_apt_file "$1" printf %s "${2%x}" && want_content "$1" "$2" 644 ;;
         *) want_sources "$1" "$2" ;;

@@ -22,7 +22,7 @@ sys.path.append(str(TESTS / "mocks" / "pve" / "usr" / "lib" / "standin"))
 
 FUNCTIONS = (
     "list_cron_jobs", "cluster_values", "value_of", "thing_is", "has_assigned_role", "read_assigned_roles", "is_word", "has_job_line",
-    "list_present_values", "list_default_values", "print_object_values",
+    "list_present_values", "list_default_values", "print_object_values", "set_object_file",
 )  # fmt: skip
 
 
@@ -62,7 +62,9 @@ def extract_functions(text: str) -> str:
     old = "old_jobs=list_cron_jobs\n" if found[0] else ""
     declared = "".join(
         re.findall(
-            r"""^(?:harmless_options=".*?"|awk_(?:harmless|present_values)='.*?^[^\n]*')\n""", script, re.M | re.S
+            r"""^(?:harmless_options=".*?"|option_defaults='.*?'|awk_(?:harmless|present_values)='.*?^[^\n]*')\n""",
+            script,
+            re.M | re.S,
         )
     )
     functions = "".join(one[0] for one in found if one)

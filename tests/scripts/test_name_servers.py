@@ -40,6 +40,25 @@ def test_a_file_that_has_the_dns_servers_among_others_is_left_unchanged(make: Ma
     assert box.read(RESOLVER) == "nameserver 10.0.0.1\nnameserver 10.0.0.53\n"
 
 
+@pytest.mark.weekly
+@pytest.mark.parametrize("name", ["pve-9", "alt-p11", "alt-p10"])
+def test_a_search_domain_that_the_dns_dialog_has_dropped_is_noticed(make: Make, name: str) -> None:
+    search = (SERVERS[0], f'{SERVERS[1]}\nsearch = ["example.org", "corp.example.org"]')
+    box = make(support.replace_each(support.ONE.format(target=name), search), system=name, held=HELD)
+    box.switch.serve_dns("10.0.0.53")
+    if name == "pve-9":
+        box.put(RESOLVER, "search example.org corp.example.org\nnameserver 10.0.0.53\n")
+    support.apply(box, "--only", "bridge").expect(0)
+    support.run(box, "verify", "--only", "bridge").expect(0)
+    box.put(RESOLVER, "search example.org\nnameserver 10.0.0.53\n")
+    failures = support.run(box, "verify", "--only", "bridge").expect(1).failure_ids
+    assert "net.search" in [one.split("|")[0] for one in failures]
+    support.apply(box, "--only", "bridge").expect(0)
+    if name != "pve-9":
+        box.run("resolvconf -u").check()
+    support.run(box, "verify", "--only", "bridge").expect(0)
+
+
 def test_resolvconf_writes_the_dns_servers_to_resolv_conf(make: Make) -> None:
     box = make(support.replace_each(support.ONE.format(target="alt-p11"), SERVERS), held=HELD)
     assert box.exists("/usr/sbin/resolvconf") or box.exists("/sbin/resolvconf")

@@ -14,6 +14,8 @@ from helpers.storages_support import HEAD
 from pvegen.pve.options import load_options
 
 JOB, REALM = ("jobs.cfg", "job/one", "vzdump: one\n"), ("domains.cfg", "realm/one", "ldap: one\n")
+REPLICATION = ("replication.cfg", "replication.cfg/100-0", "local: 100-0\n")
+USER = ("user.cfg", "user/anna@pve", "user:anna@pve:1:")
 DATACENTER = ("datacenter.cfg", "options", "")
 # The object, its stored options, the described words, and the options that the script passes.
 CASES = {
@@ -29,6 +31,23 @@ CASES = {
     "digit in a name": (DATACENTER, "u2f: appid=https://a\n", ["u2f+=appid=https://a"], []),
     "required part": (DATACENTER, "", ["replication+=network=10.0.0.0/24"], ["--replication network=10.0.0.0/24,type=secure"]),
     "key of a Yubico server": (REALM, "\ttfa type=yubico,key=word\n", ["tfa+=type=oath"], ["--tfa (hidden)"]),
+    "cleared retention": (JOB, "\tprune-backups keep-daily=7\n", ["prune-backups+=keep-daily=7,keep-last=0"], []),
+    "added retention": (JOB, "\tprune-backups keep-daily=7,keep-last=2\n", ["prune-backups+=keep-daily=7,keep-last=0"], ["--prune-backups keep-daily=7,keep-last=0"]),
+    "unticked box": (DATACENTER, "crs: ha=static\n", ["crs+=ha-rebalance-on-start=0"], []),
+    "only an unticked box": (DATACENTER, "", ["tag-style+=case-sensitive=0"], []),
+    "lost tick": (DATACENTER, "crs: ha=static\n", ["crs+=ha-rebalance-on-start=1"], ["--crs ha-rebalance-on-start=1,ha=static"]),
+    "lost part that is on by default": (DATACENTER, "webauthn: rp=a\n", ["webauthn+=allow-subdomains=0"], ["--webauthn allow-subdomains=0,rp=a"]),
+    "default schedule": (REPLICATION, "", ["schedule=*/15"], []),
+    "lost schedule": (REPLICATION, "", ["schedule=*/5"], ["--schedule */5"]),
+    "auto without mail": (JOB, "\tnotification-mode notification-system\n", ["notification-mode:=auto"], []),
+    "auto with mail": (JOB, "\tmailto root\n\tnotification-mode legacy-sendmail\n", ["notification-mode:=auto"], []),
+    "auto with new mail": (JOB, "\tnotification-mode notification-system\n", ["mailto=root", "notification-mode:=auto"], ["--mailto root", "--notification-mode auto"]),
+    "mail to nobody": (JOB, "\tnotification-mode legacy-sendmail\n", ["notification-mode:=auto"], ["--notification-mode auto"]),
+    "expiry within a day": (USER, "13601:\n", ["expire=100000"], []),
+    "expiry a day earlier": (USER, "13600:\n", ["expire=100000"], ["--expire 100000"]),
+    "later expiry": (USER, "100001:\n", ["expire=100000"], ["--expire 100000"]),
+    "no expiry": (USER, "0:\n", ["expire=1"], ["--expire 1"]),
+    "unwanted expiry": (USER, "1:\n", ["expire=0"], ["--expire 0"]),
 }  # fmt: skip
 
 

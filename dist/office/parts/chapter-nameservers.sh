@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # DNS servers that the description specifies.
-# CHAPTER nameservers 970ab6df2ed58e7f32cdc7ddbbf41af2a435b23114fbf39a863270db7b4ffef3
+# CHAPTER nameservers 967b12773d61243594f4a683a83c15f56ecf92ff44b712ff6ae48f4644519f17
 
 # expect_nameserver ADDRESS: tests that the DNS server is in /etc/resolv.conf.
 expect_nameserver() {
@@ -11,6 +11,24 @@ expect_nameserver() {
 # uses_nameserver ADDRESS: returns whether /etc/resolv.conf lists this DNS server.
 uses_nameserver() {
     grep -q -s -E -e "^[[:blank:]]*nameserver[[:blank:]]+$1([[:blank:]]|\$)" /etc/resolv.conf
+}
+
+# expect_search_domains DOMAINS: reports a manual task unless /etc/resolv.conf has these search domains. The DNS dialog
+# keeps only the first one (update_etc_resolv_conf in PVE::INotify), and apply does not edit a generated file.
+expect_search_domains() {
+    if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
+    actual=''
+    leave_to_people --fault "net.search|domains=$1" "/etc/resolv.conf lacks some of the search domains $1" \
+        "the search domains $1 are in /etc/resolv.conf" 'restore the search domains' 'The DNS dialog of the web interface keeps only one search domain. apply restores the others, unless a program generates the file. With resolvconf, run: resolvconf -u' \
+        uses_search_domains "$1"
+}
+
+# uses_search_domains DOMAINS: returns whether the last "search" or "domain" line of /etc/resolv.conf has them all.
+uses_search_domains() {
+    awk -v domains="$1" '
+        /^(search|domain)[ \t]/ { $1 = ""; found = tolower($0) " "; gsub(/[.] /, " ", found) }
+        END { for (i = split(tolower(domains), domain, " "); i > 0; i--) if (!index(found, " " domain[i] " ")) exit 1 }
+    ' "$(existing /etc/resolv.conf)"
 }
 
 # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Described DNS servers that the main bridge does not pass on to /etc/resolv.conf.
-# CHAPTER resolv-conf 2c21da631a29dd3722d52c32f6dbd66ea0d1e6f8e35daab88f6b16268a002af7
+# CHAPTER resolv-conf 263d6e2016eab605c9bd69765e4cc4235e3964c067692bab023976d6a47d62c2
 
 # want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these servers and search domains.
 # With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.
@@ -20,10 +20,14 @@ want_resolv_conf() {
 }
 
 # want_resolv_conf_without_resolvconf SERVERS SEARCH DOMAIN: writes the DNS servers to /etc/resolv.conf, unless the node
-# has resolvconf. A file that has them all and that we have never written is left unchanged.
+# has resolvconf. A file that has them all and that we have never written is left unchanged, unless it lacks a search
+# domain and no program generates it.
 want_resolv_conf_without_resolvconf() {
+    if has_resolvconf; then return 0; fi
     # shellcheck disable=SC2086 # split into words
-    if has_resolvconf || { [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; }; then return 0; fi
+    if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; then
+        if uses_search_domains "$2" || [ -n "$(print_resolver_generator)" ]; then return 0; fi
+    fi
     on_change ''
     want_resolv_conf "$@"
 }

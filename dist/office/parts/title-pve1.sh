@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9c1ffef460d131fda1b2ed02f664766362eb3a8f8cfbfead140fffcda13b5c1c'
+digest='180aee95e7502454fcbf6c3cf05e6c8237333102595b192349f9b9ced16c8655'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='34c8523be6627c08f6de9994aaf1df2a7c0c9884aa464968e712895e1cddc7ad'
+digest='088d0def00e2d7b83cff6aee9b12f0c6958204303b51ab777c449315c29d86f9'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -201,7 +201,8 @@ class User(Table):
     )
     expire: str | None = declare_optional_key(
         own.MOMENT,
-        "The date or UTC timestamp at which the account expires.",
+        "The date or UTC timestamp at which the account expires. An existing expiry that is less than a day earlier "
+        "is kept, because the web interface moves it to midnight.",
         '"2027-01-31"',
         "`user:`",
     )
@@ -239,7 +240,8 @@ class Token(Table):
     )
     expire: str | None = declare_optional_key(
         own.MOMENT,
-        "The date or UTC timestamp at which the token expires.",
+        "The date or UTC timestamp at which the token expires. An existing expiry that is less than a day earlier is "
+        "kept.",
         '"2027-01-31"',
         "`token:`",
     )

@@ -103,6 +103,8 @@ def set_job(name: str, words: list[str]) -> None:
         if chosen & found.keys():
             for key in chosen:
                 jobs[name].pop(key, None)
+        for key in filter(None, found.pop("delete", "").split(",")):
+            jobs[name].pop(key, None)
         jobs[name].update(found)
         command.store("jobs.cfg", sections.format_sections(jobs, "jobs", command.CHANCE))
 

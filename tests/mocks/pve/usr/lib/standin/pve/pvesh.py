@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import acme, command, datacenter, firewall, localdisks, objects, removal, sections
+from . import acme, command, datacenter, firewall, localdisks, objects, pvesm, pveum, removal, sections
 from .settings import die
 from .usercfg import Users
 
@@ -107,6 +107,8 @@ CALLS: dict[tuple[str, str], Callable[[str, list[str]], None]] = {
     ("set", "/access/domains/"): _set_realm,
     ("create", "/cluster/jobs/realm-sync/"): datacenter.new_sync,
     ("set", "/cluster/jobs/realm-sync/"): datacenter.set_sync,
+    ("set", "/access/users/"): lambda name, words: pveum.main(["usermod", name, *words]),
+    ("set", "/storage/"): lambda name, words: pvesm.main(["set", name, *words]),
     ("create", "/pools"): _new_pool,
     ("set", "/pools"): _save_pool,
     ("set", "/pools/"): _save_pool,

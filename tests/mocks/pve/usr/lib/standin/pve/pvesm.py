@@ -123,6 +123,8 @@ def _set(words: list[str]) -> None:
         storages = _read_storages()
         if name not in storages:
             die(f"update storage failed: storage '{name}' does not exist\n")
+        for key in filter(None, found.pop("delete", "").split(",")):
+            storages[name].pop(key, None)
         for key, value in found.items():
             # An empty value is the same as an unset option.
             if value == "" or (key == "disable" and value == "0"):
