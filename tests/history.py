@@ -10,8 +10,18 @@ import tempfile
 from pathlib import Path
 
 REPOSITORY = Path(__file__).parents[1]
-RELEASES = ("e5175a1", "36bbfb3", "6464c695", "9929fbd0", "b67237e8", "26b3b98b", "0b56c44a", "08d23c54")
-"""Every released commit, oldest first."""
+RELEASED_VERSIONS = {
+    "e5175a1": "",
+    "36bbfb3": "0.2.0",
+    "6464c695": "0.3.0",
+    "9929fbd0": "0.3.0",
+    "b67237e8": "0.4.0",
+    "26b3b98b": "0.5.0",
+    "0b56c44a": "0.6.0",
+    "08d23c54": "0.7.0",
+}
+"""Every released commit, oldest first, with the version that its runtime states."""
+RELEASES = tuple(RELEASED_VERSIONS)
 LAST_RELEASE = RELEASES[-1]
 
 

@@ -73,8 +73,8 @@ GUIDE_FUNCTIONS = (
     "expect",
 )
 _INTERNAL_FUNCTIONS = """\
-pvegen's own steps also call these. They keep working in a step of yours, but most assume the built-in step that
-they were written for. Runtime functions that this page does not name may change.
+These functions also keep working in a step of yours, but most assume the built-in step that they were written for.
+A function that this page does not name may change, even if a built-in step calls it.
 """
 
 

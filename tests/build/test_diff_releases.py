@@ -7,14 +7,11 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
-from history import RELEASES, build_with_release
+from history import RELEASED_VERSIONS, RELEASES, build_with_release
 
 from pvegen.comparison.parts import compare_script_parts
 
 DESCRIPTION = workstation.describe_small_cluster(target="alt-p8", nodes=["pve1"])
-RELEASED_VERSIONS = dict(
-    zip(RELEASES, ("", "0.2.0", "0.3.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"), strict=True)
-)
 
 
 @pytest.fixture

@@ -29,9 +29,29 @@ FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
 
 @pytest.fixture(scope="module", params=RELEASES[RELEASES.index("9929fbd0") :])
 def release(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Returns a folder with the snippets of a release, and descriptions that were valid for it."""
+    """Returns a folder with the snippets of a release, sorted by kind, and descriptions that were valid for it."""
     paths = ("snippets", "examples", "tests/fixtures/descriptions", "tests/golden/rich.toml", "docs")
-    return export_release(request.param, tmp_path_factory.mktemp("release"), *paths)
+    folder = export_release(request.param, tmp_path_factory.mktemp("release"), *paths)
+    if (folder / "snippets/released-names.toml").exists():
+        by_subject = (folder / "snippets").rename(tmp_path_factory.mktemp("subjects") / "snippets")
+        copy_sorted_by_kind(by_subject, folder / "snippets")
+    return folder
+
+
+def copy_sorted_by_kind(by_subject: Path, by_kind: Path) -> None:
+    """Copies the snippets of a release since 0.7.0 into the layout of earlier releases, which custom snippets have."""
+    paths = tomllib.loads((by_subject / "released-names.toml").read_text("utf-8"))
+    for file in by_subject.rglob("*"):
+        path = file.relative_to(by_subject).as_posix()
+        if ".step." in file.name:
+            paths[f"steps/{file.name.replace('.step.', '.')}"] = path
+        elif path.endswith("messages.toml"):
+            paths[f"messages/en/{path.replace('/', '-')}"] = path
+        elif path.endswith(".sh") and layout.is_shared_snippet(path):
+            paths[f"runtime/{path}"] = path
+    for name, path in paths.items():
+        (by_kind / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(by_subject / path, by_kind / name)
 
 
 @pytest.fixture(scope="module")
@@ -78,7 +98,7 @@ def copy_snippets(release: Path, site: Path, folders: Iterable[str] = OVERRIDABL
 
 
 def list_shared_functions(snippets: Path) -> set[str]:
-    """Returns the shared functions of a release up to 0.6.0, whose snippets were sorted by kind."""
+    """Returns the shared functions of a release."""
     paths = [path for folder in ("runtime", "chapters", "shared") for path in (snippets / folder).rglob("*.sh")]
     return {name for path in paths for name in FUNCTION.findall(path.read_text("utf-8"))}
 
@@ -102,6 +122,7 @@ def test_functions_that_released_steps_call_still_exist(release: Path) -> None:
 def test_functions_that_a_release_documented_are_still_documented(release: Path) -> None:
     pages = "".join(path.read_text("utf-8") for path in release.glob("docs/**/words.md"))
     named = set(re.findall(r"`(\w+)[` ]", pages)) & list_shared_functions(release / "snippets")
+    assert "want_file" in named
     assert named - load_documented_functions().keys() == set()
 
 

@@ -64,7 +64,7 @@ def test_every_page_is_in_the_index() -> None:
 
 def test_pages_that_released_or_current_messages_name_exist() -> None:
     search = ["git", "-C", str(ROOT), "grep", "-ohE", r"docs/[a-z/-]+\.md"]
-    catalogues = ["--", "pvegen/messages", "snippets/*messages.toml"]
+    catalogues = ["--", "pvegen/messages", "pvegen/tables/*.toml", "snippets/*messages.toml"]
     released = set(subprocess.check_output([*search, *RELEASES, *catalogues], text=True).split())
     current = set(subprocess.check_output([*search, *catalogues], text=True).split())
     assert [path for path in released | current if not (ROOT / path).is_file()] == []

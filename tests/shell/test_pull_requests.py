@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
-from history import LAST_RELEASE, export_release
+from history import LAST_RELEASE, RELEASED_VERSIONS, export_release
 
 from pvegen import __version__
 from pvegen.messages.errors import EXIT_CHANGES
@@ -104,11 +104,12 @@ def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     repository.build_with_sources(export_release(LAST_RELEASE, tmp_path, "pvegen", "snippets"))
     repository.commit()
     report = repository.pvegen("diff", "--since", "main", "--exit-code", status=EXIT_CHANGES)
-    assert f"built by pvegen 0.6.0, and this is pvegen {__version__}" in report and "CHANGELOG.md" in report
+    released = RELEASED_VERSIONS[LAST_RELEASE]
+    assert f"built by pvegen {released}, and this is pvegen {__version__}" in report and "CHANGELOG.md" in report
     assert "nothing changes" not in report and "eview" not in report
     repository.pvegen("build", "--no-lint")
     repository.commit()
-    _, _, visible = measure_last_commit(repository, "an upgrade from 0.6.0")
+    _, _, visible = measure_last_commit(repository, f"an upgrade from {released}")
     assert f"\n+pvegen {__version__}\n" in visible and visible.count("\ndiff --git ") < 12
     repository.pvegen("diff", "--since", "main~", "--exit-code", status=EXIT_CHANGES)
     assert "nothing changes on any node" in repository.pvegen("diff", "--since", "main", "--exit-code")
