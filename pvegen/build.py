@@ -12,7 +12,6 @@ from typing import TextIO
 
 from pvegen import __version__, output
 from pvegen.comparison.built_folder import load_recorded_description, open_built_folder
-from pvegen.comparison.dropped_object import DroppedObject
 from pvegen.compose import plan_node_scripts
 from pvegen.compose.auxiliary import plan_auxiliary_scripts
 from pvegen.compose.update import plan_update_script
@@ -22,10 +21,11 @@ from pvegen.messages.diagnostic import VerbatimText
 from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
 from pvegen.output import Difference, Folder, collapsed, manifest, parts
 from pvegen.output.manifest import MANIFEST, SUMS
+from pvegen.script import site_steps
 from pvegen.shell import layout
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.snippets import list_snippet_files
-from pvegen.tables.site_steps import plan as site_steps
+from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets import Targets, get_builtin_targets
 
 _format, _make_error = partial(catalogue.format_message, "build"), partial(catalogue.make_user_error, "build")

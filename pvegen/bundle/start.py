@@ -96,8 +96,8 @@ def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
     """
     from pvegen.compose import plan_node_scripts
     from pvegen.describe.derivation.views import derive_cluster_settings
-    from pvegen.describe.document.source import Source
     from pvegen.describe.parsing.converter import convert_to_description
+    from pvegen.document.source import Source
     from pvegen.runbook.content import list_node_tasks
     from pvegen.targets import get_builtin_targets
 

@@ -12,11 +12,11 @@ import click
 
 from pvegen.commands.password import prompt_password
 from pvegen.messages import errors
+from pvegen.node_output.secret_kinds import format_secret_command, get_secret_kind, list_secret_names
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.login import log_in_to_nodes
 from pvegen.remote.nodes import Node
-from pvegen.remote.secret_kinds import format_secret_command, get_secret_kind, list_secret_names
 from pvegen.remote.secret_transfer import (
     ScriptOutput,
     SecretTask,

@@ -15,9 +15,9 @@ from pvegen.commands.diagnostics import get_valid_description_or_exit
 from pvegen.comparison import built_folder as beside
 from pvegen.comparison.trace import Influence, Trace, Tracer
 from pvegen.describe.derivation.views import View
-from pvegen.describe.document.source import Source
-from pvegen.describe.document.toml import to_plain_value
 from pvegen.describe.model.spelling import spell_last_key
+from pvegen.document.source import Source
+from pvegen.document.toml import to_plain_value
 from pvegen.messages import catalogue, errors
 from pvegen.messages.errors import InternalError
 from pvegen.shell.render import Renderer

@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pvegen.describe.derivation.views import View, derive_cluster_settings
-from pvegen.describe.document.source import Source
 from pvegen.describe.load import LoadResult, load_description
 from pvegen.describe.parsing.converter import convert_to_description
+from pvegen.document.source import Source
 from pvegen.messages.catalogue import make_user_error
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.support import textfile

@@ -31,14 +31,14 @@ from typing import Any, NamedTuple
 from pvegen import __version__
 from pvegen.comparison.baseline import Baseline, CodeChanges
 from pvegen.comparison.compare import Change, Comparison, Effect
-from pvegen.comparison.dropped_object import DroppedObject
 from pvegen.comparison.dropped_report import format_dropped_objects_as_markdown, format_dropped_objects_as_text
 from pvegen.comparison.risks import get_rank, load_risks
-from pvegen.describe.document.toml import to_plain_value
+from pvegen.document.toml import to_plain_value
 from pvegen.messages import catalogue
+from pvegen.messages.markdown import escape_markdown, escape_outside_code, format_code_block
 from pvegen.shell.steps import get_step_metadata
-from pvegen.support.markdown import escape_markdown, escape_outside_code, format_code_block
 from pvegen.tables.access.permissions import PermissionChange
+from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets.facts import format_os_property_value
 
 _COLOUR_CODES = {"grey": "2", "green": "32", "yellow": "33", "bold yellow": "1;33", "red": "1;31"}

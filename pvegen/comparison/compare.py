@@ -12,7 +12,6 @@ from typing import Any, NamedTuple
 
 from pvegen.comparison import variants as vary
 from pvegen.comparison.dropped import list_dropped_objects
-from pvegen.comparison.edit import ChangedStep, Edit, Side
 from pvegen.comparison.key_changes import find_description_changes
 from pvegen.comparison.main_bridge import correct_network_steps
 from pvegen.comparison.names import name_path
@@ -28,6 +27,7 @@ from pvegen.output.manifest import hash_description
 from pvegen.shell.render import Renderer
 from pvegen.shell.steps import get_step_metadata
 from pvegen.tables.access.permissions import PermissionChange, find_permission_changes
+from pvegen.tables.edit import ChangedStep, Edit, Side
 from pvegen.targets import Target
 
 
@@ -133,7 +133,7 @@ def compare_clusters(
             steps = _find_changed_steps(basis, _plan_scripts_or_fall_back(made, old_target, after))
         if all(step.node in same for step in steps):
             steps = _find_changed_steps(_plan_scripts_or_fall_back(unmade, new_target, before), after)
-        edit = Edit(kind, path, was, now, steps, all_steps, *sides)
+        edit = Edit(kind, path, was, now, steps, all_steps, *sides, get_rank)
         steps = correct_removal_steps(edit, correct_network_steps(edit, assess_edit(edit)), made, dropped)
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same]

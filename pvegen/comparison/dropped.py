@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pvegen.comparison.dropped_object import MEMBER, DroppedObject
 from pvegen.comparison.variants import copy_with_value
 from pvegen.describe.derivation.cluster_objects import (
     is_excepted,
@@ -21,6 +20,7 @@ from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kind
 from pvegen.pve.text import escape_non_ascii
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.tables.declaration import load_declaration
+from pvegen.tables.dropped_object import MEMBER, DroppedObject
 from pvegen.targets import get_builtin_targets
 
 

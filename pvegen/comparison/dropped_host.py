@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pvegen.comparison.dropped_object import DroppedObject, Fate
 from pvegen.describe.derivation.views import NodeView, View
+from pvegen.tables.dropped_object import DroppedObject, Fate
 from pvegen.tables.entries import list_node_entries, list_node_items
 
 # The fates of host entries that reports name.

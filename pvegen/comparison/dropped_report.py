@@ -7,11 +7,11 @@ import shlex
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
-from pvegen.comparison.dropped_object import FIREWALL, OPEN_PORT, DroppedObject
 from pvegen.messages import catalogue
+from pvegen.messages.markdown import format_code_span
 from pvegen.pve.firewall import FIREWALL_RULE
 from pvegen.pve.removal import load_removal_kinds
-from pvegen.support.markdown import format_code_span
+from pvegen.tables.dropped_object import FIREWALL, OPEN_PORT, DroppedObject
 
 _format = partial(catalogue.format_message, "dropped")
 _ADVICE_WITHOUT_COMMAND = {FIREWALL_RULE: "firewall_rule", OPEN_PORT: "open_port"}

@@ -8,9 +8,9 @@ from typing import Any, NamedTuple
 
 from pvegen.comparison import variants as vary
 from pvegen.comparison.trace import format_key_path
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
+from pvegen.document.source import Path
 from pvegen.tables.access.model import Acl, Token
 from pvegen.tables.firewall.lines import format_rule
 from pvegen.tables.firewall.model import FirewallRule

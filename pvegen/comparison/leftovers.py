@@ -8,16 +8,16 @@ from typing import Any
 
 from pvegen.comparison.dropped import decide_fate, list_dropped_objects
 from pvegen.comparison.dropped_host import list_dropped_host_entries
-from pvegen.comparison.dropped_object import DroppedObject
 from pvegen.comparison.key_changes import find_description_changes
 from pvegen.comparison.names import name_path
 from pvegen.describe.derivation.views import View
-from pvegen.describe.document.source import Path, Source
 from pvegen.describe.load import validate_description
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.lookup import format_table_name
+from pvegen.document.source import Path, Source
 from pvegen.output.manifest import convert_to_plain_data
 from pvegen.pve.removal import parse_access_object
+from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets import Targets
 
 # These keys are reported as the objects that they list.

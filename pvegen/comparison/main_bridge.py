@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from pvegen.comparison.edit import ChangedStep, Edit
 from pvegen.compose import Script
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
+from pvegen.tables.edit import ChangedStep, Edit
 
 _NETWORK_STEPS = ("", "host", "address", "bridge", "mirror", "resolver")
 

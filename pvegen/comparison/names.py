@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.comparison.key_changes import get_table_identifier
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.lookup import format_table_name
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path
 from pvegen.pve.collections import get_object_name, load_cluster_object_kinds
 from pvegen.pve.removal import load_removal_kinds
 from pvegen.tables.access.model import Acl

@@ -9,12 +9,12 @@ from collections.abc import Sequence
 
 from pvegen.comparison import variants as vary
 from pvegen.comparison.dropped import list_dropped_objects
-from pvegen.comparison.dropped_object import DroppedObject
-from pvegen.comparison.edit import ChangedStep, Edit
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.model.description import Description
 from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind, list_kinds_for_pattern
+from pvegen.tables.dropped_object import DroppedObject
+from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.firewall.plan import list_management_networks
 
 _STEP = "exclusive"

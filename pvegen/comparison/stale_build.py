@@ -7,9 +7,9 @@ from pathlib import Path
 
 from pvegen.comparison.built_folder import open_built_folder
 from pvegen.describe.derivation.views import derive_cluster_settings
-from pvegen.describe.document.source import Source
 from pvegen.describe.load import load_unchecked_description
 from pvegen.describe.parsing.converter import convert_to_description
+from pvegen.document.source import Source
 from pvegen.messages.catalogue import format_message, make_user_error
 from pvegen.messages.errors import print_error
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description

@@ -17,8 +17,8 @@ from pvegen.comparison import variants as vary
 from pvegen.comparison.variants import Leaf
 from pvegen.compose import plan_node_script_by_index
 from pvegen.describe.derivation.views import View, derive_cluster_settings
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
+from pvegen.document.source import Path
 from pvegen.messages import catalogue
 from pvegen.shell import library
 from pvegen.shell.layout import get_kind, is_shared_snippet

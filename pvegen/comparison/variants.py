@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from datetime import date, timedelta
 from typing import Any, NamedTuple
 
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf, is_valid_for_value_type
+from pvegen.document.source import Path
 from pvegen.targets import Target, validation
 
 # How many characters of an example are changed, one at a time, to find another valid value.

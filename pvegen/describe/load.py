@@ -9,10 +9,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pvegen.describe.derivation.views import View, derive_cluster_settings
-from pvegen.describe.document.source import MergedSource, Source
 from pvegen.describe.model.description import Description
 from pvegen.describe.parsing.reader import Read, UnreadableDescription, parse_description_bytes, read_description_file
 from pvegen.describe.parsing.source_folder import DiskFolder
+from pvegen.document.source import MergedSource, Source
 from pvegen.messages.diagnostic import Diagnostic, has_errors
 from pvegen.tables import has_host_table, list_host_keys
 from pvegen.targets import Targets

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, NamedTuple, TextIO
 
-from pvegen.describe.document.source import Place, Source
+from pvegen.document.source import Place, Source
 
 if TYPE_CHECKING:
     from pvegen.messages.catalogue import Catalogue

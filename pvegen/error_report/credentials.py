@@ -7,8 +7,8 @@ from dataclasses import replace
 from functools import cache, lru_cache
 
 from pvegen.describe.diagnostics.unknown_keys import SECRET_KEYS
-from pvegen.describe.document.source import Place
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Place
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.harmless import load_declaration

@@ -9,7 +9,7 @@ import json
 from functools import cache
 
 from pvegen import __version__
-from pvegen.describe.document.source import Place
+from pvegen.document.source import Place
 from pvegen.error_report import Finding, Report
 from pvegen.error_report.fingerprints import compute_line_fingerprints
 from pvegen.error_report.paths import convert_path_to_uri, make_relative_to_repository

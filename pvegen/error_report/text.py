@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import unicodedata
 
-from pvegen.describe.document.source import Place
+from pvegen.document.source import Place
 from pvegen.error_report import Finding, Report
 from pvegen.messages.catalogue import Catalogue, escape_unprintable
 

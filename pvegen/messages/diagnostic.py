@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from pvegen.describe.document.source import Path, Place, Source
+from pvegen.document.source import Path, Place, Source
 from pvegen.messages.files import read_english_errors
 
 

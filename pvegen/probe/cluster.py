@@ -13,26 +13,12 @@ from pvegen.probe import corosync, import_message
 from pvegen.probe.corosync import CorosyncConfig, Member
 from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
 from pvegen.probe.facts import Facts, Notes
-from pvegen.probe.host import import_host_tables
 from pvegen.probe.invalid_settings import drop_invalid_settings
 from pvegen.probe.node import ImportedNode, import_node
 from pvegen.probe.persistence import filter_persistent_network_state
 from pvegen.probe.records import import_recorded_tables
-from pvegen.probe.sections import ImportedTable
-from pvegen.probe.tables import import_tables
+from pvegen.probe.tables import import_tables, make_import_context
 from pvegen.pve.harmless import load_declaration
-from pvegen.tables.access.probe import (
-    import_realm_sync_jobs,
-    import_realms,
-    import_user_config,
-    mark_users_without_password,
-)
-from pvegen.tables.access.realm_sources import read_realm_sources
-from pvegen.tables.acme.probe import import_acme
-from pvegen.tables.collections.probe import import_section_config_objects
-from pvegen.tables.firewall.probe import import_firewall
-from pvegen.tables.jobs.probe import import_backup_jobs, import_datacenter_options
-from pvegen.tables.storage.probe import import_storages
 from pvegen.targets import Targets
 
 # These node keys move to [network] if all nodes have the same value.
@@ -106,10 +92,11 @@ def _import_cluster(
         made.table |= _import_node_id_and_votes(configuration, facts.node, number + 1)
         data["node"].append(made.table)
         notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
-    notes |= import_acme(ordered, data)
-    _import_cluster_objects(ordered[0], data, notes, targets, with_all_users=with_all_users)
-    notes |= import_tables(ordered, data)
-    notes |= import_host_tables(ordered, data)
+    context = make_import_context(ordered, data, targets, is_exclusive=with_all_users)
+    import_tables("nodes", context, notes)
+    import_tables("objects", context, notes)
+    notes[()] += [import_message("other_thing", thing=_format_other_file(line)) for line in ordered[0].lines["other"]]
+    import_tables("host", context, notes)
     import_recorded_tables(ordered, data)
     for facts, table in zip(ordered, data["node"], strict=True):
         if facts.node in without_nic:
@@ -121,8 +108,7 @@ def _import_cluster(
                 values = ", ".join(table.pop(key))
                 notes.setdefault(("node", number), []).append(import_message("own_dns", key=key, values=values))
     drop_invalid_settings(data, notes, targets)
-    # The rules for the cluster's own traffic depend on most other tables.
-    notes[("firewall",)] = import_firewall(ordered, data, targets)
+    import_tables("validated", context, notes)
     return data, notes
 
 
@@ -299,51 +285,12 @@ def _import_node_id_and_votes(configuration: CorosyncConfig, name: str, usual: i
     )
 
 
-def _import_cluster_objects(
-    facts: Facts, data: dict[str, Any], notes: Notes, targets: Targets, *, with_all_users: bool
-) -> None:
-    """Add the cluster-wide objects, such as storages, users and jobs, from the data collected on one node."""
-    target = targets.load(data["cluster"]["target"])
-    _add_imported_tables("storage", import_storages(facts.lines["storage"], target), data, notes)
-    found, others = import_realms(facts.lines["realm"])
-    synced = import_realm_sync_jobs(facts.lines["job"], found)
-    _add_imported_tables("realm", (found, others), data, notes)
-    realms = read_realm_sources(facts.lines["realm"], facts.lines["job"])
-    tables, told = import_user_config(facts.lines["account"], realms, with_all_users=with_all_users)
-    mark_users_without_password(tables, facts.lines["no-password"])
-    data |= tables
-    notes |= told
-    datacenter = import_datacenter_options(facts.lines["option"])
-    notes[("datacenter",)] = [import_message("option", option=option) for option in datacenter.left]
-    if datacenter.table or datacenter.left:
-        data["datacenter"] = datacenter.table
-    _add_imported_tables("backup", import_backup_jobs(facts, target, synced), data, notes)
-    for path, lines in import_section_config_objects(facts.lines["object"], data).items():
-        notes.setdefault(path, []).extend(lines)
-    notes[()] += [import_message("other_thing", thing=_format_other_file(line)) for line in facts.lines["other"]]
-
-
 def _format_other_file(line: str) -> str:
     """Format the fact "FILE NAME...". In a file of unknown format, older probes took values for section names."""
     file, *names = line.split()
     declared = load_declaration()
     is_known = file.removeprefix("/etc/pve/") in ("local/config", *declared["section-files"], *declared["files"])
     return f"{file}: {', '.join(names)}" if names and is_known else file
-
-
-def _add_imported_tables(
-    name: str, read: tuple[list[ImportedTable], list[str]], data: dict[str, Any], notes: Notes
-) -> None:
-    """Add imported objects of one kind, such as storages, to the description.
-
-    Options and objects that a description cannot express become comments.
-    """
-    found, others = read
-    notes[(name,)] = [import_message("other_thing", thing=other) for other in others]
-    if found:
-        data[name] = [one.table for one in found]
-    for number, one in enumerate(found):
-        notes[(name, number)] = [import_message("option", option=option) for option in one.left]
 
 
 def _hoist_common_settings(data: dict[str, Any]) -> None:

@@ -15,8 +15,8 @@ from pvegen.probe.cluster import import_cluster
 from pvegen.probe.facts import Facts
 from pvegen.probe.host import list_collected_tables
 from pvegen.probe.records import list_undo_warnings
+from pvegen.probe.tables import import_tables, make_import_context
 from pvegen.probe.validation import format_error_reason
-from pvegen.tables.exclusive.probe import add_exclusive_table, except_recorded_access
 from pvegen.targets import Targets
 
 
@@ -32,10 +32,7 @@ def format_description(
 ) -> ImportedDescription:
     """Returns the description of these nodes. Raises UserError with the cause if it would not build."""
     data, notes = import_cluster(nodes, targets, with_network=with_network, with_all_users=exclusive)
-    if exclusive:
-        add_exclusive_table(nodes, data, notes, targets)
-    else:
-        except_recorded_access(nodes, data, notes, targets)
+    import_tables("complete", make_import_context(nodes, data, targets, is_exclusive=exclusive), notes)
     view = _load_or_refuse(dump_commented_toml(data, notes), targets)
     warnings = list_undo_warnings(nodes, view)
     notes[()][:0] = warnings

@@ -8,11 +8,13 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.support import textfile
 
 Notes = dict[Path, list[str]]
 """The comments of an imported description, by the path of their key."""
+HOST_TABLE = "host-table"
+"""The fact that names an optional setting which the probe has collected, even if the node has none of it."""
 
 FORMAT = 1
 MAX_SIZE = 1 << 20

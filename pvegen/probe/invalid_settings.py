@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import MapOf
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import Diagnostic
 from pvegen.probe import import_message
 from pvegen.probe.validation import format_error_reason, validate_imported_data

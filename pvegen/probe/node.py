@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.probe import import_message, links
 from pvegen.probe.address_location import AddressLocation, find_main_address_interface, is_supported_interface_name
 from pvegen.probe.facts import Address, Facts, Route

@@ -7,7 +7,8 @@ import shlex
 from collections.abc import Collection
 from pathlib import Path
 
-from pvegen.probe.host import FACT, list_host_probes
+from pvegen.probe.facts import HOST_TABLE
+from pvegen.probe.host import list_host_probes
 from pvegen.probe.tables import list_table_probes
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.shell.awk import quote_awk_program
@@ -27,7 +28,7 @@ def build_probe_script(host_tables: Collection[str] = ()) -> str:
     """
     template = Path(__file__).with_name("probe.sh").read_text("utf-8")
     tables = [*list_table_probes(optional=False), *list_host_probes(host_tables)]
-    calls = [f"print_{probe.name}" for probe in tables] + [f"fact {FACT} {name}" for name in sorted(host_tables)]
+    calls = [f"print_{probe.name}" for probe in tables] + [f"fact {HOST_TABLE} {name}" for name in sorted(host_tables)]
     functions = [Path(__file__).with_name(name).read_text("utf-8") for name in ("logins.sh", "records.sh")]
     functions += [path.read_text("utf-8") for path in sorted(_TABLES_FOLDER.glob("*/records.sh"))]
     functions += [probe.shell_code for probe in tables]

@@ -10,6 +10,7 @@ from urllib.parse import unquote
 from pvegen.describe.model.declarations import Key
 from pvegen.describe.model.kinds import Kind, ListOf, MapOf
 from pvegen.probe import import_message
+from pvegen.probe.facts import Notes
 from pvegen.pve.harmless import HIDDEN, hide_unless_harmless
 
 _HEAD = re.compile(r"([a-z0-9-]+): *(\S+)")
@@ -77,6 +78,19 @@ def import_option(
         one.table[names[option]] = convert_to_toml_value(keys[names[option]].kind, text)
     else:
         one.left.append(f"{option} {text}".strip())
+
+
+def add_imported_tables(name: str, found: list[ImportedTable], others: list[str], data: dict[str, Any]) -> Notes:
+    """Add imported objects of one kind, such as storages, to the description.
+
+    Return comments on the options, and on the `others`, that a description cannot express.
+    """
+    notes: Notes = {(name,): [import_message("other_thing", thing=other) for other in others]}
+    if found:
+        data[name] = [one.table for one in found]
+    for number, one in enumerate(found):
+        notes[name, number] = [import_message("option", option=option) for option in one.left]
+    return notes
 
 
 def convert_to_toml_value(kind: Kind | ListOf | MapOf | type, text: str) -> Any:

@@ -2,26 +2,14 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple
+from typing import Any
 
-from pvegen.describe.derivation.views import View
-from pvegen.describe.document.source import Path, Source
 from pvegen.describe.load import validate_description
+from pvegen.document.source import Source
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import Diagnostic, LineReference
+from pvegen.probe.context import Validation
 from pvegen.targets import Targets
-
-
-class Validation(NamedTuple):
-    """The description with its derived values, and the errors that would prevent a build."""
-
-    view: View
-    errors: list[Diagnostic]
-
-    @property
-    def invalid_tables(self) -> set[Path]:
-        """The paths of the tables that have errors, such as ("backup", 0)."""
-        return {error.path[:2] for error in self.errors}
 
 
 def validate_imported_data(data: dict[str, Any], targets: Targets) -> Validation:

@@ -11,13 +11,13 @@ from pathlib import Path
 from pvegen.error_report import json as json_format
 from pvegen.messages import catalogue
 from pvegen.messages.catalogue import Catalogue
+from pvegen.messages.markdown import escape_markdown, format_code_span
 from pvegen.reference.tables import TABLE_PAGES, render_description_pages
 from pvegen.runbook.messages import ScriptMessages
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.documented_functions import load_documented_functions
 from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import DO, FAILED
-from pvegen.support.markdown import escape_markdown, format_code_span
 
 FOLDER = Path("docs", "reference")
 # The text above this line of a page is written manually, and the text below it is generated.

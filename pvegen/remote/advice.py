@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from pvegen.remote.secret_kinds import convert_secret_commands
+from pvegen.node_output.secret_kinds import convert_secret_commands
 from pvegen.remote.ssh import is_root_destination
 
 # An option's value does not include the punctuation that ends the sentence.

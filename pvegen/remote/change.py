@@ -6,8 +6,8 @@ from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
 from pvegen.describe.derivation.views import derive_cluster_settings
-from pvegen.describe.document.source import Source
 from pvegen.describe.parsing.converter import convert_to_description
+from pvegen.document.source import Source
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import build_remote_command
 from pvegen.runbook.change.running import compare_with_running_cluster, find_removed_node_leftovers

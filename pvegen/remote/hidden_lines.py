@@ -7,8 +7,8 @@ import re
 from pvegen.node_output.plans import plan_error
 from pvegen.node_output.plans.hidden_lines import insert_hidden_lines, list_hidden_lines
 from pvegen.node_output.plans.parser import SavedPlan
+from pvegen.node_output.secret_kinds import list_secret_names
 from pvegen.remote.nodes import Node
-from pvegen.remote.secret_kinds import list_secret_names
 from pvegen.remote.shell import build_remote_command
 from pvegen.shell.awk import quote_awk_program
 

@@ -9,12 +9,12 @@ from functools import partial
 from typing import NamedTuple
 
 from pvegen.messages.catalogue import escape_unprintable
+from pvegen.node_output.secret_kinds import get_secret_kind, list_requested_secrets, list_secret_names
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Node, disconnect_nodes
 from pvegen.remote.parallel import run_parallel
-from pvegen.remote.secret_kinds import get_secret_kind, list_requested_secrets, list_secret_names
 from pvegen.remote.session import CHANGES_PENDING
 from pvegen.remote.ssh import LOST
 from pvegen.support.wrapping import print_wrapped

@@ -14,8 +14,8 @@ import jinja2
 from markupsafe import Markup, escape
 
 from pvegen.messages import catalogue
+from pvegen.messages.markdown import escape_markdown, format_code_block, format_code_span
 from pvegen.support.bytecode import TemplateCache
-from pvegen.support.markdown import escape_markdown, format_code_block, format_code_span
 
 _TEMPLATES = os.path.join(os.path.dirname(__file__), "templates")
 # The longest word that fits in a table column.

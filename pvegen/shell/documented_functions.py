@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import re
 from functools import cache
-from pathlib import Path
 
+from pvegen.script.site_steps import list_documented_functions
 from pvegen.shell import layout
 from pvegen.shell.call_graph import split_functions
 from pvegen.shell.snippets import read_builtin_file
 
-# A name in this file is promised for good. Any other function is private, even if a built-in step calls it.
-_PROMISED_NAMES = Path(__file__).with_suffix(".txt")
 # Text that cannot be a call: Jinja expressions, quoted strings, comments and variables.
 _NO_CALL = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|'[^']*'|(?<!\S)#.*?$|\$\{[^{}]*\}|\$\w+", re.DOTALL | re.MULTILINE)
 _WORD = re.compile(r"(?<![\w./-])[a-z_][a-z0-9_]*(?![\w./=-])")
@@ -27,4 +25,4 @@ def load_documented_functions() -> dict[str, str]:
     """Returns the text of each shared function that custom steps may call, by name."""
     shared = [read_builtin_file(name).decode() for name in layout.list_shell_files("runtime", "host", "chapter")]
     functions = dict(sorted(split_functions("\n".join(shared))))
-    return {name: functions[name] for name in _PROMISED_NAMES.read_text("utf-8").split()}
+    return {name: functions[name] for name in list_documented_functions()}

@@ -14,13 +14,12 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import jinja2
 
 from pvegen import __version__
-from pvegen.compose import Script, Step
 from pvegen.describe.model.description import Limits
 from pvegen.pve.defaults import format_defaults
 from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.pve.options import list_options_that_keep_volumes
 from pvegen.pve.units import NEEDED_UNITS
-from pvegen.script import NO_NETWORK
+from pvegen.script import NO_NETWORK, Script, Step, site_steps
 from pvegen.shell import awk, layout, quote, site_code, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
@@ -29,7 +28,6 @@ from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, Runtim
 from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, locate_snippet, make_snippet_error
 from pvegen.support.bytecode import TemplateCache
 from pvegen.tables import list_undo_steps
-from pvegen.tables.site_steps import plan as site_steps
 
 if TYPE_CHECKING:
     from pvegen.shell.source_marks import SourceLine

@@ -10,11 +10,11 @@ from functools import cache
 from typing import NamedTuple
 
 from pvegen.script import Step
+from pvegen.script.site_steps import STEP_PREFIX
 from pvegen.shell import layout
 from pvegen.shell.snippets import make_cache_key, read_builtin_file
 from pvegen.support.cache import Cache
 from pvegen.tables import list_undo_steps
-from pvegen.tables.site_steps.model import STEP_PREFIX
 
 BATCH_TARGETS = ("pve-9",)
 """The targets with a version that the shell function is_batch_supported accepts."""

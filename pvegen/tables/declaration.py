@@ -13,12 +13,23 @@ from pvegen.tables.keys import Stage, TableKeys
 from pvegen.targets import Target
 
 if TYPE_CHECKING:  # a build without tables does not load these
-    from pvegen.comparison.dropped_object import DroppedObject
-    from pvegen.comparison.edit import ChangedStep, Edit
+    from pvegen.probe.context import ImportContext
     from pvegen.probe.facts import Facts, Notes
+    from pvegen.tables.dropped_object import DroppedObject
+    from pvegen.tables.edit import ChangedStep, Edit
 
 SecretGroup = Literal["objects", "acme-plugins", "accounts", "files", "certificate"]
 """The kinds of secrets. Each has its own options in a script's `secret` command."""
+
+ImportStage = Literal["nodes", "objects", "host", "validated", "complete"]
+"""When a table is imported. Each stage finds the tables of the earlier ones in the description's data.
+
+- "nodes": directly after the nodes and their networks.
+- "objects": the cluster-wide objects.
+- "host": the system below Proxmox VE.
+- "validated": after invalid settings have been dropped. The table must add only valid ones.
+- "complete": for a table that depends on what the description lacks.
+"""
 
 
 class Planner(NamedTuple):
@@ -29,19 +40,19 @@ class Planner(NamedTuple):
 
 
 class Probe(NamedTuple):
-    """The import of a table that has its own part of the probe.
+    """The import of a table.
 
     - `name`: the shell file defines print_NAME, whose facts appear in `Facts.lines` under their first word.
-    - `import_table`: adds to the description's data, and returns comments by path. The nodes and the cluster-wide
-      objects are already in that data.
-    - `shell_file`: a file in the table's package.
+    - `import_table`: adds to the description's data, and returns comments by path.
+    - `shell_file`: a file in the table's package, or None if the main part of the probe prints the table's facts.
     - `is_optional`: whether the facts leave a node only with `--host NAME`, in which a "_" is written as "-".
     """
 
     name: str
-    import_table: Callable[[Sequence[Facts], dict[str, Any]], Notes]
-    shell_file: str = "probe.sh"
+    import_table: Callable[[ImportContext], Notes]
+    shell_file: str | None = "probe.sh"
     is_optional: bool = False
+    stage: ImportStage = "host"
 
 
 class Secrets(NamedTuple):

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import ClassVar, Literal, NamedTuple
 
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Table
+from pvegen.document.source import Path
 
 Stage = Literal["apt", "packages", "joined", "host", "cluster", "last"]
 """Where steps go in a script. Within a stage, they follow the order of the tables.

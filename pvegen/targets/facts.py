@@ -17,6 +17,8 @@ CONFIDENCES = ("inferred", "doc", "read", "tried")
 
 # The extension of target files.
 FILE = ".toml"
+# The form of a target's name, which is the name of its file.
+NAME_PATTERN, MAX_NAME_LENGTH = "[a-z0-9][a-z0-9-]*", 40
 
 # Facts that were added in later pvegen versions, with the defaults for site files that lack them.
 LATER: dict[tuple[str, str], Any] = {
@@ -78,7 +80,7 @@ class Fact(NamedTuple):
 
 def parse_facts(text: str, data: dict[str, Any]) -> list[Fact]:
     """Return the properties in the definition file of a supported OS, given the file's text and its parsed TOML."""
-    from pvegen.describe.document import positions
+    from pvegen.document import positions
 
     places, comments = positions.index_key_positions(text), positions.collect_comments(text)
     found = []

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import os
+import re
 import tomllib
 from collections.abc import Iterator
 from datetime import date
 from functools import partial
 from typing import Any
 
-from pvegen.describe.model import kinds
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
 from pvegen.support import textfile
 from pvegen.targets import facts
+from pvegen.targets.facts import MAX_NAME_LENGTH, NAME_PATTERN
 
 _format_message, _make_error = (
     partial(catalogue.format_message, "targets"),
@@ -79,9 +80,8 @@ def validate_os_definition_folder(folder: str) -> None:
 
 def _validate_os_definition_file(folder: str, name: str) -> Iterator[str]:
     """Yield the errors in one OS definition file, with line numbers where they are known."""
-    try:
-        kinds.TARGET.parse(name.removesuffix(".toml"))
-    except kinds.InvalidValue:
+    stem = name.removesuffix(".toml")
+    if not re.fullmatch(NAME_PATTERN, stem) or len(stem) > MAX_NAME_LENGTH:
         yield ": " + _format_message("name")
     try:
         text = textfile.read_text_file(os.path.join(folder, name))

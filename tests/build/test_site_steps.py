@@ -14,10 +14,11 @@ from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description
 from pvegen.messages.errors import UserError
+from pvegen.script.site_steps import STEP_PREFIX
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.shell.snippets import read_builtin_file
 from pvegen.shell.steps import load_step_metadata
-from pvegen.tables.site_steps.model import SHELL_PREFIX, STEP_PREFIX
+from pvegen.tables.site_steps.model import SHELL_PREFIX
 from pvegen.targets import get_builtin_targets
 
 TARGET = get_builtin_targets().load("pve-9")

@@ -8,7 +8,7 @@ import pytest
 from sandbox import Sandbox
 
 from pvegen.node_output.receipts.parser import parse_receipt
-from pvegen.remote.secret_kinds import list_requested_secrets
+from pvegen.node_output.secret_kinds import list_requested_secrets
 
 from . import support
 from .conftest import Make

@@ -16,8 +16,8 @@ from helpers.run_support import NODES, MockSshWorkstation, run_from_description,
 from helpers.workstation import describe_small_cluster
 from sandbox.patience import LONGEST
 
+from pvegen.node_output.secret_kinds import convert_secret_commands
 from pvegen.remote.nodes import format_checksums
-from pvegen.remote.secret_kinds import convert_secret_commands
 from pvegen.remote.shell import build_remote_command
 
 TOKEN = "token/monitor@pve!prometheus"

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 import pvegen
-from pvegen.describe.document.source import Source
+from pvegen.document.source import Source
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import Diagnostic, is_warning
 

@@ -230,8 +230,8 @@ def list_table_classes(kind: type[Table] = Description) -> list[type[Table]]:
 def test_every_key_has_a_valid_example_and_documentation(table: str, name: str, key: Key) -> None:
     import tomllib
 
-    from pvegen.describe.document.source import Source
     from pvegen.describe.parsing.converter import _Converter
+    from pvegen.document.source import Source
 
     value = tomllib.loads(f"x = {key.example}")["x"]
     converter = _Converter(Source("x", ""), {}, None, lambda _: b"")

@@ -154,7 +154,7 @@ def test_a_build_loads_no_module_that_only_errors_or_other_commands_need(tmp_pat
     assert not loaded & {"subprocess", "pvegen.describe.diagnostics.unknown_keys", "pvegen.comparison.baseline"}
     # Nothing is checked or planned for a table that the description does not use.
     assert not [name for name in loaded if name.startswith("pvegen.tables.") and name.endswith(".checks")]
-    assert not [name for name in loaded if name.startswith("pvegen.probe") or name == "pvegen.comparison.edit"]
+    assert not [name for name in loaded if name.startswith("pvegen.probe") or name == "pvegen.tables.edit"]
     assert not loaded & {f"pvegen.tables.{table}.plan" for table in ("ceph", "firewall", "storage", "access", "files")}
 
 

@@ -11,7 +11,6 @@ import pytest
 
 from pvegen.commands.explain_key import explain_key
 from pvegen.comparison.key_changes import find_description_changes
-from pvegen.describe.document.source import Source
 from pvegen.describe.load import load_description_text
 from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.spelling import spell_key
@@ -19,6 +18,7 @@ from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.describe.writing.json_schema import build_json_schema
+from pvegen.document.source import Source
 
 ROOT = Path(__file__).parents[2]
 WHOLE = (ROOT / "tests/fixtures/descriptions/whole_cluster.toml").read_text("utf-8")

@@ -11,9 +11,9 @@ import pytest
 import tomli_w
 
 from pvegen.describe.derivation.views import derive_cluster_settings
-from pvegen.describe.document.source import Source
 from pvegen.describe.load import load_description_text
 from pvegen.describe.parsing.converter import convert_to_description
+from pvegen.document.source import Source
 from pvegen.output.manifest import (
     MANIFEST,
     SUMS,

@@ -11,7 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pvegen.messages.catalogue import escape_unprintable
-from pvegen.support.markdown import escape_markdown, escape_outside_code, format_code_block, format_code_span
+from pvegen.messages.markdown import escape_markdown, escape_outside_code, format_code_block, format_code_span
 
 TEXTS = [
     "a|b", "``` \n```", "<script>x</script>", "&lt;", "a & b", "1. x", "# x", "- x", "](javascript:x)", "~old~ ~~gone~~",

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 
 from pvegen import error_report
-from pvegen.describe.document.source import Place, Source
 from pvegen.describe.load import load_description_text
+from pvegen.document.source import Place, Source
 from pvegen.error_report import fingerprints, paths
 from pvegen.error_report.text import compute_terminal_line_layout
 from pvegen.messages.diagnostic import Diagnostic

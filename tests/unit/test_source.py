@@ -6,7 +6,7 @@ import tomllib
 
 import pytest
 
-from pvegen.describe.document.source import Path, Source
+from pvegen.document.source import Path, Source
 
 TEXT = '''# Кластер
 a.b."c d" = "привет"   # comment

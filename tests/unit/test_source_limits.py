@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from pvegen.describe.document.source import Source
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.source_file import MAX_SIZE, SOURCE_FILE
 from pvegen.describe.parsing.converter import _Converter
+from pvegen.document.source import Source
 
 
 class Sources(Table):

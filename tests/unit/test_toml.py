@@ -10,8 +10,8 @@ from types import SimpleNamespace
 import pytest
 
 from pvegen.describe.diagnostics import syntax
-from pvegen.describe.document import toml
-from pvegen.describe.document.source import Source
+from pvegen.document import toml
+from pvegen.document.source import Source
 
 NEWER = [
     'a = {\n  b = 1 }', "a = { b = 1, }", 'a = { b = 1, # c\n c = 2 }', 'a = { b = 1\n}', 'a = "\\e"',

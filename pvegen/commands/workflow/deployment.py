@@ -13,7 +13,6 @@ from pvegen.commands.workflow.findings import format_findings
 from pvegen.commands.workflow.progress import ProgressMonitor
 from pvegen.commands.workflow.request import Request, WorkflowAdvice
 from pvegen.comparison.built_folder import open_built_folder
-from pvegen.comparison.dropped_object import DroppedObject
 from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_unchecked_description
@@ -29,6 +28,7 @@ from pvegen.remote.receipt_files import save_receipts
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import Ssh
 from pvegen.support.wrapping import print_wrapped
+from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets import Targets
 
 

@@ -6,11 +6,11 @@ table declares `assess_risk`. This package has those rules for [cluster] and [[n
 
 from __future__ import annotations
 
-from pvegen.comparison.edit import ChangedStep, Edit
 from pvegen.comparison.rules import cluster, nodes
 from pvegen.pve.immutable import is_immutable_setting
 from pvegen.tables import TABLES
 from pvegen.tables.declaration import load_declaration
+from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.keys import owns_path
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.comparison.edit import ChangedStep, Edit
+from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.targets import Target
 
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from pvegen.comparison.edit import ChangedStep, Edit
 from pvegen.tables.ceph import risks as ceph
 from pvegen.tables.disks import risks as disks
+from pvegen.tables.edit import ChangedStep, Edit
 
 _MEMBERSHIP_STEPS = ("create", "join")
 

@@ -10,8 +10,8 @@ from typing import Any
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds import is_numeric_dns_label
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import GlossaryTerm, LineReference
 
 Interfaces = ipaddress.IPv4Interface | ipaddress.IPv6Interface

@@ -7,11 +7,11 @@ from typing import Any
 from pvegen.describe.derivation.cluster_objects import is_removed_if_undescribed, list_objects_for_reference
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.describe.document.source import Path, Source
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.lookup import find_tables_with_key
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path, Source
 from pvegen.messages.diagnostic import Diagnostic, LineReference
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.targets import Targets

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pvegen.describe.checks.context import CheckContext, truncate_names
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.tables.install.derivation import has_install_settings
 

@@ -8,7 +8,7 @@ from pvegen.describe.checks import static_routes
 from pvegen.describe.checks.addresses import explain_unusable_address, iter_primary_addresses
 from pvegen.describe.checks.context import CheckContext, truncate_names
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 
 

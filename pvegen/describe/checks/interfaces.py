@@ -9,7 +9,7 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.cycles import find_cycles
 from pvegen.describe.derivation.interface_view import HASHING_MODES, Interface
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import GlossaryTerm, LineReference
 
 # Special directories in /etc/net/ifaces, and the sysctl names that mean all interfaces.

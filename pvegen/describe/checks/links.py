@@ -7,7 +7,7 @@ from typing import Any
 from pvegen.describe.checks.addresses import iter_primary_addresses
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import MOST_LINKS, assign_link_numbers, find_addresses_in_network
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.cycles import find_cycles
 from pvegen.describe.derivation.views import NodeView, sort_nodes_in_run_order
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 
 # The node limit that the Proxmox VE manual gave until 2021.
 _DOCUMENTED_NODE_LIMIT = 32

@@ -6,8 +6,8 @@ import os
 from functools import cache
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds import is_numeric_dns_label
+from pvegen.document.source import Path
 
 # Reserved names for the local machine or for groups of machines (hosts(5), RFC 6761).
 _RESERVED_NAMES = frozenset({"localhost", "localdomain", "ip6-localhost", "ip6-loopback", "broadcasthost", "loghost"})

@@ -5,7 +5,7 @@ from __future__ import annotations
 from operator import attrgetter
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.tables.storage.checks import check_node_is_described
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.pve.options import Option, load_options
 from pvegen.pve.storage import OWN
 from pvegen.tables.disks.derivation import find_pool_storages

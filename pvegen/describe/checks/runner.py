@@ -20,7 +20,7 @@ from pvegen.describe.checks import (
 )
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import View
-from pvegen.describe.document.source import Path, Source
+from pvegen.document.source import Path, Source
 from pvegen.messages.diagnostic import Diagnostic
 from pvegen.tables import list_used_tables
 from pvegen.tables.declaration import load_declaration

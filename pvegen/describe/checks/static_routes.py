@@ -8,8 +8,8 @@ from pvegen.describe.checks.addresses import explain_unusable_address
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.network import list_static_routes
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.network import Route
+from pvegen.document.source import Path
 
 
 def check_static_routes(context: CheckContext) -> None:

@@ -6,7 +6,7 @@ import re
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import assign_link_numbers
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.pve.versions import ANY_BRIDGE_SINCE, OLD_BRIDGE
 
 

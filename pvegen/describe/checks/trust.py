@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 
 

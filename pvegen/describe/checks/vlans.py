@@ -8,8 +8,8 @@ from itertools import pairwise
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds import ALL_VLANS
+from pvegen.document.source import Path
 
 # The kernel's IFNAMSIZ, minus the terminating NUL.
 _LONGEST_NAME = 15

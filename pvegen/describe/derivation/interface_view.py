@@ -6,7 +6,7 @@ import ipaddress
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 
 # Bond modes that spread traffic by a hash (Documentation/networking/bonding: xmit_hash_policy).
 HASHING_MODES = frozenset({"802.3ad", "balance-xor", "balance-tlb"})

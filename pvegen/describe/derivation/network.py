@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from typing import Any
 
 from pvegen.describe.derivation.interface_view import ETHERNET_MTU, EXISTING, HASHING_MODES, Interface, InterfaceRoute
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ALL_VLANS
 from pvegen.describe.model.network import Bond, Bridge, CommonVlan, Route, Vlan
 from pvegen.describe.model.node import Node
+from pvegen.document.source import Path
 
 # Maps the address keys of the main interface to the keys of [[node]] and [network] that set them.
 _OWN = {key: key for key in ("address", "address6", "addresses", "gateway", "gateway6")}

@@ -14,9 +14,9 @@ from typing import Any
 
 from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.network import derive_interfaces
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.node import Node
+from pvegen.document.source import Path
 from pvegen.tables import has_host_table, list_used_tables
 from pvegen.tables.keys import TableKeys
 

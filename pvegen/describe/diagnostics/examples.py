@@ -7,13 +7,13 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from pvegen.describe.document.source import Path
-from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.kinds import Kind, ListOf, MapOf, is_valid_for_value_type
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.placeholders import BROKEN
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path
+from pvegen.document.toml import format_toml_value, get_toml_type_name
 
 # Longer values are not repeated in hints.
 _LONGEST_VALUE = 200

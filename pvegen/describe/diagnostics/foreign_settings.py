@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterator
 from itertools import count
 from typing import Any, NamedTuple
 
-from pvegen.describe.document.toml import format_toml_value
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.kinds import NIC, is_valid_for_value_type
+from pvegen.document.toml import format_toml_value
 from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
 
 _MASKS = ("netmask", "mask", "prefix", "prefixlen", "prefix_length")

@@ -5,8 +5,8 @@ from __future__ import annotations
 import ipaddress
 import re
 
-from pvegen.describe.document.source import Place, Source
 from pvegen.describe.model.lookup import find_tables_with_key
+from pvegen.document.source import Place, Source
 from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
 # Longer lines are not examined.

@@ -6,10 +6,10 @@ from typing import Any
 
 from pvegen.describe.diagnostics.examples import suggest_key_value_line
 from pvegen.describe.diagnostics.typos import fold_name
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.characters import Fault
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.lookup import format_table_name, list_tables
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
 from pvegen.pve.api_options import ApiOption, find_api_option, list_api_option_names, normalize_option_name
 

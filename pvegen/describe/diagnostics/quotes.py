@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 
-from pvegen.describe.document.source import Place, Source
-from pvegen.describe.document.toml import is_toml_statement
 from pvegen.describe.model.kinds import Kind
 from pvegen.describe.model.lookup import collect_key_types, find_tables_with_key
+from pvegen.document.source import Place, Source
+from pvegen.document.toml import is_toml_statement
 from pvegen.messages.diagnostic import Diagnostic
 
 # The characters that word processors and phones substitute for plain quotes.

@@ -8,13 +8,13 @@ from typing import Any
 
 from pvegen.describe.diagnostics.examples import parse_bool, suggest_example_value, suggest_table_lines
 from pvegen.describe.diagnostics.typos import find_variant
-from pvegen.describe.document.source import Path
-from pvegen.describe.document.toml import parse_toml
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.kinds import Kind, is_valid_for_value_type
 from pvegen.describe.model.lookup import format_table_name, list_tables, render_required_keys
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path
+from pvegen.document.toml import parse_toml
 from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
 from pvegen.targets import Targets, suggestions
 

@@ -16,10 +16,10 @@ from pvegen.describe.diagnostics.quotes import (
     diagnose_typographic_quotes,
     diagnose_unclosed_string,
 )
-from pvegen.describe.document.source import Place, Source
-from pvegen.describe.document.toml import is_toml_statement
 from pvegen.describe.model.kinds import Kind, ListOf
 from pvegen.describe.model.lookup import SEVERAL, collect_key_types, find_tables_with_key
+from pvegen.document.source import Place, Source
+from pvegen.document.toml import is_toml_statement
 from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
 # The first words of tomllib's messages (CPython, Lib/tomllib/_parser.py) -> error name.
@@ -296,7 +296,7 @@ def _diagnose_mixed_header_brackets(source: Source, place: Place) -> Diagnostic 
 
 def _diagnose_repeated_key(source: Source, place: Place) -> Diagnostic:
     """Return the error for a duplicate key or table, with the line of its first occurrence."""
-    from pvegen.describe.document import positions
+    from pvegen.document import positions
 
     again = positions.find_repeated_key(source.text or "")
     if again is None:

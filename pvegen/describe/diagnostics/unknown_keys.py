@@ -14,8 +14,6 @@ from pvegen.describe.diagnostics.proxmox_keys import (
 from pvegen.describe.diagnostics.related_keys import get_table_name, is_likely_home, list_synonyms
 from pvegen.describe.diagnostics.typos import find_misspelt_key, find_variant
 from pvegen.describe.diagnostics.unsupported_keys import diagnose_unsupported_key
-from pvegen.describe.document.source import Path
-from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
 from pvegen.describe.model import characters
 from pvegen.describe.model.characters import Fault
 from pvegen.describe.model.declarations import Key, Table
@@ -24,6 +22,8 @@ from pvegen.describe.model.kinds import MapOf
 from pvegen.describe.model.lookup import SEVERAL, find_tables_with_key, format_table_name
 from pvegen.describe.model.placeholders import AGAIN
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path
+from pvegen.document.toml import format_toml_value, get_toml_type_name
 from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
 from pvegen.targets import Targets
 

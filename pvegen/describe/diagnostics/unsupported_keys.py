@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.document.source import Path
-from pvegen.describe.document.toml import format_toml_value
 from pvegen.describe.model.characters import Fault
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.describe.model.kinds_cluster import MAIL
 from pvegen.describe.model.lookup import SEVERAL, format_table_name
 from pvegen.describe.model.placeholders import AGAIN
+from pvegen.document.source import Path
+from pvegen.document.toml import format_toml_value
 from pvegen.messages.diagnostic import GlossaryTerm, VerbatimText
 
 _GUESTS = "vm vms guest guests ct cts container containers lxc qemu kvm"

@@ -11,6 +11,8 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from pvegen.targets import facts as target_facts
+
 
 class InvalidValue(Exception):
     """Raised if a setting's value is invalid. `error_name` names the error; `facts` fill in the error message."""
@@ -151,7 +153,7 @@ CLUSTER_NAME = make_regex_value_type("cluster name", _LABEL, "invalid_cluster_na
 NODE_NAME = make_regex_value_type("node name", _LABEL, "invalid_node_name", 63)
 # The limit leaves room for a node name and a dot within the 253 characters of a DNS name.
 DOMAIN = make_regex_value_type("DNS domain", rf"{_LABEL}(?:\.{_LABEL})*", "invalid_domain", 189)
-TARGET = make_regex_value_type("target", "[a-z0-9][a-z0-9-]*", "invalid_target_name", 40)
+TARGET = make_regex_value_type("target", target_facts.NAME_PATTERN, "invalid_target_name", target_facts.MAX_NAME_LENGTH)
 
 # IFNAMSIZ allows 15 characters. Proxmox VE requires a letter followed by letters, digits and underscores, and allows a
 # dot only before a VLAN ID.

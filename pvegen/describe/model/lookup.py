@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from functools import cache
 
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ListOf, MapOf
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import GlossaryTerm
 
 SEVERAL = frozenset(name for name, key in Description.KEYS.items() if key.many)

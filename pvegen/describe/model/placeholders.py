@@ -6,11 +6,11 @@ import datetime
 import ipaddress
 from typing import Any
 
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.kinds import ADDRESS_OR_KEEP, NETWORK, FrozenMap, ListOf, MapOf
 from pvegen.describe.model.lookup import format_table_name
 from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
+from pvegen.document.source import Path
 
 BROKEN = datetime.datetime(1, 1, 1, 0, 0, 0, 1, tzinfo=datetime.UTC)
 """Replaces a value with a syntax error. That error is already reported, so the value causes no others."""

@@ -17,8 +17,6 @@ from pvegen.describe.diagnostics.foreign_settings import (
     correct_foreign_settings,
     is_address_assignment_method,
 )
-from pvegen.describe.document.source import Path, Source
-from pvegen.describe.document.toml import format_toml_value, get_toml_type_name
 from pvegen.describe.model import characters, kinds
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
 from pvegen.describe.model.description import Description
@@ -26,6 +24,8 @@ from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, M
 from pvegen.describe.model.lookup import find_tables_with_key, format_declared_key, format_table_name
 from pvegen.describe.model.placeholders import AGAIN, BROKEN, make_placeholder_table, make_placeholder_value
 from pvegen.describe.model.source_file import MAX_TOTAL_SIZE, SOURCE_FILE, SourceFile, reject_private_key
+from pvegen.document.source import Path, Source
+from pvegen.document.toml import format_toml_value, get_toml_type_name
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm, VerbatimText
 from pvegen.targets import Targets, get_builtin_targets
 

@@ -9,7 +9,6 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
-from pvegen.describe.document.source import MergedSource, Origin, Path, Source
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ListOf, MapOf
@@ -17,6 +16,7 @@ from pvegen.describe.model.lookup import format_table_name
 from pvegen.describe.model.source_file import SourceFile
 from pvegen.describe.parsing.converter import SourceReader, convert_include_list, list_map_entries
 from pvegen.describe.parsing.reader import LIMIT, Read, UnreadableDescription, parse_description_bytes
+from pvegen.document.source import MergedSource, Origin, Path, Source
 from pvegen.messages.diagnostic import Diagnostic, LineReference
 
 JOINED_LISTS = frozenset(

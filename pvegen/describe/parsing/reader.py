@@ -7,8 +7,8 @@ import stat
 import sys
 from typing import Any
 
-from pvegen.describe.document.source import Place, Source
-from pvegen.describe.document.toml import parse_toml
+from pvegen.document.source import Place, Source
+from pvegen.document.toml import parse_toml
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
 from pvegen.support import textfile
 

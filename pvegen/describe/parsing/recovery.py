@@ -13,10 +13,10 @@ from typing import Any, NamedTuple
 from pvegen.describe.diagnostics import pasted_text, syntax
 from pvegen.describe.diagnostics.headers import find_misnamed_headers, find_missing_headers, find_plural_headers
 from pvegen.describe.diagnostics.quotes import ANY_PAIR
-from pvegen.describe.document.source import Place, Source
-from pvegen.describe.document.toml import is_toml_statement, parse_toml
 from pvegen.describe.model.lookup import SEVERAL
 from pvegen.describe.model.placeholders import AGAIN, BROKEN
+from pvegen.document.source import Place, Source
+from pvegen.document.toml import is_toml_statement, parse_toml
 from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
 # Each repair parses the whole text again, so limit the number of repairs and the total characters parsed.

@@ -7,9 +7,9 @@ from typing import Any
 
 import tomli_w
 
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.lookup import format_table_name, list_tables
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path
 from pvegen.messages.catalogue import escape_unprintable
 
 Notes = Mapping[Path, list[str]]

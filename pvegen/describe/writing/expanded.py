@@ -11,9 +11,9 @@ from typing import Any
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS, list_static_routes
 from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers, sort_nodes_in_run_order
-from pvegen.describe.document.source import Path
-from pvegen.describe.document.toml import to_plain_value
 from pvegen.describe.model.declarations import Table
+from pvegen.document.source import Path
+from pvegen.document.toml import to_plain_value
 from pvegen.messages import catalogue
 from pvegen.tables.acme.derivation import list_acme_domains
 from pvegen.tables.disks.derivation import POOL_KINDS

@@ -6,8 +6,8 @@ import ipaddress
 import re
 from collections.abc import Iterator
 
-from pvegen.describe.document.toml import format_toml_value
 from pvegen.describe.load import DEFAULT, load_description_text
+from pvegen.document.toml import format_toml_value
 from pvegen.messages import catalogue
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.messages.errors import UserError

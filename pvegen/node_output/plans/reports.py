@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from pvegen.error_report import supports_colour
 from pvegen.messages.catalogue import escape_unprintable
+from pvegen.messages.markdown import escape_markdown, format_code_block, format_code_span
 from pvegen.node_output.plans import plan_message
 from pvegen.node_output.plans.change_lines import COMMAND, COMMENT, Line
 from pvegen.node_output.plans.diffs import HIDDEN
@@ -20,7 +21,6 @@ from pvegen.node_output.plans.sections import (
     list_text_sections,
 )
 from pvegen.node_output.plans.summary import PlanSummary, SharedText, group_nodes_by_text, list_plan_mismatch_warnings
-from pvegen.support.markdown import escape_markdown, format_code_block, format_code_span
 from pvegen.support.wrapping import get_terminal_width, wrap_for_terminal, wrap_line
 
 # ANSI codes, by the kind of a line or the category of an effect.

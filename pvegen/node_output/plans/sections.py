@@ -10,7 +10,7 @@ from pvegen.node_output.plans.change_lines import COMMAND, Line, list_change_lin
 from pvegen.node_output.plans.effects import CATEGORIES, Effect, list_effects
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.plans.summary import PlanSummary, SharedText, group_nodes_by_text, merge_in_order
-from pvegen.remote.secret_kinds import convert_secret_commands
+from pvegen.node_output.secret_kinds import convert_secret_commands
 
 MAX_NOTES = 3
 """If a step has more notes, only their number is shown."""

@@ -9,12 +9,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.comparison.dropped import list_dropped_objects
-from pvegen.comparison.dropped_object import DroppedObject
 from pvegen.compose.membership import joins_through_api
 from pvegen.compose.update import can_upgrade_directly
 from pvegen.describe.derivation.views import View
 from pvegen.pve.removal import load_removal_kinds
 from pvegen.tables.certificate.plan import format_install_command
+from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.qdevice.plan import plan_qdevice_step as described_device
 
 

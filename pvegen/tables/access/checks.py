@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds_cluster import NEVER
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import access as known
 from pvegen.pve.versions import get_version_range, parse_version

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from pvegen.tables.access import checks, plan
-from pvegen.tables.declaration import Declaration, Planner, Secrets
+from pvegen.tables.access import checks, plan, probe
+from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 
 DECLARATION = Declaration(
     checks=(checks.check_access_control,),
     planners=(Planner("cluster", plan.plan_access_step),),
     secrets=Secrets("objects", plan.list_access_secrets),
+    probes=(Probe("access", probe.import_table, shell_file=None, stage="objects"),),
 )

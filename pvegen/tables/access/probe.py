@@ -9,16 +9,29 @@ from datetime import UTC, datetime
 from typing import Any
 from urllib.parse import unquote
 
-from pvegen.describe.document.source import Path
 from pvegen.probe import import_message
+from pvegen.probe.context import ImportContext
+from pvegen.probe.facts import Notes
 from pvegen.probe.options import import_declared_option
-from pvegen.probe.sections import ImportedTable, import_option, parse_config_sections
+from pvegen.probe.sections import ImportedTable, add_imported_tables, import_option, parse_config_sections
 from pvegen.pve import access as known
 from pvegen.tables.access.model import Realm
-from pvegen.tables.access.realm_sources import RealmSource, is_filled_by_realm
+from pvegen.tables.access.realm_sources import RealmSource, is_filled_by_realm, read_realm_sources
 
 Tables = dict[str, list[dict[str, Any]]]
-Notes = dict[Path, list[str]]
+
+
+def import_table(context: ImportContext) -> Notes:
+    """Add the realms with their sync jobs, and the objects of user.cfg."""
+    lines = context.nodes[0].lines
+    found, others = import_realms(lines["realm"])
+    import_realm_sync_jobs(lines["job"], found)
+    realm_notes = add_imported_tables("realm", found, others, context.data)
+    realms = read_realm_sources(lines["realm"], lines["job"])
+    tables, notes = import_user_config(lines["account"], realms, with_all_users=context.is_exclusive)
+    mark_users_without_password(tables, lines["no-password"])
+    context.data.update(tables)
+    return realm_notes | notes
 
 
 def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]:

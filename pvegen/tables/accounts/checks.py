@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from pvegen.describe.checks.context import CheckContext, truncate_names
 from pvegen.describe.checks.node_scope import check_node_scope
 from pvegen.describe.checks.trust import is_valid_public_key
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.document.source import Path
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts
 from pvegen.tables.accounts.key_options import find_invalid_option, parse_key_options
 from pvegen.tables.accounts.model import SYSTEM_ACCOUNTS, split_key_options

@@ -9,6 +9,7 @@ from typing import Any
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
+from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.node_tables import add_node_entries, add_shared_table
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts
@@ -18,8 +19,9 @@ from pvegen.tables.accounts.probe_root_keys import convert_keys
 AccountFacts = dict[str, list[str]]
 
 
-def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+def import_table(context: ImportContext) -> Notes:
     """Adds one [[account]] for each variant of an account, with `nodes` unless all nodes have it."""
+    nodes, data = context.nodes, context.data
     tables: dict[str, list[dict[str, Any]]] = {facts.node: [] for facts in nodes}
     notes: list[str] = []
     users = {user["name"] for user in data.get("user", ())}

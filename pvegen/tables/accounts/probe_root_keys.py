@@ -8,12 +8,14 @@ from typing import Any
 from pvegen.describe.checks.trust import is_valid_public_key
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
+from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Facts, Notes
 from pvegen.tables.accounts.model import LOGIN_KEY, compute_fingerprint
 
 
-def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+def import_table(context: ImportContext) -> Notes:
     """Sets `ssh.root_keys` to the recorded keys, and those that all nodes share. Returns comments on the others."""
+    nodes, data = context.nodes, context.data
     recorded = [f"{key} {rest}" for facts in nodes for key, rest in facts.get_records("root-keys").items() if rest]
     fingerprints = list_root_keys(nodes, data)
     shared = [

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import acme
 from pvegen.tables.access.checks import check_unique_names

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from pvegen.tables.acme import checks, plan, risks
-from pvegen.tables.declaration import Declaration, Planner, Secrets
+from pvegen.tables.acme import checks, plan, probe, risks
+from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 
 DECLARATION = Declaration(
     checks=(checks.check_acme,),
     planners=(Planner("last", plan.plan_acme_steps),),
     secrets=Secrets("acme-plugins", plan.list_plugin_secrets),
     assess_risk=risks.assess,
+    probes=(Probe("acme", probe.import_table, shell_file=None, stage="nodes"),),
 )

@@ -6,11 +6,12 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.describe.model.kinds_cluster import CONFIG_ID
+from pvegen.document.source import Path
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
+from pvegen.probe.context import ImportContext
+from pvegen.probe.facts import Facts, Notes
 from pvegen.pve import acme
 from pvegen.pve.harmless import is_harmless
 from pvegen.tables.acme.model import ALIAS, DOMAIN
@@ -18,6 +19,11 @@ from pvegen.tables.acme.model import ALIAS, DOMAIN
 Table = dict[str, Any]
 _OPTION = re.compile(r"(acme|acmedomain[0-5]):(.*)")
 _PUBLIC_SERVER = re.compile(r"https://[^/]+\.letsencrypt\.org/")
+
+
+def import_table(context: ImportContext) -> Notes:
+    """Adds [acme], and the ACME settings of the nodes."""
+    return import_acme(context.nodes, context.data)
 
 
 def import_acme(ordered: Sequence[Facts], data: Table) -> dict[Path, list[str]]:

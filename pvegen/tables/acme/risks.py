@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pvegen.comparison.edit import ChangedStep, Edit
 from pvegen.tables.acme.derivation import list_acme_domains
+from pvegen.tables.edit import ChangedStep, Edit
 
 
 def assess(edit: Edit) -> list[ChangedStep]:

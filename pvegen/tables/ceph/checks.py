@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
 from pvegen.pve.storage import CEPH_MANAGER_POOL, SEVERAL_CEPHFS_SINCE
 from pvegen.tables.ceph.model import Ceph, CephPool

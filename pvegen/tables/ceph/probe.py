@@ -9,6 +9,7 @@ from typing import Any
 
 from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
+from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Facts, Notes
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MANAGER_POOL, CEPH_MIN_COPIES
 from pvegen.tables.ceph.model import FS_NAME, CephFs
@@ -30,9 +31,9 @@ _STANDARD_OPTION = re.compile(
 _METADATA_OPTIONS = {"pg_autoscale_bias", "pg_num_min", "recovery_priority"}
 
 
-def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+def import_table(context: ImportContext) -> Notes:
     """Add `[ceph]` and the nodes' `ceph_disks` to the description data, and return the comments."""
-    return {("ceph",): _import_ceph(nodes, data)}
+    return {("ceph",): _import_ceph(context.nodes, context.data)}
 
 
 def _import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:

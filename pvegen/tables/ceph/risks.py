@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from pvegen.comparison.edit import ChangedStep, Edit
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
 from pvegen.script import Script
 from pvegen.tables.ceph.model import Ceph
+from pvegen.tables.edit import ChangedStep, Edit
 
 STEP = "ceph"
 DATA_RISKS = ("ceph_minimum", "ceph_moves", "ceph_copies")

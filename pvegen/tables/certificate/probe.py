@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Any
-
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts, Notes
+from pvegen.probe.context import ImportContext
+from pvegen.probe.facts import Notes
 
 
-def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+def import_table(context: ImportContext) -> Notes:
     """Sets `custom_certificate` in each node's table. Returns a comment instead if the certificate is unusable."""
     notes: Notes = {}
-    for number, facts in enumerate(nodes):
+    for number, facts in enumerate(context.nodes):
         if "valid" in facts.lines["custom-certificate"]:
-            data["node"][number]["custom_certificate"] = True
+            context.data["node"][number]["custom_certificate"] = True
         elif "invalid" in facts.lines["custom-certificate"]:
             notes["node", number, "custom_certificate"] = [import_message("certificate_invalid")]
     return notes

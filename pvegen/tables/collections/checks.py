@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path
 from pvegen.pve.collections import (
     Collection,
     Key,

@@ -10,7 +10,7 @@ import re
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.catalogue import format_message
 from pvegen.messages.diagnostic import VerbatimText
 from pvegen.pve.collections import list_described_objects

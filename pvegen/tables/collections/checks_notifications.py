@@ -6,9 +6,9 @@ import re
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
-from pvegen.describe.document.toml import format_toml_value
 from pvegen.describe.model.spelling import spell_key
+from pvegen.document.source import Path
+from pvegen.document.toml import format_toml_value
 from pvegen.pve.collections import list_described_objects
 
 # Severity and FieldMatcher in proxmox-notify.

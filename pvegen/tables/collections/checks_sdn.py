@@ -7,8 +7,8 @@ from ipaddress import ip_address, ip_network
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.document.source import Path
 
 # The zone types whose VNets need a tag (vnet_update_hook of each plugin).
 _TAGGED = ("vlan", "vxlan", "evpn")

@@ -5,15 +5,19 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ListOf
 from pvegen.probe import import_message
+from pvegen.probe.context import ImportContext
+from pvegen.probe.facts import Notes
 from pvegen.probe.sections import ImportedTable, Section, import_option, parse_config_sections
 from pvegen.pve.collections import Collection, load_cluster_object_kinds
 from pvegen.pve.harmless import HIDDEN
 
-Notes = dict[Path, list[str]]
+
+def import_table(context: ImportContext) -> Notes:
+    """Add the objects that pve/collections.toml defines."""
+    return import_section_config_objects(context.nodes[0].lines["object"], context.data)
 
 
 def import_section_config_objects(lines: Sequence[str], data: dict[str, Any]) -> Notes:

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import disks
 from pvegen.pve.storage import OWN

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.pve.disks import PoolStorage, describe_pool_storage, is_storage_on_pool
 from pvegen.tables.disks.model import Directory, LvmThin, Zfs
 

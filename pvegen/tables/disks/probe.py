@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import Any
 
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.probe import import_message
+from pvegen.probe.context import ImportContext
 from pvegen.probe.devices import SYSTEM, find_other_member, find_whole_disk, list_devices
 from pvegen.probe.facts import Facts, Notes
 from pvegen.pve.disks import is_storage_on_pool
@@ -15,12 +16,14 @@ Table = dict[str, Any]
 _RAID_LEVELS = {"single": "single", "mirror": "mirror", "raidz1": "raidz", "raidz2": "raidz2", "raidz3": "raidz3"}
 
 
-def import_table(nodes: Sequence[Facts], data: Table) -> Notes:
+def import_table(context: ImportContext) -> Notes:
     """Adds the pools of each node to its table, and returns the comments."""
     return {
         ("node", number, *path): lines
-        for number, facts in enumerate(nodes)
-        for path, lines in import_local_disks(facts, data["node"][number], data.get("storage", [])).items()
+        for number, facts in enumerate(context.nodes)
+        for path, lines in import_local_disks(
+            facts, context.data["node"][number], context.data.get("storage", [])
+        ).items()
     }
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pvegen.comparison.edit import ChangedStep, Edit
 from pvegen.script import Script
+from pvegen.tables.edit import ChangedStep, Edit
 
 STEP = "disks"
 

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.cluster_objects import list_cluster_objects
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
+from pvegen.document.source import Path
 from pvegen.pve.collections import list_described_objects, load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
 from pvegen.pve.removal import HOST_KINDS, RemovalKind, load_removal_kinds

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from pvegen.tables.declaration import Declaration, Planner
-from pvegen.tables.exclusive import checks, plan
+from pvegen.tables.declaration import Declaration, Planner, Probe
+from pvegen.tables.exclusive import checks, plan, probe
 
 DECLARATION = Declaration(
     checks=(checks.check_exclusive_tables,),
     planners=(Planner("last", plan.plan_removal_steps),),
+    probes=(Probe("exclusive", probe.import_table, shell_file=None, stage="complete"),),
 )

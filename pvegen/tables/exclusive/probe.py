@@ -8,12 +8,10 @@ from typing import Any
 
 from pvegen.describe.derivation.cluster_objects import list_cluster_objects
 from pvegen.describe.derivation.views import View
-from pvegen.describe.document.source import Path
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
-from pvegen.probe.host import list_collected_tables
+from pvegen.probe.context import ImportContext
+from pvegen.probe.facts import HOST_TABLE, Facts, Notes
 from pvegen.probe.sections import parse_config_sections
-from pvegen.probe.validation import validate_imported_data
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
 from pvegen.pve.removal import MEMBERSHIP, ClusterObject, load_removal_kinds
 from pvegen.pve.removal_patterns import make_host_pattern, make_object_pattern
@@ -24,58 +22,60 @@ from pvegen.tables.accounts.derivation import list_node_accounts
 from pvegen.tables.accounts.model import compute_fingerprint
 from pvegen.tables.accounts.probe import list_open_accounts
 from pvegen.tables.accounts.probe_root_keys import list_root_keys
-from pvegen.targets import Targets
 
 _TABLES = ("user", "group", "token", "role", "acl", "backup")
 _HOST_TABLES = {"accounts": "account", "root-keys": "ssh.root_keys"}
 
 
-def add_exclusive_table(
-    all_facts: Sequence[Facts], data: dict[str, Any], notes: dict[Path, list[str]], targets: Targets
-) -> None:
+def import_table(context: ImportContext) -> Notes:
+    """Add [exclusive] if it was requested, or if it needs exceptions."""
+    return {("exclusive",): _add_exclusive_table(context) if context.is_exclusive else _except_recorded_access(context)}
+
+
+def _add_exclusive_table(context: ImportContext) -> list[str]:
     """Make the access tables, the backup jobs and the imported logins exclusive, so that a plan removes nothing."""
-    facts = next(one for one in all_facts if one.node == data["node"][0]["name"])
+    all_facts, facts, data = context.nodes, context.nodes[0], context.data
     realms = read_realm_sources(facts.lines["realm"], facts.lines["job"])
     _describe_local_groups(facts, data, realms)
-    view = validate_imported_data(data, targets).view
-    has_named_jobs = not target_lacks_feature(targets.load(data["cluster"]["target"]), NAMED_JOBS_SINCE)
+    view = context.validate(data).view
+    has_named_jobs = not target_lacks_feature(context.target, NAMED_JOBS_SINCE)
     skipped = () if has_named_jobs else ("backup",)
     tables = [table for table in _TABLES if table not in skipped]
     missing = [one for one in _list_undescribed_objects(facts, view, realms) if one.kind.name not in skipped]
     exceptions = [make_object_pattern(one.name) for one in missing]
-    notes[("exclusive",)] = [import_message("exclusive_tables")]
-    host_tables = [table for name, table in _HOST_TABLES.items() if name in list_collected_tables(all_facts)]
+    notes = [import_message("exclusive_tables")]
+    collected = {name for one in all_facts for name in one.lines[HOST_TABLE]}
+    host_tables = [table for name, table in _HOST_TABLES.items() if name in collected]
     if all(one.has_records for one in all_facts):
         tables += host_tables
         exceptions += map(make_host_pattern, _list_undescribed_logins(all_facts, data, view, host_tables))
     elif host_tables:
-        notes[("exclusive",)].append(import_message("exclusive_old_facts", tables=", ".join(host_tables)))
+        notes.append(import_message("exclusive_old_facts", tables=", ".join(host_tables)))
     data["exclusive"] = {"tables": tables, "except": sorted(set(exceptions))}
-    for error in validate_imported_data(data, targets).errors:
+    for error in context.validate(data).errors:
         if error.error_name == "reference_to_removed_object":  # a permission or a job has a stale reference
             exceptions.append(str(error.facts["name"]))
         elif error.error_name == "no_ssh_login_remains":  # with exclusive keys, nobody could log in
             tables.remove("ssh.root_keys")
     data["exclusive"] = {"tables": tables} | ({"except": sorted(set(exceptions))} if exceptions else {})
     if exceptions:
-        notes[("exclusive",)].append(import_message("exclusive_exceptions"))
+        notes.append(import_message("exclusive_exceptions"))
     inexact = {one for one in exceptions if "*" in one and not fnmatchcase(one, "member/*:[*]")}
-    notes[("exclusive",)] += [import_message("exclusive_pattern", pattern=one) for one in sorted(inexact)]
+    return notes + [import_message("exclusive_pattern", pattern=one) for one in sorted(inexact)]
 
 
-def except_recorded_access(
-    all_facts: Sequence[Facts], data: dict[str, Any], notes: dict[Path, list[str]], targets: Targets
-) -> None:
+def _except_recorded_access(context: ImportContext) -> list[str]:
     """Add an exception for each user, token and permission that a script has described, and that the import lacks."""
-    notes[("exclusive",)] = [import_message("exclusive_offer")]
-    if not (recorded := {name for one in all_facts for name in one.lines["described-access"]}):
-        return
-    facts = next(one for one in all_facts if one.node == data["node"][0]["name"])
+    notes = [import_message("exclusive_offer")]
+    if not (recorded := {name for one in context.nodes for name in one.lines["described-access"]}):
+        return notes
+    facts, data = context.nodes[0], context.data
     realms = read_realm_sources(facts.lines["realm"], facts.lines["job"])
-    missing = _list_undescribed_objects(facts, validate_imported_data(data, targets).view, realms)
+    missing = _list_undescribed_objects(facts, context.validate(data).view, realms)
     if exceptions := {make_object_pattern(one.name) for one in missing if one.name in recorded}:
         data["exclusive"] = {"except": sorted(exceptions)}
-        notes[("exclusive",)].append(import_message("exclusive_recorded"))
+        notes.append(import_message("exclusive_recorded"))
+    return notes
 
 
 def _list_undescribed_objects(facts: Facts, view: View, realms: Mapping[str, RealmSource]) -> Iterator[ClusterObject]:

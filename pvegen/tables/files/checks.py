@@ -6,8 +6,8 @@ import re
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.node_scope import check_node_scope
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import host_paths
 from pvegen.pve.units import NEEDED_UNITS, SHUTDOWN_UNITS, matches_unit

@@ -6,9 +6,9 @@ import re
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.describe.model.source_file import MAX_SIZE
+from pvegen.document.source import Path
 from pvegen.pve import host_paths
 from pvegen.tables.files.model import File
 from pvegen.tables.files.template import PLACEHOLDER, collect_values, fill_lines, fill_template, get_placeholder_name

@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterator, Mapping
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
-from pvegen.describe.document.toml import format_toml_value
 from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.document.source import Path
+from pvegen.document.toml import format_toml_value
 from pvegen.messages.diagnostic import VerbatimText
 from pvegen.tables.files.content import is_binary
 from pvegen.tables.files.content_checks import locate_text

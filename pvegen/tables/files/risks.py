@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from pvegen.comparison.edit import ChangedStep, Edit
-from pvegen.comparison.risks import get_rank
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_validating_program
+from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.files.model import File
 from pvegen.tables.files.template import PLACEHOLDER, get_placeholder_name
 
@@ -30,7 +29,7 @@ def _assess_values(edit: Edit, node: str, risk: str) -> str:
     names = {name for name in {*was, *now} if was.get(name) != now.get(name)}
     templates = [file for file in select_node_entries(edit.new.description.file, node, "path") if file.template]
     changed = (file for file in templates if names & set(map(get_placeholder_name, PLACEHOLDER.finditer(file.data))))
-    return max(map(_assess_file, changed), key=get_rank, default=risk)
+    return max(map(_assess_file, changed), key=edit.get_rank, default=risk)
 
 
 def _assess_step(edit: Edit, node: str, step: str, risk: str) -> str:
@@ -45,7 +44,7 @@ def _assess_step(edit: Edit, node: str, step: str, risk: str) -> str:
     risks = [_assess_file(file) for file in (*old, *new)]
     if any(file.secret for file in new) and not any(file.secret for file in old):
         risks.append("secret_file")
-    return max(risks, key=get_rank, default=risk)
+    return max(risks, key=edit.get_rank, default=risk)
 
 
 def _assess_file(file: File) -> str:

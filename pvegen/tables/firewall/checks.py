@@ -11,8 +11,8 @@ from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import find_addresses_in_network
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Table
+from pvegen.document.source import Path
 from pvegen.pve import firewall as known
 from pvegen.tables.firewall.kinds import get_ip_version, is_reference
 from pvegen.tables.firewall.model import FirewallRule

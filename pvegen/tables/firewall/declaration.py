@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pvegen.tables.declaration import Declaration, Planner
-from pvegen.tables.firewall import checks, dropped, objects, plan, risks
+from pvegen.tables.declaration import Declaration, Planner, Probe
+from pvegen.tables.firewall import checks, dropped, objects, plan, probe, risks
 
 DECLARATION = Declaration(
     checks=(checks.check_firewall,),
@@ -11,4 +11,6 @@ DECLARATION = Declaration(
     assess_risk=risks.assess,
     list_dropped=dropped.list_dropped_objects,
     list_objects=objects.list_object_lines,
+    # The rules for the cluster's own traffic depend on most other tables.
+    probes=(Probe("firewall", probe.import_table, shell_file=None, stage="validated"),),
 )

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pvegen.comparison.dropped_object import FIREWALL, MANAGEMENT, OPEN_PORT, DroppedObject
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.pve.firewall import BLACKLIST, LOCAL_NETWORK, OWN
 from pvegen.pve.removal_patterns import matches_any_pattern
+from pvegen.tables.dropped_object import FIREWALL, MANAGEMENT, OPEN_PORT, DroppedObject
 from pvegen.tables.firewall.objects import list_firewall_objects
 from pvegen.tables.firewall.plan import (
     is_firewall_step_needed,

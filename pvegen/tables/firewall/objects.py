@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pvegen.comparison.dropped_object import FIREWALL
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.pve.firewall import FIREWALL_RULE, OWN
+from pvegen.tables.dropped_object import FIREWALL
 from pvegen.tables.firewall.lines import format_rule
 from pvegen.tables.firewall.plan import list_allowed_lines, list_management_networks
 

@@ -9,17 +9,16 @@ from itertools import dropwhile
 from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.views import View
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.kinds import ListOf
+from pvegen.document.source import Path
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
-from pvegen.probe.validation import validate_imported_data
+from pvegen.probe.context import ImportContext, Validator
+from pvegen.probe.facts import Facts, Notes
 from pvegen.pve.firewall import CEPH_PORTS, LOCAL_NETWORK, MACROS, MANAGEMENT, OWN
 from pvegen.tables.firewall.lines import RULE_OPTIONS
 from pvegen.tables.firewall.model import Firewall, NodeFirewall
 from pvegen.tables.firewall.plan import list_cluster_traffic_lines, list_vnet_lines, plan_firewall_step
-from pvegen.targets import Targets
 
 Data = dict[str, Any]
 Sections = dict[str, list[str]]
@@ -43,7 +42,12 @@ class _RuleList(NamedTuple):
     rules: list[Data]
 
 
-def import_firewall(all_facts: Sequence[Facts], data: Data, targets: Targets) -> list[str]:
+def import_table(context: ImportContext) -> Notes:
+    """Add [firewall], and the nodes' firewall tables."""
+    return {("firewall",): import_firewall(context.nodes, context.data, context.validate)}
+
+
+def import_firewall(all_facts: Sequence[Facts], data: Data, validate: Validator) -> list[str]:
     """Add the firewall's tables to the description `data`, and return the notes about them.
 
     `all_facts` are in the order of the nodes.
@@ -52,7 +56,7 @@ def import_firewall(all_facts: Sequence[Facts], data: Data, targets: Targets) ->
     hosts = [_parse_sections(facts.lines["host-firewall"]) for facts in all_facts]
     if not any(lines for sections in (cluster, *hosts) for lines in sections.values()):
         return []
-    view = validate_imported_data({**data, "firewall": {"management": [_NOBODY]}}, targets).view
+    view = validate({**data, "firewall": {"management": [_NOBODY]}}).view
     implied, own_lines = plan_firewall_step(view), list(list_cluster_traffic_lines(view))
     left: list[str] = []
     table = _import_access(cluster, implied["members"], [*implied["lines"], *own_lines], left)
@@ -68,11 +72,11 @@ def import_firewall(all_facts: Sequence[Facts], data: Data, targets: Targets) ->
         if host := _import_options(sections, NodeFirewall) | (_import_rules(lines, vnet_lines) or _import_rules(lines)):
             node["firewall"] = host
     rule_lists = [_RuleList(kind, owner, list(owner.get("rule", []))) for kind, owner in _list_rule_owners(data)]
-    _drop_invalid_entries(data, targets, left)
+    _drop_invalid_entries(data, validate, left)
     if "firewall" in data:
-        _drop_dependent_rules(rule_lists, _list_undescribed_own_rules(cluster, data, targets), left)
+        _drop_dependent_rules(rule_lists, _list_undescribed_own_rules(cluster, data, validate), left)
     notes = [import_message("other_thing", thing=f"firewall {thing}".strip()) for thing in left]
-    if "firewall" in data and _lacks_own_entries(cluster, hosts, data, targets):
+    if "firewall" in data and _lacks_own_entries(cluster, hosts, data, validate):
         notes.append(import_message("firewall_additions"))
     return notes
 
@@ -186,9 +190,9 @@ def _parse_rule(line: str) -> Data:
     return rule | ({"enable": False} if line.startswith("|") else {})
 
 
-def _drop_invalid_entries(data: Data, targets: Targets, left: list[str]) -> None:
+def _drop_invalid_entries(data: Data, validate: Validator, left: list[str]) -> None:
     """Remove what cannot be built. A rule is removed as a whole, because it would match more without a key."""
-    while paths := [one.path for one in validate_imported_data(data, targets).errors if "firewall" in one.path]:
+    while paths := [one.path for one in validate(data).errors if "firewall" in one.path]:
         *parents, last = _find_entry(paths[0])
         owner: Any = data
         for part in parents:
@@ -209,8 +213,8 @@ def _list_rule_owners(data: Data) -> Iterator[tuple[str, Data]]:
     yield "cluster", data["firewall"]
 
 
-def _list_undescribed_own_rules(cluster: Sections, data: Data, targets: Targets) -> list[Data]:
-    view = validate_imported_data(data, targets).view
+def _list_undescribed_own_rules(cluster: Sections, data: Data, validate: Validator) -> list[Data]:
+    view = validate(data).view
     described = [*plan_firewall_step(view)["lines"], *list_cluster_traffic_lines(view)]
     return [_parse_rule(line) for line in cluster.get(f"group {OWN}", []) if line not in described]
 
@@ -256,9 +260,9 @@ def _find_entry(path: Path) -> Path:
     return path[: start + (4 if is_member else 3 if path[1:2] in (("alias",), ("ipset",), ("group",)) else 2)]
 
 
-def _lacks_own_entries(cluster: Sections, hosts: Sequence[Sections], data: Data, targets: Targets) -> bool:
+def _lacks_own_entries(cluster: Sections, hosts: Sequence[Sections], data: Data, validate: Validator) -> bool:
     """Return whether scripts would add management networks, or entries for the cluster's own traffic."""
-    view = validate_imported_data(data, targets).view
+    view = validate(data).view
     planned = plan_firewall_step(view)
     wanted = _parse_sections([f"[group {OWN}]", *planned["lines"], *list_cluster_traffic_lines(view)])
     wanted |= {f"ipset {MANAGEMENT}": planned["members"], "rules": list_vnet_lines(view)}

@@ -6,9 +6,9 @@ from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.lookup import format_table_name
 from pvegen.describe.model.network import Network
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference, VerbatimText
 from pvegen.tables.install.derivation import (
     LEAST_DISKS,

@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.tables.install.model import ZFS_OPTIONS, Install
 
 LVM = ("ext4", "xfs")

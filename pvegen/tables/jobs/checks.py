@@ -6,7 +6,7 @@ from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import find_addresses_in_network
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import datacenter as known
 from pvegen.pve import storage as storages

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from pvegen.tables.declaration import Declaration, Planner
-from pvegen.tables.jobs import checks, plan
+from pvegen.tables.declaration import Declaration, Planner, Probe
+from pvegen.tables.jobs import checks, plan, probe
 
 DECLARATION = Declaration(
     checks=(checks.check_options_and_backup_jobs,),
     planners=(Planner("cluster", plan.plan_job_steps),),
+    probes=(Probe("jobs", probe.import_table, shell_file=None, stage="objects"),),
 )

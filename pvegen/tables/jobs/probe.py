@@ -8,14 +8,22 @@ from collections.abc import Container, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.probe import import_message
-from pvegen.probe.facts import Facts
+from pvegen.probe.context import ImportContext
+from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.options import import_declared_option
-from pvegen.probe.sections import ImportedTable, convert_to_toml_value, import_option, parse_config_sections
+from pvegen.probe.sections import (
+    ImportedTable,
+    add_imported_tables,
+    convert_to_toml_value,
+    import_option,
+    parse_config_sections,
+)
 from pvegen.pve import datacenter as known
 from pvegen.pve.calendar_event import find_invalid_part
 from pvegen.pve.harmless import HIDDEN, hide_unless_harmless, is_harmless
 from pvegen.pve.storage import list_legacy_options
 from pvegen.pve.versions import target_lacks_feature
+from pvegen.tables.access.probe import import_realm_sync_jobs, import_realms
 from pvegen.tables.jobs.model import Backup, Datacenter
 from pvegen.targets import Target
 
@@ -36,6 +44,19 @@ _NAMES = {
         "exclude",
     )
 } | {"vmid": "guests"}
+
+
+def import_table(context: ImportContext) -> Notes:
+    """Add the datacenter's options and the backup jobs."""
+    facts = context.nodes[0]
+    datacenter = import_datacenter_options(facts.lines["option"])
+    notes: Notes = {("datacenter",): [import_message("option", option=option) for option in datacenter.left]}
+    if datacenter.table or datacenter.left:
+        context.data["datacenter"] = datacenter.table
+    # jobs.cfg also has the sync jobs, which are described with their realms.
+    sync_jobs = import_realm_sync_jobs(facts.lines["job"], import_realms(facts.lines["realm"])[0])
+    found, others = import_backup_jobs(facts, context.target, sync_jobs)
+    return notes | add_imported_tables("backup", found, others, context.data)
 
 
 def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:

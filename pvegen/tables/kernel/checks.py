@@ -7,7 +7,7 @@ from itertools import combinations
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.network.common import list_forwarding_sysctls
 from pvegen.tables.kernel.derivation import (

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pvegen.describe.derivation.views import NodeView
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
+from pvegen.document.source import Path
 from pvegen.tables.kernel.model import Kernel
 
 # A further parameter of these names adds to the earlier ones (kernel-parameters.txt).

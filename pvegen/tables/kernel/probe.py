@@ -7,6 +7,7 @@ from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.probe import import_message
+from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.node_tables import add_shared_table
 from pvegen.tables.kernel.derivation import derive_kernel_settings, derive_sysctl_settings, get_parameter_selector
@@ -15,8 +16,9 @@ from pvegen.tables.kernel.derivation import derive_kernel_settings, derive_sysct
 _SKIPPED = {"hidden": "host_hidden", "inactive": "host_inactive", "unsupported": "host_unsupported"}
 
 
-def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+def import_table(context: ImportContext) -> Notes:
     """Adds [kernel] for the keys on which all nodes agree, and [node.kernel] for the others."""
+    nodes, data = context.nodes, context.data
     add_shared_table("kernel", [_read_kernel_table(facts) for facts in nodes], data)
     notes = list_skipped_settings(nodes, "kernel")
     notes += [

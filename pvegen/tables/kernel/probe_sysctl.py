@@ -3,18 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from typing import Any
 
+from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.node_tables import add_shared_table
 from pvegen.tables.kernel.probe import list_skipped_settings
 
 
-def import_table(nodes: Sequence[Facts], data: dict[str, Any]) -> Notes:
+def import_table(context: ImportContext) -> Notes:
     """Adds [sysctl] for the settings on which all nodes agree, and [node.sysctl] for the others."""
-    add_shared_table("sysctl", [_read_sysctl_table(facts) for facts in nodes], data)
-    return {("sysctl",): list_skipped_settings(nodes, "sysctl")}
+    add_shared_table("sysctl", [_read_sysctl_table(facts) for facts in context.nodes], context.data)
+    return {("sysctl",): list_skipped_settings(context.nodes, "sysctl")}
 
 
 def _read_sysctl_table(facts: Facts) -> dict[str, int | str]:

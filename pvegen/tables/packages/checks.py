@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.node_scope import check_node_scope
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.openpgp import armor_public_keys
 from pvegen.tables.packages.model import NodePackages, Packages, Repository

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.checks.addresses import explain_unusable_address, iter_all_addresses
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 
 _SINCE = "5.4"
 """The first Proxmox VE version whose pvecm supports a QDevice (pve-cluster 5.0-35)."""

@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.checks.node_scope import check_node_scope
-from pvegen.describe.document.source import Path
 from pvegen.describe.shell_outline import Command, Outline, Unbalanced, outline_script
+from pvegen.document.source import Path
+from pvegen.script.site_steps import list_documented_functions
 from pvegen.support import textfile
 from pvegen.tables.site_steps.model import SHELL_PREFIX
 
@@ -41,12 +42,9 @@ def check_site_steps(context: CheckContext) -> None:
 
 def _is_plain_shell(data: bytes) -> bool:
     """Return whether a valid script has commands, but calls no documented function."""
-    # The import is slow, and most descriptions have no step.
-    from pvegen.shell.documented_functions import load_documented_functions
-
     commands = outline_script(textfile.decode_text(data).removesuffix("\n") + "\n").commands
     names = {next((word for word in one.words if word not in _PLAN_PREFIXES), "") for one in commands}
-    return bool(names) and names.isdisjoint(load_documented_functions())
+    return bool(names) and names.isdisjoint(list_documented_functions())
 
 
 def _find_faults(data: bytes) -> Iterator[tuple[str, int, str]]:

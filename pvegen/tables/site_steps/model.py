@@ -8,8 +8,6 @@ from pvegen.describe.model.kinds import FrozenMap, Kind, MapOf
 from pvegen.describe.model.node_scope import declare_nodes_key
 from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
 
-STEP_PREFIX = "site-"
-"""Precedes the name of a [[step]] in scripts. No built-in step has it."""
 SHELL_PREFIX = "site_"
 """Precedes the shell variables and functions of a [[step]]. The shared code has no such names."""
 

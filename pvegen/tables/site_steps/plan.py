@@ -7,10 +7,9 @@ import hashlib
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.script import Step
+from pvegen.script.site_steps import SNIPPET, STEP_PREFIX
 from pvegen.support import textfile
-from pvegen.tables.site_steps.model import SHELL_PREFIX, STEP_PREFIX, SiteStep
-
-SNIPPET = "site"
+from pvegen.tables.site_steps.model import SHELL_PREFIX, SiteStep
 
 
 def plan_site_steps(view: View, node: NodeView, position: str) -> list[Step]:

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from itertools import product
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.kinds_cluster import split_host_and_port
+from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import storage as known
 from pvegen.tables.storage.model import Storage

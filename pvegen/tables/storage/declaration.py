@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from pvegen.tables.declaration import Declaration, Planner, Secrets
-from pvegen.tables.storage import checks, plan, risks
+from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
+from pvegen.tables.storage import checks, plan, probe, risks
 
 DECLARATION = Declaration(
     checks=(checks.check_storages,),
     planners=(Planner("cluster", plan.plan_storage_step),),
     secrets=Secrets("objects", plan.list_storage_secrets),
     assess_risk=risks.assess,
+    probes=(Probe("storage", probe.import_table, shell_file=None, stage="objects"),),
 )

@@ -5,14 +5,22 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+from pvegen.probe.context import ImportContext
+from pvegen.probe.facts import Notes
 from pvegen.probe.options import import_declared_option
-from pvegen.probe.sections import ImportedTable, Section, import_option, parse_config_sections
+from pvegen.probe.sections import ImportedTable, Section, add_imported_tables, import_option, parse_config_sections
 from pvegen.pve import storage as known
 from pvegen.tables.storage.model import Storage
 from pvegen.targets import Target
 
 # The content types of the storage `local` after installation. With these it needs no table.
 _FIRST = {"backup", "iso", "vztmpl"}
+
+
+def import_table(context: ImportContext) -> Notes:
+    """Add the storages."""
+    found, others = import_storages(context.nodes[0].lines["storage"], context.target)
+    return add_imported_tables("storage", found, others, context.data)
 
 
 def import_storages(lines: Sequence[str], target: Target) -> tuple[list[ImportedTable], list[str]]:

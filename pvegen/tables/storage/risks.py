@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.comparison.edit import ChangedStep, Edit
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.description import Description
+from pvegen.document.source import Path
 from pvegen.pve import storage as known
 from pvegen.pve.immutable import is_immutable_setting
 from pvegen.pve.options import load_options
+from pvegen.tables.edit import ChangedStep, Edit
 
 # The keys that `is_storage_change_safe` in the chapter storage-volumes always accepts, and those that are no options.
 SAFE_KEYS = (

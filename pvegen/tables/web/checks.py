@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.document.source import Path
+from pvegen.document.source import Path
 
 
 def check_web_access(context: CheckContext) -> None:

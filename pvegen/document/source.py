@@ -120,7 +120,7 @@ class Source:
     @cached_property
     def _positions(self) -> dict[Path, tuple[tuple[int, int, int, int], tuple[int, int, int, int]]]:
         # Import the second parser lazily: positions are needed only to report an error.
-        from pvegen.describe.document import positions
+        from pvegen.document import positions
 
         return positions.index_key_positions(self._parsed or "")
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
-from pvegen.describe.document.source import Path
 from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.description import Description
+from pvegen.document.source import Path
 from pvegen.script import Script
 from pvegen.targets import Target
 
@@ -36,6 +36,7 @@ class Edit(NamedTuple):
     - `was`, `now`: the values of a key or the name of a table, or None if absent.
     - `steps`: the steps that this edit alone changes, each with the usual risk of that step.
     - `all_steps`: the steps that all edits together change.
+    - `get_rank`: returns a number that is greater for a higher risk.
     """
 
     kind: str
@@ -46,6 +47,7 @@ class Edit(NamedTuple):
     all_steps: list[ChangedStep]
     old: Side
     new: Side
+    get_rank: Callable[[str], int]
 
     def list_keys(self) -> list[Key]:
         """Returns the declaration of the edited key, followed by those of the tables around it."""

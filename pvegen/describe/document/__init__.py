@@ -1,1 +1,0 @@
-"""The TOML text of a description, and the position of each key in it."""

@@ -1,0 +1,1 @@
+"""The text of a TOML file, and the position of each key in it."""

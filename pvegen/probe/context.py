@@ -1,0 +1,43 @@
+"""The input of a table's import function."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, NamedTuple
+
+from pvegen.describe.derivation.views import View
+from pvegen.document.source import Path
+from pvegen.messages.diagnostic import Diagnostic
+from pvegen.probe.facts import Facts
+from pvegen.targets import Target
+
+
+class Validation(NamedTuple):
+    """The description with its derived values, and the errors that would prevent a build."""
+
+    view: View
+    errors: list[Diagnostic]
+
+    @property
+    def invalid_tables(self) -> set[Path]:
+        """The paths of the tables that have errors, such as ("backup", 0)."""
+        return {error.path[:2] for error in self.errors}
+
+
+Validator = Callable[[dict[str, Any]], Validation]
+
+
+class ImportContext(NamedTuple):
+    """An import in progress.
+
+    - `nodes`: the facts of each node, in the order of `data["node"]`. The first has the cluster-wide objects.
+    - `data`: the TOML data of the description, to which a table adds its own.
+    - `validate`: checks such data as `pvegen build` would.
+    - `is_exclusive`: whether the description will have exclusive tables, and so must name all objects.
+    """
+
+    nodes: Sequence[Facts]
+    data: dict[str, Any]
+    target: Target
+    validate: Validator
+    is_exclusive: bool
