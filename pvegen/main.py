@@ -18,6 +18,7 @@ COMMANDS = {
     "plan": ("plan", "Show what would change on the nodes, and save that plan."),
     "apply": ("apply", "Make the nodes match the description, after one question."),
     "verify": ("verify", "Test that the nodes are as described and healthy."),
+    "pull": ("pull", "Edit the description to keep changes made in the cluster."),
     "status": ("status", "Show the result of each node's latest scheduled check."),
     "update": ("update", "Install updates and reboot, one node at a time."),
     "secret": ("secret", "Set a password, key or certificate, or create a token."),
@@ -43,7 +44,7 @@ COMMANDS = {
 
 EVERYDAY_COMMANDS = (
     *("init", "import", "check", "diff", "build", "plan", "apply", "verify"),
-    *("status", "update", "secret", "bundle", "explain"),
+    *("pull", "status", "update", "secret", "bundle", "explain"),
 )
 """The commands that `pvegen --help` lists, in the order in which a new user meets them."""
 

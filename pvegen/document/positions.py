@@ -37,7 +37,7 @@ def find_repeated_key(text: str) -> tuple[Path, Span, Span] | None:
 
 def collect_comments(text: str) -> dict[int, str]:
     """Return the comments of a TOML text, indexed by row."""
-    found, todo = {}, [_parse_syntax_tree(text)]
+    found, todo = {}, [parse_syntax_tree(text)]
     while todo:
         node = todo.pop()
         if node.type == "comment":
@@ -46,7 +46,8 @@ def collect_comments(text: str) -> dict[int, str]:
     return found
 
 
-def _parse_syntax_tree(text: str) -> Node:
+def parse_syntax_tree(text: str) -> Node:
+    """Return the root of the syntax tree of a TOML text."""
     return Parser(Language(tree_sitter_toml.language())).parse(text.encode()).root_node
 
 
@@ -61,7 +62,7 @@ class _PositionIndexer:
         self._values: set[Path] = set()
 
     def build_index(self, text: str) -> Index:
-        for child in _parse_syntax_tree(text).children:
+        for child in parse_syntax_tree(text).children:
             if child.type == "pair":
                 self._record_key_value_positions([((), child)])
             elif child.type in _HEADERS:
@@ -76,7 +77,7 @@ class _PositionIndexer:
         if key is None:
             return ("",)
         header = (*table.start_point, *(closing or key).end_point)
-        parts = list(_split_dotted_key(key))
+        parts = list(split_dotted_key(key))
         here: Path = ()
         for position, (name, node) in enumerate(parts):
             here = (*here, name)
@@ -109,7 +110,7 @@ class _PositionIndexer:
             if len(children) < 2 or children[0].type not in _KEYS:
                 continue
             key, value = children[:2]
-            names = list(_split_dotted_key(key))
+            names = list(split_dotted_key(key))
             for name, node in names[:-1]:
                 here = (*here, name)
                 self.found.setdefault(here, (_get_span(node), _get_span(node)))
@@ -144,7 +145,7 @@ def _get_span(node: Node) -> Span:
     return (*node.start_point, *node.end_point)
 
 
-def _split_dotted_key(key: Node) -> Iterator[tuple[str, Node]]:
+def split_dotted_key(key: Node) -> Iterator[tuple[str, Node]]:
     """Yield the name and the syntax node of each part of a dotted key."""
     stack = [key]
     while stack:

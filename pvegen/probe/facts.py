@@ -25,6 +25,8 @@ _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._:@-]{0,63}")
 _COLOURS = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 # The limit for each kind of fact. A node has about ten interfaces, and a cluster up to about 32 nodes.
 _MOST = 1000
+MAX_LINES = 10 * _MOST
+"""Further lines of a configuration file are ignored."""
 
 
 _ONCE = ("time-server", "host-key")
@@ -212,7 +214,7 @@ def _parse_etc_hosts_line(facts: Facts, value: str) -> None:
 def _add_config_line(facts: Facts, key: str, value: str) -> None:
     found = facts.lines[key]
     # A configuration file may contain the same line twice.
-    if value and len(found) < 10 * _MOST and (key not in _ONCE or value not in found):
+    if value and len(found) < MAX_LINES and (key not in _ONCE or value not in found):
         found.append(value)
 
 

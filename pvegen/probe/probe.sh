@@ -208,6 +208,15 @@ print_corosync_conf() {
     done
 }
 
+# print_reliability: prints a fact if /etc/pve is not mounted, or may be outdated.
+print_reliability() {
+    if ! read_members >/dev/null; then
+        fact unreliable unmounted
+    elif [ -e /etc/pve/corosync.conf ] && ! has_quorum; then
+        fact unreliable no-quorum
+    fi
+}
+
 # print_cluster_objects: prints the cluster-wide configuration.
 print_cluster_objects() {
     print_options storage sections /etc/pve/storage.cfg
@@ -335,9 +344,11 @@ main() {
         print_managed_blocks
         print_records
         print_corosync_conf
+        print_reliability
         print_cluster_objects
         print_other_files
         print_acme
+        print_reliability # it may have changed meanwhile
         {{ table_calls }}
         # The line count lets the importer notice that a mail program has wrapped long lines.
     } | awk 'NF { print; lines++ } END { print "lines", lines }'

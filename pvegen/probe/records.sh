@@ -12,6 +12,7 @@ print_records() {
         [ ! -e "$store/entries" ] || print_recorded_entries "$store" || fact record store "$store/entries"
     done
     print_described_access | sort -u | sed 's/^/described-access /'
+    [ ! -r /etc/pve/pvegen-guests ] || awk 'NF >= 4 { print "guest-reference", $1, $2 }' /etc/pve/pvegen-guests
 }
 
 # print_described_access: prints the users, tokens and permissions that a node script would name if it lacked them.

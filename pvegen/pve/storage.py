@@ -7,6 +7,7 @@ pve-storage. Version numbers are those of Proxmox VE.
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.pve.options import list_fixed_keys, list_keys_of_type, load_options
@@ -209,3 +210,8 @@ def format_backup_retention(table: Any, target: Any) -> list[str]:
         "prune-backups+="
         + ",".join(sorted(f"{to_storage_option_name(name)}={count}" for name, count in counts.items()))
     ]
+
+
+def list_unstorable_retention(described: Mapping[str, Any], stored: Mapping[str, Any]) -> Sequence[str]:
+    """Return the retention keys that are 0 while no retention is stored. By themselves, they would keep all backups."""
+    return [] if stored.keys() & KEEP else [name for name in KEEP if described.get(name) == 0]

@@ -71,8 +71,11 @@ def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining
     return Login(node, state=state)
 
 
-def log_in_to_nodes(nodes: Sequence[Node]) -> dict[str, Login]:
-    """Test the login to each node, and return the results by name. Raises UserError if one fails."""
+def log_in_to_nodes(nodes: Sequence[Node], *, needs_all: bool = True) -> dict[str, Login]:
+    """Test the login to each node, and return the results by name. Raises UserError if one fails.
+
+    Without `needs_all`, one successful login is enough.
+    """
     logins: dict[str, Login] = {}
 
     def log_in(node: Node) -> bool:
@@ -82,7 +85,8 @@ def log_in_to_nodes(nodes: Sequence[Node]) -> dict[str, Login]:
         return True
 
     run_parallel(log_in, nodes, len(nodes), lambda: disconnect_nodes(nodes))
-    if failed := [logins[node.name] for node in nodes if logins[node.name].error]:
+    failed = [logins[node.name] for node in nodes if logins[node.name].error]
+    if failed and (needs_all or len(failed) == len(nodes)):
         raise UserError(explain_failed_logins(failed))
     return logins
 

@@ -46,6 +46,7 @@ class StepMetadata(NamedTuple):
     - `member_undoes`: what rollback reverts on a cluster member: "files" or "units".
     - `object_lists`: the values that list its objects. A step with many objects runs in a batch.
     - `always_batched`: whether it runs in a batch regardless, because only the node knows its objects.
+    - `applies`: the dotted paths of the keys that it applies, unless another step has a longer path.
     """
 
     name: str
@@ -60,6 +61,7 @@ class StepMetadata(NamedTuple):
     undone_if_omitted: bool = False
     object_lists: tuple[str, ...] = ()
     always_batched: bool = False
+    applies: tuple[str, ...] = ()
 
 
 def get_step_metadata(name: str) -> StepMetadata:
@@ -99,5 +101,6 @@ def load_step_metadata() -> dict[str, StepMetadata]:
             name in undo_steps and not facts.get("stays_if_omitted", False),
             tuple(facts.get("object_lists", [])),
             facts.get("always_batched", False),
+            tuple(facts.get("applies", [name])),
         )
     return found

@@ -10,6 +10,7 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import Step
 from pvegen.tables.keys import Stage, TableKeys
+from pvegen.tables.pull_rules import PullRules
 from pvegen.targets import Target
 
 if TYPE_CHECKING:  # a build without tables does not load these
@@ -71,6 +72,7 @@ class Declaration(NamedTuple):
     - `import_records`: adds what node scripts have recorded on the nodes to an imported description.
     - `list_records`: returns the keys of the records that a node's script keeps, by their kind. By default, these are
       the identifiers of the entries, for each undo step.
+    - `pull_rules`: how `pvegen pull` treats its cluster-wide objects.
     """
 
     checks: tuple[Callable[[CheckContext], None], ...] = ()
@@ -82,6 +84,7 @@ class Declaration(NamedTuple):
     probes: tuple[Probe, ...] = ()
     import_records: Callable[[Sequence[Facts], dict[str, Any]], None] | None = None
     list_records: Callable[[View, NodeView], dict[str, set[str]]] | None = None
+    pull_rules: PullRules | None = None
 
 
 def load_declaration(table: type[TableKeys]) -> Declaration:

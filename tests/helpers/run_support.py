@@ -38,7 +38,7 @@ elif [ -e "$box/shut" ]; then
     echo "$1: Permission denied (publickey,password)." >&2
     exit 255
 fi
-text=$(printf '%s\\n' "$2" | sed "s#/root/#$box/root/#g; s#/run/pvegen#$box/run#g; s#/etc/#$box/etc/#g; s#/var/log/#$box/var/log/#g")
+text=$(printf '%s\\n' "$2" | sed "s#/root/#$box/root/#g; s#/run/pvegen#$box/run#g; s#/etc/#$box/etc/#g; s#/var/l[oi][gb]/#$box&#g")
 if [ -e "$box/greets" ]; then printf 'Welcome.'; else :; fi
 [ -e "$box/greets" ] || echo 'Welcome to this node.'
 [ ! -e "$box/hangs" ] || exec sleep 3600

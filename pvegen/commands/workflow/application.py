@@ -12,10 +12,12 @@ from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment, UnreachableNodes
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
 from pvegen.commands.workflow.planning import load_reviewed_plans, print_summary
+from pvegen.commands.workflow.records import ClusterRecords
 from pvegen.commands.workflow.verification import verify_nodes
 from pvegen.messages import errors
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.receipts.parser import Receipt
+from pvegen.pull import pull_message
 from pvegen.remote import run_message
 from pvegen.remote.outcome import Outcome, add_remaining_access
 from pvegen.remote.removals import can_ask
@@ -106,6 +108,7 @@ class Application:
             approved, planned = plans, self._plan()
             plans = planned.plans
             if not _has_changes(plans):
+                self._record_apply()  # setting a secret can create its object
                 return _merge_receipts(receipts, planned.parse_receipts())
             if not _are_covered(plans, approved):
                 if folder:
@@ -164,7 +167,16 @@ class Application:
         if any(session.statuses.get(name) != 0 for name in self._deployment.names):
             outcome = describe_failure(self._deployment, session, "apply")
             raise _Stop(add_remaining_access(outcome, session, self._deployment.cluster.names, ()))
+        self._record_apply()
         return session.parse_receipts()
+
+    def _record_apply(self) -> None:
+        """Store the applied settings and the cluster's facts on the nodes. A failure is only a warning."""
+        deployment = self._deployment
+        records = ClusterRecords(deployment.view, deployment.cluster.select_nodes(deployment.names))
+        records.add_apply(Path(deployment.request.file).parent, deployment.request.step)
+        for problem in sorted(records.problems):
+            print_wrapped(pull_message("not_recorded", problem=problem))
 
     def _report_manual_steps(self, session: Session) -> None:
         """Print the manual steps that the cluster needs, if any. Raises _Stop if the scripts must wait for them."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from pvegen.build import build_clusters, list_dropped_since_build
@@ -59,6 +60,11 @@ class Deployment:
         self.advice = WorkflowAdvice(destinations, request=request)
         self._printed: set[tuple[str, str]] = set()
         self._changed_steps: dict[str, set[str]] = {name: set() for name in self.names}
+
+    def reuse_logins(self, earlier: Deployment) -> None:
+        """Take over the connections of an earlier build for the same nodes."""
+        pairs = zip(self.cluster.nodes, earlier.cluster.nodes, strict=True)
+        self.cluster = replace(self.cluster, nodes=[replace(node, ssh=old.ssh) for node, old in pairs])
 
     def is_description_edited(self) -> bool:
         """Return whether the description, or a file that it refers to, has changed since the build."""
@@ -153,7 +159,7 @@ class Deployment:
             print_wrapped(workflow_message("warning", nodes=", ".join(nodes), text=escape_unprintable(text)))
 
 
-def build_deployment(request: Request, view: View, targets: Targets) -> Deployment:
+def build_deployment(request: Request, view: View, targets: Targets, *, reports_dropped: bool = True) -> Deployment:
     """Build a description into dist/, in the layout of the previous build. Raises UserError if that fails."""
     folder = get_build_folder(view.description.cluster.name)
     previous_snippets: tuple[str, ...] = ()
@@ -161,7 +167,7 @@ def build_deployment(request: Request, view: View, targets: Targets) -> Deployme
         previous_snippets = open_built_folder(folder).manifest.snippets
     if previous_snippets and request.snippets is None:
         raise workflow_error("snippets_missing", folder=folder, files=", ".join(previous_snippets))
-    dropped = list_dropped_since_build(folder.parent, view, targets)
+    dropped = list_dropped_since_build(folder.parent, view, targets) if reports_dropped else []
     build_clusters(
         [view],
         folder.parent,

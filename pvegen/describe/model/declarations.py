@@ -53,6 +53,8 @@ class Table:
     """The file that stores the table's values. A key's `lands` then gives only the option name, if it differs."""
     ALONE: ClassVar[dict[str, Any]] = {}
     """The values that an empty table implies. Explicit keys override them."""
+    CONTENT_KEYS: ClassVar[tuple[str, ...]] = ()
+    """The keys that hold the content of a file. The record of an apply has only their checksums."""
     OPTIONS: ClassVar[dict[str, Key]] = {}
     """Further keys, which are generated from data. They follow the table's own."""
 

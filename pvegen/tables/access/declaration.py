@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.tables.access import checks, plan, probe
+from pvegen.tables.access import checks, plan, probe, pull
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 
 DECLARATION = Declaration(
@@ -10,4 +10,5 @@ DECLARATION = Declaration(
     planners=(Planner("cluster", plan.plan_access_step),),
     secrets=Secrets("objects", plan.list_access_secrets),
     probes=(Probe("access", probe.import_table, shell_file=None, stage="objects"),),
+    pull_rules=pull.AccessRules(),
 )

@@ -34,8 +34,8 @@ def import_table(context: ImportContext) -> Notes:
     return realm_notes | notes
 
 
-def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]:
-    """Convert domains.cfg to [[realm]] tables, skipping the built-in pam and pve unless they have a second factor.
+def import_realms(lines: Sequence[str], *, with_built_in: bool = False) -> tuple[list[ImportedTable], list[str]]:
+    """Convert domains.cfg to [[realm]] tables. By default, pam and pve are skipped unless they have a second factor.
 
     Return the tables, and the realms whose type pvegen does not know.
     """
@@ -43,7 +43,7 @@ def import_realms(lines: Sequence[str]) -> tuple[list[ImportedTable], list[str]]
     for section in parse_config_sections("domains.cfg", lines):
         if section.type not in known.REALMS:
             others.append(f"{section.type}: {section.id}")
-        elif section.type not in ("pam", "pve") or "tfa" in dict(section.options):
+        elif with_built_in or section.type not in ("pam", "pve") or "tfa" in dict(section.options):
             kind = known.REALMS[section.type]
             names = {known.to_realm_option_name(key): key for key in ("comment", "default", *kind.needs, *kind.takes)}
             one = ImportedTable({"name": section.id, "type": section.type}, [])

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.tables.acme import checks, plan, probe, risks
+from pvegen.tables.acme import checks, plan, probe, pull, risks
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 
 DECLARATION = Declaration(
@@ -11,4 +11,5 @@ DECLARATION = Declaration(
     secrets=Secrets("acme-plugins", plan.list_plugin_secrets),
     assess_risk=risks.assess,
     probes=(Probe("acme", probe.import_table, shell_file=None, stage="nodes"),),
+    pull_rules=pull.AcmeRules(),
 )

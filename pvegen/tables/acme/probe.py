@@ -29,7 +29,7 @@ def import_table(context: ImportContext) -> Notes:
 def import_acme(ordered: Sequence[Facts], data: Table) -> dict[Path, list[str]]:
     """Adds the accounts, and the domains of each node in `data`. Returns comments by path."""
     notes: dict[Path, list[str]] = {}
-    for number, (account, hidden) in enumerate(_read_accounts(ordered)):
+    for number, (account, hidden) in enumerate(read_accounts(ordered)):
         data.setdefault("acme", {}).setdefault("account", []).append(account)
         notes["acme", "account", number] = [import_message("hidden", option=key) for key in hidden]
         if "directory" in account and "ca" not in account and not _PUBLIC_SERVER.match(account["directory"]):
@@ -51,7 +51,7 @@ def _select_lines(facts: Facts, topic: str) -> list[str]:
     return [line.removeprefix(f"{topic} ") for line in facts.lines["acme"] if line.startswith(f"{topic} ")]
 
 
-def _read_accounts(ordered: Sequence[Facts]) -> list[tuple[Table, list[str]]]:
+def read_accounts(ordered: Sequence[Facts]) -> list[tuple[Table, list[str]]]:
     """Reads "account NAME [KEY VALUE]" and "ca NAME LINE". A CA is imported only if all nodes have the same.
 
     Returns each account's table, and the keys that it lacks because their values are not harmless.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.tables.collections import checks, checks_ha_rules, checks_notifications, checks_sdn, plan, probe
+from pvegen.tables.collections import checks, checks_ha_rules, checks_notifications, checks_sdn, plan, probe, pull
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 
 DECLARATION = Declaration(
@@ -15,4 +15,5 @@ DECLARATION = Declaration(
     planners=(Planner("cluster", plan.plan_cluster_object_steps),),
     secrets=Secrets("objects", plan.list_objects_with_secrets),
     probes=(Probe("collections", probe.import_table, shell_file=None, stage="objects"),),
+    pull_rules=pull.CollectionRules(),
 )

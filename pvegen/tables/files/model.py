@@ -86,6 +86,7 @@ class File(Table):
     """
 
     ID_KEY = "path"
+    CONTENT_KEYS = ("content", "lines")
 
     path: str = declare_toml_key(
         PATH,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Probe
-from pvegen.tables.firewall import checks, dropped, objects, plan, probe, risks
+from pvegen.tables.firewall import checks, dropped, objects, plan, probe, pull, risks
 
 DECLARATION = Declaration(
     checks=(checks.check_firewall,),
@@ -13,4 +13,5 @@ DECLARATION = Declaration(
     list_objects=objects.list_object_lines,
     # The rules for the cluster's own traffic depend on most other tables.
     probes=(Probe("firewall", probe.import_table, shell_file=None, stage="validated"),),
+    pull_rules=pull.FirewallRules(),
 )

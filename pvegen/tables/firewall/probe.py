@@ -8,8 +8,9 @@ from collections.abc import Iterator, Sequence
 from itertools import dropwhile
 from typing import Any, NamedTuple
 
-from pvegen.describe.derivation.views import View
+from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.model.declarations import Table
+from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ListOf
 from pvegen.document.source import Path
 from pvegen.probe import import_message
@@ -79,6 +80,22 @@ def import_firewall(all_facts: Sequence[Facts], data: Data, validate: Validator)
     if "firewall" in data and _lacks_own_entries(cluster, hosts, data, validate):
         notes.append(import_message("firewall_additions"))
     return notes
+
+
+def read_cluster_firewall(facts: Facts, view: View) -> tuple[Data, list[str]]:
+    """Return [firewall] for a described cluster, including its invalid entries, and the keys that cannot be read."""
+    cluster = _parse_sections(facts.lines["firewall"])
+    bare = Firewall(management=(ipaddress.ip_network(_NOBODY),))
+    view = derive_cluster_settings(Description(**vars(view.description) | {"firewall": bare}))
+    implied, left = plan_firewall_step(view), list[str]()
+    table = _import_access(cluster, implied["members"], [*implied["lines"], *list_cluster_traffic_lines(view)], left)
+    table |= {"enable": False} | _import_options(cluster, Firewall) | _import_objects(cluster)
+    table |= _import_rules(cluster.get("rules", []), list_vnet_lines(view))
+    for rule in (rule for owner in (table, *table.get("group", ())) for rule in owner.get("rule", ())):
+        # Without its unknown option, the rule would be valid and match more.
+        if "unknown" in rule:
+            rule["action"] += "?"
+    return table, ["allow"] if any(line.startswith("group ") for line in left) else []
 
 
 def _parse_sections(lines: Sequence[str]) -> Sections:

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Probe
-from pvegen.tables.jobs import checks, plan, probe
+from pvegen.tables.jobs import checks, plan, probe, pull
 
 DECLARATION = Declaration(
     checks=(checks.check_options_and_backup_jobs,),
     planners=(Planner("cluster", plan.plan_job_steps),),
     probes=(Probe("jobs", probe.import_table, shell_file=None, stage="objects"),),
+    pull_rules=pull.JobRules(),
 )

@@ -135,10 +135,17 @@ def _import_schedule(job: _Job) -> dict[str, Any] | None:
     """Return `time` and `days` if they can express the job's schedule, otherwise `schedule`, or None if neither can."""
     text = dict(job.options).get("schedule", "")
     # Only cron has numbered weekdays. In a calendar event, "1-5" is 5 January.
-    simple = (_SIMPLE_EVENT if job.id else _CRON_SCHEDULE).fullmatch(text)
+    if parts := split_calendar_event(text, _SIMPLE_EVENT if job.id else _CRON_SCHEDULE):
+        return parts
+    return {"schedule": text} if job.id and find_invalid_part(text) is None else None
+
+
+def split_calendar_event(text: str, form: re.Pattern[str] = _SIMPLE_EVENT) -> dict[str, Any] | None:
+    """Return the keys `time` and `days` for a schedule, or None if they cannot express it."""
+    simple = form.fullmatch(text)
     if simple and (days := _parse_weekdays(simple[1] or "")) is not None:
         return {"time": f"{int(simple[2]):02}:{simple[3]}"} | ({"days": days} if days else {})
-    return {"schedule": text} if job.id and find_invalid_part(text) is None else None
+    return None
 
 
 def _normalize_network(text: str) -> str:

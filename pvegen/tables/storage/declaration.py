@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
-from pvegen.tables.storage import checks, plan, probe, risks
+from pvegen.tables.storage import checks, plan, probe, pull, risks
 
 DECLARATION = Declaration(
     checks=(checks.check_storages,),
@@ -11,4 +11,5 @@ DECLARATION = Declaration(
     secrets=Secrets("objects", plan.list_storage_secrets),
     assess_risk=risks.assess,
     probes=(Probe("storage", probe.import_table, shell_file=None, stage="objects"),),
+    pull_rules=pull.StorageRules(),
 )

@@ -23,7 +23,9 @@ def import_table(context: ImportContext) -> Notes:
     return add_imported_tables("storage", found, others, context.data)
 
 
-def import_storages(lines: Sequence[str], target: Target) -> tuple[list[ImportedTable], list[str]]:
+def import_storages(
+    lines: Sequence[str], target: Target, *, with_built_in: bool = False
+) -> tuple[list[ImportedTable], list[str]]:
     """Return the [[storage]] tables for storage.cfg, and "type: id" for each storage of an unknown type."""
     found, others = [], []
     for section in parse_config_sections("storage.cfg", lines):
@@ -45,9 +47,9 @@ def import_storages(lines: Sequence[str], target: Target) -> tuple[list[Imported
                 one.table["encrypt"] = True
             elif not import_declared_option(one, "storage", option, value):
                 import_option(one, Storage.KEYS, names, option, value)
-        if section.id in known.OWN and one.table.pop("path", "") and _is_installer_default_storage(one):
-            continue
-        found.append(one)
+        is_default = section.id in known.OWN and one.table.pop("path", "") and _is_installer_default_storage(one)
+        if with_built_in or not is_default:
+            found.append(one)
     return found, others
 
 

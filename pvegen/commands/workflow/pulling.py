@@ -1,0 +1,139 @@
+"""The sequence of `pvegen pull`: compare, show the diff, ask, write, and plan."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from pvegen.commands.diagnostics import load_description_or_exit
+from pvegen.commands.workflow.deployment import Deployment, build_deployment
+from pvegen.commands.workflow.planning import print_summary
+from pvegen.commands.workflow.records import ClusterRecords
+from pvegen.commands.workflow.request import Request
+from pvegen.messages import errors
+from pvegen.messages.catalogue import escape_unprintable
+from pvegen.probe.corosync import parse_corosync_conf
+from pvegen.probe.facts import MAX_SIZE, Facts
+from pvegen.pull import pull_error, pull_message
+from pvegen.pull.changes import Change, Differences
+from pvegen.pull.files import DescriptionFiles
+from pvegen.pull.merge import find_differences, find_differing_values
+from pvegen.pull.proposal import Proposal
+from pvegen.pull.report import format_offer, format_time, list_findings
+from pvegen.pull.snapshot import Snapshot, parse_complete_facts, take_snapshot
+from pvegen.pve.removal_patterns import matches_any_pattern
+from pvegen.remote.login import log_in_to_nodes
+from pvegen.remote.outcome import Outcome
+from pvegen.remote.removals import can_ask
+from pvegen.support.wrapping import print_wrapped
+from pvegen.targets import Targets
+
+
+class Pull:
+    """One `pvegen pull`. `patterns` are those of --add."""
+
+    def __init__(self, request: Request, patterns: Sequence[str], *, yes: bool) -> None:
+        self._request, self._patterns, self._yes = request, patterns, yes
+        self._targets = Targets(request.targets)
+        self._view = load_description_or_exit(request.file, self._targets)
+        self._files = DescriptionFiles(Path(request.file))
+        self._reachable: list[str] = []
+
+    def run(self, facts_file: Path | None) -> Outcome:
+        """Do all the work, and return the last line and the exit status."""
+        if facts_file:
+            with facts_file.open("rb") as stream:
+                facts = parse_complete_facts(str(facts_file), stream.read(MAX_SIZE + 1))
+            deployment, differences = None, self._offer_values(self._take_present_snapshot(facts))
+        else:
+            # ShellCheck takes long, and these scripts are not applied.
+            deployment = build_deployment(replace(self._request, no_lint=True), self._view, self._targets)
+            differences = self._compare_with_record(deployment)
+        proposal = Proposal(self._files, self._view, self._targets, differences.changes)
+        self._show(differences, proposal)
+        edited = [str(self._files.folder / name) for name in self._files.list_edited(proposal.texts)]
+        if edited and not self._yes and not (can_ask() and _ask("question") == "yes"):
+            return Outcome("\n" + pull_message("declined" if can_ask() else "no_terminal"), errors.EXIT_CHANGES)
+        self._files.write(proposal.texts)
+        print_wrapped("", pull_message("written", files=", ".join(edited)) if edited else pull_message("unchanged"))
+        key = self._plan(deployment, proposal) if deployment else "next_offline"
+        text = pull_message(key, apply=self._request.format_command("apply"), plan=self._request.format_command("plan"))
+        if count := len(differences.conflicts) + len(differences.undescribable) + len(proposal.rejected):
+            return Outcome(f"{pull_message('not_taken', count=count)} {text}", errors.EXIT_CHANGES)
+        return Outcome(text, 0)
+
+    def _compare_with_record(self, deployment: Deployment) -> Differences:
+        logins = log_in_to_nodes(deployment.cluster.nodes, needs_all=False)
+        self._reachable = [name for name in deployment.names if not logins[name].error]
+        records = ClusterRecords(self._view, deployment.cluster.select_nodes(self._reachable))
+        for problem in (*(login.error for login in logins.values() if login.error), *records.problems):
+            errors.print_error(problem)
+        now = self._take_present_snapshot(records.probe_cluster()[1])
+        if not (found := records.find_baseline()):
+            return self._offer_values(now)
+        baseline, facts = found
+        print_wrapped(pull_message("since", who=baseline.who, time=format_time(baseline.time)), pull_message("scope"))
+        then = take_snapshot(facts, self._view, self._targets)
+        return find_differences(self._view, baseline.settings, then, now, self._patterns)
+
+    def _take_present_snapshot(self, facts: Facts) -> Snapshot:
+        """Raises UserError if the facts are not of this cluster, or if a pattern matches nothing in them."""
+        cluster, names = self._view.description.cluster.name, [node.name for node in self._view.nodes]
+        member_of = parse_corosync_conf(facts.lines["corosync"]).name
+        if facts.node not in names or not (member_of == cluster or (not member_of and facts.node == names[0])):
+            raise pull_error("other_cluster", source=facts.source, node=facts.node, cluster=cluster)
+        now = take_snapshot(facts, self._view, self._targets)
+        for pattern in self._patterns:
+            if not any(matches_any_pattern(name, [pattern]) for name in (*now.entries, *now.reading.existing)):
+                raise pull_error("no_match", pattern=pattern)
+        return now
+
+    def _offer_values(self, now: Snapshot) -> Differences:
+        """Let the user choose among the differing values, because nothing shows which side has changed them."""
+        if self._yes or not can_ask():
+            raise errors.UserError(f"{pull_message('no_record')} {pull_message('needs_terminal')}")
+        print_wrapped(f"{pull_message('no_record')} {pull_message('offers')}", pull_message("scope"))
+        differences = find_differing_values(self._view, now, self._patterns)
+        differences.changes = list(filter(_is_accepted, differences.changes))
+        return differences
+
+    def _show(self, differences: Differences, proposal: Proposal) -> None:
+        if diff := list(self._files.format_diff(proposal.texts)):
+            print("", *(escape_unprintable(line.expandtabs()) for line in diff), sep="\n")
+        for name in self._files.list_edited(proposal.texts):
+            if name != self._files.main:
+                print_wrapped("", pull_message("shared_file", file=self._files.folder / name))
+        for line in list_findings(differences, proposal):
+            print_wrapped(line)
+
+    def _plan(self, before: Deployment, proposal: Proposal) -> str:
+        """Build the edited description, show what apply would still do, and return the key of the last line."""
+        request = replace(before.request, only=self._reachable)
+        try:
+            deployment = build_deployment(request, proposal.view, self._targets, reports_dropped=False)
+            deployment.reuse_logins(before)
+            plans = deployment.run("plan").plans
+        except errors.UserError as error:
+            errors.print_error(str(error))
+            return "next_unplanned"
+        if is_pending := any(plan.changes or plan.manual_actions for plan in plans.values()):
+            print()
+            print_summary(deployment, plans)
+            print()
+        if plans.keys() != set(before.names):
+            return "next_unplanned"
+        return "next_pending" if is_pending else "next_apply" if proposal.texts != self._files.texts else "next_nothing"
+
+
+def _is_accepted(change: Change) -> bool:
+    print("", format_offer(change), sep="\n", end="")
+    return _ask("offer_question") in ("y", "yes")
+
+
+def _ask(question: str) -> str:
+    print()
+    try:
+        return input(pull_message(question)).strip().lower()
+    except (KeyboardInterrupt, EOFError):
+        raise errors.abort_prompt() from None

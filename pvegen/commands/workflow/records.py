@@ -1,0 +1,123 @@
+"""Reads and updates the record of the last applies on the nodes of one cluster."""
+
+from __future__ import annotations
+
+import getpass
+import hashlib
+import socket
+import subprocess
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+
+from pvegen.describe.derivation.views import View
+from pvegen.messages.errors import UserError
+from pvegen.probe.facts import Facts
+from pvegen.probe.script import build_probe_script
+from pvegen.pull import pull_message
+from pvegen.pull.entries import list_settings
+from pvegen.pull.record import Apply, Baseline, NewerRecord, Record, format_record, merge_histories, parse_record
+from pvegen.pull.snapshot import parse_complete_facts
+from pvegen.pull.steps import add_step_settings
+from pvegen.remote.apply_record import StoredRecord, download_record, run_probe, upload_record
+from pvegen.remote.nodes import Node, disconnect_nodes
+from pvegen.remote.parallel import run_parallel
+from pvegen.support.git import run_git
+
+
+class ClusterRecords:
+    """The records of some nodes, which are given in run order. `problems` has a message for each failure."""
+
+    def __init__(self, view: View, nodes: Sequence[Node]) -> None:
+        self._view, self._cluster = view, view.description.cluster.name
+        self._nodes = [replace(node, ssh=node.ssh.renew()) for node in nodes]
+        self._stored: dict[str, StoredRecord] = {}
+        self._records: dict[str, Record] = {}
+        self.problems: list[str] = []
+        self._run_on_nodes(self._download)
+        self.history = merge_histories(one for name in sorted(self._records) for one in self._records[name].history)
+
+    def find_baseline(self) -> tuple[Baseline, Facts] | None:
+        """Return the latest stored facts, unless the first node that has them has applied another script since."""
+        stored = [(node.name, one) for node in self._nodes if (one := self._records.get(node.name, Record()).baseline)]
+        if not stored:
+            return None
+        name, baseline = max(stored, key=lambda pair: pair[1].time)
+        with suppress(UserError):
+            if baseline.script == self._stored[name].last_script:
+                return baseline, _parse_output(name, baseline.facts)
+        return None
+
+    def probe_cluster(self) -> tuple[str, Facts]:
+        """Return the probe's output and the facts of the first node that has complete ones. Raises UserError."""
+        problems = []
+        for node in self._nodes:
+            try:
+                output = run_probe(node, build_probe_script())
+                return output, _parse_output(node.name, output)
+            except UserError as error:
+                problems.append(str(error))
+        raise UserError("\n".join(problems))
+
+    def add_apply(self, folder: Path, step: str | None) -> None:
+        """Record that the description in a folder, or one of its steps, has just been applied to the nodes."""
+        if not self._records:
+            return
+        settings, who, facts = list_settings(self._view.description), _name_user(folder), ""
+        # The order of applies must not depend on the nodes' clocks.
+        earlier = [one.time for one in self.history]
+        earlier += [one.baseline.time for one in self._records.values() if one.baseline]
+        time = max(min(one.time for one in self._stored.values()), max(earlier, default=0) + 1)
+        if step:
+            settings = add_step_settings(self.history[-1].settings if self.history else {}, settings, step)
+        elif self._nodes[0].name == self._view.nodes[0].name:
+            # Only the first node applies the cluster-wide settings. Without it, the facts could include drift.
+            try:
+                facts, _ = self.probe_cluster()
+            except UserError as error:
+                self.problems += str(error).splitlines()
+        history = merge_histories([*self.history, Apply(who, time, [identify_folder(folder)], settings)])
+
+        def upload(node: Node) -> None:
+            if old := self._records.get(node.name):
+                baseline = Baseline(who, time, self._stored[node.name].last_script, settings, facts)
+                upload_record(node, self._cluster, format_record(Record(history, baseline if facts else old.baseline)))
+
+        self._run_on_nodes(upload)
+
+    def _download(self, node: Node) -> None:
+        if stored := download_record(node, self._cluster):
+            try:
+                self._records[node.name], self._stored[node.name] = parse_record(stored.text), stored
+            except NewerRecord:
+                self.problems.append(pull_message("newer_record", node=node.name))
+
+    def _run_on_nodes(self, work: Callable[[Node], None]) -> None:
+        def run(node: Node) -> bool:
+            try:
+                work(node)
+            except (UserError, OSError) as error:
+                self.problems.append(str(error))
+            return True
+
+        run_parallel(run, self._nodes, len(self._nodes), lambda: disconnect_nodes(self._nodes))
+
+
+def identify_folder(folder: Path) -> str:
+    """Return an ID of a working folder on this workstation, which does not reveal its path."""
+    return hashlib.sha256(repr((socket.gethostname(), str(folder.resolve()))).encode()).hexdigest()[:16]
+
+
+def _name_user(folder: Path) -> str:
+    """Return the user's name in git, or else USER@HOST."""
+    with suppress(OSError, subprocess.TimeoutExpired):
+        if name := run_git(folder, "config", "user.name").stdout.decode(errors="replace").strip():
+            return name
+    with suppress(OSError, KeyError, ImportError):
+        return f"{getpass.getuser()}@{socket.gethostname()}"
+    return socket.gethostname()
+
+
+def _parse_output(node: str, output: str) -> Facts:
+    return parse_complete_facts(node, output.encode("utf-8", "surrogateescape"))

@@ -1,0 +1,125 @@
+"""Converts descriptions and imported data to named entries, the form in which they are compared and recorded."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from functools import cache
+from typing import Any
+
+from pvegen.comparison.names import name_path
+from pvegen.describe.model.declarations import REQUIRED, Table
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
+from pvegen.describe.model.lookup import format_table_name
+from pvegen.describe.model.source_file import SourceFile
+from pvegen.document.source import Path
+from pvegen.document.toml import get_toml_type_name, to_plain_value
+from pvegen.pve.text import escape_non_ascii
+from pvegen.tables import TABLES
+from pvegen.tables.declaration import load_declaration
+from pvegen.tables.pull_rules import Entry, PullRules, Values
+
+Settings = dict[str, dict[str, Values]]
+"""The values of a description's entries, by table and name."""
+
+
+@cache
+def load_rules() -> dict[str, PullRules]:
+    """Return the rules of each table that `pvegen pull` covers."""
+    declared = filter(None, (load_declaration(table).pull_rules for table in TABLES))
+    return {name: rules for rules in declared for name in rules.TABLES}
+
+
+def list_rules() -> list[PullRules]:
+    """Return the rules of each package."""
+    return list(dict.fromkeys(load_rules().values()))
+
+
+def get_table_class(table: str) -> type[Table]:
+    """Return the class of the table with this dotted name."""
+    kind: Any = Description
+    for part in table.split("."):
+        kind = kind.KEYS[part].kind
+    assert issubclass(kind, Table)
+    return kind  # type: ignore[no-any-return]
+
+
+def list_entries(description: Description) -> dict[str, Entry]:
+    """Return the entries that `pvegen pull` covers, by name."""
+    tables = list(list_toml_tables(description))
+    return {
+        entry.name: entry
+        for rules in list_rules()
+        for entry in rules.adapt_entries([one for one in tables if one.table in rules.TABLES], description)
+    }
+
+
+def list_settings(description: Description) -> Settings:
+    """Return all settings of a description. File contents and scripts are replaced by their checksums."""
+    others = [entry for entry in list_toml_tables(description) if entry.table not in load_rules()]
+    settings: Settings = {}
+    for entry in (*others, *list_entries(description).values()):
+        if entry.values:
+            settings.setdefault(entry.table, {})[entry.name] = entry.values
+    return settings
+
+
+def list_toml_tables(description: Description) -> Iterator[Entry]:
+    """Yield one entry for each table of a description, including its maps, such as [sysctl]."""
+
+    def walk(table: Table, path: Path) -> Iterator[Entry]:
+        keys = [key for key in table.list_explicit_keys() if not isinstance(table.KEYS[key].kind, type)]
+        values = {key: _convert_value(getattr(table, key), is_content=key in table.CONTENT_KEYS) for key in keys}
+        maps = {(*path, key): values.pop(key) for key in keys if isinstance(values[key], dict)}
+        for here, found in ({path: values} | maps).items():
+            if here:
+                yield Entry(format_table_name(here), escape_non_ascii(name_path(here, description)), here, found)
+        for key, declared in table.KEYS.items():
+            inner = getattr(table, key)
+            if isinstance(inner, Table):
+                yield from walk(inner, (*path, key))
+            for number, item in enumerate(inner if declared.many else ()):
+                yield from walk(item, (*path, key, number))
+
+    return walk(description, ())
+
+
+def _convert_value(value: Any, *, is_content: bool) -> Any:
+    if isinstance(value, SourceFile):
+        return value.sha256
+    plain = to_plain_value(value)
+    return hashlib.sha256(repr(plain).encode()).hexdigest() if is_content else plain
+
+
+def parse_covered_tables(data: Mapping[str, Any]) -> Description:
+    """Return a description with only the tables that `pvegen pull` covers. Invalid values are kept as they are."""
+    covered = {table.partition(".")[0] for table in load_rules()}
+    description: Description = _parse_table(Description, {key: data[key] for key in covered & data.keys()})
+    return description
+
+
+def _parse_table(kind: type[Table], data: Mapping[str, Any]) -> Any:
+    given = {kind.find_key(name): value for name, value in data.items()}
+    values: dict[str, Any] = {}
+    for name, key in kind.KEYS.items():
+        if isinstance(key.kind, type) and key.many:
+            values[name] = tuple(_parse_table(key.kind, one) for one in given.get(name, ()))
+        elif isinstance(key.kind, type):
+            values[name] = _parse_table(key.kind, given.get(name, {}))
+        elif name in given:
+            values[name] = _parse_value(key.kind, given[name])
+        elif key.default is REQUIRED:
+            values[name] = ""
+    return kind(**values)
+
+
+def _parse_value(kind: object, value: Any) -> Any:
+    if isinstance(kind, ListOf) and isinstance(value, list):
+        return tuple(_parse_value(kind.item, item) for item in value)
+    if isinstance(kind, Kind) and get_toml_type_name(value) in kind.base:
+        with suppress(InvalidValue):
+            return kind.parse(value)
+        return str(value) if "string" in kind.base else value
+    return value

@@ -1,0 +1,49 @@
+"""Follows the entries of ordered arrays, such as firewall rules. They have no identity apart from their content."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from pvegen.pull.entries import load_rules
+from pvegen.tables.pull_rules import Entry
+
+
+def list_ordered_arrays(entries: Mapping[str, Entry]) -> list[list[str]]:
+    """Return the names of the entries in each ordered array."""
+    arrays: dict[str, list[str]] = {}
+    for name, entry in entries.items():
+        if entry.table in load_rules()[entry.table].ORDERED:
+            arrays.setdefault(entry.parent, []).append(name)
+    return list(arrays.values())
+
+
+def find_edited_entries(then: Mapping[str, Entry], now: Mapping[str, Entry]) -> Iterator[tuple[str, str]]:
+    """Yield the old and the new name wherever a similar entry has taken the place of one that is gone."""
+    appeared = _locate_unmatched_entries(now, then)
+    for name, place in _locate_unmatched_entries(then, now).items():
+        candidates = [now[other] for other, there in appeared.items() if there == place]
+        if successor := _find_most_similar(then[name], candidates):
+            del appeared[successor]
+            yield name, successor
+
+
+def _locate_unmatched_entries(entries: Mapping[str, Entry], others: Mapping[str, Entry]) -> dict[str, str]:
+    """Map each entry that `others` lacks to the nearest preceding one that both have, or else to its parent."""
+    places = {}
+    for names in list_ordered_arrays(entries):
+        place = entries[names[0]].parent
+        for name in names:
+            if name in others:
+                place = name
+            else:
+                places[name] = place
+    return places
+
+
+def _find_most_similar(entry: Entry, candidates: Sequence[Entry]) -> str | None:
+    """Return the name of the candidate with the largest share of equal values, if that is at least half."""
+    shares = {}
+    for other in candidates:
+        keys = entry.values | other.values
+        shares[other.name] = sum(entry.values.get(key) == other.values.get(key) for key in keys) / len(keys)
+    return max((name for name in shares if shares[name] >= 0.5), key=shares.__getitem__, default=None)

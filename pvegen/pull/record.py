@@ -1,0 +1,84 @@
+"""The record of the last applies, which the workstation keeps on the nodes. docs/reference/pull.md has its format."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Sequence
+from typing import Any, NamedTuple
+
+from pvegen.pull.entries import Settings
+
+FORMAT = 1
+MAX_APPLIES = 20
+
+
+class Apply(NamedTuple):
+    """An apply that has changed the settings. `folders` identify the working folders that have applied just these."""
+
+    who: str
+    time: int
+    folders: list[str]
+    settings: Settings
+
+
+class Baseline(NamedTuple):
+    """The last apply of all steps. `facts` is the probe's output after it, and `script` the node's last script then."""
+
+    who: str
+    time: int
+    script: str
+    settings: Settings
+    facts: str
+
+
+class Record(NamedTuple):
+    """One node's record. The history starts with the oldest apply."""
+
+    history: Sequence[Apply] = ()
+    baseline: Baseline | None = None
+
+
+class NewerRecord(Exception):
+    """A later version of pvegen has written the record, which must therefore be neither used nor replaced."""
+
+
+def format_record(record: Record) -> bytes:
+    """Return the content of the record's file: one line of JSON."""
+    history, baseline = [one._asdict() for one in record.history], record.baseline and record.baseline._asdict()
+    return json.dumps({"format": FORMAT, "history": history, "baseline": baseline}).encode() + b"\n"
+
+
+def parse_record(text: str) -> Record:
+    """Parse a record. A missing or damaged one is empty. Raises NewerRecord."""
+    try:
+        data = json.loads(text)
+        if data["format"] > FORMAT:
+            raise NewerRecord
+        history = [Apply(**_check_fields(one)) for one in data["history"]]
+        return Record(history, Baseline(**_check_fields(data["baseline"])) if data["baseline"] else None)
+    except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
+        return Record()
+
+
+def _check_fields(fields: dict[str, Any]) -> dict[str, Any]:
+    types = {"time": int, "folders": list, "settings": dict}
+    values = [value for table in fields["settings"].values() for entry in table.values() for value in entry.values()]
+    items = [item for value in values for item in (value if isinstance(value, list) else [value])]
+    if not (
+        all(isinstance(value, types.get(name, str)) for name, value in fields.items())
+        and all(isinstance(item, str | int) for item in (*items, *fields.get("folders", ())))
+        and 0 <= fields["time"] < 2**33
+    ):
+        raise ValueError
+    return fields
+
+
+def merge_histories(applies: Iterable[Apply]) -> list[Apply]:
+    """Return one history from the applies that any node knows. A repeated apply only adds its folder."""
+    history: list[Apply] = []
+    for one in sorted(applies, key=lambda one: one.time):
+        if history and history[-1].settings == one.settings:
+            history[-1] = history[-1]._replace(folders=list(dict.fromkeys([*history[-1].folders, *one.folders])))
+        else:
+            history.append(one)
+    return history[-MAX_APPLIES:]

@@ -1,0 +1,64 @@
+"""Formats the findings of `pvegen pull`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from datetime import UTC, datetime
+
+from pvegen.describe.model.spelling import spell_key
+from pvegen.messages.catalogue import escape_unprintable
+from pvegen.pull import pull_message
+from pvegen.pull.changes import Change, Conflict, Differences
+from pvegen.pull.proposal import Proposal
+from pvegen.tables.pull_rules import Values
+
+_MAX_NAMES = 20
+
+
+def format_time(seconds: int) -> str:
+    """Format the time of an apply."""
+    return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%d %H:%M UTC")
+
+
+def join_names(names: Sequence[str]) -> str:
+    """Return the first names, and the number of the others."""
+    return ", ".join(names[:_MAX_NAMES]) + (f" (+{len(names) - _MAX_NAMES})" if len(names) > _MAX_NAMES else "")
+
+
+def list_findings(differences: Differences, proposal: Proposal) -> Iterator[str]:
+    """Yield the lines between the diff and the question. New access comes last."""
+    rejected = [f"{change.label}: {error}" for change, error in proposal.rejected]
+    sections = {
+        "undescribed": [join_names(differences.undescribed)] if differences.undescribed else [],
+        "rejected": rejected + [pull_message("undescribable", name=name) for name in differences.undescribable],
+        "conflicts": [line for conflict in differences.conflicts for line in _list_conflict_lines(conflict)],
+        "new_access": proposal.list_new_access(),
+    }
+    for heading, lines in sections.items():
+        if lines:
+            yield from ("", pull_message(heading), *(f"  {escape_unprintable(line)}" for line in lines))
+
+
+def format_offer(change: Change) -> str:
+    """Return a change with the values of both sides."""
+    described: Values | None = {key: value for key, value in change.entry.values.items() if key in change.values}
+    described, cluster = (None, change.entry.values) if change.kind == "add" else (described, change.values)
+    name = escape_unprintable(change.entry.name)
+    return "\n".join([name, _format_side("described", described), _format_side("cluster", cluster)])
+
+
+def _list_conflict_lines(conflict: Conflict) -> list[str]:
+    sides = {"applied": conflict.applied, "described": conflict.described, "cluster": conflict.cluster}
+    return [conflict.change.entry.name, *(_format_side(side, values) for side, values in sides.items())]
+
+
+def _format_side(side: str, values: Values | None) -> str:
+    pairs = [
+        f"{spell_key(key)} = {json.dumps(value, ensure_ascii=False)}"
+        for key, value in (values or {}).items()
+        if value is not None
+    ]
+    return pull_message(
+        f"side_{side}", values=", ".join(pairs) or pull_message("absent" if values is None else "unset")
+    )

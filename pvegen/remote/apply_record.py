@@ -1,0 +1,49 @@
+"""Transfers the record of the last applies, and the probe's output. Each function raises UserError if it fails."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import subprocess
+from typing import NamedTuple
+
+from pvegen.remote import run_error
+from pvegen.remote.nodes import Node
+from pvegen.remote.shell import build_remote_command
+
+_TIMEOUT = 120
+_ANSWER = re.compile(r"^pvegen-record ([0-9]+) (.*)\n(.*)", re.MULTILINE)
+
+
+class StoredRecord(NamedTuple):
+    """A node's clock, the digest of its last applied script, and the text of its record, which may be empty."""
+
+    time: int
+    last_script: str
+    text: str
+
+
+def download_record(node: Node, cluster: str) -> StoredRecord | None:
+    """Return a node's record, or None if it has applied no script."""
+    found = _ANSWER.search(_run(node, build_remote_command("read_record", cluster=cluster)))
+    return StoredRecord(int(found[1]), found[2], found[3]) if found else None
+
+
+def upload_record(node: Node, cluster: str, content: bytes) -> None:
+    """Replace a node's record."""
+    _run(node, build_remote_command("write_record", cluster=cluster, sum=hashlib.sha256(content).hexdigest()), content)
+
+
+def run_probe(node: Node, script: str) -> str:
+    """Return the output of the probe, which is too long for a command line."""
+    return _run(node, "echo; sh -s", script.encode())
+
+
+def _run(node: Node, program: str, stdin: bytes = b"") -> str:
+    try:
+        result = node.ssh.run(program, stdin, timeout=_TIMEOUT)
+    except subprocess.TimeoutExpired:
+        raise run_error("command_hangs", node=node.name, seconds=_TIMEOUT) from None
+    if result.status:
+        raise run_error("command_failed", node=node.name, why=result.err.strip().rpartition("\n")[2] or result.status)
+    return result.out

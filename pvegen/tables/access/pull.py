@@ -1,0 +1,131 @@
+"""How `pvegen pull` treats realms, users and permissions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import ClassVar
+
+from pvegen.describe.derivation.cluster_objects import is_excepted, list_cluster_objects
+from pvegen.describe.derivation.views import View
+from pvegen.describe.model.description import Description
+from pvegen.describe.model.kinds import is_valid_for_value_type
+from pvegen.describe.model.kinds_cluster import MOMENT, parse_epoch_seconds
+from pvegen.probe.facts import Facts
+from pvegen.probe.sections import parse_config_sections
+from pvegen.pve import access as known
+from pvegen.pve.options import load_options
+from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
+from pvegen.pve.text import escape_non_ascii
+from pvegen.tables.access import plan, probe, pull_new_access
+from pvegen.tables.access.pull_permissions import NOT_PROPAGATED, list_holders, regroup_permissions, split_permissions
+from pvegen.tables.access.realm_sources import RealmSource, is_filled_by_realm, read_realm_sources
+from pvegen.tables.pull_rules import Entry, PullRules, Reading, Values
+from pvegen.targets import Target
+
+_DAY = 86400
+_ROOT = "root@pam"
+_SYNC_KEYS = (*known.SYNC, *load_options()["sync"])
+
+
+class AccessRules(PullRules):
+    """The rules for the tables of access control."""
+
+    TABLES = plan.TABLES
+    GROUPED = ("acl",)
+    IGNORED = ("user.needs_password",)
+    ALTERNATIVES = (("roles", NOT_PROPAGATED),)
+    DEFAULTS: ClassVar[Values] = {
+        "user.enable": True,
+        "token.privsep": True,
+        "acl.holder": None,
+        f"acl.{NOT_PROPAGATED}": [],
+    }
+
+    def read(self, facts: Facts, view: View, target: Target, reading: Reading) -> None:
+        # Without realms, the import leaves out nobody.
+        tables, _ = probe.import_user_config(facts.lines["account"], {}, with_all_users=True)
+        probe.mark_users_without_password(tables, facts.lines["no-password"])
+        if not any(user["name"] == _ROOT for user in tables.setdefault("user", [])):
+            tables["user"].append({"name": _ROOT})
+        reading.data |= tables | {"acl": list(_list_permissions(tables, view))}
+        reading.built_in |= {f"user/{_ROOT}", "realm/pam", "realm/pve"}
+        for token in tables.get("token", ()):
+            one = ClusterObject(load_removal_kinds()["token"], f"{token['user']}!{token['name']}")
+            if is_excepted(one, view.description):
+                reading.foreign.add(one.name)
+        _read_realms(facts, reading)
+        _leave_accounts_to_realms(facts, view.description, reading)
+
+    def adapt_entries(self, entries: list[Entry], description: Description) -> Iterator[Entry]:
+        for entry in entries:
+            if entry.table == "token":
+                yield entry._replace(owners=(f"user/{escape_non_ascii(entry.values['user'])}",))
+            elif entry.table == "user" and "group" in description.exclusive.tables:
+                yield entry._replace(values=entry.values | {"groups": entry.values.get("groups", [])})
+            elif entry.table != "acl":
+                yield entry
+        yield from split_permissions(entry for entry in entries if entry.table == "acl")
+
+    def is_side_effect(self, key: str, old: Values, new: Values) -> bool:
+        if key != "expire" or not all(key in one and is_valid_for_value_type(MOMENT, one[key]) for one in (old, new)):
+            return False
+        # A dialog moves the expiry to the start of its day, in the time zone of the browser.
+        return 0 <= int(parse_epoch_seconds(old[key])) - int(parse_epoch_seconds(new[key])) < _DAY
+
+    def list_obsolete_keys(self, edited: Values, now: Values) -> Iterable[str]:
+        return () if edited.get("sync_time") or now.get("sync_time") else _SYNC_KEYS
+
+    def regroup(self, tables: Sequence[Values], wanted: Mapping[str, Values]) -> list[list[Values]]:
+        return regroup_permissions(tables, wanted)
+
+    def list_new_access(self, old: Mapping[str, Entry], new: Mapping[str, Entry]) -> Iterable[str]:
+        return pull_new_access.list_new_access(old, new)
+
+
+def _read_realms(facts: Facts, reading: Reading) -> None:
+    realms, _ = probe.import_realms(facts.lines["realm"], with_built_in=True)
+    probe.import_realm_sync_jobs(facts.lines["job"], realms)
+    reading.data["realm"] = [one.table for one in realms]
+    reading.existing |= {f"realm/{one.id}" for one in parse_config_sections("domains.cfg", facts.lines["realm"])}
+    with_job = {dict(job.options).get("realm") for job in parse_config_sections("jobs.cfg", facts.lines["job"])}
+    for realm in reading.data["realm"]:
+        if realm["name"] in with_job and "sync_time" not in realm:
+            reading.unknown_keys[f"realm/{realm['name']}"] = _SYNC_KEYS
+
+
+def _leave_accounts_to_realms(facts: Facts, description: Description, reading: Reading) -> None:
+    """Mark the users, groups and properties that a sync or a login maintains, and remove such memberships."""
+    sources = read_realm_sources(facts.lines["realm"], facts.lines["job"])
+    autocreating = {realm["name"] for realm in reading.data["realm"] if realm.get("autocreate")}
+    described_groups = {user.name: user.groups or () for user in description.user}
+    groups = [group["name"] for group in reading.data.get("group", ())]
+    filled = {group for group in groups if is_filled_by_realm(group, sources)}
+    reading.foreign |= {f"group/{group}" for group in filled}
+    for user in reading.data["user"]:
+        name, realm = f"user/{escape_non_ascii(user['name'])}", user["name"].rpartition("@")[2]
+        source = sources.get(realm, RealmSource())
+        if source.is_synced or realm in autocreating:
+            reading.foreign.add(name)
+        elif source.is_ldap:
+            reading.doubtful.add(name)
+        reading.unknown_keys[name] = (*source.user_keys, *["groups"] * source.overwrites_groups)
+        described = described_groups.get(user["name"], ())
+        user["groups"] = [group for group in user.get("groups", ()) if group not in filled or group in described]
+
+
+def _list_permissions(tables: probe.Tables, view: View) -> Iterator[Values]:
+    """Yield a table for each role of each holder, unless `except` leaves it to others.
+
+    The permissions of a deleted token or role stay in user.cfg until its next change, but have no effect.
+    """
+    described = {one.name for one in list_cluster_objects(view)}
+    tokens = {f"{token['user']}!{token['name']}" for token in tables.get("token", ())}
+    roles = {*known.ROLES, *(role["name"] for role in tables.get("role", ()))}
+    for acl in tables.get("acl", ()):
+        common = {key: acl[key] for key in ("path", "propagate") if key in acl}
+        for holder, role in ((holder, role) for holder in list_holders(acl) for role in acl.get("roles", ())):
+            one = ClusterObject(load_removal_kinds()["acl"], f"{acl.get('path')}:{holder}:{role}")
+            kind = get_holder_kind(holder)
+            is_valid = (kind != "token" or holder in tokens) and (role in roles or role.startswith("PVE"))
+            if is_valid and (one.name in described or not is_excepted(one, view.description)):
+                yield common | {"roles": [role], f"{kind}s": [holder.removeprefix("@")]}

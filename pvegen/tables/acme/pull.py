@@ -1,0 +1,25 @@
+"""How `pvegen pull` treats ACME accounts. The plugins are a collection."""
+
+from __future__ import annotations
+
+from pvegen.describe.derivation.views import View
+from pvegen.probe.facts import Facts
+from pvegen.tables.acme.probe import read_accounts
+from pvegen.tables.pull_rules import PullRules, Reading
+from pvegen.targets import Target
+
+
+class AcmeRules(PullRules):
+    """The rules for [[acme.account]]."""
+
+    TABLES = ("acme.account",)
+    # Each node has its own copy of the CA.
+    IGNORED = ("acme.account.ca",)
+
+    def read(self, facts: Facts, view: View, target: Target, reading: Reading) -> None:
+        for account, hidden in read_accounts([facts]):
+            # Without its directory, it would describe an account of Let's Encrypt.
+            if "directory" in hidden:
+                reading.existing.add(f"acme.account[{account['name']}]")
+            else:
+                reading.data.setdefault("acme", {}).setdefault("account", []).append(account)

@@ -1,0 +1,47 @@
+"""How `pvegen pull` treats the objects of `pvegen/pve/collections.toml`."""
+
+from __future__ import annotations
+
+from typing import Any, ClassVar
+
+from pvegen.describe.derivation.views import View
+from pvegen.probe.facts import Facts
+from pvegen.probe.sections import parse_config_sections
+from pvegen.pve.collections import load_cluster_object_kinds
+from pvegen.tables.collections.probe import import_section_config_objects
+from pvegen.tables.pull_rules import PullRules, Reading, Values
+from pvegen.targets import Target
+
+_GUEST_STATES = ("started", "enabled", "stopped")
+
+
+class CollectionRules(PullRules):
+    """The rules for HA, replication, notifications, metric servers, mappings, SDN and ACME plugins."""
+
+    TABLES = tuple(load_cluster_object_kinds())
+    # A migration reverses a replication job.
+    IGNORED = ("replication.target",)
+    # A described "started" would start a guest that was left stopped.
+    DEFAULTS: ClassVar[Values] = {"ha.resource.state": None}
+
+    def read(self, facts: Facts, view: View, target: Target, reading: Reading) -> None:
+        import_section_config_objects(facts.lines["object"], reading.data)
+        removed = set()
+        for kind in load_cluster_object_kinds().values():
+            lines = [line.partition(" ")[2] for line in facts.lines["object"] if line.startswith(f"{kind.file} ")]
+            reading.built_in |= {f"{kind.file}/{name}" for name in kind.built_in}
+            for section in parse_config_sections(kind.file, lines):
+                # A deleted replication job stays in its file until its next run (PVE::API2::ReplicationConfig).
+                if "remove_job" in dict(section.options):
+                    removed.add(section.id)
+                else:
+                    reading.existing.add(f"{kind.file}/{section.id}")
+        reading.data["replication"] = [job for job in reading.data.get("replication", ()) if job["id"] not in removed]
+
+    def normalize(self, key: str, value: Any) -> Any:
+        if key == "state" and value in _GUEST_STATES:
+            return None
+        if key in ("map", "dhcp-range"):
+            return frozenset(value.split(","))
+        # Proxmox VE omits the priority 0 of a node.
+        return value.removesuffix(":0") if key == "nodes" else value

@@ -1,0 +1,294 @@
+"""What `pvegen pull` takes from the cluster, and what it leaves."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Sequence
+from pathlib import Path
+
+import pytest
+from helpers.account_support import format_table as table
+from helpers.import_facts_support import extend_facts
+from helpers.pull_support import HEAD, list_facts, make_snapshot, make_view, pull_file
+from helpers.workstation import read_tree
+
+from pvegen.bundle.file import write_atomically
+from pvegen.messages.errors import UserError
+from pvegen.pull import files
+from pvegen.pull.merge import find_differing_values
+from pvegen.pull.report import list_findings
+from pvegen.pull.snapshot import parse_complete_facts
+
+GROUPS = table("[[group]]", name="ops") + table("[[group]]", name="dev")
+ANNA = table("[[user]]", name="anna@pam")
+JOB = table("[[backup]]", id="nightly", storage="local")
+DAILY = JOB + 'time = "21:00"\n'
+FIREWALL = table("[firewall]", management=["10.0.0.0/24"])
+REALM = table("[[realm]]", name="corp", type="ad", domain="example.org", server1="10.0.0.9")
+SYNC = 'sync_time = "04:00"\n'
+HA = table("[[ha.resource]]", sid="vm:100")
+
+
+def acl(groups: str, roles: str, path: str = "/") -> str:
+    return table("[[acl]]", path=path, groups=groups.split(), roles=roles.split())
+
+
+def rule(port: int, action: str = "ACCEPT") -> str:
+    return table("[[firewall.rule]]", type="in", action=action, proto="tcp", dport=str(port))
+
+
+def facts(tables: str, *more: str) -> list[str]:
+    return [*list_facts(make_view(tables)), *more]
+
+
+class Pulled:
+    """A pull. The cluster is given as tables or facts. `then` and `edited` default to the applied tables."""
+
+    def __init__(
+        self,
+        folder: Path,
+        applied: str,
+        now: str | list[str],
+        *,
+        then: str | list[str] | None = None,
+        edited: str | None = None,
+        add: Sequence[str] = (),
+    ) -> None:
+        path, before = folder / "cluster.toml", HEAD + (applied if edited is None else edited)
+        path.write_text(before, "utf-8")
+        old, new = (facts(one) if isinstance(one, str) else one for one in (applied if then is None else then, now))
+        self.found, self.proposal = pull_file(path, make_view(applied), old, new, add)
+        self.text = path.read_text("utf-8")
+        diff = list(difflib.unified_diff(before.splitlines(), self.text.splitlines(), n=0))[2:]
+        self.lines = [line for line in diff if line[0] in "+-" and line[1:]]
+        self.report = [" ".join(line.split()) for line in list_findings(self.found, self.proposal) if line[:1] == " "]
+
+
+@pytest.mark.parametrize(
+    ("start", "applied", "now", "lines"),
+    [
+        (JOB, 'schedule = "sat 21:00"', 'schedule = "mon..fri 22:00"', ['+schedule = "mon..fri 22:00"']),
+        (JOB, 'time = "21:00"', 'schedule = "sat 21:00"', ['+days = ["sat"]']),
+        (JOB, 'time = "21:00" # why\ndays = []', 'schedule = "*/30"', ['+schedule = "*/30" # why']),
+        (DAILY, 'days = ["sat"]', "", ["+days = []"]),
+        (DAILY, "exclude = [100]", "guests = [101]", ["+guests = [101]"]),
+        (DAILY, "keep_last = 2\nkeep_daily = 7", "keep_daily = 7", ["+keep_last = 0"]),
+        (DAILY, "keep_last = 2\nkeep_daily = 7\nkeep_weekly = 0", "", []),
+        (ANNA, "enable = false", "", ["+enable = true"]),
+        (ANNA, 'expire = "2037-01-31"', 'expire = "2037-01-30"', ['+expire = "2037-01-30"']),
+        (ANNA, 'expire = "2037-01-31"', "", []),
+        (GROUPS + ANNA, 'groups = ["ops"]', "", ["+groups = []"]),
+        (HA, 'state = "started"', 'state = "disabled"', ['+state = "disabled"']),
+        (REALM, SYNC + 'sync_removes = ["acl"]', "", []),
+        (GROUPS, acl("ops dev", "PVEAdmin"), acl("ops", "PVEAdmin"), ['+groups = ["ops"]']),
+        (GROUPS, acl("ops", "PVEAdmin"), acl("ops dev", "PVEAdmin"), ['+groups = ["ops", "dev"]']),
+        (GROUPS, acl("ops dev", "PVEAdmin"), acl("ops dev", "PVEAuditor"), ['+roles = ["PVEAuditor"]']),
+        (FIREWALL, rule(80) + 'comment = "web"', rule(81), ['+dport = "81"']),
+        (FIREWALL + rule(80), "", "enable = false", ["+enable = false"]),
+    ],
+)
+def test_a_changed_setting_is_edited_in_place(
+    tmp_path: Path, start: str, applied: str, now: str, lines: list[str]
+) -> None:
+    pulled = Pulled(tmp_path, start + applied, start + now)
+    assert [line for line in pulled.lines if line[0] == "+"] == lines
+    assert lines or pulled.text.strip() == (HEAD + start).strip()
+
+
+@pytest.mark.parametrize(
+    ("start", "applied", "now"),
+    [
+        (ANNA, 'expire = "2037-01-31"', 'expire = "2037-01-30T05:00:00Z"'),
+        (DAILY, "repeat_missed = false", 'mode = "snapshot"\nfleecing_enabled = false'),
+        (DAILY, 'notification_mode = "auto"', 'notification_mode = "notification-system"'),
+        (DAILY, "keep_last = 0\nkeep_daily = 7", "keep_daily = 7"),
+        (JOB, 'schedule = "mon..wed 1:00"', 'schedule = "mon,tue,wed 01:00"'),
+        (HA, 'state = "started"', 'state = "stopped"'),
+        ('[[replication]]\nid = "100-0"\n', 'target = "pve2"\nschedule = "*/15"', 'target = "pve1"'),
+        ("[datacenter]\n", "crs_ha_rebalance_on_start = false", 'crs_ha = "basic"'),
+        (REALM + SYNC, "", table("[[group]]", name="it-corp") + table("[[user]]", name="bob@corp")),
+        (
+            REALM + SYNC + table("[[user]]", name="bob@corp"),
+            "groups = []",
+            'groups = ["it-corp"]\nemail = "b@example.org"\n[[group]]\nname = "it-corp"',
+        ),
+        (
+            table(
+                "[[realm]]", name="sso", type="openid", issuer_url="https://example.org", client_id="a", autocreate=True
+            ),
+            "",
+            table("[[user]]", name="bob@sso"),
+        ),
+        (
+            '[exclusive]\nexcept = ["user/anna@*"]\n',
+            "",
+            ANNA
+            + table("[[token]]", user="anna@pam", name="tf", privsep=False)
+            + table("[[acl]]", path="/", users=["anna@pam"], roles=["PVEAdmin"]),
+        ),
+    ],
+)
+def test_what_is_no_drift_is_not_taken(tmp_path: Path, start: str, applied: str, now: str) -> None:
+    pulled = Pulled(tmp_path, start + applied, start + now, add=["*@corp", "*@sso"])
+    assert (pulled.lines, pulled.report) == ([], [])
+
+
+def test_a_holder_with_other_roles_leaves_its_table(tmp_path: Path) -> None:
+    pulled = Pulled(
+        tmp_path, acl("ops dev", "PVEAuditor") + GROUPS, acl("ops", "PVEAdmin") + acl("dev", "PVEAuditor") + GROUPS
+    )
+    assert [(one.groups, one.roles) for one in pulled.proposal.view.description.acl] == [
+        (("dev",), ("PVEAuditor",)),
+        (("ops",), ("PVEAdmin",)),
+    ]
+    assert pulled.report == ["@ops gets PVEAdmin on /"]
+
+
+def test_a_conflict_shows_three_values_and_the_rest_is_taken(tmp_path: Path) -> None:
+    pulled = Pulled(tmp_path, DAILY, JOB + 'time = "22:00"\nmode = "stop"', edited=DAILY + 'days = ["sat"]\n')
+    assert pulled.lines == ['+mode = "stop"']
+    assert pulled.report == [
+        "job/nightly",
+        'last applied: time = "21:00"',
+        'description: time = "21:00", days = ["sat"]',
+        'cluster: time = "22:00"',
+    ]
+
+
+@pytest.mark.parametrize(
+    ("start", "applied", "edited", "now"),
+    [
+        (GROUPS, acl("ops", "PVEAdmin"), acl("ops", "PVEAuditor"), acl("ops", "Administrator")),
+        (FIREWALL, rule(80), rule(81), rule(82)),
+        (FIREWALL, rule(1) + rule(2) + rule(3), rule(2) + rule(1) + rule(3), rule(1) + rule(3) + rule(2)),
+        ("", ANNA, ANNA + 'comment = "mine"', ""),
+        ("", "", ANNA + 'comment = "mine"', ANNA + 'comment = "theirs"'),
+        (ANNA, 'comment = "old"', "", 'comment = "theirs"'),
+    ],
+)
+def test_the_users_edit_wins(tmp_path: Path, start: str, applied: str, edited: str, now: str) -> None:
+    pulled = Pulled(tmp_path, start + applied, start + now, edited=start + edited)
+    assert (pulled.lines, len(pulled.found.conflicts)) == ([], 1)
+
+
+def test_a_deleted_user_does_not_return_with_new_tokens_or_permissions(tmp_path: Path) -> None:
+    now = ANNA + 'comment = "new"\n' + table("[[token]]", user="anna@pam", name="tf")
+    now += table("[[acl]]", path="/", tokens=["anna@pam!tf"], roles=["PVEAdmin"])
+    assert Pulled(tmp_path, ANNA, now, edited="", add=["*anna*"]).lines == []
+
+
+@pytest.mark.parametrize("withdrawn", ["", "groups = []\n"])
+def test_a_pending_removal_from_a_group_stays_pending(tmp_path: Path, withdrawn: str) -> None:
+    start = table("[exclusive]", tables=["group"]) + GROUPS + ANNA
+    pulled = Pulled(tmp_path, start + withdrawn, start + 'groups = ["ops", "dev"]', then=start + 'groups = ["ops"]')
+    assert (pulled.lines[-1], pulled.report) == ('+groups = ["dev"]', ["user/anna@pam gets groups: dev"])
+
+
+def test_older_objects_are_listed_and_taken_on_request(tmp_path: Path) -> None:
+    pulled = Pulled(tmp_path, "", GROUPS, then=GROUPS, add=["group/o*"])
+    assert (pulled.lines, pulled.report) == (["+[[group]]", '+name = "ops"'], ["group/dev"])
+
+
+def test_an_object_that_an_import_would_skip_is_not_gone(tmp_path: Path) -> None:
+    applied = DAILY + table("[[sdn.zone]]", zone="inner", type="simple") + REALM + SYNC
+    now = "\n".join(facts(applied)).replace("21:00", "whenever").replace("04:00", "hourly")
+    assert Pulled(tmp_path, applied, [now, "object sdn/zones.cfg future-option 1"]).lines == []
+
+
+def test_an_older_reference_to_a_deleted_guest_goes_and_a_waiting_one_stays(tmp_path: Path) -> None:
+    kept = table("[[ha.resource]]", sid="vm:200") + GROUPS + DAILY
+    names = ("job/nightly 100", "job/nightly 101", "ha/resources.cfg/100 vm:100", "acl//vms/100:@ops 100")
+    cluster = facts(GROUPS + DAILY + "guests = [101]", *(f"guest-reference {name}" for name in names))
+    pulled = Pulled(
+        tmp_path, HA + acl("ops", "PVEVMUser", "/vms/100") + kept + "guests = [100, 101]", cluster, then=cluster
+    )
+    assert pulled.text.split() == (HEAD + kept + "guests = [101]").split()
+
+
+def test_secrets_and_invalid_objects_stay_out_and_the_rest_is_taken(tmp_path: Path) -> None:
+    hook = [
+        f"object notifications.cfg {line}"
+        for line in ("webhook: chat", "method post", "url https://example.org/SECRET")
+    ]
+    odd = [
+        "option http_proxy: http://a:SECRET@example.org",
+        "storage future: new",
+        "firewall [RULES]",
+        "firewall IN ACCEPT -new 1",
+    ]
+    pulled = Pulled(tmp_path, FIREWALL, facts(FIREWALL + ANNA, *hook, *odd))
+    assert pulled.lines == ["+[[user]]", '+name = "anna@pam"'] and "SECRET" not in str(pulled.report)
+    assert [change.entry.table for change, _ in pulled.proposal.rejected] == ["notifications.webhook", "firewall.rule"]
+    assert pulled.found.undescribable == ["storage/new"]
+
+
+@pytest.mark.parametrize(
+    ("start", "less", "more"),
+    [
+        ("", "", ANNA),
+        (ANNA, "enable = false", "enable = true"),
+        (ANNA, 'expire = "2037-01-01"', 'expire = "2038-01-01"'),
+        (
+            ANNA
+            + table("[[acl]]", path="/", tokens=["anna@pam!tf"], roles=["PVEAdmin"])
+            + table("[[token]]", user="anna@pam", name="tf"),
+            "privsep = true",
+            "privsep = false",
+        ),
+        ('[[role]]\nname = "Ops"\n', 'privileges = ["VM.Audit"]', 'privileges = ["VM.Audit", "Sys.Modify"]'),
+        (GROUPS, acl("ops", "NoAccess"), ""),
+        (GROUPS + acl("ops", "PVEAdmin"), "propagate = false", ""),
+        (FIREWALL, "", rule(80)),
+        (FIREWALL, rule(80, "DROP"), ""),
+        (FIREWALL, "enable = true", "enable = false"),
+        (FIREWALL, "allow = []", 'allow = ["9100/tcp"]'),
+    ],
+)
+def test_only_new_access_is_named(tmp_path: Path, start: str, less: str, more: str) -> None:
+    assert len(Pulled(tmp_path, start + less, start + more).proposal.list_new_access()) == 1
+    restricted = Pulled(tmp_path, start + more, start + less)
+    assert restricted.lines and not restricted.report
+
+
+def test_without_a_record_only_the_values_of_described_keys_are_offered() -> None:
+    view = make_view(GROUPS + ANNA + 'comment = "mine"\nfirstname = "Anna"\n' + DAILY + "exclude = [100]")
+    now = facts(ANNA + 'comment = "theirs"\nlastname = "A"\n' + HA + DAILY + "guests = [101]")
+    found = find_differing_values(view, make_snapshot(now, view))
+    assert [change.values for change in found.changes] == [{"comment": "theirs"}, {"exclude": None, "guests": [101]}]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        extend_facts("unreliable no-quorum"),
+        extend_facts().replace("user 0", "user 1000"),
+        extend_facts()[:-4],
+        extend_facts(*["account a"] * 10001),
+    ],
+    ids=["quorum", "root", "truncated", "long"],
+)
+def test_facts_that_may_lack_objects_are_refused(text: str) -> None:
+    with pytest.raises(UserError, match="pve1"):
+        parse_complete_facts("pve1", text.encode())
+
+
+def test_all_files_are_written_or_none(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "cluster.toml").write_text(f'include = ["link.toml"]\n{HEAD}')
+    (tmp_path / "shared.toml").write_text(ANNA)
+    (tmp_path / "shared.toml").chmod(0o600)
+    (tmp_path / "link.toml").symlink_to("shared.toml")
+    description, before = files.DescriptionFiles(tmp_path / "cluster.toml"), read_tree(tmp_path)
+    edited, write = {name: f"{text}# new\n" for name, text in description.texts.items()}, write_atomically
+
+    def fail_for_second_file(path: Path, data: bytes, mode: int) -> None:
+        write(path / "blocked" if path.name == "shared.toml" else path, data, mode)
+
+    with monkeypatch.context() as patch, pytest.raises(UserError):
+        patch.setattr(files, "write_atomically", fail_for_second_file)
+        description.write(edited)
+    assert read_tree(tmp_path) == before
+    description.write(edited)
+    assert (tmp_path / "shared.toml").read_text() == f"{ANNA}# new\n"
+    assert (tmp_path / "shared.toml").stat().st_mode & 0o777 == 0o600
+    with pytest.raises(UserError, match="edited while"):
+        description.write(edited)
