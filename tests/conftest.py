@@ -128,6 +128,14 @@ def _no_real_home(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True)
+def _ordinary_path(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Removes the sbin directories from the path of quick tests, because an ordinary Debian user lacks them."""
+    if tiers.is_quick(request.node):
+        folders = [folder for folder in os.get_exec_path() if Path(folder).name != "sbin"]
+        monkeypatch.setenv("PATH", os.pathsep.join(folders))
+
+
+@pytest.fixture(autouse=True)
 def _english(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LC_ALL", "C.UTF-8")
 

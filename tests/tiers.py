@@ -46,13 +46,18 @@ def assign_tiers(items: Sequence[pytest.Item]) -> dict[pytest.Item, str]:
     return tiers
 
 
+def is_quick(item: pytest.Item) -> bool:
+    """Returns whether the test is in the quick tier."""
+    return _get_declared_tier(item) == "quick"
+
+
 def _get_declared_tier(item: pytest.Item) -> str:
     if item.get_closest_marker("vm"):
         return ""
     if not any(item.get_closest_marker(name) for name in REQUIREMENT_MARKERS):
         quick_folders = {item.config.rootpath / path for path in item.config.getini("testpaths")}
-        is_quick = quick_folders & set(item.path.parents) and not item.get_closest_marker("not_quick")
-        return "quick" if is_quick else "core"
+        is_fast = quick_folders & set(item.path.parents) and not item.get_closest_marker("not_quick")
+        return "quick" if is_fast else "core"
     if item.get_closest_marker("weekly"):  # also if its module is marked `core`
         return "weekly"
     for tier in ("core", "ci"):

@@ -38,4 +38,8 @@ jobs:
       - name: Run the checks
         env:
           PART: ${{ matrix.part }}
-        run: git config --system --add safe.directory "$GITHUB_WORKSPACE" && .ci/run "$PART"
+        # The checkout belongs to another user. Cloning it needs the second entry.
+        run: |
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+          git config --system --add safe.directory "$GITHUB_WORKSPACE/.git"
+          .ci/run "$PART"

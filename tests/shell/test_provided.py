@@ -63,7 +63,8 @@ def test_the_simulated_package_changes_are_provided() -> None:
 
 def test_only_a_new_account_may_own_a_file_before_it_exists() -> None:
     commands = mock_output("list_regular_accounts", "olga 1000 /home/olga /bin/sh\n") + (
-        "need_account() { :; }; getent() { false; }; want_account anna '' '' ''; want_account olga '' '' ''\n"
+        "read_account_defaults() { default_home=/home; }; need_account() { :; }; getent() { false; }\n"
+        "want_account anna '' '' ''; want_account olga '' '' ''\n"
         'for name in anna olga bob; do answer is_known_owner group "$name"; done'
     )
     assert run(commands, "accounts", "host-files") == ["yes", "no", "no"]
