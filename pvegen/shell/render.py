@@ -135,7 +135,7 @@ class Renderer:
         self._environment = self._make_environment(_quote_template_value, self._site, marked=marked)
         self._files = self._make_environment(_validate_config_value, self._site)
         self._shared = self._make_environment(_quote_template_value, None, marked=marked)
-        self._runtimes = RuntimeBuilder(self._site, self.messages, self._render_shared_file)
+        self._runtimes = RuntimeBuilder(self.messages, self._render_shared_file)
 
     def _make_snippet_error(self, name: str, line: int, why: str) -> SnippetError:
         """Returns the error for a broken snippet: a user error for a custom one, otherwise an internal error."""

@@ -113,13 +113,13 @@ class Runtime(NamedTuple):
 class RuntimeBuilder:
     """Builds and caches the shared shell library (runtime) of node scripts, once for each variant."""
 
-    def __init__(self, site: str | None, messages: Messages, render: Callable[..., str]) -> None:
+    def __init__(self, messages: Messages, render: Callable[..., str]) -> None:
         """Stores the inputs for building the shared shell library.
 
-        - `site`: the custom snippets folder, if any.
+        - `messages`: the only part of a custom snippets folder that affects the shared code.
         - `render`: a function that renders one template file for a variant.
         """
-        self._folders = [*filter(None, [site]), layout.find_snippets_folder()]
+        self._folders = [*filter(None, [messages.custom_folder]), layout.find_snippets_folder()]
         self._messages, self._render = messages, render
         self._made: dict[Variant, Runtime] = {}
 

@@ -114,9 +114,10 @@ def list_snippet_files(folder: str, place: str = "") -> Iterator[str]:
             yield from list_snippet_files(folder, f"{place}{name}/")
 
 
-def make_cache_key(*paths: str) -> str:
-    """Returns a cache file name that is unique for these paths."""
-    return hashlib.sha256("\0".join(map(os.path.abspath, paths)).encode(errors="surrogateescape")).hexdigest()[:40]
+def make_cache_key(folder: str, *names: str) -> str:
+    """Returns a cache file name that is unique for the folder and the names, whatever the working directory is."""
+    key = "\0".join([os.path.abspath(folder), *names])
+    return hashlib.sha256(key.encode(errors="surrogateescape")).hexdigest()[:40]
 
 
 class Messages:
@@ -136,6 +137,11 @@ class Messages:
         if site is not None:
             names = [*_list_step_metadata_files(site), *_list_message_files(site, language)]
             self._load_folder(site, names, is_site=True)
+
+    @property
+    def custom_folder(self) -> str | None:
+        """The custom snippets folder, if it overrides or adds a message."""
+        return self._site if self._of_site else None
 
     def _load_folder(self, folder: str, names: list[str], *, is_site: bool) -> None:
         """Adds the messages from the named files of one snippets folder."""

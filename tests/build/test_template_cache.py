@@ -57,6 +57,20 @@ def test_a_second_build_compiles_nothing(tmp_path: Path, cache_folder: Path, com
     assert compiled_names == []
 
 
+def test_other_folders_reuse_the_shared_code_unless_they_change_a_message(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    built_in = Renderer().get_runtime("etcnet")
+    (tmp_path / "messages").mkdir()
+    (tmp_path / "messages/en.toml").write_text('"plan.missing_do" = "Ask the help desk."\n')
+    assert "Ask the help desk." in Renderer(tmp_path).get_runtime("etcnet").text
+
+    (tmp_path / "site").mkdir()
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(Renderer, "_render_shared_file", lambda *_: pytest.fail("the shared code was rendered again"))
+    assert Renderer().get_runtime("etcnet") == Renderer("site").get_runtime("etcnet") == built_in
+
+
 def _truncated(file: Path) -> None:
     file.write_bytes(file.read_bytes()[:-9])
 
