@@ -226,9 +226,10 @@ class Tracer:
         changed: dict[int, bool] = {}
         for description, target in variants:
             try:
-                made = self._renderer.render_node_lines(
-                    plan_node_script_by_index(derive_cluster_settings(description), target, self._index)
-                )
+                plan = plan_node_script_by_index(derive_cluster_settings(description), target, self._index)
+                if plan == self._plan:
+                    continue
+                made = self._renderer.render_node_lines(plan)
             except (ValueError, KeyError, SnippetError):  # this variant is invalid
                 continue
             for line, sets in _diff_header_and_body(self._own, made).items():
