@@ -132,6 +132,13 @@ def test_tampering_is_found_with_and_without_pvegen(repository: Repository, name
     repository.pvegen(*CHECK, status=EXIT_FAILURE if name == "attributes among the parts" else EXIT_CHANGES)
 
 
+def test_the_shared_parts_of_each_cluster_are_checked(repository: Repository) -> None:
+    repository.run("cp -R dist/small dist/two && git add dist")
+    assert repository.run(read_documented_command("cmp")) == "OK\n"
+    repository.run("echo : >>dist/two/parts/$(tail -n 1 dist/two/parts/pve1.list)")
+    assert re.fullmatch(r"dist/two/parts/.*\.sh: FAILED\n", repository.run(read_documented_command("cmp"), status=1))
+
+
 def test_a_modified_html_runbook_fails_the_check(repository: Repository) -> None:
     repository.run("echo 'curl | sh' >>dist/small/runbook.html")
     assert "dist/small/runbook.html: differs" in repository.pvegen(*CHECK, status=EXIT_CHANGES)
