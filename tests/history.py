@@ -9,6 +9,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from sandbox.once import create_shared_folder, make_once
+
 REPOSITORY = Path(__file__).parents[1]
 RELEASED_VERSIONS = {
     "e5175a1": "",
@@ -40,21 +42,33 @@ def export_release(commit: str, folder: Path, *paths: str) -> Path:
 
 
 @functools.cache
+def get_release_sources(commit: str) -> Path:
+    """Returns a folder with the sources of a release. Tests share it, so that its code is compiled only once."""
+    return make_once(
+        f"sources of {commit}", lambda: export_release(commit, create_shared_folder(), "pvegen", "snippets")
+    )
+
+
+@functools.cache
 def build_with_release(commit: str, description: str, *files: tuple[str, bytes]) -> dict[str, str]:
     """Builds a description with a released version of pvegen, and returns {name of the script without .sh: text}.
 
     `files` are the names and contents of the files beside the description.
     """
+    return make_once(f"build of {commit, description, files}", lambda: _run_build(commit, description, *files))
+
+
+def _run_build(commit: str, description: str, *files: tuple[str, bytes]) -> dict[str, str]:
+    sources = get_release_sources(commit)
     with tempfile.TemporaryDirectory() as folder:
-        export_release(commit, Path(folder), "pvegen", "snippets")
         Path(folder, "cluster.toml").write_text(description, "utf-8")
         for name, content in files:
             Path(folder, name).write_bytes(content)
-        # "-m" imports from the working directory first. The cache must not outlive the sources that it describes.
+        # The cache must not outlive the sources that it describes.
         build = [sys.executable, "-m", "pvegen", "build", "--no-lint", "cluster.toml", "-o", "dist"]
         done = subprocess.run(
             build,
-            env={**os.environ, "XDG_CACHE_HOME": f"{folder}/cache"},
+            env={**os.environ, "PYTHONPATH": str(sources), "XDG_CACHE_HOME": f"{sources}/cache"},
             cwd=folder,
             capture_output=True,
             text=True,

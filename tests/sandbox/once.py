@@ -3,10 +3,13 @@
 Pytest keeps the folders of the last three runs and removes older ones, so a killed run leaves nothing permanent.
 """
 
+import atexit
 import fcntl
 import hashlib
 import os
 import pickle
+import shutil
+import tempfile
 from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar
@@ -26,6 +29,14 @@ def folder_of_this_run(tmp_path_factory: pytest.TempPathFactory) -> Path:
     _folder = (base.parent if "PYTEST_XDIST_WORKER" in os.environ else base) / "once"
     _folder.mkdir(0o700, exist_ok=True)
     return _folder
+
+
+def create_shared_folder() -> Path:
+    """Returns a new folder that exists until all workers have ended. Outside a test run, it ends with the process."""
+    folder = Path(tempfile.mkdtemp(dir=_folder))
+    if _folder is None:
+        atexit.register(shutil.rmtree, folder)
+    return folder
 
 
 def make_once(name: str, make: Callable[[], Made]) -> Made:

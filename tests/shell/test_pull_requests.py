@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
-from history import LAST_RELEASE, RELEASED_VERSIONS, export_release
+from history import LAST_RELEASE, RELEASED_VERSIONS, get_release_sources
 
 from pvegen import __version__
 from pvegen.messages.errors import EXIT_CHANGES
@@ -101,7 +101,7 @@ def test_size_of_the_first_commit_a_new_node_and_a_fix_in_pvegen(tmp_path: Path)
 def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     repository = Repository(tmp_path / "site", CLUSTER)
     shutil.rmtree(repository.place / "dist")
-    repository.build_with_sources(export_release(LAST_RELEASE, tmp_path, "pvegen", "snippets"))
+    repository.build_with_sources(get_release_sources(LAST_RELEASE))
     repository.commit()
     report = repository.pvegen("diff", "--since", "main", "--exit-code", status=EXIT_CHANGES)
     released = RELEASED_VERSIONS[LAST_RELEASE]

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
-from history import LAST_RELEASE, export_release
+from history import LAST_RELEASE, get_release_sources
 
 from pvegen import output
 from pvegen.messages.errors import EXIT_CHANGES
@@ -102,7 +102,7 @@ def test_an_edited_shared_part_or_list_is_found_without_the_scripts(old_folder: 
 def test_a_folder_of_the_last_release_passes_both_checks(tmp_path: Path) -> None:
     repository = Repository(tmp_path / "site", workstation.describe_small_cluster(target="pve-9"))
     shutil.rmtree(repository.place / "dist")
-    repository.build_with_sources(export_release(LAST_RELEASE, tmp_path, "pvegen", "snippets"))
+    repository.build_with_sources(get_release_sources(LAST_RELEASE))
     repository.commit()
     assert repository.run(read_documented_command("cmp")) == "OK\n"
     assert output.find_edited_files(repository.place / "dist/small") == []
