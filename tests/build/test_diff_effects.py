@@ -126,6 +126,16 @@ def test_a_new_table_shows_all_of_its_text(tmp_path: Path, table: str, last_line
     assert next(reversed(change.lines), None) == last_line
 
 
+@pytest.mark.parametrize(
+    ("key", "risk"), [('run = ["newaliases"]', "file_command"), ('restart = "postfix"', "service")]
+)
+def test_a_changed_file_has_the_higher_risk_of_its_old_and_new_entry(tmp_path: Path, key: str, risk: str) -> None:
+    entry = BASE + '[[file]]\npath = "/etc/aliases"\n'
+    plain, risky = load(entry + 'content = "a"\n', tmp_path), load(entry + f'content = "b"\n{key}\n', tmp_path)
+    for old, new in ((plain, risky), (risky, plain)):
+        assert [change.risk for change in compare_views(old, new).changes if change.key.endswith(".content")] == [risk]
+
+
 def test_changed_lines_and_values_have_the_risk_of_their_file(tmp_path: Path) -> None:
     tables = '[values]\nto = "a"\n[[file]]\npath = "/etc/aliases"\ntemplate = true\nrun = ["newaliases"]\n'
     old = BASE + tables + 'lines."root:" = "root: {{ to }}"\n'

@@ -15,7 +15,7 @@ from helpers.removal_descriptions import declare_exclusive, load_view
 from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 from pvegen.describe.load import load_description_text
-from pvegen.tables.firewall.plan import plan_firewall_step
+from pvegen.tables.firewall.plan import OWN, plan_firewall_step
 from pvegen.targets import load_builtin_target
 
 FIREWALL = '[firewall]\nmanagement = ["10.0.5.0/24"]\n'
@@ -195,3 +195,13 @@ def test_the_blacklist_must_not_block_the_clusters_own_traffic(members: str, cod
     tables = f'[[firewall.ipset]]\nname = "Blacklist"\ncidr = [{members}]\n'
     text = describe_two_networks(tables + '[datacenter]\nmigration_network = "10.0.7.0/24"\n')
     assert [one.code for one in load_description_text("cluster.toml", text).diagnostics if one.code < "PVE900"] == codes
+
+
+def test_the_ip_set_of_the_nodes_has_the_addresses_of_every_link(tmp_path: Path) -> None:
+    text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+    for number in (1, 2):
+        address = f'address = "10.0.0.{number}/24"\n'
+        text = text.replace(address, address + STORAGE_NIC.format(number))
+    links = '[[link]]\nnumber = 0\nnetwork = "10.0.0.0/24"\n[[link]]\nnetwork = "10.0.7.0/24"\n'
+    lines = plan_firewall_step(workstation.load_view_from_text(text + links + FIREWALL, tmp_path))["described"]
+    assert lines[:6] == [f"[IPSET {OWN}]", "@complete", "10.0.0.1", "10.0.0.2", "10.0.7.1", "10.0.7.2"]

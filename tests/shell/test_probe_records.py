@@ -119,3 +119,9 @@ def test_a_table_decides_how_its_entries_are_printed(tmp_path: Path) -> None:
         "record new-table a value",
         "record other-table b",
     ]
+
+
+def test_a_route_inherits_nothing_from_the_previous_one(tmp_path: Path) -> None:
+    routes = "default via 10.0.0.1 dev vmbr0 metric 100\n10.8.0.0/16 dev vmbr1 scope link"
+    commands = f"""ip() {{ [ "$1" != -4 ] || echo '{routes}'; }}; print_running_network"""
+    assert run_probe(tmp_path, {}, commands) == ["route default 10.0.0.1 vmbr0 100", "route 10.8.0.0/16 - vmbr1 0"]

@@ -7,11 +7,13 @@ from pathlib import Path
 
 import pytest
 from helpers.storages_support import HEAD
+from helpers.workstation import load_view_from_text
 
 from pvegen import targets
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description
 from pvegen.shell.render import Renderer
+from pvegen.tables.access.plan import plan_access_control_step
 
 COMMON_TABLES = """
 [[realm]]
@@ -100,3 +102,13 @@ def test_features_that_the_target_lacks_are_rejected(name: str, tmp_path: Path) 
     for text, (code, without) in TARGET_DEPENDENT.items():
         wanted = {code} if name in without else set()
         assert list_error_codes(tmp_path / "x.toml", HEAD.format(target=name) + COMMON_TABLES + text) == wanted, text
+
+
+@pytest.mark.parametrize(
+    ("name", "mode", "option"),
+    [("alt-p8", "ldaps", "secure=1"), ("alt-p8", "ldap", "secure=0"), ("pve-9", "ldaps", "mode=ldaps")],
+)
+def test_a_realm_gets_the_encryption_option_of_its_version(name: str, mode: str, option: str, tmp_path: Path) -> None:
+    view = load_view_from_text(HEAD.format(target=name) + COMMON_TABLES.replace("ldaps", mode), tmp_path)
+    [realm] = plan_access_control_step(view, targets.load_builtin_target(name))["realms"]
+    assert [word for word in realm["has"] if word.startswith(("secure=", "mode="))] == [option]
