@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='575baf91b971bb032b34b6e87a7f87e07e885e209e6b970eb20020bb319f7b10'
+digest='f28dcdb047e46a1ab66c55d949984336804b598671e4bb72001a58791a9f9255'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,7 +1604,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet afd5aa77dae348e2887fbd4d6c9d802677f93a0ce41a0029e1920f14bb80269f
+# RUNTIME 0.8.0 etcnet cb3becb3763f5e6f284068ecc387a3a179b7b34e395ca450a49097782c77eee1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1612,7 +1612,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 3500bd5e58aa58d267c76b42e70b03a4034f1f00a49c6e562239f0a3272f70c9
+# HANDS 98968772dd46b1c420fc2226aa53c836fef630298372ebb5015ba0e5bc525906
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1920,6 +1920,7 @@ begin_changes() {
     open_store
     forget_receipts
     if [ "$call" = apply ]; then
+        prune_realm_user_record
         record_described_access
         record_build
     fi
@@ -2144,6 +2145,18 @@ reload_unit() {
 make_certificate() {
     run pvecm pvecm updatecerts --force || return 1
     run pveproxy systemctl try-restart pveproxy
+}
+
+# prune_realm_user_record: drops the users who have left the description from the record. This also saves what the last
+# script described, so it must run before that script is replaced.
+prune_realm_user_record() {
+    if stays_older || ! has_described_objects; then return 0; fi
+    recorded_users=$(read_realm_user_record)
+    if [ -z "$recorded_users" ]; then return 0; fi
+    recorded_users=$(printf '%s\n' "$described_objects" record "$recorded_users" | awk -F / '
+        $0 == "record" { is_record = 1 }
+        !is_record { is_described[$0] }
+        is_record && ($1 "/" $2) in is_described') && write_cluster_record "$realm_user_record" "$recorded_users"
 }
 
 # --- Asking a program about its configuration. Only the host code makes previews
@@ -2626,16 +2639,17 @@ record_described_access() {
     if stays_older || ! has_described_objects; then return 0; fi
     access_verdicts=$(judge_dropped_objects) || cannot_write
     set -- "$(printf '%s\n' "$access_verdicts" | sed -n 's/^record //p' | sort)"
-    if [ "$1" = "$(cat "$(existing "$access_record")")" ] || write_access_record "$1"; then
+    if [ "$1" = "$(cat "$(existing "$access_record")")" ] || write_cluster_record "$access_record" "$1"; then
         rm -f "$state_dir/described"
     else
         save "$state_dir/described" "$1$line_break"
     fi
 }
 
-# write_access_record NAMES: replaces the cluster's record. Fails without pmxcfs or without quorum.
-write_access_record() {
-    pmxcfs_is_up && printf '%s\n' "$1" 2>/dev/null >"$access_record.new" && mv -f "$access_record.new" "$access_record"
+# write_cluster_record PATH LINES: replaces a record in /etc/pve, if it differs. Fails without pmxcfs or without quorum.
+write_cluster_record() {
+    if [ -e "$1" ] && [ "$2" = "$(cat "$1")" ]; then return 0; fi
+    pmxcfs_is_up && printf '%s\n' "$2" 2>/dev/null >"$1.new" && mv -f "$1.new" "$1"
 }
 
 # ---------------------------------------------------------------------------
@@ -2679,7 +2693,7 @@ forget_answers() {
 # call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
+    overwrite='' take_back='' new_cluster='' job_warnings='' activate=now confirm=proof confirm_within=180
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
@@ -2690,6 +2704,7 @@ read_call() {
             --text) text=all ;;
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
+            --job-warnings) job_warnings=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
             --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
@@ -2731,8 +2746,8 @@ read_call() {
     if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
     # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
     # --activate.
-    case $call${plan_from:+ --plan} in
-        check | apply | verify | plan | 'check --plan' | 'apply --plan') ;;
+    case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
+        check | apply | verify | plan | 'check --plan' | 'apply --plan' | 'verify --job-warnings') ;;
         *--plan) false ;;
         rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
         secret) [ -z "$only$from$overwrite$take_back" ] ;;
@@ -3411,6 +3426,7 @@ END
     need_newest
     need_no_journal
     if [ -n "$plan_from" ]; then need_plan; fi
+    if [ "$bad" -gt 0 ]; then report_pending_revocations; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
         # Repeat the advice at the end, where it cannot scroll out of sight.
@@ -4715,7 +4731,7 @@ note_access() {
 
 # note_unrevoked NAME: does that in verify, for a revocation that apply has yet to make.
 note_unrevoked() {
-    if [ "$call" = verify ]; then note_access "$1"; fi
+    if [ "$call" = verify ]; then note_access "$1"; else note_revocation ''; fi
 }
 
 # leave_revocation NAME --fault ID TEXT ADVICE: reports a revocation that this run must not, or cannot, make, and fails.
@@ -4801,6 +4817,50 @@ request_secret() {
     shift
     leave_to_people "$@"
     if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
+}
+
+# --- Revocations that a refused run holds up
+
+# note_revocation NODE|'': marks the next result of check as a revocation, which may need a plan on NODE.
+note_revocation() {
+    if [ "$call" = check ]; then note "revocation:${1:+ $1}"; fi
+}
+
+# report_pending_revocations: gives the command for each step that would revoke access, and can run on its own.
+report_pending_revocations() {
+    if [ "$call" = verify ] || [ -n "$only$plan_from" ] || [ ! -f "$script_file" ]; then return 0; fi
+    for revoking_step in $step_names; do
+        case $revoking_step in accounts | root-keys | access | exclusive) ;; *) continue ;; esac
+        set -- --only "$revoking_step" ${take_back:+--take-back}
+        planning_node=$(/bin/sh "$script_file" check --tap "$@" </dev/null 2>/dev/null 8>&- 9>&- | find_revocation) ||
+            continue
+        revoking_script=$again revoking_command="sh $again apply $*"
+        if [ -n "$planning_node" ]; then
+            if [ "$planning_node" != "$node" ]; then revoking_script=$planning_node.sh; fi
+            revoking_command="sh $revoking_script plan revoke.plan $*; sh $revoking_script apply --plan revoke.plan $*"
+        fi
+        # pvegen reads the step from the start of the text.
+        report_task --fault need.revocation "$revoking_step: "'access that the description has withdrawn still works' \
+            "TODO by hand: ""to revoke it now, run: $revoking_command"
+    done
+}
+
+# find_revocation <CHECK-OUTPUT: returns whether it has a marked revocation, or restricts a user, token or role. Prints
+# the node whose plan is needed, if any.
+find_revocation() {
+    awk "$awk_tap"'
+        function restricts(key, old, new,    items, i) {
+            if (key == "expire") return new + 0 > 0 && (old + 0 == 0 || new + 0 < old + 0)
+            for (i = key ~ /^(groups|privs)$/ ? split(old, items, ",") : 0; i > 0; i--)
+                if (!index("," new ",", "," items[i] ",")) return 1
+            return (key "=" new) ~ /^(enable=0|privsep=1)$/
+        }
+        TapKind == "note" && sub(/^revocation: ?/, "", TapText) { is_found = 1; if (TapText != "") node = TapText }
+        TapKind == "detail" && TapStep == "access" && split(substr(TapText, 2), option, "=") == 2 {
+            if (TapText ~ /^-/) before = option[2]
+            else if (restricts(option[1], before, option[2])) is_found = 1
+        }
+        END { print node; exit !is_found }'
 }
 
 # --- Determining what a rollback undoes and what it keeps
@@ -5140,6 +5200,20 @@ settle() {
     shift
     differs --fault "unit.outdated|unit=$settled|command=$*" "$settled has not loaded its changed configuration; to fix: $*" \
         "$settled" "run $*" '' reload_unit "$settled" "$@"
+}
+
+# --- The cluster's record of the described users of realms, and of their groups. A script without them only empties it
+
+realm_user_record=/etc/pve/pvegen-realm-users
+
+# read_realm_user_record: prints "user/NAME" for each such user who has existed, and "user/NAME/group/GROUP" for each
+# membership that was applied. If the node's last script kept no record, all that it described counts as applied.
+read_realm_user_record() {
+    if [ -e "$realm_user_record" ]; then
+        cat "$realm_user_record"
+    elif [ -n "${last_objects:-}" ] && ! grep -q -s -e '^realm_user_record=' "$state_dir/newest.sh"; then
+        printf '%s\n' "$last_objects" | awk -F / '$1 == "user" && $2 !~ /@(pam|pve)$/'
+    fi
 }
 
 # --- The cluster's build. A node that was off during a change still has its old script, and only the cluster can tell

@@ -32,8 +32,11 @@ step_access() {
 {% for group in groups %}
     want_thing {{ "group/" ~ group.name }} {{ "pveum groupadd " ~ group.name }} {{ "pveum groupmod " ~ group.name }}{{ " " | sh if group.has }}{{ group.has }}
 {% endfor %}
+{% if users | selectattr("is_external") | list %}
+    # Records the users of realms in /etc/pve/pvegen-realm-users, and does not revert the changes of a sync or a login.
+{% endif %}
 {% for user in users %}
-    want_thing {{ "user/" ~ user.name }} {{ "pveum useradd " ~ user.name }} {{ "pveum usermod " ~ user.name }}{{ " " | sh if user.has }}{{ user.has }}
+    {{ ("want_realm_user" if user.is_external else "want_thing") | sh }} {{ "user/" ~ user.name }} {{ "pveum useradd " ~ user.name }} {{ "pveum usermod " ~ user.name }}{{ " " | sh if user.has }}{{ user.has }}
 {% endfor %}
 {% for user in users if user.secret %}
     want_secret {{ "user/" ~ user.name }}{{ " optional" | sh if user.secret == "optional" }}

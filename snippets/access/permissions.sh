@@ -30,6 +30,7 @@ want_rights() {
     for rights_role in $assigned_roles; do
         rights_role=${rights_role%=*}
         case " $* " in *" $rights_role "* | *" $rights_role="*) continue ;; esac
+        note_revocation ''
         thing={{ m("rights.no_role", who=v("$rights_who"), role=v("$rights_role"), path=v("$rights_path")) }}
         make_so {{ fault("rights.extra", who=v("$rights_who"), role=v("$rights_role"), path=v("$rights_path")) }} \
             'is_false has_assigned_role' pveum acldel "$rights_path" "--$rights_of" "$rights_who" --roles "$rights_role"

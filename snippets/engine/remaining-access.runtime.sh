@@ -7,7 +7,7 @@ note_access() {
 
 # note_unrevoked NAME: does that in verify, for a revocation that apply has yet to make.
 note_unrevoked() {
-    if [ "$call" = verify ]; then note_access "$1"; fi
+    if [ "$call" = verify ]; then note_access "$1"; else note_revocation ''; fi
 }
 
 # leave_revocation NAME --fault ID TEXT ADVICE: reports a revocation that this run must not, or cannot, make, and fails.

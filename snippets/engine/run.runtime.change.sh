@@ -41,6 +41,7 @@ begin_changes() {
     guard_killed_step
 {% endif %}
     if [ "$call" = apply ]; then
+        prune_realm_user_record
         record_described_access
         record_build
     fi

@@ -114,6 +114,9 @@ with_words() {
 # report_removal: reports the current object, which is still there.
 report_removal() {
     explain_removal
+    if [ "$removal_verdict" = remove ]; then
+        case ${removal_name%%/*} in user | token | group | member | acl) note_revocation "$maker" ;; esac
+    fi
     if [ "$removal_verdict" = leaving ]; then
         point ok "$removal_name" {{ m("exclusive.leaving") }}
     elif [ "$call" = verify ]; then

@@ -96,6 +96,7 @@ is_excepted() {
 # whether it has been removed.
 remove_by_plan() {
     removed_name=$1 removed_lines=$2 removed_by={{ m("exclusive.by_plan", maker=v("$3")) }}
+    note_revocation "$3"
     if [ "$call" = verify ]; then
         note_access "${1%% *}"
         failed {{ fault("exclusive.undescribed", thing=v("$1")) }} diff "$2" help {{ m("exclusive.undescribed_do", removal=v("$removed_by")) }}

@@ -8,6 +8,7 @@ step_backup() {
 {% endif %}
 {% for job in jobs %}
     {{ ("want_job" if has_names else "want_nameless_job") | sh }} {{ job.id }} {{ job.words }}
+    check_backup_results {{ job.id }}
 {% if "enabled=0" not in job.words and "enabled=1" not in job.words %}
     note_disabled_job {{ job.id }}
 {% endif %}

@@ -46,7 +46,7 @@ step_bridge() {
 {% endfor %}
 {% if nameservers %}
     # Passes the DNS servers on to /etc/resolv.conf, with "resolvconf -a" if that is installed.
-    want_resolver {{ bridge }}
+    want_resolver {{ bridge }}{% if search %} {{ search | string }}{% endif +%}
 {% endif %}
 {% include 'steps/bridge/guests.sh' %}
 {% if has_bonds %}

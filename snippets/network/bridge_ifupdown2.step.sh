@@ -14,7 +14,6 @@ step_bridge() {
 {% if nameservers %}
     prepare_resolvconf_for {{ nameservers }}
 {% endif %}
-    need_no_pending_interfaces
 {% for name in made %}
     need_free {{ name }} {{ uppers | string }}
 {% endfor %}
@@ -30,6 +29,7 @@ step_bridge() {
 {% endif %}
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
+    check_pending_interfaces
 {% if not nameservers %}
     need_name_servers
 {% endif %}

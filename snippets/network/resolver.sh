@@ -2,8 +2,8 @@
 # Described DNS servers, with etcnet.
 # CHAPTER resolver {{ digest }}
 
-# want_resolver INTERFACE: ensures that /etc/resolv.conf lists the interface's DNS servers first. etcnet sets them only
-# when it brings the interface up, which would disconnect the guests.
+# want_resolver INTERFACE [SEARCH]: ensures that /etc/resolv.conf lists the interface's DNS servers first, and has these
+# search domains. etcnet sets them only when it brings the interface up, which would disconnect the guests.
 want_resolver() {
     if [ "$phase" = need ]; then return 0; fi
     resolver_file=/etc/net/ifaces/$1/resolv.conf
@@ -12,12 +12,10 @@ want_resolver() {
         return 0
     fi
     case $(name_servers /etc/resolv.conf) in
-        "$(with_planned_file "$resolver_file" name_servers)"*) ;;
-        *)
-            differs {{ fault("net.resolver_differs") }} \
-                /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file"
-            ;;
+        "$(with_planned_file "$resolver_file" name_servers)"*) if uses_search_domains "${2:-}"; then return 0; fi ;;
     esac
+    differs {{ fault("net.resolver_differs") }} \
+        /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file"
 }
 
 # name_servers FILE: prints the DNS servers in a resolv.conf file, on one line.

@@ -28,6 +28,10 @@ in_its_cluster() {
     if [ -n "${is_other_build:-}" ]; then return 1; fi
     # The "secret" command handles only the object that it names.
     if [ -n "${secret:-}" ] && [ "$secret" != "$1" ]; then return 1; fi
+    # A user whom a sync has removed can have no tokens or permissions.
+    for removed_user in ${removed_users:-}; do
+        case $1 in "user/$removed_user" | "token/$removed_user!"*) return 1 ;; esac
+    done
     # The maker of Ceph may be a node that joins. Its check plans for the time after the join.
     if [ "$node" = "$maker" ] && { [ "$call" != apply ] || ! is_word join "$step_names"; }; then return 0; fi
     if is_member; then return 0; fi

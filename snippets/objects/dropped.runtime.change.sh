@@ -6,14 +6,15 @@ record_described_access() {
     if stays_older || ! has_described_objects; then return 0; fi
     access_verdicts=$(judge_dropped_objects) || cannot_write
     set -- "$(printf '%s\n' "$access_verdicts" | sed -n 's/^record //p' | sort)"
-    if [ "$1" = "$(cat "$(existing "$access_record")")" ] || write_access_record "$1"; then
+    if [ "$1" = "$(cat "$(existing "$access_record")")" ] || write_cluster_record "$access_record" "$1"; then
         rm -f "$state_dir/described"
     else
         save "$state_dir/described" "$1$line_break"
     fi
 }
 
-# write_access_record NAMES: replaces the cluster's record. Fails without pmxcfs or without quorum.
-write_access_record() {
-    pmxcfs_is_up && printf '%s\n' "$1" 2>/dev/null >"$access_record.new" && mv -f "$access_record.new" "$access_record"
+# write_cluster_record PATH LINES: replaces a record in /etc/pve, if it differs. Fails without pmxcfs or without quorum.
+write_cluster_record() {
+    if [ -e "$1" ] && [ "$2" = "$(cat "$1")" ]; then return 0; fi
+    pmxcfs_is_up && printf '%s\n' "$2" 2>/dev/null >"$1.new" && mv -f "$1.new" "$1"
 }

@@ -93,8 +93,9 @@ parse_findings() {
             what = ""
             split("", text)
         }
-        # Other nodes also see a fault of the cluster, and one that names another node.
+        # Other nodes also see a fault of the cluster, and one that names another node. Each node runs its own jobs.
         function is_shared() {
+            if (id ~ /^(backup[.]last_run|replication[.]last_runs)[|]/) return 0
             return index(cluster_steps, " " step " ") || id ~ /^(cluster[.]in_quorum|watch[.]up)[|]/ ||
                 id ~ /^(links[.](work|loaded)|peers[.](authkey|clock))$/ ||
                 step ~ /^(manager|watch)$/ && others != "" && id ~ "(^|[ =])(" others ")([ |]|$)"

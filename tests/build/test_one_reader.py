@@ -27,7 +27,7 @@ SOURCES = {
     "section files and user.cfg": Source(
         r"\.cfg\b|/etc/pve/(ha|mapping)/",
         {
-            FEEDS: f"""disks/empty-disks.guests.sh membership/join-storages.sh
+            FEEDS: f"""access/realm-users.sh disks/empty-disks.guests.sh membership/join-storages.sh
                 membership/joining.sh objects/objects.values.sh storage/storage-health.sh
                 acme/acme-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh pvegen/probe/probe.sh
                 firewall/firewall.traffic.sh objects/dropped.runtime.sh objects/dropped.awk""",

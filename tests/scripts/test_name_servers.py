@@ -54,7 +54,7 @@ def test_a_search_domain_that_the_dns_dialog_has_dropped_is_noticed(make: Make, 
     failures = support.run(box, "verify", "--only", "bridge").expect(1).failure_ids
     assert "net.search" in [one.split("|")[0] for one in failures]
     support.apply(box, "--only", "bridge").expect(0)
-    if name != "pve-9":
+    if name == "alt-p11":
         box.run("resolvconf -u").check()
     support.run(box, "verify", "--only", "bridge").expect(0)
 

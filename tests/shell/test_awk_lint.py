@@ -38,6 +38,8 @@ PROGRAMS = {
     "readable-lines": ("secrets/text", "secrets/readable"),
     "dropped-objects": ("shared/object_names", "objects/dropped"),
     "removals": ("shared/harmless", "shared/object_names", *(f"exclusive/{name}" for name in REMOVAL)),
+    "realm-groups": ("access/realm_groups",),
+    "backup-failure": ("jobs/backup_failure",),
     "unsafe-packages": ("packages/unsafe",),
     "lacking-components": ("packages/components",),
     "pve-firewall": FIREWALL_MERGE,

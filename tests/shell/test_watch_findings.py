@@ -143,3 +143,12 @@ def test_a_shared_finding_is_left_to_a_node_that_reported_it_with_an_old_script(
     (tmp_path / "new").write_text("\t".join(new) + "\n")
     code = 'existing() { echo $T/reported; }; watch_found=$(cat $T/new); assign_shared_findings new told; echo "$watch_found"'
     assert (new[1], run_shell(current, tmp_path, code).split("\t")[1]) == ("shared", "left")
+
+
+@pytest.mark.not_quick
+def test_each_node_reports_its_own_failed_jobs_once(current: str, tmp_path: Path) -> None:
+    step = "subtest backup; failed --fault 'backup.last_run|id=night' Failed found"
+    functions = f"{current}\ncluster_steps=backup\n"
+    (finding,) = run_scheduled_check(functions, tmp_path, f"{step} timeout")
+    (repeated,) = run_scheduled_check(functions, tmp_path, f"{step} full", accept([finding]))
+    assert (finding[1], repeated[1]) == ("new", "accepted")

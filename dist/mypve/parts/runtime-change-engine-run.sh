@@ -38,6 +38,7 @@ begin_changes() {
     open_store
     forget_receipts
     if [ "$call" = apply ]; then
+        prune_realm_user_record
         record_described_access
         record_build
     fi

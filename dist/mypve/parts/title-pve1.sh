@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='751727c1abd46f77a3319ba5d48c4ed8e48ebfd6ce0146b0c0b7339b6995bcb7'
+digest='800c936be1aa4a2dc1f9657639c4085ea212b5d80dceec8963b121fbcc331004'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='575baf91b971bb032b34b6e87a7f87e07e885e209e6b970eb20020bb319f7b10'
+digest='f28dcdb047e46a1ab66c55d949984336804b598671e4bb72001a58791a9f9255'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -78,13 +78,13 @@ step_bridge() {
     need_interface nic0 'vmbr0'
     # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
     prepare_resolvconf_for 192.168.10.1
-    need_no_pending_interfaces # requires that the web interface has no pending network changes
     on_change network # names the service to reload if one of the following files changes
     # Writes the file of network_files below. If it or the running network differs, it reloads the network:
     #   "ip address flush", "ip link set", "sysctl" and "resolvconf -d" clear the described interfaces that must change,
     #   which interrupts their traffic; "ifreload -a" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
+    check_pending_interfaces # requires that only if switch_network has found something to change, and otherwise warns
     expect_carriers nic1 nic0 # fails verify for each of these NICs that has no carrier
     # Without resolvconf, missing DNS servers are written to /etc/resolv.conf.
     want_resolv_conf_without_resolvconf '192.168.10.1' '' example.org

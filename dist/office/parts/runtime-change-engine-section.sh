@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 762e8d0bfb3a56eff32cec3c65d0263edc57e94dfbf2169d8246318856f5c431
+# HANDS 4c4b6e38fae686ba7515aa980324c1a61e60d358dde1897af30ff41a44653abb
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

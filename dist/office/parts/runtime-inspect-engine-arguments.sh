@@ -4,7 +4,7 @@
 # call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' activate=now confirm=proof confirm_within=180
+    overwrite='' take_back='' new_cluster='' job_warnings='' activate=now confirm=proof confirm_within=180
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
@@ -15,6 +15,7 @@ read_call() {
             --text) text=all ;;
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
+            --job-warnings) job_warnings=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
             --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
@@ -56,8 +57,8 @@ read_call() {
     if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
     # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
     # --activate.
-    case $call${plan_from:+ --plan} in
-        check | apply | verify | plan | 'check --plan' | 'apply --plan') ;;
+    case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
+        check | apply | verify | plan | 'check --plan' | 'apply --plan' | 'verify --job-warnings') ;;
         *--plan) false ;;
         rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
         secret) [ -z "$only$from$overwrite$take_back" ] ;;

@@ -62,6 +62,7 @@ END
     need_newest
     need_no_journal
     if [ -n "$plan_from" ]; then need_plan; fi
+    if [ "$bad" -gt 0 ]; then report_pending_revocations; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
         # Repeat the advice at the end, where it cannot scroll out of sight.

@@ -2,8 +2,17 @@
 
 # need_no_pending_interfaces: requires that the web interface has no pending network changes.
 need_no_pending_interfaces() {
-    need --fault 'net.no_new' 'the web interface has pending network changes in /etc/network/interfaces.new' \
-        'there are no pending network changes in /etc/network/interfaces.new' 'Apply or revert them in the web interface (Node > Network). Otherwise they would replace the described configuration at the next boot. If pve-network-interface-pinning has written them, reboot instead, and describe the new NIC names.' test ! -e /etc/network/interfaces.new
+    need --fault 'net.no_new' 'there are pending network changes in /etc/network/interfaces.new' \
+        'there are no pending network changes in /etc/network/interfaces.new' 'They replace the configuration at the next boot. To see them: diff /etc/network/interfaces /etc/network/interfaces.new. If pve-network-interface-pinning has written them, reboot, and describe the new NIC names. Otherwise discard them: rm /etc/network/interfaces.new; or apply them: mv /etc/network/interfaces.new /etc/network/interfaces && ifreload -a' test ! -e /etc/network/interfaces.new
+}
+
+# check_pending_interfaces: requires that only if switch_network has found something to change, and otherwise warns.
+check_pending_interfaces() {
+    if [ "$phase" = need ]; then
+        if [ "$call" != verify ] && [ -n "$network_differs$network_lacks" ]; then need_no_pending_interfaces; fi
+    elif [ -e /etc/network/interfaces.new ]; then
+        note_warning 'there are pending network changes in /etc/network/interfaces.new''. ''They replace the configuration at the next boot. To see them: diff /etc/network/interfaces /etc/network/interfaces.new. If pve-network-interface-pinning has written them, reboot, and describe the new NIC names. Otherwise discard them: rm /etc/network/interfaces.new; or apply them: mv /etc/network/interfaces.new /etc/network/interfaces && ifreload -a'
+    fi
 }
 
 # need_several_vlan_aware_bridges: requires that ifupdown2.conf allows more than one VLAN-aware bridge.

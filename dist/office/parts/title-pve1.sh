@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='180aee95e7502454fcbf6c3cf05e6c8237333102595b192349f9b9ced16c8655'
+digest='c1d061b7b9cc23157be8b35f9a046f70570e97125f7bc99191d5244d8978e935'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='088d0def00e2d7b83cff6aee9b12f0c6958204303b51ab777c449315c29d86f9'
+digest='5cb9ce404b6192474f10697d55127fd6624c4d3a7781c12e506cf703b2f6589d'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

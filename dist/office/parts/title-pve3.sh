@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fd0a324fec0cb9a58a8ca6222f147ddcd20876ad05cf7f02a76718fc69002901'
+digest='b8f671f7afba802873e61fae53365fd2023b9b41e1065b14491da4395932405f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

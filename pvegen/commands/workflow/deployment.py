@@ -92,16 +92,18 @@ class Deployment:
         *,
         needs_all: bool = False,
         checks_plans: bool = True,
+        job_warnings: bool = False,
     ) -> Session:
         """Run plan, apply or verify on the selected nodes, print the failed checks, and return the ended session.
 
-        A node that has one of the `plans` makes no other changes. The other options are those of `Session.run`.
+        A node that has one of the `plans` makes no other changes. With `job_warnings`, verify only warns about failed
+        backup and replication jobs. The other options are those of `Session.run`.
         """
         self.cluster = cluster = self.cluster.prepare_next_run(plans or {})
         codes = [plan.code for plan in (plans or {}).values()]
         monitor = ProgressMonitor(action, cluster.names, self.advice.convert, codes, self._printed)
         options = ["--text" if self.request.verbose else "--tap", *self.request.step_options]
-        options += self.request.overrides if action != "verify" else []
+        options += self.request.overrides if action != "verify" else ["--job-warnings"] * job_warnings
         session = Session(
             cluster,
             cluster.select_nodes(self.names),

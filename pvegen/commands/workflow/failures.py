@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
@@ -25,7 +26,11 @@ def describe_failure(deployment: Deployment, session: Session, action: str) -> O
     else:
         advice = workflow_message("next_repeat")
     text = workflow_message(state, nodes=", ".join(failed), skipped=", ".join(skipped))
-    return Outcome(f"{text} {advice}", errors.EXIT_FAILURE)
+    lines = [
+        workflow_message("next_revoke", command=replace(deployment.request, step=step).format_command("apply"))
+        for step in dict.fromkeys(step for receipt in receipts for step in tasks.list_revoking_steps(receipt))
+    ]
+    return Outcome("\n".join([*lines, f"{text} {advice}"]), errors.EXIT_FAILURE)
 
 
 def advise_without_absent_nodes(

@@ -25,7 +25,7 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
 
     `applied` has the receipts of the apply that has just finished, if any.
     """
-    session = deployment.run("verify")
+    session = deployment.run("verify", job_warnings=applied is not None)
     receipts = session.parse_receipts()
     unverified = [name for name in deployment.names if name not in receipts or receipts[name].bail]
     summary = summarize_receipts(list(receipts.values()), deployment.build) if receipts else None
@@ -99,6 +99,8 @@ def _describe_incomplete_cluster(
         key, command = "left_offline", deployment.request.format_command("apply", nodes=())
     elif failed and all(map(tasks.needs_only_reboot, failed)):
         key = "left_reboot"
+    elif failed and all(map(tasks.has_only_failed_jobs, failed)):
+        key, command = "left_jobs", deployment.request.format_command("verify")
     elif applied is None:
         key = "left_differences" if failed else "left_tasks"
     elif _has_unforeseen_failure(failed, done):

@@ -9,6 +9,8 @@ PENDING_REBOOT = "kernel.reboot"
 OTHER_RELEASE = "upgrade.other_release"
 OLDER_SCRIPT = "need.newest"
 OTHER_BUILD = ("build.other", "build.unrecorded")
+PENDING_REVOCATION = "need.revocation"
+FAILED_JOB = ("backup.last_run", "replication.last_runs")
 ROOT_KEY = "root-key/"
 """The start of the name of a root key, in plans and receipts."""
 
@@ -22,6 +24,17 @@ def would_revert_changes(receipt: Receipt) -> bool:
     """Return whether the script refused because it is older than the last one applied."""
     is_refused = receipt.call != "verify" and is_of_other_build(receipt)
     return is_refused or OLDER_SCRIPT in map(receipt.message_ids.get, receipt.failures)
+
+
+def has_only_failed_jobs(receipt: Receipt) -> bool:
+    """Return whether all failures are those of backup and replication jobs, and there is at least one."""
+    return bool(receipt.failures) and all(receipt.message_ids.get(text) in FAILED_JOB for text in receipt.failures)
+
+
+def list_revoking_steps(receipt: Receipt) -> list[str]:
+    """Return the steps of a refused run that would revoke access, and can run on their own."""
+    named = {text.partition(":")[0] for text in receipt.manual if receipt.message_ids.get(text) == PENDING_REVOCATION}
+    return [step for step in receipt.planned if step in named]
 
 
 def is_of_other_build(receipt: Receipt) -> bool:

@@ -168,7 +168,7 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
 
 
 def _check_keys_that_realms_set(context: CheckContext, here: Path, user: User) -> None:
-    """Warn about a `groups` or `expire` that a realm changes, because each apply would revert that change.
+    """Warn about a `groups` or `expire` that a realm changes too.
 
     See login in PVE::API2::OpenId, and update_users and update_groups in PVE::API2::Domains.
     """

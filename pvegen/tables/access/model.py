@@ -188,7 +188,8 @@ class User(Table):
     name: str = declare_toml_key(own.USER_NAME, "The login, with its realm.", "`user:`", '"ivan@corp"')
     groups: tuple[str, ...] | None = declare_optional_key(
         ListOf(own.GROUP_NAME),
-        "All groups that the user is in.",
+        "All groups that the user is in, apart from those that the user's "
+        "[realm manages](../../users.md#users-of-a-directory).",
         '["admins"]',
         "`group:`",
     )

@@ -51,6 +51,7 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
             {
                 "name": escape_non_ascii(one.name),
                 "has": _list_user_options(view, one),
+                "is_external": _is_external(one),
                 "secret": get_password_requirement(view, one),
             }
             for one in description.user
@@ -111,7 +112,13 @@ def _list_user_options(view: View, user: User) -> list[str]:
     options = _list_pve_options(user, "needs_password")
     if "group" not in view.description.exclusive.tables:
         return options
-    return [re.sub("^groups=", "groups+=", option) for option in options if option != "groups="]
+    # An empty list still removes the groups of a realm that have been deleted from it.
+    return [re.sub("^groups=", "groups+=", one) for one in options if one != "groups=" or _is_external(user)]
+
+
+def _is_external(user: User) -> bool:
+    """Return whether the user's realm is a directory or an identity provider."""
+    return not user.name.endswith(("@pam", "@pve"))
 
 
 def _plan_realm(realm: Realm, target: Target) -> dict[str, Any]:

@@ -5,6 +5,15 @@ need_no_pending_interfaces() {
     need {{ check("net.no_new") }} {{ m("net.no_new_do") }} test ! -e /etc/network/interfaces.new
 }
 
+# check_pending_interfaces: requires that only if switch_network has found something to change, and otherwise warns.
+check_pending_interfaces() {
+    if [ "$phase" = need ]; then
+        if [ "$call" != verify ] && [ -n "$network_differs$network_lacks" ]; then need_no_pending_interfaces; fi
+    elif [ -e /etc/network/interfaces.new ]; then
+        note_warning {{ m("net.no_new_failed") }}'. '{{ m("net.no_new_do") }}
+    fi
+}
+
 # need_several_vlan_aware_bridges: requires that ifupdown2.conf allows more than one VLAN-aware bridge.
 need_several_vlan_aware_bridges() {
     need {{ check("net.several_aware") }} {{ m("net.several_aware_do") }} \

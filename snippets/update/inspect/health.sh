@@ -60,7 +60,11 @@ drop_noted_failures() {
 
 # require_no_new_failures: fails on what the update broke. A node that is offline is not the fault of the update.
 require_no_new_failures() {
-    failures=$(list_verify_failures | drop_expected_failures | drop_noted_failures)
+    failures=$(list_verify_failures | drop_expected_failures)
+    # A job can fail because the node was away, and recovers only at its next run.
+    job_failure='[[:blank:]](backup: backup[.]last_run|replication: replication[.]last_runs)[|]'
+    say "$failures" | grep -E -e "$job_failure" | cut -f 1 | sed 's/^/Warning: /'
+    failures=$(say "$failures" | grep -v -E -e "$job_failure" | drop_noted_failures)
     for offline in $(list_offline_nodes); do
         failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
     done

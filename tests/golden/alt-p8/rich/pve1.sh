@@ -122,7 +122,7 @@ iptables -t raw -C PREROUTING -i fwbr+ -j CT --zone 1 2>/dev/null ||
     iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
 END
     # Passes the DNS servers on to /etc/resolv.conf, with "resolvconf -a" if that is installed.
-    want_resolver vmbr0
+    want_resolver vmbr0 'example.org example.net'
     # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in
     # effect
     want_command sysctl -w net/ipv4/ip_forward=1

@@ -93,7 +93,6 @@ step_bridge() {
     need_brings_up aware bond bridge # requires that classic ifupdown can create these kinds of interfaces
     # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
     prepare_resolvconf_for 10.20.0.1 2001:db8:20::1
-    need_no_pending_interfaces # requires that the web interface has no pending network changes
     # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -106,6 +105,7 @@ step_bridge() {
     # Without ifupdown2 it runs "ifdown" for every interface, and "ifup -a" instead.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
+    check_pending_interfaces # requires that only if switch_network has found something to change, and otherwise warns
     need_leases_alone # requires that no interface gets a described address beside a DHCP lease
     need_ipv6_on # requires that IPv6 is enabled on each interface that gets an IPv6 address
     need_last_stanza_reached # requires that classic ifupdown gets as far as the IPv6 stanza of each interface

@@ -62,13 +62,13 @@ step_time() {
 # systemd restores the old network unless the new one passes the node's connectivity test.
 step_bridge() {
     need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
-    need_no_pending_interfaces # requires that the web interface has no pending network changes
     on_change network # names the service to reload if one of the following files changes
     # Writes the file of network_files below. If it or the running network differs, it reloads the network:
     #   "ip address flush", "ip link set", "sysctl" and "resolvconf -d" clear the described interfaces that must change,
     #   which interrupts their traffic; "ifreload -a" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
+    check_pending_interfaces # requires that only if switch_network has found something to change, and otherwise warns
     need_name_servers # requires that the DNS servers do not come from DHCP
     expect_carriers eth0 # fails verify for each of these NICs that has no carrier
     expect_gateway 10.0.0.1 # tests that the gateway responds

@@ -91,7 +91,6 @@ step_bridge() {
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
     prepare_resolvconf_for 10.20.0.1 2001:db8:20::1
-    need_no_pending_interfaces # requires that the web interface has no pending network changes
     # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -103,6 +102,7 @@ step_bridge() {
     #   which interrupts their traffic; "ifreload -a" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
+    check_pending_interfaces # requires that only if switch_network has found something to change, and otherwise warns
     need_leases_alone # requires that no interface gets a described address beside a DHCP lease
     need_ipv6_on # requires that IPv6 is enabled on each interface that gets an IPv6 address
     # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in

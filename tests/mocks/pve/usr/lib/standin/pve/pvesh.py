@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import acme, command, datacenter, firewall, localdisks, objects, pvesm, pveum, removal, sections
+from . import acme, command, datacenter, firewall, localdisks, objects, pvesm, pveum, realmsync, removal, sections
 from .settings import die
 from .usercfg import Users
 
@@ -104,6 +104,7 @@ def _save_pool(name: str, words: list[str], is_new: bool = False) -> None:
 
 CALLS: dict[tuple[str, str], Callable[[str, list[str]], None]] = {
     ("create", "/access/domains"): _new_realm,
+    ("create", "/access/domains/"): realmsync.sync_realm,
     ("set", "/access/domains/"): _set_realm,
     ("create", "/cluster/jobs/realm-sync/"): datacenter.new_sync,
     ("set", "/cluster/jobs/realm-sync/"): datacenter.set_sync,

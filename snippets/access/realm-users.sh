@@ -1,0 +1,56 @@
+# ---------------------------------------------------------------------------
+# Users of LDAP, Active Directory and OpenID realms. A sync can remove them, and a sync or a login sets their groups
+# NAME-REALM (update_users and update_groups in PVE::API2::Domains, login in PVE::API2::OpenId). apply reverts neither.
+# CHAPTER realm-users {{ digest }}
+
+# shellcheck disable=SC2016 # awk text
+awk_realm_groups={{ awk("access/realm_groups") }}
+
+# want_realm_user user/NAME CREATE CHANGE WORD...: like want_thing, but keeps what the user's realm has changed.
+want_realm_user() {
+    if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
+    realm_type=$(print_managing_realm_type "${1##*@}")
+    if [ -z "$realm_type" ]; then
+        want_thing "$@"
+    elif [ "$realm_type" != openid ] && is_removed_user "$1"; then
+        report_removed_user "${1#*/}"
+    else
+        realm_user=$1 described_groups=''
+        for user_word in "$@"; do
+            shift
+            case $user_word in groups=* | groups+=*)
+                described_groups=$user_word
+                user_word=$(compare_realm_groups word) || stop {{ m("user.unreadable", path=v("$realm_user_record")) }}
+                ;;
+            esac
+            set -- "$@" "$user_word"
+        done
+        want_thing "$@"
+        if [ "$call" = apply ] && [ -n "$makes" ] && ! stays_older; then record_realm_user; fi
+    fi
+}
+
+# print_managing_realm_type REALM: prints the realm's type if it sets groups. One without a job can be synced manually.
+print_managing_realm_type() {
+    read_sections /etc/pve/domains.cfg |
+        awk -v realm="$1" '$1 == realm && ($2 ~ /^(ad|ldap)$/ || $3 == "groups-claim") { print $2; exit }'
+}
+
+# is_removed_user user/NAME: returns whether the user has existed while described, and is missing now.
+is_removed_user() {
+    [ -z "$overwrite" ] && ! value_of "$1" type && read_realm_user_record | grep -q -x -F -e "$1"
+}
+
+# report_removed_user NAME: reports a manual task, and makes in_its_cluster leave out the user's tokens and permissions.
+report_removed_user() {
+    removed_users="${removed_users:-} $1" actual=''
+    set -- "$(decode_escapes "$1")"
+    leave_to_people {{ fault("user.removed", name=v("$1")) }} "$1" {{ m("user.removed_task", name=v("$1")) }} \
+        {{ m("user.removed_do", again=v("$again")) }} false
+}
+
+# compare_realm_groups word|record: runs the awk program above for $realm_user.
+compare_realm_groups() {
+    { read_realm_user_record && cluster_values "$realm_user" && echo complete; } |
+        user=$realm_user awk -v Output="$1" -v Word="$described_groups" -v Overwrite="$overwrite" "$awk_realm_groups"
+}

@@ -1,0 +1,21 @@
+# ---------------------------------------------------------------------------
+# The results of the replication jobs of this node's guests. "pvesr status" is not used, because it can write the
+# configuration (job_status in PVE::ReplicationState).
+# CHAPTER replication-results {{ digest }}
+
+# check_replication_results replication.cfg/ID: reports an enabled job that has failed three times in a row. Proxmox VE
+# retries after 5 and 10 minutes, so a reboot of the target is no fault.
+check_replication_results() {
+    read_job_options "$1" || return 0
+    set -- "${1#*/}"
+    case $(get_job_option disable) in 1 | yes | on | true) return 0 ;; esac
+    # The state of a guest that has left stays until the next run (purge_old_states).
+    if [ "$(find_guest_node "${1%-*}")" != "$node" ]; then return 0; fi
+    replication_path=/${1%-*}/local_$(get_job_option target)
+    replication_state=$(read_json /var/lib/pve-manager/pve-replication-state.json)
+    case $(printf '%s\n' "$replication_state" | select_value "$replication_path/fail_count") in
+        '' | 0 | 1 | 2) return 0 ;;
+    esac
+    job_error=$(printf '%s\n' "$replication_state" | select_value "$replication_path/error")
+    report_job_failure {{ fault("replication.last_runs", id=v("$1")) }} "$job_error" {{ m("replication.last_runs_do", id=v("$1"), name=v("$node")) }}
+}
