@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f28dcdb047e46a1ab66c55d949984336804b598671e4bb72001a58791a9f9255'
+digest='a0815bf47a46580949cd79d31f8157407933dbe607fa801bb4af18351229456d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1604,7 +1604,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet cb3becb3763f5e6f284068ecc387a3a179b7b34e395ca450a49097782c77eee1
+# RUNTIME 0.8.0 etcnet d4f6c0cd6c50f50a0afc137d74a9348c1a3180c483231172de9b1086685bd672
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1612,7 +1612,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 98968772dd46b1c420fc2226aa53c836fef630298372ebb5015ba0e5bc525906
+# HANDS daf4b6236232fa4dbee69a19409a1539b85f34a746afe65a4f6705054d067b21
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
@@ -1922,6 +1922,7 @@ begin_changes() {
     if [ "$call" = apply ]; then
         prune_realm_user_record
         record_described_access
+        "${reference_keeper:-true}"
         record_build
     fi
 }
@@ -2171,6 +2172,13 @@ consult() {
     unshare -m --propagation private /bin/sh -c 'while read -r copy; do
             mount -n --bind "$0$copy" "$copy" && mount -n -o remount,bind,exec "$copy" || exit 1
         done <"$0/mounts" && exec "$@"' "$preview_root" "$@"
+}
+
+# forget_deleted_references: drops the references that have left the description from the record, so that their numbers
+# can be described again for other guests. Only a complete run of the first node knows all references.
+forget_deleted_references() {
+    if [ -n "$only$from" ] || ! has_described_objects || [ ! -e "$guest_record" ] || stays_older; then return 0; fi
+    remaining_references=$(print_described_references) && write_cluster_record "$guest_record" "$remaining_references"
 }
 
 # record_cluster_build BUILD: makes it the last of at most 50 builds in the cluster's list. Without quorum the list
@@ -3438,8 +3446,10 @@ END
     run_steps
     subtest_end
     out "1..$top"
-    # An object that this run has removed leaves the record.
-    if [ "$call" = apply ]; then record_described_access; fi
+    if [ "$call" = apply ]; then
+        record_described_access # an object that this run has removed leaves the record
+        forget_deleted_references
+    fi
     if [ -n "$plan_to" ]; then save_plan; else find_dropped_objects && warn_of_dropped_objects; fi
     finish
 }
@@ -5214,6 +5224,17 @@ read_realm_user_record() {
     elif [ -n "${last_objects:-}" ] && ! grep -q -s -e '^realm_user_record=' "$state_dir/newest.sh"; then
         printf '%s\n' "$last_objects" | awk -F / '$1 == "user" && $2 !~ /@(pam|pve)$/'
     fi
+}
+
+# --- The cluster's record of the guests that described objects refer to. A script without such objects only empties it
+
+guest_record=/etc/pve/pvegen-guests
+
+# print_described_references: prints the lines of the record whose references this script still describes.
+print_described_references() {
+    printf '%s' "${described_references:-}" | awk '
+        NF == 2 { for (i = split($2, guests, ","); i > 0; i--) is_described[$1, guests[i]] }
+        NF > 2 && ($1, $2) in is_described' - "$guest_record"
 }
 
 # --- The cluster's build. A node that was off during a change still has its old script, and only the cluster can tell

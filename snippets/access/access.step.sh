@@ -53,8 +53,11 @@ step_access() {
 {% if rights %}
     # Runs "pveum aclmod" to grant these roles on each path, and "pveum acldel" for the holder's other roles there.
 {% endif %}
+{% if rights | selectattr("is_on_guest") | list %}
+    # /etc/pve/pvegen-guests records the guest of a permission, so that a later one with its number does not get it.
+{% endif %}
 {% for right in rights %}
-    want_rights {{ right.path }} {{ right.of }} {{ right.who }} {{ right.stated }}
+    {{ ("want_guest_rights" if right.is_on_guest else "want_rights") | sh }} {{ right.path }} {{ right.of }} {{ right.who }} {{ right.stated }}
 {% endfor %}
     tell_others realm sync role group user token pool acl
 }

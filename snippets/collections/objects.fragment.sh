@@ -13,7 +13,7 @@
 {% endfor %}
 {% for thing in things %}
 {% if thing.after %}
-    want_after {{ thing.after | join(" ") }} {{ thing.thing }} {{ thing.create }} \
+    {{ thing.function | sh }} {{ thing.after | join(" ") }} {{ thing.thing }} {{ thing.create }} \
 {% elif thing.secret %}
     want_secret_thing {{ thing.secret }} {{ thing.thing }} {{ thing.create }} \
 {% else %}

@@ -2,8 +2,8 @@
 # Prerequisites of cluster objects: the guests, nodes and servers that Proxmox VE requires before it accepts one.
 # CHAPTER prerequisites {{ digest }}
 
-# need_there WHAT...: requires that these guests, nodes, directories or objects exist. It applies once there is a
-# cluster; verify reports them through want_after.
+# need_there WHAT...: requires that these nodes, directories or objects exist. It applies once there is a cluster;
+# verify reports them through want_after.
 need_there() {
     if [ "$phase" = want ] || [ "$call" = verify ] || [ -z "$makes" ]; then return 0; fi
     if [ -n "$other_nodes" ] && ! is_member; then return 0; fi

@@ -78,8 +78,10 @@ END
     run_steps
     subtest_end
     out "1..$top"
-    # An object that this run has removed leaves the record.
-    if [ "$call" = apply ]; then record_described_access; fi
+    if [ "$call" = apply ]; then
+        record_described_access # an object that this run has removed leaves the record
+        forget_deleted_references
+    fi
     if [ -n "$plan_to" ]; then save_plan; else find_dropped_objects && warn_of_dropped_objects; fi
     finish
 }

@@ -43,6 +43,7 @@ begin_changes() {
     if [ "$call" = apply ]; then
         prune_realm_user_record
         record_described_access
+        "${reference_keeper:-true}"
         record_build
     fi
 }

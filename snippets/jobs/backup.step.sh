@@ -6,8 +6,11 @@ step_backup() {
 {% if jobs %}
     # Runs "pvesh create /cluster/backup"{% if has_names %} or "pvesh set", which edit /etc/pve/jobs.cfg{% else %}, which edits /etc/pve/vzdump.cron{% endif %}.
 {% endif %}
+{% if jobs | selectattr("names_guests") | list %}
+    # /etc/pve/pvegen-guests records the listed guests, so that deleted ones are left out.
+{% endif %}
 {% for job in jobs %}
-    {{ ("want_job" if has_names else "want_nameless_job") | sh }} {{ job.id }} {{ job.words }}
+    {{ "with_backup_guests " | sh if job.names_guests }}{{ ("want_job" if has_names else "want_nameless_job") | sh }} {{ job.id }} {{ job.words }}
     check_backup_results {{ job.id }}
 {% if "enabled=0" not in job.words and "enabled=1" not in job.words %}
     note_disabled_job {{ job.id }}

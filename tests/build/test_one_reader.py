@@ -28,11 +28,12 @@ SOURCES = {
         r"\.cfg\b|/etc/pve/(ha|mapping)/",
         {
             FEEDS: f"""access/realm-users.sh disks/empty-disks.guests.sh membership/join-storages.sh
+                collections/ha-guests.sh collections/replication-jobs.sh
                 membership/joining.sh objects/objects.values.sh storage/storage-health.sh
                 acme/acme-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh pvegen/probe/probe.sh
                 firewall/firewall.traffic.sh objects/dropped.runtime.sh objects/dropped.awk""",
             "names objects by their file, for cluster_values": """acme/acme-credentials.sh
-                acme/acme-domains.sh acme/acme.sh objects/cluster.sh
+                acme/acme-domains.sh acme/acme.sh objects/cluster.sh guests/references.sh
                 objects/objects.present-values.sh collections/prerequisites.sh
                 secrets/secret-command.sh exclusive/exclusive.listing.sh
                 collections/ha.sh objects/objects.sh exclusive/verdicts.awk""",
@@ -82,7 +83,7 @@ SOURCES = {
         r"qemu-server|/lxc/|/etc/pve/(nodes|local)/\S*\.conf\b",
         {
             FEEDS: f"""exclusive/exclusive.listing.sh update/inspect/guests.sh dead_cluster.sh {CHANGE}/migrate.sh
-                firewall/firewall.traffic.sh""",
+                firewall/firewall.traffic.sh guests/references.sh""",
             HANDLES: "engine/rollback.runtime.sh membership/join-by-api.sh",
             "names a path of the API": "update/inspect/ha.sh",
         },

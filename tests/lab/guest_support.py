@@ -95,6 +95,14 @@ def guest(
         here.run(f"cat >{path}", stdin=config + text).check()
 
 
+def add_replication_job(lab: Lab, number: int, source: str, target: str) -> None:
+    """Add the job NUMBER-0 for a guest without disks. The lab has no ZFS, so a real pvesr is made to accept that."""
+    for node in _list_powered(lab) if lab.is_real else []:
+        node.run(["sed", "-i", 's/die "no volumes/warn "no volumes/', "/usr/share/perl5/PVE/CLI/pvesr.pm"]).check()
+    job = f"local: {number}-0\n\ttarget {target}\n\tsource {source}\n\n"
+    lab[source].run("cat >>/etc/pve/replication.cfg", stdin=job).check()
+
+
 def running(lab: Lab) -> dict[str, list[str]]:
     """Return the VMIDs of the guests that run or are paused, by node. A real VM runs on two nodes while it migrates."""
     real = "for f in /run/qemu-server/*.pid; do [ ! -e $f ] || [ ! -d /proc/$(cat $f)/ ] || basename $f .pid; done"

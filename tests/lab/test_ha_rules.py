@@ -49,7 +49,7 @@ def test_a_rule_waits_for_the_conversion_of_its_group_and_for_a_new_node(lab: Ma
     nodes.until(lambda: pve1.run("pgrep -x -f 'sleep 10m'").status == 0, "the scheduled check waits", 120)
     pve1.run("systemctl stop pvegen-watch").check()
     manual = pve1.run("sh /root/pve1.sh watch now", timeout=120)
-    assert manual.status == 1 and "ha/resources.cfg/100" in manual.stdout
+    assert manual.status == 1 and "vm:100 was set to disabled" in manual.stdout
 
     nodes.rebuild(WATCHED.replace("mypve", "other"))
     carry(nodes)

@@ -33,6 +33,8 @@ def test_options_and_named_backup_jobs_are_changed_only_when_they_differ(make: M
     box = make(support.ONE.format(target="alt-p11") + JOBS.replace("days =", 'comment = "Каждую ночь"\ndays ='))
     support.apply(box).expect(0)
     assert "schedule mon,sat 21:05" in box.read("/etc/pve/jobs.cfg")
+    # The next apply records this guest, so that its exclusion can be restored.
+    box.put("/etc/pve/nodes/pve1/qemu-server/102.conf", "smbios1: uuid=00000000-0000-4000-8000-000000000102\n")
     box.forget_calls()
     # PVE reformats both files on the next write, which here adds settings that are not described.
     box.run(

@@ -105,4 +105,4 @@ def test_all_nodes_skip_an_ha_resource_whose_guest_does_not_exist_yet() -> None:
     with Nodes(plain_description("pve-9", 2, tables='[[ha.resource]]\nsid = "vm:100"\n')) as nodes:
         nodes.form()
         for name in ("pve1", "pve2"):
-            assert "SKIP the next apply creates it once this exists: guest/100" in nodes.verify(name).expect(0).stdout
+            assert "guest vm:100 does not exist. Once it does" in nodes.verify(name).expect(0).stdout

@@ -154,6 +154,7 @@ def test_every_kind_of_object_is_created_verified_and_imported(member: Nodes) ->
         import_message("hidden", option=option) for option in hidden
     }
     wanted = tomllib.loads(text)
+    assert "started" in [resource.pop("state", None) for resource in wanted["ha"]["resource"]]
     for webhook in wanted.get("notifications", {}).get("webhook", ()):
         del webhook["url"], webhook["header"], webhook["body"]
     for group in {one.group for one in load_cluster_object_kinds().values()} & wanted.keys():
@@ -186,7 +187,7 @@ def test_a_disabled_ha_rule_is_enabled_again(member: Nodes) -> None:
 
 
 def test_references_to_missing_objects_are_refused(member: Nodes) -> None:
-    """A missing guest, an unknown SDN zone and an unresponsive server are all refused before any change."""
+    """An unknown SDN zone and an unresponsive server are refused before any change. A missing guest is not."""
     member.rebuild(
         plain_description(member.system, 2)
         + """
@@ -207,9 +208,9 @@ zone = "nowhere"
     refused = member.apply("pve1").expect(78)
     assert [line.partition(" - ")[0] for line in refused.failures] == refused.failures
     for missing in (
-        "ha: guest/777 does not exist",
         "sdn: sdn/zones.cfg/nowhere does not exist",
         "metrics: 10.0.0.251 does not respond on port 9",
     ):
         assert any(missing in line for line in refused.failures), refused
+    assert "777" not in refused.stdout
     assert member["pve1"].calls("pvesh") == []

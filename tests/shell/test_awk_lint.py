@@ -37,6 +37,8 @@ PROGRAMS = {
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter"),
     "readable-lines": ("secrets/text", "secrets/readable"),
     "dropped-objects": ("shared/object_names", "objects/dropped"),
+    "guest-references": ("guests/references",),
+    "script-references": ("guests/script_references",),
     "removals": ("shared/harmless", "shared/object_names", *(f"exclusive/{name}" for name in REMOVAL)),
     "realm-groups": ("access/realm_groups",),
     "backup-failure": ("jobs/backup_failure",),

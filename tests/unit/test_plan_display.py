@@ -144,6 +144,7 @@ def test_steps_keep_their_order_when_each_node_changes_other_ones() -> None:
     [
         ("change disks object a\nmark irreversible\nrun zpool create a", "Irreversible pve1: zpool create a"),
         ("change exclusive removal user/eve\nrun pveum user delete eve", "Irreversible pve1: remove user/eve"),
+        ("change ha object ha/resources.cfg/100\nmark stops-guest", "Interrupts pve1: guest 100, which HA shuts down"),
         ("change exclusive removal acl/a\nmark grants-access", "Warning pve1: the removal of acl/a grants access"),
         ("change install command apt-get\nrun apt-get install\n-a (1)\n-b (1)\n+b (2)", "Removes pve1: package a"),
         ("change accounts command close_account\ntitle account/a: close\ncall close_account a", "Removes pve1: account/a"),

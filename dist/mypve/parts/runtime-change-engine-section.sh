@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 98968772dd46b1c420fc2226aa53c836fef630298372ebb5015ba0e5bc525906
+# HANDS daf4b6236232fa4dbee69a19409a1539b85f34a746afe65a4f6705054d067b21
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

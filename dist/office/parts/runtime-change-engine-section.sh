@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 4c4b6e38fae686ba7515aa980324c1a61e60d358dde1897af30ff41a44653abb
+# HANDS 8e1eadf7f6b541d7ee472cb9912a2ebfe3416b58737573d7498fb09e704cb669
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5cb9ce404b6192474f10697d55127fd6624c4d3a7781c12e506cf703b2f6589d'
+digest='a0cdf08eb47b9a440300c169c935f14d3b27289426959d0b17f69afddadb7c81'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

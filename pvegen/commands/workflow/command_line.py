@@ -39,7 +39,11 @@ shared_options = _combine(
 change_options = _combine(
     click.option("--only", "step", metavar="STEP", help="Use only this step, as a plan names it."),
     options.take_back,
-    click.option("--overwrite", is_flag=True, help="Replace files that were edited on a node."),
+    click.option(
+        "--overwrite",
+        is_flag=True,
+        help="Replace files that were edited on a node, and restore references to recreated guests.",
+    ),
     click.option("--new-cluster", is_flag=True, help="Create the cluster even if other nodes appear to be in one."),
 )
 

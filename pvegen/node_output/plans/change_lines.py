@@ -27,7 +27,7 @@ CALLS = (
 """The script's functions that a plan names in place of a command. Each has a message call_NAME."""
 _COMMAND_WORDS = ("run", "may-run", "call")
 _EXPLAINED_WORDS = ("disk", "grants", "member", "with")
-_EXPLAINED_MARKS = ("conditional", "irreversible", "unknown", "grants-access")
+_EXPLAINED_MARKS = ("conditional", "irreversible", "unknown", "grants-access", "stops-guest")
 # These details are shown together with the commands.
 _HEADING_WORDS = ("link", "mode", "owner", "down", "activate")
 _ATTRIBUTE_CHANGE = re.compile(r"(?:info )?\\ ((?:mode|owner) .*)")

@@ -41,6 +41,8 @@ def _find_effects(change: Change) -> Iterator[tuple[str, str]]:
     commands = [line.text for line in list_commands(change)]
     if "grants-access" in change.marks:
         yield "warning", plan_message("grants_access", name=change.object)
+    if "stops-guest" in change.marks:
+        yield "interrupts", plan_message("stops_guest", guest=change.object.rpartition("/")[2])
     if change.kind == "removal":
         yield "irreversible", plan_message("remove", name=change.object)
         return

@@ -173,6 +173,7 @@ def _plan_acl_entries(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:
     return [
         {
             "path": path,
+            "is_on_guest": bool(re.fullmatch(r"/vms/\d+", path)),
             "of": of,
             "who": escape_non_ascii(who),
             "roles": [role + propagation.removesuffix("=1") for role, propagation in sorted(roles.items())],

@@ -2,7 +2,16 @@
 
 from __future__ import annotations
 
-from pvegen.tables.collections import checks, checks_ha_rules, checks_notifications, checks_sdn, plan, probe, pull
+from pvegen.tables.collections import (
+    checks,
+    checks_ha_rules,
+    checks_notifications,
+    checks_sdn,
+    plan,
+    probe,
+    pull,
+    risks,
+)
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 
 DECLARATION = Declaration(
@@ -13,6 +22,7 @@ DECLARATION = Declaration(
         checks_sdn.check_sdn,
     ),
     planners=(Planner("cluster", plan.plan_cluster_object_steps),),
+    assess_risk=risks.assess,
     secrets=Secrets("objects", plan.list_objects_with_secrets),
     probes=(Probe("collections", probe.import_table, shell_file=None, stage="objects"),),
     pull_rules=pull.CollectionRules(),

@@ -25,6 +25,11 @@ from pvegen.script import Step
 from pvegen.tables.collections.plan_ha import list_required_services
 from pvegen.targets import Target
 
+# The shell functions for objects that refer to guests. They take the arguments of `want_after`.
+_GUEST_FUNCTIONS = {"ha.resource": "want_ha_resource", "ha.rule": "want_ha_rule", "replication": "want_replication"}
+# A missing prerequisite of these kinds refuses no run: those functions leave out whatever needs it.
+_GUEST_PREREQUISITES = ("guest/", "ha/resources.cfg/")
+
 
 def plan_cluster_object_steps(view: View, target: Target, node: NodeView) -> Iterator[Step]:
     """Yield the steps that set up objects such as HA rules and SDN zones."""
@@ -42,6 +47,7 @@ def plan_object_group(name: str, view: View, target: Target) -> dict[str, Any]:
     """Return the values of `objects.fragment.sh` for one group of collections, such as "ha"."""
     group = list_object_kinds_with_prefix(name)
     found = [(one, table) for one in group for table in list_described_objects(view.description, one.name)]
+    prerequisites = {what for one, table in found for what in _list_external_prerequisites(one, table, view)}
     return {
         "maker": view.nodes[0].name,
         "needs": [
@@ -49,7 +55,7 @@ def plan_object_group(name: str, view: View, target: Target) -> dict[str, Any]:
             for one, table in found
             if (since := get_min_version_to_check_on_node(target, one.get_min_version(table)))
         ],
-        "there": sorted({what for one, table in found for what in _list_external_prerequisites(one, table, view)}),
+        "there": sorted(what for what in prerequisites if not what.startswith(_GUEST_PREREQUISITES)),
         "servers": [server for one, table in found for server in _list_required_servers(one, table, view.description)],
         "things": [_build_cluster_object_arguments(one, table, view, target) for one, table in found],
         "packages": _list_required_packages(name, view, target) if found else [],
@@ -107,6 +113,7 @@ def _build_cluster_object_arguments(one: Collection, table: Any, view: View, tar
     return {
         "thing": format_object_location(one, table, description),
         "secret": get_secret_option(one, table),
+        "function": _GUEST_FUNCTIONS.get(one.name, "want_after"),
         "after": list(dict.fromkeys(_list_dependencies(one, table, view))),
         "create": change if name in one.built_in else create,
         "change": change,

@@ -96,7 +96,13 @@ def _convert_section_to_table(one: Collection, section: Section) -> ImportedTabl
         if option in one.keys and one.keys[option].kind.startswith("many ") and text != HIDDEN:
             assert isinstance(kind.KEYS[option].kind, ListOf)
             found.table.setdefault(option, []).append(text)
-        elif option != "source" or one.name != "replication":
-            # The source of a replication job changes when the guest migrates, so it is not imported.
+        elif not _follows_guest(one, option, text):
             import_option(found, kind.KEYS, {name: name for name in one.keys}, option, text)
     return found
+
+
+def _follows_guest(one: Collection, option: str, text: str) -> bool:
+    """Return whether Proxmox VE rewrites this value when a guest migrates, starts or stops."""
+    if (one.name, option) == ("ha.resource", "state"):
+        return text in ("started", "enabled", "stopped")
+    return (one.name, option) == ("replication", "source")

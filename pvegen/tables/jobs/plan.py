@@ -120,6 +120,7 @@ def _plan_jobs_cfg_backup_job(job: Backup, target: Target) -> dict[str, Any]:
     return {
         "id": job.id,
         "words": words,
+        "names_guests": bool(job.guests or job.exclude),
         "may_ignore_mailto": bool(job.mailto) and job.notification_mode is None,
     }
 
@@ -137,4 +138,4 @@ def _plan_vzdump_cron_job(job: Backup, target: Target) -> dict[str, Any]:
     last = (f"prune-backups+=keep-last={job.keep_last}", "prune-backups=keep-all=1")
     if job.keep_last is not None and words[-1] in last:
         words[-1] = f"maxfiles={job.keep_last}"
-    return {"id": job.id, "words": words}
+    return {"id": job.id, "words": words, "names_guests": bool(job.guests or job.exclude)}

@@ -46,6 +46,8 @@ drop_expected_failures() {
         /\t[a-z]+: watch[.]up[|]/ { next }
         # The DNS or time server may be a guest that has yet to start. return_guests reports HA guests that stay off.
         /\t[a-z-]+: (net[.]nameserver_responds|peers[.]clock|ha[.]error)([|]|$)/ { next }
+        # These tasks concern the description, and arise whenever a guest is deleted or moves.
+        /\t[a-z]+: (guest[.][a-z]+|replication[.][a-z]+_target|ha[.](suspended|no_[a-z]+))([|]|$)/ { next }
         # This run is what reboots the node.
         /\t(kernel|files): kernel[.]reboot([|]|$)/ { next }
         # This run is what finishes the upgrade.

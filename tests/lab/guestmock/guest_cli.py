@@ -3,7 +3,7 @@
 import time
 from contextlib import suppress
 
-from . import ha_cli, ha_config, migration
+from . import ha_cli, ha_config, migration, references
 from .cluster import HERE, Failure, is_at_least, is_quorate, parse_options, require_quorum
 from .guest import Guest, broadcast_states, list_guests
 
@@ -119,6 +119,7 @@ def print_migrate_help(kind: str, verbose: bool) -> None:
 
 COMMANDS = {
     "migrate": migrate,
+    "destroy": references.destroy,
     "start": start,
     "shutdown": shut_down,
     "stop": stop,

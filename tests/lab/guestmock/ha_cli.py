@@ -2,7 +2,7 @@
 
 import time
 
-from . import ha_config, ha_rules, ha_status
+from . import ha_config, ha_rules, ha_status, references
 from .cluster import Failure, is_at_least, lock_domain, parse_options, read_sections, require_node, write_sections
 from .guest import list_guests
 
@@ -89,6 +89,8 @@ def remove_resource(sid: str) -> None:
     if sid not in ha_config.read_resources():
         raise Failure(f"cannot delete service '{sid}', not HA managed!")
     _remove_section(ha_config.RESOURCES, sid.partition(":")[2])
+    if is_at_least(9):
+        references.remove_from_rules(sid)
 
 
 def print_help() -> None:

@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from . import ha_config, ha_rules, resources
+from . import ha_config, ha_rules, references, resources
 from .cluster import HERE, Failure, is_at_least, read_members, read_sections, require_node, require_quorum, run_on
 from .guest import Guest
 from .tasks import run_task
@@ -110,6 +110,7 @@ def migrate(guest: Guest, target: str, options: dict[str, str]) -> None:
         moved = guest._replace(node=target)
         moved.path.parent.mkdir(exist_ok=True)
         guest.path.rename(moved.path)
+        references.switch_replication_target(guest, target)
         guest.set_state("stopped")
         if run_on(target, "/usr/sbin/qm", "mtunnel", guest.kind, guest.vmid, state).returncode:
             _log("ERROR: migration finished with problems (duration 00:00:01)")

@@ -1,0 +1,12 @@
+"""The risks of changes to cluster objects that differ from the usual risk of their step."""
+
+from __future__ import annotations
+
+from pvegen.tables.edit import ChangedStep, Edit
+
+
+def assess(edit: Edit) -> list[ChangedStep] | None:
+    """Return the changed steps for another target of a replication job, which is no refusal. Otherwise return None."""
+    if (edit.kind, edit.path[0], edit.path[-1]) != ("changed", "replication", "target"):
+        return None
+    return edit.set_risk("replication_target", lambda step: step.step == "replication")
